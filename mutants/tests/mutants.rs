@@ -15,8 +15,13 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const SEEDS: u64 = 200;
 /// Every so many seeds a trial runs again, to see that it repeats.
 const REPEATED: u64 = 8;
-const SHAPE: TrialShape =
-    TrialShape { members: 7, absent: 0, lasts: Span::from_secs(3_600), faults: 14, statements: 30 };
+const SHAPE: TrialShape = TrialShape {
+    members: 7,
+    absent: 0,
+    lasts: Span::from_secs(3_600),
+    faults: 14,
+    statements: 30,
+};
 
 /// A state that no trial reaches while this mistake is active: that is how it shows.
 fn unreachable_state(mistake: Mutant) -> Option<State> {
@@ -104,6 +109,10 @@ mutants! {
 fn nothing_is_found_without_a_mistake() {
     activate(None);
     for seed in 0..SEEDS / 10 {
-        assert_eq!(Trial { shape: SHAPE, seed }.run().wrong, None, "seed {seed}");
+        assert_eq!(
+            Trial { shape: SHAPE, seed }.run().wrong,
+            None,
+            "seed {seed}"
+        );
     }
 }

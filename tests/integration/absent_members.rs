@@ -17,7 +17,10 @@ async fn many_absent_members_are_one_warning_but_programs_get_each() {
     let config = acme.path("node.toml");
     let command = ["doctor", "--config", word(&config), "--lang", "en"];
     let shown = typing(terminal(&command), "").stdout;
-    assert!(shown.contains("5 of 6") && !shown.contains("cannot reach"), "{shown}");
+    assert!(
+        shown.contains("5 of 6") && !shown.contains("cannot reach"),
+        "{shown}"
+    );
     let report = run(&command);
     assert_eq!(report.matches("cannot reach").count(), 5, "{report}");
     for text in [report, run(&["node", "status", "--node", &acme.api()])] {
@@ -32,7 +35,13 @@ async fn many_absent_members_are_one_warning_but_programs_get_each() {
     }
     let (code, findings) = doctor(acme);
     assert_eq!(code, Some(0));
-    assert_eq!(findings.iter().filter(|it| it["check"] == "PEER_CONNECTED").count(), 5);
+    assert_eq!(
+        findings
+            .iter()
+            .filter(|it| it["check"] == "PEER_CONNECTED")
+            .count(),
+        5
+    );
 }
 
 #[tokio::test]
@@ -45,7 +54,14 @@ async fn an_erasure_is_reported_as_blocked_until_enough_members_return() {
     let acme = &consortium.nodes[0];
     let api = acme.api();
     let (id, _) = acme.raise(flag(tag(1), Severity::High)).await;
-    run(&["erase", &id.to_string(), "--ground", "error", "--node", &api]);
+    run(&[
+        "erase",
+        &id.to_string(),
+        "--ground",
+        "error",
+        "--node",
+        &api,
+    ]);
     assert_eq!(
         found(&doctor(acme).1, "ABSENT_MEMBERS")["why"],
         "Erasures are blocked: erased statements stop counting, but are not destroyed (1 pending)."
@@ -66,8 +82,18 @@ async fn a_removed_member_with_live_flags_is_named_until_it_has_a_trustee() {
     let cato = &consortium.nodes[2];
     cato.raise(flag(tag(1), Severity::High)).await;
     let (mistake, _) = cato.raise(flag(tag(2), Severity::High)).await;
-    run(&["flag", "withdraw", &mistake.to_string(), "--cause", "ERROR", "--node", &cato.api()]);
-    consortium.nodes[1].raise(flag(tag(1), Severity::High)).await;
+    run(&[
+        "flag",
+        "withdraw",
+        &mistake.to_string(),
+        "--cause",
+        "ERROR",
+        "--node",
+        &cato.api(),
+    ]);
+    consortium.nodes[1]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     consortium.agreed().await;
     consortium.nodes[2].terminate().await;
     let (_desk, key) = consortium.enrol("cato");
@@ -79,13 +105,26 @@ async fn a_removed_member_with_live_flags_is_named_until_it_has_a_trustee() {
         "cato is no longer active and has no trustee, but 1 of its flags still counts"
     );
     consortium.nodes[2].start();
-    let [acme, _, cato] = &consortium.nodes[..] else { unreachable!("three members") };
+    let [acme, _, cato] = &consortium.nodes[..] else {
+        unreachable!("three members")
+    };
     cato.answers().await;
     all_at(&[cato], 2).await;
-    assert!(acme.status().await.absence.expect("a single node reports it").members.is_empty());
+    assert!(
+        acme.status()
+            .await
+            .absence
+            .expect("a single node reports it")
+            .members
+            .is_empty()
+    );
     assert_eq!(cato.status().await.absence, Some(Absence::default()));
 
-    consortium.amend(acme, &["--trustee", &format!("cato/2=bolt:{key}")], &["acme", "bolt"]);
+    consortium.amend(
+        acme,
+        &["--trustee", &format!("cato/2=bolt:{key}")],
+        &["acme", "bolt"],
+    );
     all_at(&[acme], 3).await;
     assert!(doctor(acme).1.iter().all(|it| it["check"] != "NO_TRUSTEE"));
 }

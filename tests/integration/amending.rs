@@ -23,7 +23,9 @@ fn everyone(consortium: &Consortium) -> Vec<&Node> {
 #[tokio::test]
 async fn a_policy_that_a_quorum_signed_is_in_force_everywhere_at_one_instant() {
     let consortium = Consortium::start_governed(&FOUR, 4).await;
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     acme.raise(flag(tag(1), Severity::High)).await;
     // Flags that came in another order than they were signed would be a revision of their own.
     all_decide(&consortium.nodes, 1, Measure::Review).await;
@@ -32,24 +34,38 @@ async fn a_policy_that_a_quorum_signed_is_in_force_everywhere_at_one_instant() {
 
     // Nothing supports more than to look closer.
     let mild = consortium.path("mild.toml");
-    std::fs::write(&mild, POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"OBSERVE\""))
-        .expect("it is ours");
+    std::fs::write(
+        &mild,
+        POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"OBSERVE\""),
+    )
+    .expect("it is ours");
     let words = ["--policy", word(&mild), "--effective-from", "+4s"];
     let from = consortium.amend(cato, &words, &["acme", "bolt", "dune"]);
     all_at(&everyone(&consortium), 2).await;
     for node in &consortium.nodes {
-        assert_eq!(node.decision(tag(1)).await.announced(), Measure::Lock, "not before its time");
+        assert_eq!(
+            node.decision(tag(1)).await.announced(),
+            Measure::Lock,
+            "not before its time"
+        );
     }
     for node in &consortium.nodes {
-        let told = node.told(tag(1), DecisionChange::Announced, Measure::Observe).await;
+        let told = node
+            .told(tag(1), DecisionChange::Announced, Measure::Observe)
+            .await;
         assert_eq!(instant(told.at), from, "at {}", node.name);
         let revised = node.events(tag(1)).await;
-        let revised = revised.iter().filter(|event| event.change() == DecisionChange::Revised);
+        let revised = revised
+            .iter()
+            .filter(|event| event.change() == DecisionChange::Revised);
         assert_eq!(revised.count(), 0, "the past is not decided again");
     }
     let shown = said(&["charter", "show", "--node", &acme.api()]);
     assert_eq!(shown["version"], 2);
-    assert_eq!(shown["versions"][1]["signed"], serde_json::json!(["acme", "bolt", "dune"]));
+    assert_eq!(
+        shown["versions"][1]["signed"],
+        serde_json::json!(["acme", "bolt", "dune"])
+    );
     let text = crate::auditing::cli(acme, "", "charter show").expect("it has one");
     assert!(!text.contains("the consortium's id"), "{text}");
 }
@@ -67,30 +83,43 @@ async fn a_version_that_too_few_signed_is_refused_with_what_is_missing() {
         let signed = &refused.json["signed"][0];
         assert_eq!(signed["needed"], 3);
         assert_eq!(signed["signed"], serde_json::json!(signers));
-        let missing: Vec<&str> =
-            FOUR.into_iter().filter(|member| !signers.contains(member)).collect();
+        let missing: Vec<&str> = FOUR
+            .into_iter()
+            .filter(|member| !signers.contains(member))
+            .collect();
         assert_eq!(signed["missing"], serde_json::json!(missing));
         let why = refused.json["refused"].as_str().expect("it is said");
         assert!(why.contains("UNSIGNED"), "{why}");
     }
     // One member twice is one, and a signature of another text is none.
     let (other, _) = consortium.propose(acme, &["--limit", "disputes_a_day=8"]);
-    let signatures: Vec<_> =
-        [(&document, "acme"), (&document, "acme"), (&document, "bolt"), (&other, "cato")]
-            .into_iter()
-            .map(|(document, member)| consortium.sign(document, member))
-            .collect();
+    let signatures: Vec<_> = [
+        (&document, "acme"),
+        (&document, "acme"),
+        (&document, "bolt"),
+        (&other, "cato"),
+    ]
+    .into_iter()
+    .map(|(document, member)| consortium.sign(document, member))
+    .collect();
     let refused = apply_signed(acme, &document, &signatures);
     assert_eq!(
         (refused.code, &refused.json["signed"][0]["signed"]),
         (Some(1), &serde_json::json!(["acme", "bolt"]))
     );
-    assert!(refused.json["idle"][0].as_str().is_some_and(|idle| idle.starts_with("cato")));
+    assert!(
+        refused.json["idle"][0]
+            .as_str()
+            .is_some_and(|idle| idle.starts_with("cato"))
+    );
     for node in &consortium.nodes[..2] {
         assert_eq!(node.status().await.charter_version, 1);
     }
     let held = consortium.apply(acme, &document, &["acme", "bolt", "cato"]);
-    assert_eq!((held.code, &held.json["newest"]), (Some(0), &serde_json::json!(2)));
+    assert_eq!(
+        (held.code, &held.json["newest"]),
+        (Some(0), &serde_json::json!(2))
+    );
 }
 
 #[tokio::test]
@@ -107,13 +136,20 @@ async fn what_may_not_follow_is_refused_before_anybody_signs_it() {
         assert!(!out.exists(), "nothing is written");
     };
     refused(&["--quorum", "2"], "quorum");
-    refused(&["--pepper", word(&consortium.path("pepper.key"))], "pepper");
+    refused(
+        &["--pepper", word(&consortium.path("pepper.key"))],
+        "pepper",
+    );
     refused(&["--remove", "eris"], "does not name member eris");
     refused(&["--retire", "acme/9"], "does not name feed acme/9");
     let (_, key) = consortium.enrol("nobody");
     refused(&["--trustee", &format!("acme/2=bolt:{key}")], "trustee");
     refused(&["--resolves"], "no conflicting versions");
-    consortium.amend(acme, &["--effective-from", "+10m"], &["acme", "bolt", "cato"]);
+    consortium.amend(
+        acme,
+        &["--effective-from", "+10m"],
+        &["acme", "bolt", "cato"],
+    );
     refused(&["--effective-from", "+1m"], "effective_from");
     refused(&["--effective-from", "2026-01-01T00:00:00Z"], "has passed");
 }
@@ -124,19 +160,31 @@ async fn no_version_holds_from_before_it_was_issued_and_none_is_late_unless_that
     let acme = &consortium.nodes[0];
     let api = acme.api();
     let (document, proposed) = consortium.propose(acme, &["--effective-from", "+0s"]);
-    let signatures: Vec<_> =
-        ["acme", "bolt", "cato"].map(|member| consortium.sign(&document, member)).into();
+    let signatures: Vec<_> = ["acme", "bolt", "cato"]
+        .map(|member| consortium.sign(&document, member))
+        .into();
     // Its time has come: who signs or applies it must mean it.
     let out = consortium.path("late.sig");
     let key = consortium.signing_key("governance", "dune");
     let sign = ["--member", "dune", "--key", word(&key), "--out", word(&out)];
     let sign = [&["charter", "sign", word(&document)][..], &sign].concat();
     let signature = word(&signatures[0]);
-    let apply = ["charter", "apply", word(&document), "--node", &api, "--signature", signature];
+    let apply = [
+        "charter",
+        "apply",
+        word(&document),
+        "--node",
+        &api,
+        "--signature",
+        signature,
+    ];
     for words in [&sign[..], &apply] {
         let late = say(words);
         assert_eq!(late.code, Some(3), "{late:?}");
-        assert!(late.stderr.contains("has passed") && late.stderr.contains("--late"), "{late:?}");
+        assert!(
+            late.stderr.contains("has passed") && late.stderr.contains("--late"),
+            "{late:?}"
+        );
     }
     assert!(!out.exists(), "nothing is written");
 
@@ -161,26 +209,45 @@ async fn no_version_holds_from_before_it_was_issued_and_none_is_late_unless_that
         "--late",
     ]);
     assert_eq!(refused.code, Some(3), "{refused:?}");
-    assert!(refused.stderr.contains("expected a time not before issued_at"), "{refused:?}");
+    assert!(
+        refused
+            .stderr
+            .contains("expected a time not before issued_at"),
+        "{refused:?}"
+    );
     let request = interlock_wire::v1::ApplyCharterRequest {
         document: earlier.into_bytes(),
         signatures: Vec::new(),
     };
     let refused = acme.governance().await.apply_charter(request).await;
     let refused = refused.expect_err("whoever has signed it");
-    assert!(refused.message().contains("expected a time not before issued_at"), "{refused:?}");
+    assert!(
+        refused
+            .message()
+            .contains("expected a time not before issued_at"),
+        "{refused:?}"
+    );
     assert_eq!(acme.status().await.charter_version, 1);
 
     let applied = apply_signed(acme, &document, &signatures);
-    assert_eq!((applied.code, &applied.json["holds"]), (Some(0), &true.into()), "{applied:?}");
+    assert_eq!(
+        (applied.code, &applied.json["holds"]),
+        (Some(0), &true.into()),
+        "{applied:?}"
+    );
     let shown = said(&["charter", "show", "--node", &api]);
-    assert_eq!(shown["issued_at"], shown["effective_from"], "at once is the earliest");
+    assert_eq!(
+        shown["issued_at"], shown["effective_from"],
+        "at once is the earliest"
+    );
 }
 
 #[tokio::test]
 async fn who_was_away_for_ten_versions_or_lost_its_disk_has_the_whole_chain() {
     let mut consortium = Consortium::start_governed(&FOUR, 4).await;
-    consortium.nodes[2].raise(flag(tag(3), Severity::High)).await;
+    consortium.nodes[2]
+        .raise(flag(tag(3), Severity::High))
+        .await;
     consortium.agreed().await;
     for away in [2, 3] {
         consortium.nodes[away].terminate().await;
@@ -200,7 +267,12 @@ async fn who_was_away_for_ten_versions_or_lost_its_disk_has_the_whole_chain() {
     consortium.agreed().await;
     for node in &consortium.nodes {
         let shown = said(&["charter", "show", "--node", &node.api()]);
-        assert_eq!(shown["versions"].as_array().map(Vec::len), Some(11), "at {}", node.name);
+        assert_eq!(
+            shown["versions"].as_array().map(Vec::len),
+            Some(11),
+            "at {}",
+            node.name
+        );
         assert_eq!(shown["disputes_a_day"], 19);
     }
     // It is on disk: nobody has to tell it again.
@@ -217,7 +289,9 @@ async fn who_was_away_for_ten_versions_or_lost_its_disk_has_the_whole_chain() {
 #[tokio::test]
 async fn rivals_take_everybody_back_and_the_version_that_names_both_forward() {
     let consortium = Consortium::start_governed(&FOUR, 4).await;
-    let [acme, bolt, ..] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, ..] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     let (one, _) = consortium.propose(acme, &["--limit", "disputes_a_day=7"]);
     let (other, _) = consortium.propose(acme, &["--limit", "disputes_a_day=8"]);
     // Two members sign both: else there would be no two quorums.
@@ -225,18 +299,32 @@ async fn rivals_take_everybody_back_and_the_version_that_names_both_forward() {
     assert_eq!(first.code, Some(0), "{first:?}");
     all_at(&everyone(&consortium), 2).await;
     let second = consortium.apply(bolt, &other, &["bolt", "cato", "dune"]);
-    assert_eq!((second.code, &second.json["newest"]), (Some(1), &serde_json::json!(2)));
-    assert!(second.json["refused"].to_string().contains("overtaken"), "{second:?}");
-    consortium.offer(bolt, &other, &["bolt", "cato", "dune"]).await;
+    assert_eq!(
+        (second.code, &second.json["newest"]),
+        (Some(1), &serde_json::json!(2))
+    );
+    assert!(
+        second.json["refused"].to_string().contains("overtaken"),
+        "{second:?}"
+    );
+    consortium
+        .offer(bolt, &other, &["bolt", "cato", "dune"])
+        .await;
     all_at(&everyone(&consortium), 1).await;
     for node in &consortium.nodes {
         eventually(&format!("{} knows both", node.name), async || {
             let rivals = node.status().await.charter_rivals.len();
-            (rivals == 2).then_some(()).ok_or_else(|| format!("{rivals} rivals"))
+            (rivals == 2)
+                .then_some(())
+                .ok_or_else(|| format!("{rivals} rivals"))
         })
         .await;
         let journal = node.journal_after("").await;
-        assert!(journal.iter().any(|entry| entry.kind == "CHARTER_FORKED"), "at {}", node.name);
+        assert!(
+            journal.iter().any(|entry| entry.kind == "CHARTER_FORKED"),
+            "at {}",
+            node.name
+        );
         let status = run(&["status", "--node", &node.api()]);
         assert!(status.starts_with("CHARTER FORK"), "{status}");
     }
@@ -261,24 +349,47 @@ async fn a_lost_governance_key_is_replaced_with_the_recovery_key() {
     let change = format!("dune={}", key.trim());
     let (document, _) = consortium.propose(acme, &["--governance-key", &change]);
     // Dune's old key is lost: the recovery key speaks for version 1, the new key for version 2.
-    let mut signatures: Vec<_> =
-        ["acme", "bolt"].iter().map(|member| consortium.sign(&document, member)).collect();
-    let (recovery, renewed) = (consortium.path("recovery.sig"), consortium.path("renewed.sig"));
+    let mut signatures: Vec<_> = ["acme", "bolt"]
+        .iter()
+        .map(|member| consortium.sign(&document, member))
+        .collect();
+    let (recovery, renewed) = (
+        consortium.path("recovery.sig"),
+        consortium.path("renewed.sig"),
+    );
     let sign = ["charter", "sign", word(&document), "--member", "dune"];
     let old_key = consortium.signing_key("recovery", "dune");
-    let by_recovery = ["--recovery", "--key", word(&old_key), "--out", word(&recovery)];
+    let by_recovery = [
+        "--recovery",
+        "--key",
+        word(&old_key),
+        "--out",
+        word(&recovery),
+    ];
     said(&[&sign[..], &by_recovery].concat());
     signatures.push(recovery.clone());
     let half = apply_signed(acme, &document, &signatures);
     assert_eq!(half.code, Some(1), "{half:?}");
     let signed = serde_json::json!(["acme", "bolt", "dune"]);
     assert_eq!(half.json["signed"][0]["signed"], signed);
-    assert_eq!(half.json["signed"][1]["signed"], serde_json::json!(["acme", "bolt"]));
+    assert_eq!(
+        half.json["signed"][1]["signed"],
+        serde_json::json!(["acme", "bolt"])
+    );
     let new_key = new.join("governance.key");
-    said(&[&sign[..], &["--key", word(&new_key), "--out", word(&renewed)]].concat());
+    said(
+        &[
+            &sign[..],
+            &["--key", word(&new_key), "--out", word(&renewed)],
+        ]
+        .concat(),
+    );
     signatures.push(renewed);
     let whole = apply_signed(acme, &document, &signatures);
-    assert_eq!((whole.code, &whole.json["signed"][1]["signed"]), (Some(0), &signed));
+    assert_eq!(
+        (whole.code, &whole.json["signed"][1]["signed"]),
+        (Some(0), &signed)
+    );
 }
 
 #[tokio::test]
@@ -289,11 +400,22 @@ async fn a_version_that_a_member_offers_needs_a_quorum_like_any_other() {
     let proposed = std::fs::read(&proposed).expect("the program wrote it");
     let me = acme.name.parse().expect("a member id");
     let transport = consortium.transport(&consortium.traitor());
-    for (document, refused) in [(proposed, "UNSIGNED"), (b"version = 2".to_vec(), "BAD_CHARTER")] {
-        let dialled = transport.dial(&acme.address, me).await.expect("it is a member");
-        let charter = Some(FetchChartersResponse { document, signatures: Vec::new() });
+    for (document, refused) in [
+        (proposed, "UNSIGNED"),
+        (b"version = 2".to_vec(), "BAD_CHARTER"),
+    ] {
+        let dialled = transport
+            .dial(&acme.address, me)
+            .await
+            .expect("it is a member");
+        let charter = Some(FetchChartersResponse {
+            document,
+            signatures: Vec::new(),
+        });
         let offer = tokio_stream::once(OfferChartersRequest { charter });
-        let offered = CharterOffersClient::new(dialled.channel).offer_charters(offer).await;
+        let offered = CharterOffersClient::new(dialled.channel)
+            .offer_charters(offer)
+            .await;
         assert_eq!(reason(&offered.expect_err("nobody signed it")), refused);
     }
     assert_eq!(acme.status().await.charter_version, 1);

@@ -9,11 +9,18 @@ use crate::tokens::{create, guarded};
 /// Runs a command, with a token unless that is empty. Returns its output or its error message.
 pub(crate) fn cli(node: &Node, token: &str, line: &str) -> Result<String, String> {
     let mut command = program();
-    command.args(line.split_whitespace()).current_dir(&node.home).env("INTERLOCK_NODE", node.api());
+    command
+        .args(line.split_whitespace())
+        .current_dir(&node.home)
+        .env("INTERLOCK_NODE", node.api());
     command.envs((!token.is_empty()).then_some(("INTERLOCK_TOKEN", token)));
     let output = command.output().expect("the program starts");
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
+    if output.status.success() {
+        Ok(text(&output.stdout))
+    } else {
+        Err(text(&output.stderr))
+    }
 }
 
 /// The JSON output of a command that must succeed.
@@ -23,7 +30,11 @@ pub(crate) fn json(node: &Node, line: &str) -> serde_json::Value {
 }
 
 pub(crate) async fn audit_log(node: &Node) -> Vec<v1::AuditEntry> {
-    let log = node.review().await.list_audit(v1::ListAuditRequest::default()).await;
+    let log = node
+        .review()
+        .await
+        .list_audit(v1::ListAuditRequest::default())
+        .await;
     log.expect("the node answers").into_inner().entries
 }
 
@@ -51,7 +62,9 @@ async fn actions_without_a_person_are_audited_under_the_account() {
     let user = &*user.map_or(format!("uid {uid}"), |user| user.name);
     let log = audit_log(acme).await;
     assert_eq!(
-        log.iter().map(|entry| (&*entry.act, &*entry.by)).collect::<Vec<_>>(),
+        log.iter()
+            .map(|entry| (&*entry.act, &*entry.by))
+            .collect::<Vec<_>>(),
         [
             ("TOKEN_CREATED", user),
             ("WITHDRAW", "desk"),

@@ -14,21 +14,40 @@ use crate::node::{Node, PROGRAM, program_at};
 const GUIDE: &str = include_str!("../../docs/guides/backup.md");
 
 fn run_job(node: &Node) -> Output {
-    let (_, section) = GUIDE.split_once("## Keep copies elsewhere").expect("the guide has it");
-    let job = section.split("```").nth(1).and_then(|it| it.strip_prefix("sh\n"));
+    let (_, section) = GUIDE
+        .split_once("## Keep copies elsewhere")
+        .expect("the guide has it");
+    let job = section
+        .split("```")
+        .nth(1)
+        .and_then(|it| it.strip_prefix("sh\n"));
     let job = job
         .expect("the section has a script")
         .replace("/var/lib/interlock/", "./")
         .replace("/mnt/", "mnt/");
-    let programs = Path::new(PROGRAM).parent().expect("the program is in a directory");
-    let path = format!("{}:{}", programs.display(), std::env::var("PATH").expect("it is set"));
+    let programs = Path::new(PROGRAM)
+        .parent()
+        .expect("the program is in a directory");
+    let path = format!(
+        "{}:{}",
+        programs.display(),
+        std::env::var("PATH").expect("it is set")
+    );
     let mut shell = program_at(Path::new("sh"));
-    shell.args(["-c", &job]).current_dir(&node.home).env("PATH", path);
-    shell.env("INTERLOCK_NODE", node.api()).output().expect("the shell starts")
+    shell
+        .args(["-c", &job])
+        .current_dir(&node.home)
+        .env("PATH", path);
+    shell
+        .env("INTERLOCK_NODE", node.api())
+        .output()
+        .expect("the shell starts")
 }
 
 fn count_files(directory: &Path) -> usize {
-    fs::read_dir(directory).expect("the directory exists").count()
+    fs::read_dir(directory)
+        .expect("the directory exists")
+        .count()
 }
 
 mod ci {
@@ -50,7 +69,10 @@ mod ci {
             fs::create_dir_all(directory).expect("the directory is writable");
         }
         crate::tokens::create(acme, "backend", &["--role", "lookup"]);
-        assert!(!run_job(acme).status.success(), "a new disk lacks copy-enabled");
+        assert!(
+            !run_job(acme).status.success(),
+            "a new disk lacks copy-enabled"
+        );
         assert_eq!((count_files(&logs), count_files(&keys)), (0, 0));
 
         fs::write(acme.path("copy-enabled"), "").expect("the directory is writable");
@@ -76,6 +98,9 @@ mod ci {
         acme.start();
         acme.answers().await;
         assert!(!run_job(acme).status.success(), "the node has lost data");
-        assert_eq!((count_files(&logs), keys.join("content-keys").exists()), (4, false));
+        assert_eq!(
+            (count_files(&logs), keys.join("content-keys").exists()),
+            (4, false)
+        );
     }
 }

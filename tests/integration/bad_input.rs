@@ -70,12 +70,19 @@ fn raise(change: impl FnOnce(&mut v1::FlagDraft)) -> Ask {
 }
 
 fn raw(id_type: v1::IdType, value: &str) -> v1::Subject {
-    let identifier = v1::RawIdentifier { id_type: id_type.into(), value: value.to_owned() };
-    v1::Subject { by: Some(By::Identifier(identifier)) }
+    let identifier = v1::RawIdentifier {
+        id_type: id_type.into(),
+        value: value.to_owned(),
+    };
+    v1::Subject {
+        by: Some(By::Identifier(identifier)),
+    }
 }
 
 fn short_tag() -> v1::Subject {
-    v1::Subject { by: Some(By::Tag(vec![9; 31])) }
+    v1::Subject {
+        by: Some(By::Tag(vec![9; 31])),
+    }
 }
 
 fn future() -> prost_types::Timestamp {
@@ -83,20 +90,51 @@ fn future() -> prost_types::Timestamp {
 }
 
 fn bad_flags() -> Vec<Case> {
-    let many = v1::RaiseFlagsRequest { flags: vec![good(); 1_001], ..Default::default() };
-    let second = v1::RaiseFlagsRequest {
-        flags: vec![good(), v1::FlagDraft { confidence: 0, ..good() }],
+    let many = v1::RaiseFlagsRequest {
+        flags: vec![good(); 1_001],
         ..Default::default()
     };
-    let long_key = v1::RaiseFlagsRequest { idempotency_key: "k".repeat(129), ..raising(good()) };
-    let broken = prost_types::Timestamp { seconds: 0, nanos: -1 };
+    let second = v1::RaiseFlagsRequest {
+        flags: vec![
+            good(),
+            v1::FlagDraft {
+                confidence: 0,
+                ..good()
+            },
+        ],
+        ..Default::default()
+    };
+    let long_key = v1::RaiseFlagsRequest {
+        idempotency_key: "k".repeat(129),
+        ..raising(good())
+    };
+    let broken = prost_types::Timestamp {
+        seconds: 0,
+        nanos: -1,
+    };
     vec![
-        ("no flags", Ask::Raise(v1::RaiseFlagsRequest::default()), Field("flags")),
+        (
+            "no flags",
+            Ask::Raise(v1::RaiseFlagsRequest::default()),
+            Field("flags"),
+        ),
         ("1001 flags", Ask::Raise(many), Field("flags")),
-        ("one bad flag of two", Ask::Raise(second), Field("flags[1].confidence")),
+        (
+            "one bad flag of two",
+            Ask::Raise(second),
+            Field("flags[1].confidence"),
+        ),
         ("a long key", Ask::Raise(long_key), Field("idempotency_key")),
-        ("no subject", raise(|it| it.subject = None), Field("flags[0].subject")),
-        ("a short tag", raise(|it| it.subject = Some(short_tag())), Field("flags[0].subject.tag")),
+        (
+            "no subject",
+            raise(|it| it.subject = None),
+            Field("flags[0].subject"),
+        ),
+        (
+            "a short tag",
+            raise(|it| it.subject = Some(short_tag())),
+            Field("flags[0].subject.tag"),
+        ),
         (
             "a wrong check digit",
             raise(|it| it.subject = Some(raw(v1::IdType::IdNumber, WRONG_ID))),
@@ -112,20 +150,56 @@ fn bad_flags() -> Vec<Case> {
             raise(|it| it.subject = Some(raw(v1::IdType::Device, WRONG_ID))),
             Field("flags[0].id_type"),
         ),
-        ("a tag of no kind", raise(|it| it.id_type = 0), Field("flags[0].id_type")),
-        ("no confidence", raise(|it| it.confidence = 0), Field("flags[0].confidence")),
-        ("confidence 101", raise(|it| it.confidence = 101), Field("flags[0].confidence")),
-        ("the future", raise(|it| it.observed_at = Some(future())), Field("flags[0].observed_at")),
-        ("no instant", raise(|it| it.observed_at = Some(broken)), Field("flags[0].observed_at")),
-        ("no reason", raise(|it| it.reason = 0), Field("flags[0].reason")),
-        ("an unknown reason", raise(|it| it.reason = 99), Field("flags[0].reason")),
-        ("no severity", raise(|it| it.severity = 0), Field("flags[0].severity")),
+        (
+            "a tag of no kind",
+            raise(|it| it.id_type = 0),
+            Field("flags[0].id_type"),
+        ),
+        (
+            "no confidence",
+            raise(|it| it.confidence = 0),
+            Field("flags[0].confidence"),
+        ),
+        (
+            "confidence 101",
+            raise(|it| it.confidence = 101),
+            Field("flags[0].confidence"),
+        ),
+        (
+            "the future",
+            raise(|it| it.observed_at = Some(future())),
+            Field("flags[0].observed_at"),
+        ),
+        (
+            "no instant",
+            raise(|it| it.observed_at = Some(broken)),
+            Field("flags[0].observed_at"),
+        ),
+        (
+            "no reason",
+            raise(|it| it.reason = 0),
+            Field("flags[0].reason"),
+        ),
+        (
+            "an unknown reason",
+            raise(|it| it.reason = 99),
+            Field("flags[0].reason"),
+        ),
+        (
+            "no severity",
+            raise(|it| it.severity = 0),
+            Field("flags[0].severity"),
+        ),
         (
             "a measure too far",
             raise(|it| it.applied_measure = 8),
             Field("flags[0].applied_measure"),
         ),
-        ("a measure below", raise(|it| it.applied_measure = -1), Field("flags[0].applied_measure")),
+        (
+            "a measure below",
+            raise(|it| it.applied_measure = -1),
+            Field("flags[0].applied_measure"),
+        ),
         (
             "a short digest",
             raise(|it| it.evidence_digest = vec![1; 31]),
@@ -136,8 +210,16 @@ fn bad_flags() -> Vec<Case> {
             raise(|it| it.derived_from = vec![vec![1; 31]]),
             Field("flags[0].derived_from[0]"),
         ),
-        ("17 sources", raise(|it| it.derived_from = vec![vec![1; 32]; 17]), Field("flags[0]")),
-        ("a long rule version", raise(|it| it.rule_version = "v".repeat(65)), Field("flags[0]")),
+        (
+            "17 sources",
+            raise(|it| it.derived_from = vec![vec![1; 32]; 17]),
+            Field("flags[0]"),
+        ),
+        (
+            "a long rule version",
+            raise(|it| it.rule_version = "v".repeat(65)),
+            Field("flags[0]"),
+        ),
         (
             "a case with a line end",
             raise(|it| "a\nb".clone_into(&mut it.case_ref)),
@@ -159,7 +241,11 @@ fn bad_statements(own: StatementId, others: StatementId) -> Vec<Case> {
         })
     };
     let dispute = |flag: Vec<u8>| {
-        Ask::Dispute(v1::OpenDisputeRequest { flag, idempotency_key: key(), ..Default::default() })
+        Ask::Dispute(v1::OpenDisputeRequest {
+            flag,
+            idempotency_key: key(),
+            ..Default::default()
+        })
     };
     let resolve = |flag: Vec<u8>, outcome| {
         Ask::Resolve(v1::ResolveDisputeRequest {
@@ -169,20 +255,51 @@ fn bad_statements(own: StatementId, others: StatementId) -> Vec<Case> {
             ..Default::default()
         })
     };
-    let recall = v1::RecallRequest { cause: error(), ..Default::default() };
-    let overdue = v1::RecallRequest { reason: v1::Reason::Overdue.into(), ..Default::default() };
+    let recall = v1::RecallRequest {
+        cause: error(),
+        ..Default::default()
+    };
+    let overdue = v1::RecallRequest {
+        reason: v1::Reason::Overdue.into(),
+        ..Default::default()
+    };
     let from = Some(timestamp(interlock_record::Time::MIN));
-    let unknown_reason = v1::RecallRequest { from, reason: 99, ..recall.clone() };
+    let unknown_reason = v1::RecallRequest {
+        from,
+        reason: 99,
+        ..recall.clone()
+    };
     let rule = "r".to_owned();
-    let also_unknown = v1::RecallRequest { rule_version: rule, reason: -1, ..recall.clone() };
+    let also_unknown = v1::RecallRequest {
+        rule_version: rule,
+        reason: -1,
+        ..recall.clone()
+    };
     let rejected = v1::Outcome::Rejected.into();
     let subject = || Some(subject(tag(9)));
-    let cure = v1::RaiseCureRequest { subject: subject(), ..Default::default() };
-    let receipt = v1::ReportReceiptRequest { subject: subject(), ..Default::default() };
-    let many = v1::ReportReceiptRequest { caused_by: vec![unknown(); 17], ..receipt.clone() };
+    let cure = v1::RaiseCureRequest {
+        subject: subject(),
+        ..Default::default()
+    };
+    let receipt = v1::ReportReceiptRequest {
+        subject: subject(),
+        ..Default::default()
+    };
+    let many = v1::ReportReceiptRequest {
+        caused_by: vec![unknown(); 17],
+        ..receipt.clone()
+    };
     vec![
-        ("withdrawing nothing", withdraw(Vec::new(), error()), Field("statement")),
-        ("withdrawing for nothing", withdraw(own.0.to_vec(), 0), Field("cause")),
+        (
+            "withdrawing nothing",
+            withdraw(Vec::new(), error()),
+            Field("statement"),
+        ),
+        (
+            "withdrawing for nothing",
+            withdraw(own.0.to_vec(), 0),
+            Field("cause"),
+        ),
         (
             "withdrawing the unknown",
             withdraw(unknown(), error()),
@@ -194,17 +311,37 @@ fn bad_statements(own: StatementId, others: StatementId) -> Vec<Case> {
             For(Code::PermissionDenied, "NOT_ENTITLED"),
         ),
         ("recalling anything", Ask::Recall(recall), Field("from")),
-        ("recalling for nothing", Ask::Recall(overdue), Field("cause")),
-        ("recalling an unknown reason", Ask::Recall(unknown_reason), Field("reason")),
-        ("recalling a reason below", Ask::Recall(also_unknown), Field("reason")),
+        (
+            "recalling for nothing",
+            Ask::Recall(overdue),
+            Field("cause"),
+        ),
+        (
+            "recalling an unknown reason",
+            Ask::Recall(unknown_reason),
+            Field("reason"),
+        ),
+        (
+            "recalling a reason below",
+            Ask::Recall(also_unknown),
+            Field("reason"),
+        ),
         ("disputing a short id", dispute(vec![1; 31]), Field("flag")),
-        ("disputing the unknown", dispute(unknown()), For(Code::NotFound, "UNKNOWN_STATEMENT")),
+        (
+            "disputing the unknown",
+            dispute(unknown()),
+            For(Code::NotFound, "UNKNOWN_STATEMENT"),
+        ),
         (
             "disputing one's own",
             dispute(own.0.to_vec()),
             For(Code::PermissionDenied, "NOT_ENTITLED"),
         ),
-        ("resolving without outcome", resolve(own.0.to_vec(), 0), Field("outcome")),
+        (
+            "resolving without outcome",
+            resolve(own.0.to_vec(), 0),
+            Field("outcome"),
+        ),
         (
             "resolving another's",
             resolve(others.0.to_vec(), rejected),
@@ -218,26 +355,58 @@ fn bad_statements(own: StatementId, others: StatementId) -> Vec<Case> {
         ),
         (
             "a receipt of no measure",
-            Ask::Receipt(v1::ReportReceiptRequest { measure: 8, ..receipt }),
+            Ask::Receipt(v1::ReportReceiptRequest {
+                measure: 8,
+                ..receipt
+            }),
             Field("measure"),
         ),
-        ("a receipt for 17 flags", Ask::Receipt(many), Field("caused_by")),
+        (
+            "a receipt for 17 flags",
+            Ask::Receipt(many),
+            Field("caused_by"),
+        ),
     ]
 }
 
 fn bad_questions(cursor: &str) -> Vec<Case> {
-    let lookup = |subjects| Ask::Lookup(v1::LookupRequest { subjects, ..Default::default() });
-    let watch =
-        |cursor: String| Ask::Watch(v1::WatchDecisionsRequest { cursor, ..Default::default() });
+    let lookup = |subjects| {
+        Ask::Lookup(v1::LookupRequest {
+            subjects,
+            ..Default::default()
+        })
+    };
+    let watch = |cursor: String| {
+        Ask::Watch(v1::WatchDecisionsRequest {
+            cursor,
+            ..Default::default()
+        })
+    };
     let (store, number) = cursor.rsplit_once('.').expect("a cursor");
     let ahead = format!("{store}.{}", number.parse::<u64>().expect("a number") + 1);
     let other = format!("{}.1", "00".repeat(store.len() / 2));
-    let explain = v1::ExplainRequest { subject: Some(short_tag()), at: None, ..Default::default() };
-    let list = v1::ListFlagsRequest { limit: 1_001, ..Default::default() };
-    let grave = v1::WatchDecisionsRequest { at_least: 8, ..Default::default() };
-    let nowhere = v1::WatchDecisionsRequest { start: 3, ..Default::default() };
+    let explain = v1::ExplainRequest {
+        subject: Some(short_tag()),
+        at: None,
+        ..Default::default()
+    };
+    let list = v1::ListFlagsRequest {
+        limit: 1_001,
+        ..Default::default()
+    };
+    let grave = v1::WatchDecisionsRequest {
+        at_least: 8,
+        ..Default::default()
+    };
+    let nowhere = v1::WatchDecisionsRequest {
+        start: 3,
+        ..Default::default()
+    };
     let many = vec![subject(tag(9)); 1_001];
-    let watch_many = v1::WatchDecisionsRequest { subjects: many.clone(), ..Default::default() };
+    let watch_many = v1::WatchDecisionsRequest {
+        subjects: many.clone(),
+        ..Default::default()
+    };
     vec![
         ("looking nobody up", lookup(Vec::new()), Field("subjects")),
         ("looking 1001 up", lookup(many), Field("subjects")),
@@ -251,19 +420,35 @@ fn bad_questions(cursor: &str) -> Vec<Case> {
             lookup(vec![raw(v1::IdType::IdNumber, WRONG_ID); 1_000]),
             Field("subjects[0].identifier.value"),
         ),
-        ("explaining a short tag", Ask::Explain(explain), Field("subject.tag")),
+        (
+            "explaining a short tag",
+            Ask::Explain(explain),
+            Field("subject.tag"),
+        ),
         ("listing 1001", Ask::List(list), Field("limit")),
         ("watching 1001", Ask::Watch(watch_many), Field("subjects")),
         ("watching no measure", Ask::Watch(grave), Field("at_least")),
         ("watching from nowhere", Ask::Watch(nowhere), Field("start")),
-        ("no cursor at all", watch("7".to_owned()), For(Code::InvalidArgument, "BAD_CURSOR")),
-        ("half a cursor", watch(format!("{store}.")), For(Code::InvalidArgument, "BAD_CURSOR")),
+        (
+            "no cursor at all",
+            watch("7".to_owned()),
+            For(Code::InvalidArgument, "BAD_CURSOR"),
+        ),
+        (
+            "half a cursor",
+            watch(format!("{store}.")),
+            For(Code::InvalidArgument, "BAD_CURSOR"),
+        ),
         (
             "a cursor of another store",
             watch(other),
             For(Code::FailedPrecondition, "CURSOR_OF_OTHER_STORE"),
         ),
-        ("a cursor of the future", watch(ahead), For(Code::OutOfRange, "CURSOR_IN_FUTURE")),
+        (
+            "a cursor of the future",
+            watch(ahead),
+            For(Code::OutOfRange, "CURSOR_IN_FUTURE"),
+        ),
     ]
 }
 
@@ -271,11 +456,18 @@ fn check(what: &str, status: &Status, expected: &Refused) -> Result<(), String> 
     let details = status.get_error_details();
     let fields: Vec<&str> = details
         .bad_request()
-        .map(|bad| bad.field_violations.iter().map(|it| it.field.as_str()).collect())
+        .map(|bad| {
+            bad.field_violations
+                .iter()
+                .map(|it| it.field.as_str())
+                .collect()
+        })
         .unwrap_or_default();
     let (code, reason) = (status.code(), reason(status));
     let all = [status.message().as_bytes(), status.details()].concat();
-    let has_identifier = all.windows(WRONG_ID.len()).any(|part| part == WRONG_ID.as_bytes());
+    let has_identifier = all
+        .windows(WRONG_ID.len())
+        .any(|part| part == WRONG_ID.as_bytes());
     let right = match expected {
         Field(field) => {
             code == Code::InvalidArgument && reason == "BAD_REQUEST" && fields.contains(field)
@@ -285,18 +477,24 @@ fn check(what: &str, status: &Status, expected: &Refused) -> Result<(), String> 
     if right && !has_identifier {
         return Ok(());
     }
-    Err(format!("{what}: {code:?} {reason} {fields:?} {:?}", status.message()))
+    Err(format!(
+        "{what}: {code:?} {reason} {fields:?} {:?}",
+        status.message()
+    ))
 }
 
 #[tokio::test]
 async fn bad_input_is_refused_by_name_and_changes_nothing() {
     let consortium = Consortium::start(&["acme", "bolt"], 2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two members") };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        unreachable!("two members")
+    };
     let (own, _) = acme.raise(flag(tag(1), Severity::Medium)).await;
     let (others, _) = bolt.raise(flag(tag(1), Severity::Medium)).await;
     consortium.agreed().await;
     // Two MEDIUM flags make a REVIEW; once that is in force the journal stands still.
-    acme.told(tag(1), v1::DecisionChange::Effective, v1::Measure::Review).await;
+    acme.told(tag(1), v1::DecisionChange::Effective, v1::Measure::Review)
+        .await;
     let before = acme.state().await;
     let cursor = acme.status().await.cursor;
 

@@ -38,7 +38,11 @@ async fn raise(node: &Node, customers: std::ops::Range<u16>, batch: usize, rule:
             idempotency_key: String::new(),
             ..Default::default()
         };
-        node.platform().await.raise_flags(request).await.expect("good flags are raised");
+        node.platform()
+            .await
+            .raise_flags(request)
+            .await
+            .expect("good flags are raised");
     }
 }
 
@@ -47,9 +51,17 @@ type Verdict = (Measure, Measure, Option<prost_types::Timestamp>);
 
 /// What a node says of every customer.
 async fn verdicts(node: &Node) -> Vec<Verdict> {
-    let subjects = (0..CUSTOMERS).map(|number| subject(customer(number))).collect();
-    let answer =
-        node.platform().await.lookup(v1::LookupRequest { subjects, ..Default::default() }).await;
+    let subjects = (0..CUSTOMERS)
+        .map(|number| subject(customer(number)))
+        .collect();
+    let answer = node
+        .platform()
+        .await
+        .lookup(v1::LookupRequest {
+            subjects,
+            ..Default::default()
+        })
+        .await;
     let decisions = answer.expect("it answers").into_inner().decisions;
     decisions
         .into_iter()
@@ -61,7 +73,10 @@ async fn verdicts(node: &Node) -> Vec<Verdict> {
 /// How many customers a node has locked, and has locked in force.
 fn locked(verdicts: &[Verdict]) -> (usize, usize) {
     let count = |what: fn(&Verdict) -> Measure| {
-        verdicts.iter().filter(|verdict| what(verdict) >= Measure::Lock).count()
+        verdicts
+            .iter()
+            .filter(|verdict| what(verdict) >= Measure::Lock)
+            .count()
     };
     (count(|verdict| verdict.0), count(|verdict| verdict.1))
 }
@@ -71,7 +86,9 @@ async fn all_lock(nodes: &[Node], expected: usize) {
     for node in nodes {
         eventually(&format!("{} locks {expected}", node.name), async || {
             let saw = locked(&verdicts(node).await);
-            (saw == (expected, expected)).then_some(()).ok_or_else(|| format!("{saw:?} locked"))
+            (saw == (expected, expected))
+                .then_some(())
+                .ok_or_else(|| format!("{saw:?} locked"))
         })
         .await;
     }
@@ -82,7 +99,10 @@ async fn all_as_before(nodes: &[Node], before: &[Verdict]) {
     for node in nodes {
         eventually(&format!("{} decides as before", node.name), async || {
             let now = verdicts(node).await;
-            let other = now.iter().zip(before).position(|(now, before)| now != before);
+            let other = now
+                .iter()
+                .zip(before)
+                .position(|(now, before)| now != before);
             other.map_or(Ok(()), |number| Err(format!("{number}: {:?}", now[number])))
         })
         .await;
@@ -93,13 +113,20 @@ async fn all_as_before(nodes: &[Node], before: &[Verdict]) {
 fn held(node: &Node) -> Vec<u64> {
     let held = said(&["held", "--member", "acme", "--node", &node.api()]);
     let records = held["records"].as_array().expect("a list");
-    records.iter().map(|record| record["sequence"].as_u64().expect("a number")).collect()
+    records
+        .iter()
+        .map(|record| record["sequence"].as_u64().expect("a number"))
+        .collect()
 }
 
 /// All changes of what is announced for a customer, past and planned.
 async fn transitions(node: &Node, number: u16) -> Vec<v1::Transition> {
     let subject = Some(subject(customer(number)));
-    let request = v1::ExplainRequest { subject, at: None, ..Default::default() };
+    let request = v1::ExplainRequest {
+        subject,
+        at: None,
+        ..Default::default()
+    };
     let explained = node.platform().await.explain(request).await;
     explained.expect("it answers").into_inner().transitions
 }
@@ -110,7 +137,11 @@ async fn recall(node: &Node, rule: &str) {
         cause: v1::WithdrawCause::SystemFault.into(),
         ..Default::default()
     };
-    node.platform().await.recall(request).await.expect("its own flags");
+    node.platform()
+        .await
+        .recall(request)
+        .await
+        .expect("its own flags");
 }
 
 #[tokio::test]
@@ -122,14 +153,18 @@ async fn a_fault_locks_nobody_beyond_the_quota_and_its_recall_leaves_no_trace() 
     let consortium = Consortium::found_governed(&["acme", "bolt", "cato", "dune"], quota);
     let consortium = consortium.run(4).await;
     let nodes = &consortium.nodes;
-    let [acme, bolt, cato, _] = &nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &nodes[..] else {
+        unreachable!("four")
+    };
     // Bolt has something against everybody: one more witness is a lock.
     raise(bolt, 0..CUSTOMERS, 250, "").await;
     for node in nodes {
         eventually("everybody is reviewed", async || {
             let reviewed = |verdict: &&Verdict| verdict.1 == Measure::Review;
             let reviewed = verdicts(node).await.iter().filter(reviewed).count();
-            (reviewed == usize::from(CUSTOMERS)).then_some(()).ok_or_else(|| reviewed.to_string())
+            (reviewed == usize::from(CUSTOMERS))
+                .then_some(())
+                .ok_or_else(|| reviewed.to_string())
         })
         .await;
     }
@@ -142,10 +177,24 @@ async fn a_fault_locks_nobody_beyond_the_quota_and_its_recall_leaves_no_trace() 
     all_lock(nodes, QUOTA).await;
     consortium.agreed().await;
     for node in nodes {
-        assert_eq!(locked(&verdicts(node).await), (QUOTA, QUOTA), "at {}", node.name);
-        assert_eq!(held(node).len(), (usize::from(FLAGGED) - QUOTA) / BATCH, "at {}", node.name);
+        assert_eq!(
+            locked(&verdicts(node).await),
+            (QUOTA, QUOTA),
+            "at {}",
+            node.name
+        );
+        assert_eq!(
+            held(node).len(),
+            (usize::from(FLAGGED) - QUOTA) / BATCH,
+            "at {}",
+            node.name
+        );
         let journal = node.journal_after("").await;
-        assert!(journal.iter().any(|entry| entry.kind == "BREAKER_TRIPPED"), "at {}", node.name);
+        assert!(
+            journal.iter().any(|entry| entry.kind == "BREAKER_TRIPPED"),
+            "at {}",
+            node.name
+        );
         assert!(node.status().await.held_records > 0);
     }
     recall(acme, "fault-1").await;
@@ -158,15 +207,38 @@ async fn a_fault_locks_nobody_beyond_the_quota_and_its_recall_leaves_no_trace() 
     // Once more, and this time others believe it: two groups release what is held.
     raise(acme, 0..FLAGGED, BATCH, "fault-2").await;
     consortium.agreed().await;
-    let releasing: Vec<u64> = held(bolt).into_iter().take(usize::from(FLAGGED) / BATCH).collect();
-    assert_eq!(locked(&verdicts(cato).await), (0, 0), "the window is still full");
+    let releasing: Vec<u64> = held(bolt)
+        .into_iter()
+        .take(usize::from(FLAGGED) / BATCH)
+        .collect();
+    assert_eq!(
+        locked(&verdicts(cato).await),
+        (0, 0),
+        "the window is still full"
+    );
     for sequence in &releasing {
-        said(&["release", "acme/1", &sequence.to_string(), "--node", &bolt.api()]);
+        said(&[
+            "release",
+            "acme/1",
+            &sequence.to_string(),
+            "--node",
+            &bolt.api(),
+        ]);
     }
     alike(&[acme, bolt, cato]).await;
-    assert_eq!(locked(&verdicts(cato).await), (0, 0), "one group is not enough");
+    assert_eq!(
+        locked(&verdicts(cato).await),
+        (0, 0),
+        "one group is not enough"
+    );
     for sequence in &releasing {
-        said(&["release", "acme/1", &sequence.to_string(), "--node", &cato.api()]);
+        said(&[
+            "release",
+            "acme/1",
+            &sequence.to_string(),
+            "--node",
+            &cato.api(),
+        ]);
     }
     all_lock(nodes, usize::from(FLAGGED)).await;
     recall(acme, "fault-2").await;
@@ -185,7 +257,12 @@ async fn nothing_of_acme_counts(node: &Node) {
             at: None,
             ..Default::default()
         };
-        let explained = node.platform().await.explain(request).await.expect("it answers");
+        let explained = node
+            .platform()
+            .await
+            .explain(request)
+            .await
+            .expect("it answers");
         let flags = explained.into_inner().flags;
         let acme = flags.iter().filter(|account| account.issuer == "acme");
         let points: u64 = acme.map(|account| account.points).sum();
@@ -198,7 +275,9 @@ async fn a_one_time_allowance_lets_a_backlog_pass_and_no_more() {
     let members = ["acme", "bolt", "cato"];
     let consortium = Consortium::found_governed(&members, |_| format!(",quota={QUOTA}/10m"));
     let consortium = consortium.run(3).await;
-    let [acme, bolt, cato] = &consortium.nodes[..] else { unreachable!("three") };
+    let [acme, bolt, cato] = &consortium.nodes[..] else {
+        unreachable!("three")
+    };
     let allow = format!("acme/1={FLAGGED}:+0s:+1h");
     let words = ["--allow", &allow, "--effective-from", "+1s"];
     let from = consortium.amend(bolt, &words, &members[..2]);
@@ -215,7 +294,13 @@ async fn a_one_time_allowance_lets_a_backlog_pass_and_no_more() {
     for node in [acme, bolt, cato] {
         assert_eq!(held(node), [] as [u64; 0], "at {}", node.name);
     }
-    raise(acme, FLAGGED + quota..FLAGGED + quota + 1, 1, "one too many").await;
+    raise(
+        acme,
+        FLAGGED + quota..FLAGGED + quota + 1,
+        1,
+        "one too many",
+    )
+    .await;
     consortium.agreed().await;
     for node in [acme, bolt, cato] {
         assert_eq!(held(node).len(), 1, "at {}", node.name);

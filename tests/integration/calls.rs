@@ -14,7 +14,9 @@ pub(crate) fn tag(number: u8) -> SubjectTag {
 
 /// The subject as requests name it.
 pub(crate) fn subject(tag: SubjectTag) -> v1::Subject {
-    v1::Subject { by: Some(By::Tag(tag.0.to_vec())) }
+    v1::Subject {
+        by: Some(By::Tag(tag.0.to_vec())),
+    }
 }
 
 /// A flag of this severity for being overdue, whose member would lock.
@@ -66,9 +68,21 @@ impl Node {
 
     /// The consortium's decision as this node has it.
     pub(crate) async fn decision(&self, tag: SubjectTag) -> v1::Decision {
-        let request = v1::LookupRequest { subjects: vec![subject(tag)], ..Default::default() };
-        let answer = self.platform().await.lookup(request).await.expect("it answers").into_inner();
-        answer.decisions[0].consortium.clone().expect("it is always given")
+        let request = v1::LookupRequest {
+            subjects: vec![subject(tag)],
+            ..Default::default()
+        };
+        let answer = self
+            .platform()
+            .await
+            .lookup(request)
+            .await
+            .expect("it answers")
+            .into_inner();
+        answer.decisions[0]
+            .consortium
+            .clone()
+            .expect("it is always given")
     }
 
     /// All that its journal has after a cursor; asserts that the numbers go on without a gap.
@@ -76,14 +90,32 @@ impl Node {
         let end = self.status().await.journal;
         let first = match cursor {
             "" => 1,
-            cursor => cursor.rsplit_once('.').expect("a cursor").1.parse::<u64>().expect("one") + 1,
+            cursor => {
+                cursor
+                    .rsplit_once('.')
+                    .expect("a cursor")
+                    .1
+                    .parse::<u64>()
+                    .expect("one")
+                    + 1
+            }
         };
-        let request = v1::WatchJournalRequest { cursor: cursor.to_owned(), ..Default::default() };
-        let mut watch = self.operator().await.watch_journal(request).await.expect("it answers");
+        let request = v1::WatchJournalRequest {
+            cursor: cursor.to_owned(),
+            ..Default::default()
+        };
+        let mut watch = self
+            .operator()
+            .await
+            .watch_journal(request)
+            .await
+            .expect("it answers");
         let mut entries = Vec::new();
         for number in first..=end {
             let entry = soon("a journal entry", watch.get_mut().message()).await;
-            let entry = entry.expect("the stream goes on").expect("the stream goes on");
+            let entry = entry
+                .expect("the stream goes on")
+                .expect("the stream goes on");
             assert_eq!(entry.number, number, "neither a gap nor a repeat");
             entries.push(entry);
         }
@@ -100,8 +132,10 @@ impl Node {
         let what = format!("{} tells {change:?} {to:?}", self.name);
         eventually(&what, async || {
             let events = self.all_events(tag).await;
-            let found =
-                events.iter().rev().find(|event| event.change() == change && event.to() == to);
+            let found = events
+                .iter()
+                .rev()
+                .find(|event| event.change() == change && event.to() == to);
             found.cloned().ok_or_else(|| format!("{events:?}"))
         })
         .await
@@ -127,12 +161,19 @@ impl Node {
         assert_eq!(at.number(), 0, "it begins where it was asked to");
         // Another subject's entry may be the journal's last: what was told before the status was
         // asked for is read without waiting for more, up to the last decision on this subject.
-        let last = self.journal_after("").await.into_iter().rev().find(|entry| {
-            entry.kind.starts_with("DECISION_") && entry.detail.contains(&tag.to_string())
-        });
+        let last = self
+            .journal_after("")
+            .await
+            .into_iter()
+            .rev()
+            .find(|entry| {
+                entry.kind.starts_with("DECISION_") && entry.detail.contains(&tag.to_string())
+            });
         let mut events = Vec::new();
         while last.as_ref().is_some_and(|last| {
-            events.last().is_none_or(|event: &v1::DecisionEvent| event.number < last.number)
+            events
+                .last()
+                .is_none_or(|event: &v1::DecisionEvent| event.number < last.number)
         }) {
             events.push(watch.event().await);
         }
@@ -151,13 +192,18 @@ impl Node {
         /// Fewer than the streams that a node allows on a connection.
         const ON_A_CONNECTION: usize = 50;
         let start = v1::WatchStart::Tail.into();
-        let request = v1::WatchDecisionsRequest { start, ..Default::default() };
+        let request = v1::WatchDecisionsRequest {
+            start,
+            ..Default::default()
+        };
         let mut watches = Vec::new();
         while watches.len() < times {
             let client = self.platform().await;
             for _ in 0..ON_A_CONNECTION.min(times - watches.len()) {
                 let watch = client.clone().watch_decisions(request.clone()).await;
-                watches.push(Watching { stream: watch.expect("it answers").into_inner() });
+                watches.push(Watching {
+                    stream: watch.expect("it answers").into_inner(),
+                });
             }
         }
         watches
@@ -168,8 +214,15 @@ impl Node {
         &self,
         request: v1::WatchDecisionsRequest,
     ) -> (Watching, Vec<v1::SubjectDecision>, CaughtUp) {
-        let answer = self.platform().await.watch_decisions(request).await.expect("it answers");
-        let mut watching = Watching { stream: answer.into_inner() };
+        let answer = self
+            .platform()
+            .await
+            .watch_decisions(request)
+            .await
+            .expect("it answers");
+        let mut watching = Watching {
+            stream: answer.into_inner(),
+        };
         let mut state = Vec::new();
         loop {
             let message = watching.message().await;
@@ -179,7 +232,10 @@ impl Node {
                     state.push(decision);
                 }
                 Kind::CaughtUp(end) => {
-                    let caught_up = CaughtUp { subjects: end.subjects, cursor: message.cursor };
+                    let caught_up = CaughtUp {
+                        subjects: end.subjects,
+                        cursor: message.cursor,
+                    };
                     return (watching, state, caught_up);
                 }
                 Kind::Event(event) => panic!("an event before the tail: {event:?}"),
@@ -197,7 +253,12 @@ pub(crate) struct CaughtUp {
 
 impl CaughtUp {
     fn number(&self) -> u64 {
-        self.cursor.rsplit_once('.').expect("a cursor").1.parse().expect("a cursor")
+        self.cursor
+            .rsplit_once('.')
+            .expect("a cursor")
+            .1
+            .parse()
+            .expect("a cursor")
     }
 }
 
@@ -209,7 +270,9 @@ pub(crate) struct Watching {
 impl Watching {
     async fn message(&mut self) -> v1::WatchDecisionsResponse {
         let message = soon("a message of a watch", self.stream.message()).await;
-        message.expect("the stream goes on").expect("the stream goes on")
+        message
+            .expect("the stream goes on")
+            .expect("the stream goes on")
     }
 
     /// The next event.

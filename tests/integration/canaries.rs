@@ -29,18 +29,31 @@ impl Canary {
     fn new(id_type: IdType, given: &str) -> Self {
         let normalised = normalise(id_type, given, id_type.since_rules()).expect("it validates");
         let normalised = normalised.reveal().to_owned();
-        Self { id_type: id_type.into(), given: given.to_owned(), normalised }
+        Self {
+            id_type: id_type.into(),
+            given: given.to_owned(),
+            normalised,
+        }
     }
 
     fn subject(&self) -> v1::Subject {
         let id_type = self.id_type.into();
-        let identifier = v1::RawIdentifier { id_type, value: self.given.clone() };
-        v1::Subject { by: Some(By::Identifier(identifier)) }
+        let identifier = v1::RawIdentifier {
+            id_type,
+            value: self.given.clone(),
+        };
+        v1::Subject {
+            by: Some(By::Identifier(identifier)),
+        }
     }
 
     fn flag(&self, severity: Severity) -> v1::FlagDraft {
         let subject = Some(self.subject());
-        v1::FlagDraft { subject, id_type: 0, ..flag(crate::calls::tag(0), severity) }
+        v1::FlagDraft {
+            subject,
+            id_type: 0,
+            ..flag(crate::calls::tag(0), severity)
+        }
     }
 }
 
@@ -62,7 +75,13 @@ fn needles() -> Vec<Vec<u8>> {
             needles.extend(forms(text));
         }
         // The part of a telephone number without its country's code is no less telling.
-        needles.extend(canary.normalised.strip_prefix("+86").into_iter().flat_map(forms));
+        needles.extend(
+            canary
+                .normalised
+                .strip_prefix("+86")
+                .into_iter()
+                .flat_map(forms),
+        );
     }
     needles.extend(forms(WRONG_ID));
     needles
@@ -81,13 +100,16 @@ impl Responses {
             Ok(answer) => panic!("{what} must be refused, got {answer:?}"),
             Err(status) => status,
         };
-        self.0.push((what.into(), status.message().as_bytes().to_vec()));
+        self.0
+            .push((what.into(), status.message().as_bytes().to_vec()));
         self.0.push((what.into(), status.details().to_vec()));
-        self.0.push((what.into(), format!("{status:?}").into_bytes()));
+        self.0
+            .push((what.into(), format!("{status:?}").into_bytes()));
     }
 
     fn answer(&mut self, what: &str, answer: &impl std::fmt::Debug) {
-        self.0.push((what.into(), format!("{answer:?}").into_bytes()));
+        self.0
+            .push((what.into(), format!("{answer:?}").into_bytes()));
     }
 }
 
@@ -124,9 +146,17 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
             idempotency_key: format!("key-{number}"),
             ..Default::default()
         };
-        let raised = platform.raise_flags(request.clone()).await.expect("it is right").into_inner();
+        let raised = platform
+            .raise_flags(request.clone())
+            .await
+            .expect("it is right")
+            .into_inner();
         told.answer("raise", &raised);
-        let again = platform.raise_flags(request).await.expect("it is right").into_inner();
+        let again = platform
+            .raise_flags(request)
+            .await
+            .expect("it is right")
+            .into_inner();
         assert!(again.repeated_request);
         let request = v1::CheckApplicationRequest {
             applicant: Some(v1::Applicant {
@@ -142,20 +172,42 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
         consortium.agreed().await;
         let subjects = vec![canary.subject()];
         let found = platform
-            .lookup(v1::LookupRequest { subjects: subjects.clone(), ..Default::default() })
+            .lookup(v1::LookupRequest {
+                subjects: subjects.clone(),
+                ..Default::default()
+            })
             .await;
         let found = found.expect("it is right").into_inner();
         told.answer("lookup", &found);
         let subject = interlock_record::SubjectTag::from_slice(&found.decisions[0].subject);
-        acme.told(subject.expect("a tag"), Effective, Measure::Lock).await;
-        let request =
-            v1::ExplainRequest { subject: Some(canary.subject()), at: None, ..Default::default() };
-        told.answer("explain", &platform.explain(request).await.expect("it is right"));
-        let request =
-            v1::ListFlagsRequest { subject: Some(canary.subject()), ..Default::default() };
-        told.answer("list", &platform.list_flags(request).await.expect("it is right"));
-        let request = v1::WatchDecisionsRequest { subjects, ..Default::default() };
-        let mut watch = platform.watch_decisions(request).await.expect("it is right").into_inner();
+        acme.told(subject.expect("a tag"), Effective, Measure::Lock)
+            .await;
+        let request = v1::ExplainRequest {
+            subject: Some(canary.subject()),
+            at: None,
+            ..Default::default()
+        };
+        told.answer(
+            "explain",
+            &platform.explain(request).await.expect("it is right"),
+        );
+        let request = v1::ListFlagsRequest {
+            subject: Some(canary.subject()),
+            ..Default::default()
+        };
+        told.answer(
+            "list",
+            &platform.list_flags(request).await.expect("it is right"),
+        );
+        let request = v1::WatchDecisionsRequest {
+            subjects,
+            ..Default::default()
+        };
+        let mut watch = platform
+            .watch_decisions(request)
+            .await
+            .expect("it is right")
+            .into_inner();
         told.answer("watch", &watch.message().await.expect("it is right"));
         let request = v1::ReportReceiptRequest {
             subject: Some(canary.subject()),
@@ -163,7 +215,10 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
             idempotency_key: format!("receipt-{number}"),
             ..Default::default()
         };
-        told.answer("receipt", &platform.report_receipt(request).await.expect("it is right"));
+        told.answer(
+            "receipt",
+            &platform.report_receipt(request).await.expect("it is right"),
+        );
         let request = v1::RaiseCureRequest {
             subject: Some(canary.subject()),
             kind: v1::CureKind::Repaid.into(),
@@ -171,9 +226,18 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
             case_ref: format!("C-{number}"),
             borrower: None,
         };
-        told.answer("cure", &platform.raise_cure(request).await.expect("it is right"));
-        let request = v1::OpenDisputeRequest { flag: other.0.0.to_vec(), ..Default::default() };
-        told.answer("dispute", &platform.open_dispute(request).await.expect("it is right"));
+        told.answer(
+            "cure",
+            &platform.raise_cure(request).await.expect("it is right"),
+        );
+        let request = v1::OpenDisputeRequest {
+            flag: other.0.0.to_vec(),
+            ..Default::default()
+        };
+        told.answer(
+            "dispute",
+            &platform.open_dispute(request).await.expect("it is right"),
+        );
         consortium.agreed().await;
         let request = v1::ResolveDisputeRequest {
             flag: other.0.0.to_vec(),
@@ -181,7 +245,10 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
             ..Default::default()
         };
         let mut others = bolt.platform().await;
-        told.answer("resolve", &others.resolve_dispute(request).await.expect("it is right"));
+        told.answer(
+            "resolve",
+            &others.resolve_dispute(request).await.expect("it is right"),
+        );
         let id = interlock_record::StatementId::from_slice(&raised.statements[0]).expect("an id");
         acme.withdraw(id).await;
     }
@@ -190,7 +257,10 @@ async fn everything_that_is_right(consortium: &Consortium, told: &mut Responses)
         cause: v1::WithdrawCause::SystemFault.into(),
         ..Default::default()
     };
-    told.answer("recall", &platform.recall(request).await.expect("it is right"));
+    told.answer(
+        "recall",
+        &platform.recall(request).await.expect("it is right"),
+    );
     told.answer("journal", &acme.journal_after("").await);
     told.answer("status", &acme.status().await);
     told.answer("peers", &acme.peers().await);
@@ -207,7 +277,10 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
             // it to whoever asks about the borrower, and nobody here asks about this one.
             let flag = flag(crate::calls::tag(77), Severity::High);
             let case_ref = format!("case of {}", text());
-            match platform.raise_flags(raising(v1::FlagDraft { case_ref, ..flag })).await {
+            match platform
+                .raise_flags(raising(v1::FlagDraft { case_ref, ..flag }))
+                .await
+            {
                 Ok(taken) if canary.id_type != v1::IdType::IdNumber => told.answer("case", &taken),
                 answer => told.refused("case_ref", answer),
             }
@@ -220,7 +293,10 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
         }
         let mut request = raising(canary.flag(Severity::High));
         request.flags[0].case_ref = format!("{}\n", text());
-        told.refused("a case with a line end", platform.raise_flags(request).await);
+        told.refused(
+            "a case with a line end",
+            platform.raise_flags(request).await,
+        );
         let mut request = raising(canary.flag(Severity::High));
         request.flags[0].rule_version = text().repeat(9);
         told.refused("a long rule version", platform.raise_flags(request).await);
@@ -236,16 +312,28 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
         let mut request = raising(canary.flag(Severity::High));
         request.flags[0].derived_from = vec![text().into_bytes()];
         told.refused("derived_from", platform.raise_flags(request).await);
-        let subject = v1::Subject { by: Some(By::Tag(text().into_bytes())) };
+        let subject = v1::Subject {
+            by: Some(By::Tag(text().into_bytes())),
+        };
         let subjects = vec![subject];
         told.refused(
             "a tag",
-            platform.lookup(v1::LookupRequest { subjects, ..Default::default() }).await,
+            platform
+                .lookup(v1::LookupRequest {
+                    subjects,
+                    ..Default::default()
+                })
+                .await,
         );
         let subjects = vec![canary.subject(); 1_001];
         told.refused(
             "too many",
-            platform.lookup(v1::LookupRequest { subjects, ..Default::default() }).await,
+            platform
+                .lookup(v1::LookupRequest {
+                    subjects,
+                    ..Default::default()
+                })
+                .await,
         );
         let request = v1::WithdrawRequest {
             statement: text().into_bytes(),
@@ -253,46 +341,83 @@ async fn everything_that_is_wrong(node: &Node, told: &mut Responses) {
             ..Default::default()
         };
         told.refused("a statement", platform.withdraw(request).await);
-        let request = v1::WatchDecisionsRequest { cursor: text(), ..Default::default() };
+        let request = v1::WatchDecisionsRequest {
+            cursor: text(),
+            ..Default::default()
+        };
         told.refused("a cursor", platform.watch_decisions(request).await);
-        let request =
-            v1::WatchJournalRequest { cursor: format!("{}.1", text()), ..Default::default() };
+        let request = v1::WatchJournalRequest {
+            cursor: format!("{}.1", text()),
+            ..Default::default()
+        };
         told.refused("a journal's cursor", operator.watch_journal(request).await);
     }
-    for id_type in [v1::IdType::IdNumber, v1::IdType::Phone, v1::IdType::BankCard] {
-        let wrong = Canary { id_type, given: WRONG_ID.into(), normalised: String::new() };
-        let request = v1::LookupRequest { subjects: vec![wrong.subject()], ..Default::default() };
+    for id_type in [
+        v1::IdType::IdNumber,
+        v1::IdType::Phone,
+        v1::IdType::BankCard,
+    ] {
+        let wrong = Canary {
+            id_type,
+            given: WRONG_ID.into(),
+            normalised: String::new(),
+        };
+        let request = v1::LookupRequest {
+            subjects: vec![wrong.subject()],
+            ..Default::default()
+        };
         told.refused("a wrong check digit", platform.lookup(request).await);
         told.refused(
             "a flag of it",
-            platform.raise_flags(raising(wrong.flag(Severity::Low))).await,
+            platform
+                .raise_flags(raising(wrong.flag(Severity::Low)))
+                .await,
         );
     }
-    let none = Canary { id_type: v1::IdType::Unspecified, ..canaries().remove(0) };
-    let request =
-        v1::ExplainRequest { subject: Some(none.subject()), at: None, ..Default::default() };
+    let none = Canary {
+        id_type: v1::IdType::Unspecified,
+        ..canaries().remove(0)
+    };
+    let request = v1::ExplainRequest {
+        subject: Some(none.subject()),
+        at: None,
+        ..Default::default()
+    };
     told.refused("no kind", platform.explain(request).await);
 }
 
 /// What the program itself prints when identifiers come through stdin.
 fn by_command_line(node: &Node, told: &mut Responses) {
     for (words, input) in [
-        (vec!["check", "--id-number", "-"], canaries()[0].given.clone()),
+        (
+            vec!["check", "--id-number", "-"],
+            canaries()[0].given.clone(),
+        ),
         (vec!["check", "--id-number", "-"], WRONG_ID.to_owned()),
         (vec!["check", "--phone", "-"], canaries()[2].given.clone()),
-        (vec!["explain", "--bank-card", "-"], canaries()[3].given.clone()),
-        (vec!["-o", "json", "check", "--device", "-"], canaries()[4].given.clone()),
+        (
+            vec!["explain", "--bank-card", "-"],
+            canaries()[3].given.clone(),
+        ),
+        (
+            vec!["-o", "json", "check", "--device", "-"],
+            canaries()[4].given.clone(),
+        ),
     ] {
         let mut command = program();
         command.args(&words).args(["--node", &node.api()]);
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
         let mut process = command.spawn().expect("the program starts");
         let mut stdin = process.stdin.take().expect("it is piped");
         writeln!(stdin, "{input}").expect("it reads");
         drop(stdin);
         let ended = process.wait_with_output().expect("it ends");
         let name = PathBuf::from(words.join(" "));
-        told.0.extend([(name.clone(), ended.stdout), (name, ended.stderr)]);
+        told.0
+            .extend([(name.clone(), ended.stdout), (name, ended.stderr)]);
     }
 }
 
@@ -335,12 +460,17 @@ async fn identifiers_occur_nowhere() {
         run(&["backup", "--node", &node.api(), "--out", &backup]);
         let limits = std::fs::read_to_string(format!("/proc/{}/limits", node.process_id()));
         let limits = limits.expect("it runs");
-        let core = limits.lines().find(|line| line.starts_with("Max core file size"));
+        let core = limits
+            .lines()
+            .find(|line| line.starts_with("Max core file size"));
         let soft = core.and_then(|line| line.split_whitespace().nth(4));
         assert_eq!(soft, Some("0"), "{limits}");
     }
     consortium.nodes[1].kill();
-    let (pieces, rest) = (files(&consortium.nodes[1].home), consortium.nodes[1].home.clone());
+    let (pieces, rest) = (
+        files(&consortium.nodes[1].home),
+        consortium.nodes[1].home.clone(),
+    );
     consortium.nodes[1].start_talkative();
     consortium.connected(2).await;
     for node in &mut consortium.nodes {
@@ -349,23 +479,38 @@ async fn identifiers_occur_nowhere() {
 
     let mut all = files(consortium.path("pepper.key").parent().expect("a directory"));
     // What lay about when it was killed counts as well.
-    all.extend(pieces.into_iter().filter(|(path, _)| path.starts_with(&rest)));
+    all.extend(
+        pieces
+            .into_iter()
+            .filter(|(path, _)| path.starts_with(&rest)),
+    );
     secrets_are_where_they_belong(&consortium, &all);
     all.extend(told.0);
     for (_, seen) in &proxies {
         let seen = seen.lock().expect("no holder panics").clone();
-        assert!(seen.len() > 4_000, "the nodes spoke through it: {}", seen.len());
+        assert!(
+            seen.len() > 4_000,
+            "the nodes spoke through it: {}",
+            seen.len()
+        );
         all.push(("the wire".into(), seen));
     }
     for (path, bytes) in &all {
         for needle in needles() {
             let shown = String::from_utf8_lossy(&needle);
-            assert!(!contains(bytes, &needle), "{} holds {shown:?}", path.display());
+            assert!(
+                !contains(bytes, &needle),
+                "{} holds {shown:?}",
+                path.display()
+            );
         }
     }
     // And this would have been seen: the logs are at their most talkative, and files are read.
     let log = std::fs::read_to_string(consortium.nodes[0].path("node.log")).expect("text");
-    assert!(log.contains("DEBUG interlock") || log.contains("TRACE interlock"), "{log}");
+    assert!(
+        log.contains("DEBUG interlock") || log.contains("TRACE interlock"),
+        "{log}"
+    );
     for level in [" DEBUG ", " TRACE "] {
         let of_others = |line: &&str| {
             line.split_once(level)
@@ -373,7 +518,10 @@ async fn identifiers_occur_nowhere() {
         };
         assert_eq!(log.lines().find(of_others), None);
     }
-    assert!(all.iter().any(|(_, bytes)| contains(bytes, b"store-id")), "what is kept is found");
+    assert!(
+        all.iter().any(|(_, bytes)| contains(bytes, b"store-id")),
+        "what is kept is found"
+    );
 }
 
 #[test]
@@ -403,5 +551,8 @@ async fn core_dumps_are_allowed_loudly_only() {
     node.start();
     node.answers().await;
     let log = std::fs::read_to_string(node.path("node.log")).expect("text");
-    assert!(log.contains("WARN") && log.contains("allow_core_dumps is on"), "{log}");
+    assert!(
+        log.contains("WARN") && log.contains("allow_core_dumps is on"),
+        "{log}"
+    );
 }

@@ -27,7 +27,10 @@ pub(crate) fn found(policy: &str) -> Consortium {
 /// Versions 1 to `last`. The later ones end with a comment of `padding` bytes.
 pub(crate) fn history(first: &Charter, last: i64, padding: usize) -> Vec<SignedCharter> {
     let signers = ["acme".parse().expect("a member")];
-    let mut versions = vec![SignedCharter { document: first.text.clone(), signatures: Vec::new() }];
+    let mut versions = vec![SignedCharter {
+        document: first.text.clone(),
+        signatures: Vec::new(),
+    }];
     let mut previous = first.clone();
     previous.text = format!("{}\n#{}\n", first.text, "x".repeat(padding));
     for version in 2..=last {
@@ -55,7 +58,9 @@ fn spoil_stored_signatures(node: &Node) {
         row.signatures[0].signature[9] ^= 1;
         draft.put(key, &row);
     }
-    store.commit(&draft.into_changes()).expect("the store is writable");
+    store
+        .commit(&draft.into_changes())
+        .expect("the store is writable");
 }
 
 #[tokio::test]
@@ -82,7 +87,10 @@ async fn a_start_trusts_stored_versions_but_audits_proofs_and_restores_do_not() 
     install(acme, &versions);
     let refused = acme.refused().await;
     assert_eq!(refused.code, Some(3));
-    assert!(refused.stderr.contains(&format!("version 4: {UNSIGNED}")), "{refused:?}");
+    assert!(
+        refused.stderr.contains(&format!("version 4: {UNSIGNED}")),
+        "{refused:?}"
+    );
 
     install(acme, &versions[..3]);
     acme.start();
@@ -93,10 +101,14 @@ async fn a_start_trusts_stored_versions_but_audits_proofs_and_restores_do_not() 
     assert_ne!(prove(acme, "invalid.proof"), Some(0));
 
     let backup = acme.path("backup");
-    acme.ask(&format!("store backup --out {}", word(&backup))).success();
+    acme.ask(&format!("store backup --out {}", word(&backup)))
+        .success();
     acme.terminate().await;
     std::fs::remove_dir_all(acme.path("data")).expect("the store exists");
     restored(&backup, acme, &[]);
     let refused = acme.refused().await;
-    assert!(refused.stderr.contains(&format!("version 2: {UNSIGNED}")), "{refused:?}");
+    assert!(
+        refused.stderr.contains(&format!("version 2: {UNSIGNED}")),
+        "{refused:?}"
+    );
 }

@@ -11,20 +11,46 @@ async fn a_wrong_policy_is_warned_of_and_superseded_with_the_versions_queued_beh
     let acme = &consortium.nodes[0];
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
     let propose = |words: &[&str]| {
-        say(&[&["charter", "propose", "--node", &api, "--out", word(&out)], words].concat())
+        say(&[
+            &["charter", "propose", "--node", &api, "--out", word(&out)],
+            words,
+        ]
+        .concat())
     };
-    assert!(propose(&["--supersede"]).stderr.contains("has already taken effect"));
+    assert!(
+        propose(&["--supersede"])
+            .stderr
+            .contains("has already taken effect")
+    );
     let (wrong, right) = (consortium.path("wrong.toml"), consortium.path("right.toml"));
-    std::fs::write(&wrong, format!("{POLICY}\n[[measure.LOCK.rule]]\npoints = 12\n"))
-        .expect("the directory is writable");
+    std::fs::write(
+        &wrong,
+        format!("{POLICY}\n[[measure.LOCK.rule]]\npoints = 12\n"),
+    )
+    .expect("the directory is writable");
     std::fs::write(&right, POLICY).expect("the directory is writable");
 
     let proposed = propose(&["--policy", word(&wrong), "--effective-from", "+30d"]);
-    let (key, signature) = (consortium.signing_key("governance", "acme"), consortium.path("sig"));
-    let sign = ["--member", "acme", "--key", word(&key), "--out", word(&signature)];
+    let (key, signature) = (
+        consortium.signing_key("governance", "acme"),
+        consortium.path("sig"),
+    );
+    let sign = [
+        "--member",
+        "acme",
+        "--key",
+        word(&key),
+        "--out",
+        word(&signature),
+    ];
     for output in [
         &proposed,
-        &say(&["charter", "diff", word(&consortium.export(acme)), word(&out)]),
+        &say(&[
+            "charter",
+            "diff",
+            word(&consortium.export(acme)),
+            word(&out),
+        ]),
         &say(&[&["charter", "sign", word(&out)], &sign[..]].concat()),
         &consortium.apply(acme, &out, &["acme"]),
     ] {
@@ -36,13 +62,23 @@ async fn a_wrong_policy_is_warned_of_and_superseded_with_the_versions_queued_beh
 
     assert!(propose(&["--supersede"]).stderr.contains("Add --rules 4"));
     let queued = propose(&["--policy", word(&right)]);
-    assert!(queued.stderr.contains("version 2 still takes effect first"), "{queued:?}");
-    consortium.amend(acme, &["--policy", word(&right), "--supersede", "--rules", "4"], &["acme"]);
+    assert!(
+        queued.stderr.contains("version 2 still takes effect first"),
+        "{queued:?}"
+    );
+    consortium.amend(
+        acme,
+        &["--policy", word(&right), "--supersede", "--rules", "4"],
+        &["acme"],
+    );
     let status = said(&["status", "--node", &api]);
     let next = &status["charters"]["pending"][0];
     assert_eq!(next["version"], 4, "{status}");
     assert_eq!(next["effective_from"], proposed.json["effective_from"]);
-    assert_eq!(said(&["charter", "show", "--node", &api])["versions"][1]["superseded"], true);
+    assert_eq!(
+        said(&["charter", "show", "--node", &api])["versions"][1]["superseded"],
+        true
+    );
 }
 
 #[tokio::test]
@@ -59,7 +95,11 @@ async fn a_late_replacement_is_refused_and_raises_the_alarm_if_a_peer_sends_it()
     consortium.amend(acme, &["--limit", "disputes_a_day=7"], &members);
     let adopted = said(&["charter", "show", "--node", &acme.api()]);
     let text = std::fs::read_to_string(&late).expect("the program wrote it");
-    let text = format!("resolves = [{}, \"{}\"]\n{text}", adopted["hash"], "09".repeat(32));
+    let text = format!(
+        "resolves = [{}, \"{}\"]\n{text}",
+        adopted["hash"],
+        "09".repeat(32)
+    );
     std::fs::write(&late, text).expect("the file is writable");
 
     assert_eq!(consortium.apply(acme, &late, &members).code, Some(1));
@@ -71,6 +111,9 @@ async fn a_late_replacement_is_refused_and_raises_the_alarm_if_a_peer_sends_it()
 
     let (resolving, _) = consortium.propose(acme, &["--resolves"]);
     let applied = consortium.apply(acme, &resolving, &members);
-    assert!(applied.stderr.contains("limits.disputes_a_day: 7"), "{applied:?}");
+    assert!(
+        applied.stderr.contains("limits.disputes_a_day: 7"),
+        "{applied:?}"
+    );
     assert_eq!(unresolved().await.as_deref(), Some("0"));
 }

@@ -24,17 +24,29 @@ const LATER: &str = "2026-03-01T12:00:03Z";
 pub(crate) fn set_clock(node: &Node, at: &str) {
     let path = node.path("node.toml");
     let config = std::fs::read_to_string(&path).expect("it is there");
-    let (before, after) = config.split_once("[api]").expect("every configuration has one");
+    let (before, after) = config
+        .split_once("[api]")
+        .expect("every configuration has one");
     let before = before.split("[clock]").next().expect("something");
     let clock = format!("{before}[clock]\nstands_at = \"{at}\"\ncompared = true\n[api]{after}");
     std::fs::write(path, clock).expect("it is ours");
 }
 
 pub(crate) async fn serves(node: &Node, service: &str) -> bool {
-    let channel = Endpoint::from_shared(node.api()).expect("an address").connect().await;
+    let channel = Endpoint::from_shared(node.api())
+        .expect("an address")
+        .connect()
+        .await;
     let mut client = HealthClient::new(channel.expect("it answers"));
-    let request = HealthCheckRequest { service: service.to_owned() };
-    let status = client.check(request).await.expect("it answers").into_inner().status();
+    let request = HealthCheckRequest {
+        service: service.to_owned(),
+    };
+    let status = client
+        .check(request)
+        .await
+        .expect("it answers")
+        .into_inner()
+        .status();
     status == ServingStatus::Serving
 }
 
@@ -45,24 +57,35 @@ fn is_near(a: i64, b: i64) -> bool {
 
 /// Waits until it is known whether a node's clock is right; what is wrong with it, if anything.
 pub(crate) async fn clock_is(node: &Node, expected: ClockState) -> (v1::ClockStatus, String) {
-    eventually(&format!("the clock of {} is {expected:?}", node.name), async || {
-        let status = node.status().await;
-        let clock = status.clock.clone().expect("it is given");
-        if clock.state() == expected {
-            Ok((clock, status.not_signing))
-        } else {
-            Err(format!("{status:?}"))
-        }
-    })
+    eventually(
+        &format!("the clock of {} is {expected:?}", node.name),
+        async || {
+            let status = node.status().await;
+            let clock = status.clock.clone().expect("it is given");
+            if clock.state() == expected {
+                Ok((clock, status.not_signing))
+            } else {
+                Err(format!("{status:?}"))
+            }
+        },
+    )
     .await
 }
 
 /// Looks a borrower up until this measure is to be applied; how fresh that answer is.
 async fn looked_up(node: &Node, number: u8, expected: Measure) -> v1::Freshness {
     eventually(&format!("{} answers {expected:?}", node.name), async || {
-        let request =
-            v1::LookupRequest { subjects: vec![subject(tag(number))], ..Default::default() };
-        let answer = node.platform().await.lookup(request).await.expect("it answers").into_inner();
+        let request = v1::LookupRequest {
+            subjects: vec![subject(tag(number))],
+            ..Default::default()
+        };
+        let answer = node
+            .platform()
+            .await
+            .lookup(request)
+            .await
+            .expect("it answers")
+            .into_inner();
         if answer.decisions[0].apply() == expected {
             Ok(answer.freshness.expect("it is given"))
         } else {
@@ -76,12 +99,23 @@ async fn looked_up(node: &Node, number: u8, expected: Measure) -> v1::Freshness 
 async fn warns(node: &Node) {
     eventually("load balancers are told", async || {
         let serving = serves(node, "").await || serves(node, "interlock.v1.Platform").await;
-        if serving { Err("it serves".to_owned()) } else { Ok(()) }
+        if serving {
+            Err("it serves".to_owned())
+        } else {
+            Ok(())
+        }
     })
     .await;
-    assert!(serves(node, "interlock.v1.Operator").await, "operators need it now");
+    assert!(
+        serves(node, "interlock.v1.Operator").await,
+        "operators need it now"
+    );
     let log = std::fs::read_to_string(node.path("node.log")).expect("text");
-    assert_eq!(log.matches("this node's clock is wrong: ").count(), 1, "{log}");
+    assert_eq!(
+        log.matches("this node's clock is wrong: ").count(),
+        1,
+        "{log}"
+    );
 }
 
 /// Has the clocks of nodes that began at these times go on until what was announced is in force: by so
@@ -89,7 +123,10 @@ async fn warns(node: &Node) {
 async fn pass_notice(nodes: &[Node], began: &[&str]) {
     for ms in [500, 1_000, 1_500, 2_000, 2_500, 3_000] {
         for (node, began) in nodes.iter().zip(began) {
-            let to = began.parse::<Time>().expect("a time").plus(Span::from_millis(ms));
+            let to = began
+                .parse::<Time>()
+                .expect("a time")
+                .plus(Span::from_millis(ms));
             step(node, &to.to_string()).await.expect("it goes on");
         }
     }
@@ -98,7 +135,10 @@ async fn pass_notice(nodes: &[Node], began: &[&str]) {
 /// Two of three members lock a borrower, and all three know it.
 async fn locked() -> Consortium {
     let consortium = Consortium::found(&["acme", "bolt", "coil"]);
-    consortium.nodes.iter().for_each(|node| set_clock(node, NOON));
+    consortium
+        .nodes
+        .iter()
+        .for_each(|node| set_clock(node, NOON));
     let consortium = consortium.run(3).await;
     for node in &consortium.nodes[1..] {
         node.raise(flag(tag(1), Severity::Critical)).await;
@@ -138,7 +178,9 @@ async fn a_node_with_a_wrong_clock_says_so_and_goes_by_the_time_of_the_others() 
     for node in &consortium.nodes {
         node.answers().await;
     }
-    let [ahead, behind, coil, dune] = &consortium.nodes[..] else { unreachable!("four nodes") };
+    let [ahead, behind, coil, dune] = &consortium.nodes[..] else {
+        unreachable!("four nodes")
+    };
     for good in [coil, dune] {
         clock_is(good, ClockState::Good).await;
         good.signs().await;
@@ -149,35 +191,80 @@ async fn a_node_with_a_wrong_clock_says_so_and_goes_by_the_time_of_the_others() 
     let as_of: Time = LATER.parse().expect("a time");
     for (node, offset) in [(ahead, HOUR), (behind, -HOUR)] {
         let (clock, not_signing) = clock_is(node, ClockState::Wrong).await;
-        assert!(clock.ahead_micros.is_some_and(|ahead| is_near(ahead, offset)), "{clock:?}");
+        assert!(
+            clock
+                .ahead_micros
+                .is_some_and(|ahead| is_near(ahead, offset)),
+            "{clock:?}"
+        );
         let side = if offset > 0 { "ahead of" } else { "behind" };
         let problem = format!("{side} those of more than half of the other groups: correct it");
         assert!(not_signing.contains(&problem), "{not_signing}");
-        for diagnostic in [clock.problem_diagnostic, node.status().await.not_signing_diagnostic] {
-            assert_eq!(diagnostic.expect("a code").code(), v1::DiagnosticCode::ClockSkewed);
+        for diagnostic in [
+            clock.problem_diagnostic,
+            node.status().await.not_signing_diagnostic,
+        ] {
+            assert_eq!(
+                diagnostic.expect("a code").code(),
+                v1::DiagnosticCode::ClockSkewed
+            );
         }
-        let refused =
-            node.platform().await.raise_flags(raising(flag(tag(2), Severity::High))).await;
-        assert_eq!(refused.expect_err("it does not sign").code(), Code::Unavailable);
+        let refused = node
+            .platform()
+            .await
+            .raise_flags(raising(flag(tag(2), Severity::High)))
+            .await;
+        assert_eq!(
+            refused.expect_err("it does not sign").code(),
+            Code::Unavailable
+        );
         let freshness = looked_up(node, 1, Measure::Lock).await;
         let answered = instant(freshness.as_of);
-        assert!(is_near(answered.micros(), as_of.micros()), "{answered}: the time of the others");
-        assert_eq!(freshness.clock.expect("it is given").state(), ClockState::Wrong);
+        assert!(
+            is_near(answered.micros(), as_of.micros()),
+            "{answered}: the time of the others"
+        );
+        assert_eq!(
+            freshness.clock.expect("it is given").state(),
+            ClockState::Wrong
+        );
         warns(node).await;
-        let lookup = run(&["lookup", "--tag", &tag(1).to_string(), "--node", &node.api()]);
+        let lookup = run(&[
+            "lookup",
+            "--tag",
+            &tag(1).to_string(),
+            "--node",
+            &node.api(),
+        ]);
         let status = run(&["status", "--node", &node.api()]);
         for (shown, title) in [(lookup, "CLOCK WRONG: "), (status, "clock        WRONG: ")] {
             let line = shown.lines().find(|line| line.starts_with(title));
             assert!(line.is_some_and(|line| line.contains(&problem)), "{shown}");
         }
         let peers = coil.peers().await.peers;
-        let peer = peers.iter().find(|peer| peer.member == node.name).expect("it is a member");
-        assert!(peer.clock_ahead_micros.is_some_and(|ahead| is_near(ahead, offset)), "{peer:?}");
+        let peer = peers
+            .iter()
+            .find(|peer| peer.member == node.name)
+            .expect("it is a member");
+        assert!(
+            peer.clock_ahead_micros
+                .is_some_and(|ahead| is_near(ahead, offset)),
+            "{peer:?}"
+        );
     }
     let shown = run(&["peers", "--node", &coil.api()]);
-    assert!(shown.lines().next().is_some_and(|titles| titles.contains("CLOCK")), "{shown}");
+    assert!(
+        shown
+            .lines()
+            .next()
+            .is_some_and(|titles| titles.contains("CLOCK")),
+        "{shown}"
+    );
     for good in [coil, dune] {
-        let clock = looked_up(good, 1, Measure::Lock).await.clock.expect("it is given");
+        let clock = looked_up(good, 1, Measure::Lock)
+            .await
+            .clock
+            .expect("it is given");
         assert_eq!(clock.state(), ClockState::Good, "others are not disturbed");
         assert!(serves(good, "").await && serves(good, "interlock.v1.Platform").await);
     }
@@ -192,7 +279,10 @@ async fn a_node_that_reaches_nobody_knows_that_its_clock_is_behind() {
     alone.start();
     alone.answers().await;
     let (clock, _) = clock_is(alone, ClockState::Wrong).await;
-    assert!(clock.ahead_micros.is_some_and(|ahead| ahead <= -HOUR), "{clock:?}");
+    assert!(
+        clock.ahead_micros.is_some_and(|ahead| ahead <= -HOUR),
+        "{clock:?}"
+    );
     let freshness = looked_up(alone, 1, Measure::Lock).await;
     assert_eq!(freshness.clock, Some(clock));
     warns(alone).await;
@@ -211,14 +301,24 @@ async fn a_lock_that_a_wrong_clock_has_ended_is_told_again() {
     looked_up(alone, 1, Measure::None).await;
     assert_eq!(told(alone, 1).await, [Measure::None; 3]);
     alone.kill();
-    consortium.nodes.iter().for_each(|node| set_clock(node, "2026-03-01T12:00:10Z"));
+    consortium
+        .nodes
+        .iter()
+        .for_each(|node| set_clock(node, "2026-03-01T12:00:10Z"));
     let consortium = consortium.run(3).await;
     let node = &consortium.nodes[0];
-    let clock = looked_up(node, 1, Measure::Lock).await.clock.expect("it is given");
+    let clock = looked_up(node, 1, Measure::Lock)
+        .await
+        .clock
+        .expect("it is given");
     assert_eq!(clock.state(), ClockState::Good);
     eventually("the lock is told again", async || {
         let told = told(node, 1).await;
-        if told == [Measure::Lock; 3] { Ok(()) } else { Err(format!("{told:?}")) }
+        if told == [Measure::Lock; 3] {
+            Ok(())
+        } else {
+            Err(format!("{told:?}"))
+        }
     })
     .await;
 }

@@ -14,17 +14,30 @@ const PLOTTERS: [&str; 3] = ["acme", "bolt", "cato"];
 
 /// What a node's backend is to enforce.
 async fn applied(node: &Node, number: u8) -> Measure {
-    let request = v1::LookupRequest { subjects: vec![subject(tag(number))], ..Default::default() };
-    let answer = node.platform().await.lookup(request).await.expect("it answers").into_inner();
+    let request = v1::LookupRequest {
+        subjects: vec![subject(tag(number))],
+        ..Default::default()
+    };
+    let answer = node
+        .platform()
+        .await
+        .lookup(request)
+        .await
+        .expect("it answers")
+        .into_inner();
     answer.decisions[0].apply()
 }
 
 #[tokio::test]
 async fn a_quorum_that_colludes_changes_the_rules_for_all_and_is_seen_to_have_signed() {
     let consortium = Consortium::start_governed(&["acme", "bolt", "cato", "dune"], 4).await;
-    let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, dune] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     acme.raise(flag(tag(1), Severity::High)).await;
-    let before = dune.told(tag(1), DecisionChange::Effective, Measure::Review).await;
+    let before = dune
+        .told(tag(1), DecisionChange::Effective, Measure::Review)
+        .await;
 
     // Without dune, and against it, they make one flag enough to lock. It holds at dune's node too.
     let harsh = consortium.path("harsh.toml");
@@ -34,13 +47,17 @@ async fn a_quorum_that_colludes_changes_the_rules_for_all_and_is_seen_to_have_si
     let words = ["--policy", word(&harsh), "--effective-from", "+4s"];
     let from = consortium.amend(acme, &words, &PLOTTERS);
     all_at(&[acme, bolt, cato, dune], 2).await;
-    let locked = dune.told(tag(1), DecisionChange::Effective, Measure::Lock).await;
+    let locked = dune
+        .told(tag(1), DecisionChange::Effective, Measure::Lock)
+        .await;
 
     // From the time that it states: what was decided before is as it was, at every node.
     assert!(instant(locked.at) >= from, "{locked:?}");
     for node in &consortium.nodes {
         let events = node.events(tag(1)).await;
-        let revised = events.iter().filter(|event| event.change() == DecisionChange::Revised);
+        let revised = events
+            .iter()
+            .filter(|event| event.change() == DecisionChange::Revised);
         assert_eq!(revised.count(), 0, "at {}: {events:?}", node.name);
     }
     assert!(dune.events(tag(1)).await.contains(&before));
@@ -51,21 +68,39 @@ async fn a_quorum_that_colludes_changes_the_rules_for_all_and_is_seen_to_have_si
         said(&["charter", "show", "--node", &dune.api()]),
         said(&["charter", "show", word(&chain)]),
     ] {
-        assert_eq!(shown["versions"][1]["signed"], serde_json::json!(PLOTTERS), "{shown}");
+        assert_eq!(
+            shown["versions"][1]["signed"],
+            serde_json::json!(PLOTTERS),
+            "{shown}"
+        );
         assert_eq!(shown["versions"][1]["holds"], true);
     }
-    let text = run(&["charter", "diff", word(&dune.path("charter.toml")), word(&chain)]);
+    let text = run(&[
+        "charter",
+        "diff",
+        word(&dune.path("charter.toml")),
+        word(&chain),
+    ]);
     assert!(text.contains("policy.measure.LOCK"), "{text}");
 
     // Dune need not apply it, and its log says who decided that.
     let until = now().plus(Span::from_secs(3_600)).to_string();
     let by = ["--by", "li.na", "--why", "we did not sign version 2"];
-    let what = ["--tag", &tag(1).to_string(), "--measure", "NONE", "--until", &until];
+    let what = [
+        "--tag",
+        &tag(1).to_string(),
+        "--measure",
+        "NONE",
+        "--until",
+        &until,
+    ];
     run(&[&["override", "--node", &dune.api()], &what[..], &by].concat());
     eventually("dune applies nothing", async || {
         let (at_dune, at_bolt) = (applied(dune, 1).await, applied(bolt, 1).await);
         let expected = (at_dune, at_bolt) == (Measure::None, Measure::Lock);
-        expected.then_some(()).ok_or_else(|| format!("{at_dune:?}, {at_bolt:?}"))
+        expected
+            .then_some(())
+            .ok_or_else(|| format!("{at_dune:?}, {at_bolt:?}"))
     })
     .await;
 

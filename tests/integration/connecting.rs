@@ -18,7 +18,9 @@ async fn more_connections_than_open_files_leave_the_node_its_disk_and_its_peers(
     consortium.nodes[0].start_with_open_files(OPEN_FILES);
     consortium.nodes[1].start();
     consortium.connected(2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two") };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        unreachable!("two")
+    };
     let before = acme.status().await.started_at;
     let mut platform = acme.platform().await;
     // A client whose connections leak.
@@ -32,13 +34,21 @@ async fn more_connections_than_open_files_leave_the_node_its_disk_and_its_peers(
     }
     eventually("the other node has them", async || {
         let announced = bolt.decision(tag(3)).await.announced();
-        if announced == Measure::None { Err("it has not".to_owned()) } else { Ok(()) }
+        if announced == Measure::None {
+            Err("it has not".to_owned())
+        } else {
+            Ok(())
+        }
     })
     .await;
     let served = async || {
-        let Ok(mut client) = acme.try_operator().await else { return Err("refused".to_owned()) };
+        let Ok(mut client) = acme.try_operator().await else {
+            return Err("refused".to_owned());
+        };
         let status = client.get_status(GetStatusRequest {}).await;
-        status.map(Response::into_inner).map_err(|status| status.message().to_owned())
+        status
+            .map(Response::into_inner)
+            .map_err(|status| status.message().to_owned())
     };
     let status = eventually("new clients are served although the others stay", served).await;
     assert_eq!(status.started_at, before, "it is the same process");

@@ -19,13 +19,27 @@ impl ConsoleSession {
     /// Starts a console for the comma-separated `nodes`, and signs in.
     pub(crate) async fn start(consortium: &Consortium, nodes: &str, token: &str) -> Self {
         let (address, mut command) = (reserve_address(), program());
-        command.args(["console", "--lang", "en", "--listen", &address, "--node", nodes]);
-        let console = Process::spawn(command.stdout(Stdio::null()), consortium.path("console.log"));
+        command.args([
+            "console", "--lang", "en", "--listen", &address, "--node", nodes,
+        ]);
+        let console = Process::spawn(
+            command.stdout(Stdio::null()),
+            consortium.path("console.log"),
+        );
         console
-            .wait_for("the console listens", || std::net::TcpStream::connect(&address).ok())
+            .wait_for("the console listens", || {
+                std::net::TcpStream::connect(&address).ok()
+            })
             .await;
-        let session = Self { address, cookies: consortium.path("cookies"), _console: console };
-        assert_eq!(session.post("/sign-in", &format!("token={token}")).status, 303);
+        let session = Self {
+            address,
+            cookies: consortium.path("cookies"),
+            _console: console,
+        };
+        assert_eq!(
+            session.post("/sign-in", &format!("token={token}")).status,
+            303
+        );
         session
     }
 
@@ -39,8 +53,16 @@ impl ConsoleSession {
 
     fn request(&self, path: &str, options: &[&str]) -> Answer {
         let (address, cookies) = (&self.address, word(&self.cookies));
-        let (url, origin) =
-            (format!("http://{address}{path}"), format!("origin: http://{address}"));
-        curl(&[&[&url, "-H", &origin, "-b", cookies, "-c", cookies], options].concat())
+        let (url, origin) = (
+            format!("http://{address}{path}"),
+            format!("origin: http://{address}"),
+        );
+        curl(
+            &[
+                &[&url, "-H", &origin, "-b", cookies, "-c", cookies],
+                options,
+            ]
+            .concat(),
+        )
     }
 }

@@ -77,12 +77,23 @@ impl Consortium {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let members = members.iter().map(|name| (*name, more(dir.path(), name)));
         let options = ["--name", "test", "--max-clock-skew", "50ms"];
-        let nodes = found_nodes(Path::new(PROGRAM), dir.path(), policy, &options, members, config);
+        let nodes = found_nodes(
+            Path::new(PROGRAM),
+            dir.path(),
+            policy,
+            &options,
+            members,
+            config,
+        );
         let text =
             std::fs::read_to_string(dir.path().join("charter.toml")).expect("it was written");
         let charter =
             Arc::new(Charter::parse("charter.toml", &text).expect("the program wrote it"));
-        Self { nodes, charter, dir }
+        Self {
+            nodes,
+            charter,
+            dir,
+        }
     }
 
     /// A consortium of which the first `running` nodes run, reach each other, and sign: where they
@@ -174,7 +185,8 @@ pub(crate) async fn all_connected(nodes: &[Node]) {
         node.answers().await;
     }
     for node in nodes {
-        node.connected_to(|member| nodes.iter().any(|it| it.name == member)).await;
+        node.connected_to(|member| nodes.iter().any(|it| it.name == member))
+            .await;
         node.caught_up().await;
     }
 }

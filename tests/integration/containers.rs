@@ -21,7 +21,10 @@ const VARIABLES: [(&str, &str); 7] = [
 
 /// Changes the modes of a node's files as Kubernetes does when it mounts a writable volume.
 pub(crate) fn mount_with_fs_group(node: &Node) {
-    let status = Command::new("chmod").args(["-R", "ug+rwX"]).arg(node.path(".")).status();
+    let status = Command::new("chmod")
+        .args(["-R", "ug+rwX"])
+        .arg(node.path("."))
+        .status();
     assert!(status.expect("chmod starts").success());
 }
 
@@ -35,7 +38,12 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
     acme.edit("node.toml", "data = \"data\"\n", "");
     acme.start_told(&VARIABLES);
     acme.answers().await;
-    assert_eq!(acme.log().matches("did you mean").count(), 1, "{}", acme.log());
+    assert_eq!(
+        acme.log().matches("did you mean").count(),
+        1,
+        "{}",
+        acme.log()
+    );
     let token = create(acme, "ops", &["--role", "operate"]);
     acme.terminate().await;
 
@@ -44,7 +52,11 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
     let config = acme.path("node.toml");
     let run = |line: &str| {
         let mut command = program();
-        command.args(line.split(' ')).arg("--config").arg(&config).envs(VARIABLES);
+        command
+            .args(line.split(' '))
+            .arg("--config")
+            .arg(&config)
+            .envs(VARIABLES);
         command.output().expect("the program starts")
     };
     for line in ["node run --check", "store check"] {
@@ -64,7 +76,11 @@ async fn the_node_and_its_tools_agree_on_variables_and_group_access() {
     for mode in [0o444, 0o662] {
         acme.set_mode("feed.key", mode);
         for line in ["node run --check", "node run"] {
-            assert_eq!(run(line).status.code(), Some(3), "{line} with mode {mode:o}");
+            assert_eq!(
+                run(line).status.code(),
+                Some(3),
+                "{line} with mode {mode:o}"
+            );
         }
     }
 }
@@ -80,21 +96,30 @@ async fn content_keys_of_another_user_are_accepted_only_with_group_access() {
     acme.terminate().await;
     // A volume that an earlier pod wrote under another user. The node cannot change its modes.
     for (tool, change) in [("chmod", "g+rwX".to_owned()), ("chown", NOBODY.to_string())] {
-        let status =
-            Command::new(tool).args(["-R", &change]).arg(acme.path("content-keys")).status();
+        let status = Command::new(tool)
+            .args(["-R", &change])
+            .arg(acme.path("content-keys"))
+            .status();
         assert!(status.expect("the tool starts").success());
     }
     let config = acme.path("node.toml");
     let command = |allowed: &str| {
         let mut command = unprivileged_program();
-        command.args(["node", "run", "--config"]).arg(&config).env(VARIABLES[0].0, allowed);
+        command
+            .args(["node", "run", "--config"])
+            .arg(&config)
+            .env(VARIABLES[0].0, allowed);
         command
     };
     for (mode, allowed) in [(0o775, "true"), (0o770, "false")] {
         acme.set_mode("content-keys", mode);
         let process = Process::spawn(&mut command(allowed), acme.path("refused.log"));
         assert_eq!(process.exited().await.code(), Some(3), "{}", process.log());
-        assert!(process.log().contains(&format!("its mode is {mode:o}")), "{}", process.log());
+        assert!(
+            process.log().contains(&format!("its mode is {mode:o}")),
+            "{}",
+            process.log()
+        );
     }
     acme.start_as(command("true"));
     acme.answers().await;
@@ -109,13 +134,19 @@ fn commands_without_a_configuration_accept_group_access_only_with_the_variable()
     for (line, mode) in [
         ("key show secret".to_owned(), 0o660),
         ("key decrypt secret --out plain".to_owned(), 0o660),
-        ("key encrypt feed.key --out sealed --new-passphrase-file secret".to_owned(), 0o440),
+        (
+            "key encrypt feed.key --out sealed --new-passphrase-file secret".to_owned(),
+            0o440,
+        ),
         (format!("{propose} --pepper secret"), 0o440),
     ] {
         for (mode, allowed, code) in [(mode, "false", 3), (0o444, "true", 3), (mode, "true", 0)] {
             acme.set_mode("secret", mode);
             let mut command = program();
-            command.args(line.split(' ')).current_dir(acme.path(".")).env(VARIABLES[0].0, allowed);
+            command
+                .args(line.split(' '))
+                .current_dir(acme.path("."))
+                .env(VARIABLES[0].0, allowed);
             let output = command.output().expect("the program starts");
             assert_eq!(output.status.code(), Some(code), "{line}: {output:?}");
             let is_advised = String::from_utf8_lossy(&output.stderr).contains(VARIABLES[0].0);

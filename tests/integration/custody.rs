@@ -20,13 +20,20 @@ use crate::node::{FORCED, Node, program};
 use crate::process::Process;
 
 async fn refused(node: &Node) -> Status {
-    let raised = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
+    let raised = node
+        .platform()
+        .await
+        .raise_flags(raising(flag(tag(9), Severity::High)))
+        .await;
     raised.expect_err("it must not sign")
 }
 
 async fn sequence(node: &Node) -> u64 {
     let frontier = node.status().await.frontier;
-    frontier.iter().find(|head| head.member == node.name).map_or(0, |head| head.sequence)
+    frontier
+        .iter()
+        .find(|head| head.member == node.name)
+        .map_or(0, |head| head.sequence)
 }
 
 fn write_secret(node: &Node, name: &str, text: &str) {
@@ -38,11 +45,25 @@ pub(crate) fn encrypt(node: &Node, passphrase: &str) {
     write_secret(node, "passphrase", passphrase);
     let path = |name: &str| node.path(name).display().to_string();
     let (key, new, file) = (path("feed.key"), path("new.key"), path("passphrase"));
-    let shown = run(&["key", "encrypt", &key, "--out", &new, "--new-passphrase-file", &file]);
-    assert!(shown.contains("a passphrase (Argon2id, 65536 KiB, 3 passes, 4 lanes)"), "{shown}");
+    let shown = run(&[
+        "key",
+        "encrypt",
+        &key,
+        "--out",
+        &new,
+        "--new-passphrase-file",
+        &file,
+    ]);
+    assert!(
+        shown.contains("a passphrase (Argon2id, 65536 KiB, 3 passes, 4 lanes)"),
+        "{shown}"
+    );
     std::fs::rename(&new, &key).expect("both are ours");
     let text = std::fs::read_to_string(&key).expect("it is there");
-    assert!(text.starts_with("interlock key, encrypted, version 1\n"), "{text}");
+    assert!(
+        text.starts_with("interlock key, encrypted, version 1\n"),
+        "{text}"
+    );
 }
 
 #[tokio::test]
@@ -52,13 +73,23 @@ async fn a_node_starts_with_a_key_under_a_passphrase_and_only_with_that() {
     let acme = &consortium.nodes[0];
     let ended = acme.refused().await;
     assert_eq!(ended.code, Some(3), "{ended:?}");
-    assert!(ended.stderr.contains("there is no terminal to ask"), "{ended:?}");
+    assert!(
+        ended.stderr.contains("there is no terminal to ask"),
+        "{ended:?}"
+    );
 
-    acme.edit("node.toml", "[api]", "[passphrase]\nfile = \"passphrase\"\n[api]");
+    acme.edit(
+        "node.toml",
+        "[api]",
+        "[passphrase]\nfile = \"passphrase\"\n[api]",
+    );
     write_secret(acme, "passphrase", "correct horse batterx\n");
     let ended = acme.refused().await;
     assert_eq!(ended.code, Some(3), "{ended:?}");
-    assert!(ended.stderr.contains("feed.key: wrong passphrase"), "{ended:?}");
+    assert!(
+        ended.stderr.contains("feed.key: wrong passphrase"),
+        "{ended:?}"
+    );
     assert!(!ended.stderr.contains("horse"), "{ended:?}");
     assert!(!acme.path("data").exists() && !acme.path("last-signed").exists());
 
@@ -82,22 +113,47 @@ async fn a_new_key_can_be_encrypted_and_is_the_same_one_without() {
     let key = format!("{home}/feed.key");
     for shown in [
         run(&["key", "show", &key]),
-        run(&["key", "decrypt", &key, "--out", &plain, "--passphrase-file", &file]),
+        run(&[
+            "key",
+            "decrypt",
+            &key,
+            "--out",
+            &plain,
+            "--passphrase-file",
+            &file,
+        ]),
         run(&["key", "show", &plain]),
     ] {
         assert!(shown.contains(public.trim()), "{shown}");
     }
     let again = program()
-        .args(["key", "decrypt", &key, "--out", &path("other"), "--passphrase-env", "PHRASE"])
+        .args([
+            "key",
+            "decrypt",
+            &key,
+            "--out",
+            &path("other"),
+            "--passphrase-env",
+            "PHRASE",
+        ])
         .env("PHRASE", "wrong horse battery")
         .output()
         .expect("the program starts");
     let stderr = String::from_utf8_lossy(&again.stderr);
     assert_eq!(again.status.code(), Some(3), "{stderr}");
-    assert!(stderr.contains("wrong passphrase") && !stderr.contains("horse"), "{stderr}");
+    assert!(
+        stderr.contains("wrong passphrase") && !stderr.contains("horse"),
+        "{stderr}"
+    );
     write_secret(acme, "passphrase", "too short\n");
     let short = program()
-        .args(["keygen", "--out", &path("short"), "--passphrase-file", &file])
+        .args([
+            "keygen",
+            "--out",
+            &path("short"),
+            "--passphrase-file",
+            &file,
+        ])
         .output()
         .expect("the program starts");
     assert_eq!(short.status.code(), Some(3));
@@ -108,9 +164,17 @@ async fn a_new_key_can_be_encrypted_and_is_the_same_one_without() {
 pub(crate) fn signer(consortium: &Consortium, node: &Node) -> Vec<String> {
     let path = |name: &str| node.path(name).display().to_string();
     let (feed, id) = (format!("{}/1", node.name), consortium.id().to_string());
-    ["signer", "--key", &path("held.key"), "--feed", &feed, "--consortium", &id]
-        .map(str::to_owned)
-        .to_vec()
+    [
+        "signer",
+        "--key",
+        &path("held.key"),
+        "--feed",
+        &feed,
+        "--consortium",
+        &id,
+    ]
+    .map(str::to_owned)
+    .to_vec()
 }
 
 /// Takes the key away from a node; its configuration names a signer instead.
@@ -123,7 +187,10 @@ pub(crate) fn hand_over(node: &Node, way: &str) {
 pub(crate) async fn start_signer(consortium: &Consortium, node: &Node) -> Process {
     let socket = node.path("signer.sock");
     let mut command = program();
-    command.args(signer(consortium, node)).arg("--socket").arg(&socket);
+    command
+        .args(signer(consortium, node))
+        .arg("--socket")
+        .arg(&socket);
     let started = Process::spawn(&mut command, node.path("signer.log"));
     let connect = || std::os::unix::net::UnixStream::connect(&socket).ok();
     started.wait_for("the signer listens", connect).await;
@@ -147,17 +214,28 @@ async fn a_node_whose_signer_dies_refuses_clearly_and_signs_again_when_it_is_bac
     drop(signer);
     let before = acme.state().await;
     let status = refused(acme).await;
-    assert_eq!((status.code(), reason(&status).as_str()), (Code::Unavailable, "SIGNER_FAILED"));
+    assert_eq!(
+        (status.code(), reason(&status).as_str()),
+        (Code::Unavailable, "SIGNER_FAILED")
+    );
     assert!(status.message().contains("signer.sock"), "{status:?}");
     assert_eq!(acme.state().await, before, "nothing has changed");
     // Others' flags come in all the same.
-    consortium.nodes[1].raise(flag(tag(2), Severity::High)).await;
+    consortium.nodes[1]
+        .raise(flag(tag(2), Severity::High))
+        .await;
     consortium.agreed().await;
 
     let _signer = start_signer(&consortium, acme).await;
     eventually("it signs again", async || {
-        let raised = acme.platform().await.raise_flags(raising(flag(tag(3), Severity::High))).await;
-        raised.map(drop).map_err(|status| status.message().to_owned())
+        let raised = acme
+            .platform()
+            .await
+            .raise_flags(raising(flag(tag(3), Severity::High)))
+            .await;
+        raised
+            .map(drop)
+            .map_err(|status| status.message().to_owned())
     })
     .await;
     consortium.agreed().await;
@@ -176,7 +254,9 @@ async fn a_command_can_be_the_signer_and_never_signs_two_for_one_place() {
     hand_over(acme, &format!("command = {words:?}"));
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;
-    consortium.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    consortium.nodes[0]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     let signed = consortium.nodes[0].path("held.key.signed");
     let text = std::fs::read_to_string(&signed).expect("it remembers");
     assert!(text.contains("feed = acme/1\nsequence = 1\n"), "{text}");
@@ -211,7 +291,9 @@ fn lossy(node: &Node, loses: &Arc<AtomicU32>) {
                     writeln!(&far, "{question}")?;
                     let Some(answer) = answers.next() else { break };
                     let lost = question.contains(" sign interlock/record/v1 ")
-                        && loses.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok();
+                        && loses
+                            .fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1))
+                            .is_ok();
                     if lost {
                         break;
                     }
@@ -243,7 +325,10 @@ async fn a_signature_that_got_lost_is_asked_for_again_and_the_node_goes_on() {
     write.idempotency_key = "write 2".to_owned();
     let refused = acme.platform().await.raise_flags(write.clone()).await;
     let status = refused.expect_err("no signature came");
-    assert_eq!((status.code(), reason(&status).as_str()), (Code::Unavailable, "SIGNER_FAILED"));
+    assert_eq!(
+        (status.code(), reason(&status).as_str()),
+        (Code::Unavailable, "SIGNER_FAILED")
+    );
     assert!(status.message().contains("may have signed"), "{status:?}");
     assert_eq!(loses.load(Relaxed), 0, "it asked twice");
     assert_eq!(acme.state().await, before, "nothing has changed");
@@ -252,12 +337,24 @@ async fn a_signature_that_got_lost_is_asked_for_again_and_the_node_goes_on() {
 
     // Somebody else's write comes first: the signer gets the very same record 2, then record 3.
     eventually("the signer is asked again", async || {
-        let raised = acme.platform().await.raise_flags(raising(flag(tag(3), Severity::High))).await;
-        raised.map(drop).map_err(|status| status.message().to_owned())
+        let raised = acme
+            .platform()
+            .await
+            .raise_flags(raising(flag(tag(3), Severity::High)))
+            .await;
+        raised
+            .map(drop)
+            .map_err(|status| status.message().to_owned())
     })
     .await;
     assert_eq!(sequence(acme).await, 3);
-    let again = acme.platform().await.raise_flags(write).await.expect("it is done").into_inner();
+    let again = acme
+        .platform()
+        .await
+        .raise_flags(write)
+        .await
+        .expect("it is done")
+        .into_inner();
     assert!(again.repeated_request, "one write");
     assert_eq!(sequence(acme).await, 3);
     consortium.agreed().await;
@@ -283,14 +380,21 @@ fn copy(from: &Path, to: &Path) {
 /// acme has signed three records, and stands on a copy of its store that has one. Nobody runs.
 async fn restored() -> Consortium {
     let mut consortium = Consortium::start(&["acme", "bolt", "coil"], 3).await;
-    consortium.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    consortium.nodes[0]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     consortium.agreed().await;
     consortium.nodes[0].terminate().await;
-    copy(&consortium.nodes[0].path("data"), &consortium.nodes[0].path("copy"));
+    copy(
+        &consortium.nodes[0].path("data"),
+        &consortium.nodes[0].path("copy"),
+    );
     consortium.nodes[0].start();
     consortium.connected(3).await;
     for number in 2..4 {
-        consortium.nodes[0].raise(flag(tag(number), Severity::High)).await;
+        consortium.nodes[0]
+            .raise(flag(tag(number), Severity::High))
+            .await;
     }
     consortium.agreed().await;
     for node in &mut consortium.nodes {
@@ -310,7 +414,10 @@ async fn catches_up(mut consortium: Consortium, says: &str) {
     let why = acme.status().await.not_signing;
     assert!(why.contains(says), "{why}");
     let status = refused(acme).await;
-    assert_eq!((status.code(), reason(&status).as_str()), (Code::Unavailable, "NOT_SIGNING"));
+    assert_eq!(
+        (status.code(), reason(&status).as_str()),
+        (Code::Unavailable, "NOT_SIGNING")
+    );
     assert!(status.message().contains(says), "{status:?}");
     assert_eq!(sequence(acme).await, 1);
 
@@ -319,7 +426,11 @@ async fn catches_up(mut consortium: Consortium, says: &str) {
     }
     consortium.connected(3).await;
     let acme = &consortium.nodes[0];
-    assert_eq!(sequence(acme).await, 3, "it signs only when it has all of its feed");
+    assert_eq!(
+        sequence(acme).await,
+        3,
+        "it signs only when it has all of its feed"
+    );
     acme.raise(flag(tag(4), Severity::High)).await;
     assert_eq!(sequence(acme).await, 4);
     consortium.agreed().await;
@@ -348,7 +459,9 @@ async fn what_is_missing_is_made_from_the_store_with_a_warning() {
     let mut consortium = Consortium::found(&["acme"]);
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;
-    consortium.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    consortium.nodes[0]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     consortium.nodes[0].terminate().await;
     let kept = std::fs::read_to_string(consortium.nodes[0].path("last-signed")).expect("text");
     std::fs::remove_file(consortium.nodes[0].path("last-signed")).expect("it is ours");
@@ -359,7 +472,9 @@ async fn what_is_missing_is_made_from_the_store_with_a_warning() {
     assert!(acme.log().contains("last-signed is missing or empty"));
     let made = std::fs::read_to_string(acme.path("last-signed")).expect("text");
     let line = |text: &str, name: &str| {
-        text.lines().find(|line| line.starts_with(name)).map(str::to_owned)
+        text.lines()
+            .find(|line| line.starts_with(name))
+            .map(str::to_owned)
     };
     for name in ["feed = ", "sequence = ", "record = "] {
         assert_eq!(line(&made, name), line(&kept, name));
@@ -367,7 +482,10 @@ async fn what_is_missing_is_made_from_the_store_with_a_warning() {
     consortium.nodes[0].terminate().await;
     std::fs::write(consortium.nodes[0].path("last-signed"), "damaged").expect("it is ours");
     let ended = consortium.nodes[0].refused().await;
-    assert!(ended.stderr.contains("last-signed") && ended.stderr.contains("move"), "{ended:?}");
+    assert!(
+        ended.stderr.contains("last-signed") && ended.stderr.contains("move"),
+        "{ended:?}"
+    );
 }
 
 #[tokio::test]
@@ -383,8 +501,15 @@ async fn a_forced_start_is_logged_and_journaled_with_its_reason() {
     acme.answers().await;
     acme.raise(flag(tag(1), Severity::High)).await;
     let entries = acme.journal_after("").await;
-    let forced: Vec<_> = entries.iter().filter(|entry| entry.kind == "SIGNING_FORCED").collect();
+    let forced: Vec<_> = entries
+        .iter()
+        .filter(|entry| entry.kind == "SIGNING_FORCED")
+        .collect();
     assert_eq!(forced.len(), 1, "{entries:?}");
     assert_eq!(forced[0].detail, format!("{{\"reason\":\"{FORCED}\"}}"));
-    assert!(acme.log().contains("WARN") && acme.log().contains(FORCED), "{}", acme.log());
+    assert!(
+        acme.log().contains("WARN") && acme.log().contains(FORCED),
+        "{}",
+        acme.log()
+    );
 }

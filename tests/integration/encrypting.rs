@@ -55,8 +55,12 @@ pub(crate) fn install(node: &Node, (certificate, key): (String, String)) {
 
 fn look_up(address: &str, trusted: Option<&Path>, token: &str) -> Output {
     let mut command = program();
-    command.args(["lookup", "--device", "d-1", "--node", address]).env("INTERLOCK_TOKEN", token);
-    command.env_remove("INTERLOCK_CA").envs(trusted.map(|file| ("INTERLOCK_CA", file)));
+    command
+        .args(["lookup", "--device", "d-1", "--node", address])
+        .env("INTERLOCK_TOKEN", token);
+    command
+        .env_remove("INTERLOCK_CA")
+        .envs(trusted.map(|file| ("INTERLOCK_CA", file)));
     command.output().expect("the program starts")
 }
 
@@ -73,7 +77,11 @@ async fn backends_elsewhere_reach_the_api_over_tls() {
         "listen = \"{listen}\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nsocket ="
     );
     acme.edit("node.toml", "socket =", &api);
-    acme.edit("node.toml", "[api]", &format!("[metrics]\nlisten = \"{metrics}\"\n[api]"));
+    acme.edit(
+        "node.toml",
+        "[api]",
+        &format!("[metrics]\nlisten = \"{metrics}\"\n[api]"),
+    );
     acme.forced = true;
     acme.start();
     acme.answers().await;
@@ -82,9 +90,10 @@ async fn backends_elsewhere_reach_the_api_over_tls() {
     let address = format!("https://{listen}");
     let done = look_up(&address, Some(&first), &token);
     assert!(done.status.success(), "{done:?}");
-    for (address, trusted) in
-        [(address.as_str(), None), (&format!("http://{listen}"), Some(&*first))]
-    {
+    for (address, trusted) in [
+        (address.as_str(), None),
+        (&format!("http://{listen}"), Some(&*first)),
+    ] {
         let refused = look_up(address, trusted, &token);
         assert_eq!(refused.status.code(), Some(4), "{address}: {refused:?}");
     }
@@ -93,20 +102,31 @@ async fn backends_elsewhere_reach_the_api_over_tls() {
     assert_eq!(end().await.as_deref(), Some("2208988800"), "2040");
     // A new certificate, of another authority even, needs no new start.
     install(acme, Authority::new(&second).certify_until(2041, &host));
-    assert_eq!(end().await.as_deref(), Some("2240611200"), "2041, before anybody connects");
+    assert_eq!(
+        end().await.as_deref(),
+        Some("2240611200"),
+        "2041, before anybody connects"
+    );
     let done = look_up(&address, Some(&second), &token);
     assert!(done.status.success(), "{done:?}");
-    assert_eq!(look_up(&address, Some(&first), &token).status.code(), Some(4));
+    assert_eq!(
+        look_up(&address, Some(&first), &token).status.code(),
+        Some(4)
+    );
     // Nor does a broken one end it.
     std::fs::write(acme.path("api.crt"), "no certificate").expect("its home is ours");
     let done = look_up(&address, Some(&second), &token);
     assert!(done.status.success(), "{done:?}");
     // A repair that keeps the modification times, as chown does, is noticed too.
     let files = ["api.crt", "api.key"].map(|name| acme.path(name));
-    let times = files.each_ref().map(|file| file.metadata().and_then(|it| it.modified()));
+    let times = files
+        .each_ref()
+        .map(|file| file.metadata().and_then(|it| it.modified()));
     install(acme, Authority::new(&second).certify_until(2040, &host));
     for (file, time) in files.iter().zip(times) {
-        std::fs::File::open(file).and_then(|file| file.set_modified(time?)).expect("file exists");
+        std::fs::File::open(file)
+            .and_then(|file| file.set_modified(time?))
+            .expect("file exists");
     }
     assert_eq!(end().await.as_deref(), Some("2208988800"));
 }
@@ -127,10 +147,16 @@ async fn clients_may_need_a_certificate() {
     acme.start();
     acme.answers().await;
     let token = create(acme, "loans", &["--role", "lookup"]);
-    let refused = look_up(&format!("https://{listen}"), Some(&acme.path("ca.crt")), &token);
+    let refused = look_up(
+        &format!("https://{listen}"),
+        Some(&acme.path("ca.crt")),
+        &token,
+    );
     assert_eq!(refused.status.code(), Some(4), "{refused:?}");
     crate::eventually("the operator is warned", async || {
-        acme.log().find("rejected an API client").ok_or_else(|| acme.log())
+        acme.log()
+            .find("rejected an API client")
+            .ok_or_else(|| acme.log())
     })
     .await;
 
@@ -139,9 +165,19 @@ async fn clients_may_need_a_certificate() {
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(trusted));
     let tls = tls.identity(Identity::from_pem(certificate, key));
     let endpoint = Endpoint::from_shared(format!("https://{listen}")).expect("an address");
-    let channel = endpoint.tls_config(tls).expect("good files").connect().await;
+    let channel = endpoint
+        .tls_config(tls)
+        .expect("good files")
+        .connect()
+        .await;
     let mut client = PlatformClient::new(channel.expect("it has a certificate"));
     let subjects = vec![crate::calls::subject(crate::calls::tag(1))];
-    let request = LookupRequest { subjects, ..Default::default() };
-    client.lookup(with_token(request, &token)).await.expect("it may");
+    let request = LookupRequest {
+        subjects,
+        ..Default::default()
+    };
+    client
+        .lookup(with_token(request, &token))
+        .await
+        .expect("it may");
 }

@@ -21,7 +21,9 @@ fn borrower() -> v1::Subject {
 
 async fn report_overdue(address: &str) -> Client {
     let address = address.parse().expect("a valid address");
-    let client = Client::connect(&address, Options::default()).await.expect("the node is up");
+    let client = Client::connect(&address, Options::default())
+        .await
+        .expect("the node is up");
     let flag = v1::FlagDraft {
         subject: Some(borrower()),
         reason: v1::Reason::Overdue.into(),
@@ -30,8 +32,14 @@ async fn report_overdue(address: &str) -> Client {
         applied_measure: v1::Measure::Lock.into(),
         ..Default::default()
     };
-    let request = v1::RaiseFlagsRequest { flags: vec![flag], ..Default::default() };
-    client.raise_flags(request).await.expect("the flag is accepted");
+    let request = v1::RaiseFlagsRequest {
+        flags: vec![flag],
+        ..Default::default()
+    };
+    client
+        .raise_flags(request)
+        .await
+        .expect("the flag is accepted");
     client
 }
 
@@ -39,13 +47,20 @@ async fn report_overdue(address: &str) -> Client {
 fn local(at: Option<Time>, zone: &str) -> String {
     let at = at.expect("the time is set");
     let span = |text: &str| text.parse().expect("a duration");
-    let shifted = if zone == SHANGHAI { at.plus(span("8h")) } else { at.minus(span("10h")) };
+    let shifted = if zone == SHANGHAI {
+        at.plus(span("8h"))
+    } else {
+        at.minus(span("10h"))
+    };
     shifted.to_string()[.."2026-01-01T00:00".len()].replace('T', " ")
 }
 
 async fn read(client: Client, language: Language, zone: &str, readers: Arc<Barrier>) {
     let time_zone = TimeZone::get(zone).expect("a known time zone");
-    let account = client.explain(borrower(), None).await.expect("the node answers");
+    let account = client
+        .explain(borrower(), None)
+        .await
+        .expect("the node answers");
     readers.wait().await;
     let explanation = Explanation::new(&account, language, &time_zone);
 
@@ -69,10 +84,16 @@ async fn read(client: Client, language: Language, zone: &str, readers: Arc<Barri
         ),
     };
     assert_eq!(explanation.headline, headline);
-    assert!(explanation.summary[0].starts_with(&period), "{period}: {explanation:#?}");
+    assert!(
+        explanation.summary[0].starts_with(&period),
+        "{period}: {explanation:#?}"
+    );
     assert_eq!(explanation.summary[1], reason);
     assert_eq!(explanation.as_of, as_of);
-    let section = explanation.sections.iter().find(|section| section.topic == Topic::Points);
+    let section = explanation
+        .sections
+        .iter()
+        .find(|section| section.topic == Topic::Points);
     let Some(Body::Table { rows, .. }) = section.map(|section| &section.body) else {
         panic!("no table of points: {explanation:#?}")
     };
@@ -86,8 +107,16 @@ async fn one_lock_is_explained_in_two_languages_and_time_zones_concurrently() {
     let client = report_overdue(&consortium.nodes[0].api()).await;
     report_overdue(&consortium.nodes[1].api()).await;
     eventually("the lock is in force", async || {
-        let decision = client.explain(borrower(), None).await.expect("the node answers").decision;
-        if decision.apply == Measure::Lock { Ok(()) } else { Err(format!("{decision:?}")) }
+        let decision = client
+            .explain(borrower(), None)
+            .await
+            .expect("the node answers")
+            .decision;
+        if decision.apply == Measure::Lock {
+            Ok(())
+        } else {
+            Err(format!("{decision:?}"))
+        }
     })
     .await;
 

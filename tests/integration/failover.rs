@@ -15,7 +15,10 @@ fn addresses(nodes: &[Node]) -> String {
 }
 
 fn lookup(number: u8) -> v1::LookupRequest {
-    v1::LookupRequest { subjects: vec![subject(tag(number))], ..Default::default() }
+    v1::LookupRequest {
+        subjects: vec![subject(tag(number))],
+        ..Default::default()
+    }
 }
 
 /// The nodes are two members', so that the answers show which one was asked.
@@ -25,18 +28,29 @@ async fn frozen_and_stopped_nodes_are_passed_over() {
     let list = addresses(&consortium.nodes[..2]);
     let connect = async || {
         let address = list.parse().expect("a list");
-        Client::connect(&address, Options::default()).await.expect("a node answers")
+        Client::connect(&address, Options::default())
+            .await
+            .expect("a node answers")
     };
     let (reader, writer, watcher) = (connect().await, connect().await, connect().await);
     let request = decisions_from(Start::Tail, v1::WatchDecisionsRequest::default());
     let mut follower = watcher.follow(request).await.expect("it opens");
-    assert!(matches!(soon("a cursor", follower.next()).await, Ok(Followed::Message(_))));
+    assert!(matches!(
+        soon("a cursor", follower.next()).await,
+        Ok(Followed::Message(_))
+    ));
 
     let frozen = follower.address().to_string();
     let first = usize::from(frozen != consortium.nodes[0].api());
     consortium.nodes[first].signal(Signal::STOP);
-    reader.lookup(lookup(1)).await.expect("the other node answers");
-    writer.raise_flags(raising(flag(tag(1), Severity::Low))).await.expect("the other node writes");
+    reader
+        .lookup(lookup(1))
+        .await
+        .expect("the other node answers");
+    writer
+        .raise_flags(raising(flag(tag(1), Severity::Low)))
+        .await
+        .expect("the other node writes");
     // A heartbeat may have been sent before the freeze, for a change of readiness.
     let mut next = soon("a failover", follower.next()).await;
     while let Ok(Followed::Message(_)) = next {
@@ -50,7 +64,10 @@ async fn frozen_and_stopped_nodes_are_passed_over() {
     assert_eq!(said(&["--node", &list, "status"])["member"], other);
     consortium.nodes[1 - first].kill();
     let failed = say(&["status", "--node", &list]);
-    assert!(failed.code == Some(4) && failed.stderr.contains(&list), "{failed:?}");
+    assert!(
+        failed.code == Some(4) && failed.stderr.contains(&list),
+        "{failed:?}"
+    );
 }
 
 mod ci {
@@ -71,22 +88,34 @@ mod ci {
     /// A look-up, an application check and a flag for a new borrower.
     async fn round(reader: &Client, writer: &Client, number: usize) {
         let device = identifier(IdType::Device, format!("d-{number}"));
-        let lookup = v1::LookupRequest { subjects: vec![device.clone()], ..Default::default() };
+        let lookup = v1::LookupRequest {
+            subjects: vec![device.clone()],
+            ..Default::default()
+        };
         reader.lookup(lookup).await.expect("no look-up fails");
-        let applicant = v1::Applicant { identifiers: vec![device.clone()], ..Default::default() };
+        let applicant = v1::Applicant {
+            identifiers: vec![device.clone()],
+            ..Default::default()
+        };
         let check = v1::CheckApplicationRequest {
             applicant: Some(applicant),
             case_ref: number.to_string(),
             allow_unrecorded: true,
             ..Default::default()
         };
-        reader.check_application(check).await.expect("no application check fails");
+        reader
+            .check_application(check)
+            .await
+            .expect("no application check fails");
         let draft = v1::FlagDraft {
             subject: Some(device),
             id_type: v1::IdType::Device.into(),
             ..flag(tag(0), Severity::Critical)
         };
-        writer.raise_flags(raising(draft)).await.expect("no write fails");
+        writer
+            .raise_flags(raising(draft))
+            .await
+            .expect("no write fails");
     }
 
     #[tokio::test(flavor = "multi_thread")]
@@ -96,11 +125,17 @@ mod ci {
         let mut cluster = Cluster::start(&mut consortium).await;
         let address = addresses(&cluster.nodes).parse().expect("a list");
         let connect = |options| Client::connect_lazy(&address, options).expect("valid options");
-        let reader = connect(Options { timeout: LOOKUP_LIMIT, ..Options::default() });
+        let reader = connect(Options {
+            timeout: LOOKUP_LIMIT,
+            ..Options::default()
+        });
         let writer = connect(Options::default());
         let request = decisions_from(Start::Tail, v1::WatchDecisionsRequest::default());
         let mut follower = writer.follow(request).await.expect("it opens");
-        assert!(matches!(soon("a cursor", follower.next()).await, Ok(Followed::Message(_))));
+        assert!(matches!(
+            soon("a cursor", follower.next()).await,
+            Ok(Followed::Message(_))
+        ));
         let (rounds, told, connected) = (Cell::new(0), Cell::new(0), Cell::new(0));
         let is_stopping = Cell::new(false);
         let apis: Vec<String> = cluster.nodes.iter().map(Node::api).collect();
@@ -114,9 +149,16 @@ mod ci {
         let follow = async {
             let mut subjects = BTreeSet::new();
             loop {
-                let next = follower.next().await.expect("the cursor works on every node");
+                let next = follower
+                    .next()
+                    .await
+                    .expect("the cursor works on every node");
                 let api = follower.address().to_string();
-                connected.set(apis.iter().position(|it| *it == api).expect("one of the nodes"));
+                connected.set(
+                    apis.iter()
+                        .position(|it| *it == api)
+                        .expect("one of the nodes"),
+                );
                 if let Followed::Message(message) = next
                     && let Some(Kind::Event(event)) = message.kind
                 {
@@ -126,12 +168,18 @@ mod ci {
             }
         };
         let told_of = async |count: usize| {
-            let check = async || (told.get() >= count).then_some(()).ok_or(told.get().to_string());
+            let check = async || {
+                (told.get() >= count)
+                    .then_some(())
+                    .ok_or(told.get().to_string())
+            };
             eventually("calls and the follower go on", check).await;
         };
         let disrupt = async {
             let (stop, kill, freeze) = (Signal::TERM, Signal::KILL, Signal::STOP);
-            for (turn, signal) in [stop, stop, stop, kill, kill, freeze, freeze].iter().enumerate()
+            for (turn, signal) in [stop, stop, stop, kill, kill, freeze, freeze]
+                .iter()
+                .enumerate()
             {
                 let (leader, _) = cluster.roles().await;
                 told_of(rounds.get() + 3).await;
@@ -147,7 +195,11 @@ mod ci {
                     signal => node.signal(signal),
                 }
                 told_of(rounds.get() + 3).await;
-                if *signal == freeze { node.signal(Signal::CONT) } else { node.start() }
+                if *signal == freeze {
+                    node.signal(Signal::CONT)
+                } else {
+                    node.start()
+                }
             }
             is_stopping.set(true);
         };

@@ -36,7 +36,10 @@ pub(crate) async fn besieged() -> (Consortium, String) {
 pub(crate) async fn http(address: &str, request: &str) -> (String, String) {
     let mut stream = TcpStream::connect(address).await.expect("it listens");
     let request = format!("{request} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes()).await.expect("it is sent");
+    stream
+        .write_all(request.as_bytes())
+        .await
+        .expect("it is sent");
     let mut answer = String::new();
     stream.read_to_string(&mut answer).await.expect("text");
     let (head, body) = answer.split_once("\r\n\r\n").expect("a head and a body");
@@ -45,8 +48,11 @@ pub(crate) async fn http(address: &str, request: &str) -> (String, String) {
 
 pub(crate) async fn metric(address: &str, name: &str) -> Option<String> {
     let (_, body) = http(address, "GET /metrics").await;
-    let line = body.lines().find(|line| line.starts_with(&format!("{name} ")));
-    line.and_then(|line| line.split(' ').nth(1)).map(str::to_owned)
+    let line = body
+        .lines()
+        .find(|line| line.starts_with(&format!("{name} ")));
+    line.and_then(|line| line.split(' ').nth(1))
+        .map(str::to_owned)
 }
 
 /// What `interlock node peers -o json` says of a member.
@@ -55,15 +61,23 @@ fn shown(node: &Node, member: &str) -> Value {
     let text = run(&["peers", "-o", "json", "--node", &socket]);
     let peers: Value = serde_json::from_str(&text).expect("one document");
     let peers = peers["peers"].as_array().expect("a list").iter();
-    peers.into_iter().find(|peer| peer["member"] == member).expect("it is listed").clone()
+    peers
+        .into_iter()
+        .find(|peer| peer["member"] == member)
+        .expect("it is listed")
+        .clone()
 }
 
 /// A flag of the honest member is known to its peer while all of this goes on.
 async fn honest_is_heard(consortium: &Consortium, subject: u8) {
-    consortium.nodes[1].raise(flag(tag(subject), Severity::High)).await;
+    consortium.nodes[1]
+        .raise(flag(tag(subject), Severity::High))
+        .await;
     eventually("an honest flag arrives", async || {
         let announced = consortium.nodes[0].decision(tag(subject)).await.announced();
-        (announced == Measure::Review).then_some(()).ok_or_else(|| format!("{announced:?}"))
+        (announced == Measure::Review)
+            .then_some(())
+            .ok_or_else(|| format!("{announced:?}"))
     })
     .await;
 }
@@ -84,7 +98,10 @@ fn wrong(consortium: &Consortium) -> Vec<(&'static str, Kind)> {
     let one = |bytes: Vec<u8>| records(&[bytes]);
     vec![
         ("BAD_SIGNATURE", one(forged.encode())),
-        ("BAD_SIGNATURE", one(sealed(&empty, feed("bolt", 1)).signed().encode())),
+        (
+            "BAD_SIGNATURE",
+            one(sealed(&empty, feed("bolt", 1)).signed().encode()),
+        ),
         ("GAP", one(third.signed().encode())),
         ("UNDECODABLE", one(b"no record at all".to_vec())),
         ("FRAME_TOO_LARGE", one(vec![7; 300 * 1_024])),
@@ -98,10 +115,15 @@ async fn a_member_that_goes_on_sending_rubbish_is_paused_and_then_shut_out() {
     let (key, mallory) = (consortium.traitor().key, feed("mallory", 1));
     // A record of the future waits, and costs nothing.
     let now = consortium.context(mallory);
-    let future = SealContext { time: now.time.plus(Span::from_secs(600)), ..now };
+    let future = SealContext {
+        time: now.time.plus(Span::from_secs(600)),
+        ..now
+    };
     let future = record(&FeedHead::empty(), &key, future, harm(tag(66)));
     let mut stream = consortium.meet(acme).await;
-    stream.send(Some(records(&[future.signed().encode()]))).await;
+    stream
+        .send(Some(records(&[future.signed().encode()])))
+        .await;
 
     let wrong = wrong(&consortium);
     let (mut sent, mut paused, mut subject) = (0_usize, 0, 100);
@@ -136,40 +158,80 @@ async fn a_member_that_goes_on_sending_rubbish_is_paused_and_then_shut_out() {
 
     let peer = shown(acme, "mallory");
     assert_eq!(peer["standing"], "SHUT", "{peer}");
-    assert_eq!((&peer["pauses"], &peer["shut_outs"]), (&6.into(), &1.into()), "{peer}");
+    assert_eq!(
+        (&peer["pauses"], &peer["shut_outs"]),
+        (&6.into(), &1.into()),
+        "{peer}"
+    );
     let refused = peer["refused"].as_array().expect("a list");
     for code in ["BAD_SIGNATURE", "UNDECODABLE", "FRAME_TOO_LARGE", "GAP"] {
-        assert!(refused.iter().any(|refusal| refusal["reason"] == code), "{code}: {peer}");
+        assert!(
+            refused.iter().any(|refusal| refusal["reason"] == code),
+            "{code}: {peer}"
+        );
     }
     let told = async |name: &str| metric(&metrics, name).await;
     assert_eq!(
-        told("interlock_peer_standing{peer=\"mallory\",standing=\"SHUT\"}").await.as_deref(),
+        told("interlock_peer_standing{peer=\"mallory\",standing=\"SHUT\"}")
+            .await
+            .as_deref(),
         Some("1")
     );
-    assert_eq!(told("interlock_peer_pauses_total{peer=\"mallory\"}").await.as_deref(), Some("6"));
     assert_eq!(
-        told("interlock_peer_shut_outs_total{peer=\"mallory\"}").await.as_deref(),
+        told("interlock_peer_pauses_total{peer=\"mallory\"}")
+            .await
+            .as_deref(),
+        Some("6")
+    );
+    assert_eq!(
+        told("interlock_peer_shut_outs_total{peer=\"mallory\"}")
+            .await
+            .as_deref(),
         Some("1")
     );
     let forged = "interlock_peer_refusals_total{peer=\"mallory\",reason=\"BAD_SIGNATURE\"}";
     assert!(told(forged).await.is_some());
 
     // Coming again pays no debts.
-    let mut client = consortium.dial(acme, &consortium.traitor()).await.expect("it is a member");
+    let mut client = consortium
+        .dial(acme, &consortium.traitor())
+        .await
+        .expect("it is a member");
     let hello = Kind::Hello(consortium.hello());
-    let status = Stream::open(&mut client, hello).await.err().expect("it is shut out");
+    let status = Stream::open(&mut client, hello)
+        .await
+        .err()
+        .expect("it is shut out");
     assert_eq!(reason(&status), "SHUT_OUT");
-    let ranges =
-        vec![Range { member: "acme".to_owned(), feed: 1, first: 1, last: 1, ..Range::default() }];
+    let ranges = vec![Range {
+        member: "acme".to_owned(),
+        feed: 1,
+        first: 1,
+        last: 1,
+        ..Range::default()
+    }];
     let consortium_id = consortium.id().0.to_vec();
-    let asked = client.pull(PullRequest { consortium: consortium_id, ranges }).await;
+    let asked = client
+        .pull(PullRequest {
+            consortium: consortium_id,
+            ranges,
+        })
+        .await;
     assert_eq!(reason(&asked.expect_err("it is shut out")), "SHUT_OUT");
 
     // Nobody else has felt anything, and nothing of it was taken.
     honest_is_heard(&consortium, subject).await;
     let honest = shown(acme, "bolt");
-    assert_eq!((&honest["standing"], &honest["pauses"]), (&"OPEN".into(), &0.into()), "{honest}");
-    assert_eq!(honest["refused"].as_array().map(Vec::len), Some(0), "{honest}");
+    assert_eq!(
+        (&honest["standing"], &honest["pauses"]),
+        (&"OPEN".into(), &0.into()),
+        "{honest}"
+    );
+    assert_eq!(
+        honest["refused"].as_array().map(Vec::len),
+        Some(0),
+        "{honest}"
+    );
     assert_eq!(acme.decision(tag(66)).await.announced(), Measure::None);
 }
 
@@ -178,7 +240,12 @@ async fn a_member_that_replays_what_is_known_is_paused() {
     let (consortium, _) = besieged().await;
     let acme = &consortium.nodes[0];
     let (key, mallory) = (consortium.traitor().key, feed("mallory", 1));
-    let good = record(&FeedHead::empty(), &key, consortium.context(mallory), harm(tag(3)));
+    let good = record(
+        &FeedHead::empty(),
+        &key,
+        consortium.context(mallory),
+        harm(tag(3)),
+    );
     let stream = consortium.meet(acme).await;
     stream.send(Some(records(&[good.signed().encode()]))).await;
     let frame = records(&vec![good.signed().encode(); 400]);
@@ -187,7 +254,11 @@ async fn a_member_that_replays_what_is_known_is_paused() {
     }
     let peer = eventually("it is paused", async || {
         let peer = shown(acme, "mallory");
-        if peer["pauses"].as_u64() > Some(0) { Ok(peer) } else { Err(peer.to_string()) }
+        if peer["pauses"].as_u64() > Some(0) {
+            Ok(peer)
+        } else {
+            Err(peer.to_string())
+        }
     })
     .await;
     assert_eq!(peer["overdrawn"], "NOTHING_NEW", "{peer}");
@@ -203,29 +274,47 @@ async fn honest_members_that_have_much_to_say_feel_no_budget() {
     consortium.nodes[1].terminate().await;
     for number in 0..300_u16 {
         let subject = tag(u8::try_from(number % 50).expect("below 256"));
-        consortium.nodes[0].raise(flag(subject, Severity::Medium)).await;
+        consortium.nodes[0]
+            .raise(flag(subject, Severity::Medium))
+            .await;
     }
     consortium.nodes[1].start();
     consortium.nodes[1].answers().await;
     consortium.nodes[1].signs().await;
     // While it catches up, both go on.
     for number in 100..150 {
-        consortium.nodes[0].raise(flag(tag(number), Severity::Medium)).await;
-        consortium.nodes[1].raise(flag(tag(number), Severity::Medium)).await;
+        consortium.nodes[0]
+            .raise(flag(tag(number), Severity::Medium))
+            .await;
+        consortium.nodes[1]
+            .raise(flag(tag(number), Severity::Medium))
+            .await;
     }
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
     eventually("both know the same", async || {
         let (one, other) = (acme.status().await, bolt.status().await);
         let same = one.frontier_digest == other.frontier_digest && other.records == 400;
-        same.then_some(()).ok_or_else(|| format!("{} and {}", one.records, other.records))
+        same.then_some(())
+            .ok_or_else(|| format!("{} and {}", one.records, other.records))
     })
     .await;
     for (node, other) in [(acme, "bolt"), (bolt, "acme")] {
         let peer = shown(node, other);
-        assert_eq!((&peer["standing"], &peer["pauses"]), (&"OPEN".into(), &0.into()), "{peer}");
-        assert_eq!(peer["withholds"].as_array().map(Vec::len), Some(0), "{peer}");
+        assert_eq!(
+            (&peer["standing"], &peer["pauses"]),
+            (&"OPEN".into(), &0.into()),
+            "{peer}"
+        );
+        assert_eq!(
+            peer["withholds"].as_array().map(Vec::len),
+            Some(0),
+            "{peer}"
+        );
     }
-    assert_eq!(acme.status().await.late_records + bolt.status().await.late_records, 0);
+    assert_eq!(
+        acme.status().await.late_records + bolt.status().await.late_records,
+        0
+    );
 }
 
 #[tokio::test]
@@ -236,13 +325,22 @@ async fn a_member_has_so_many_streams_and_no_more() {
     for _ in 0..interlock_node::peers::admission::MAX_STREAMS_A_MEMBER {
         open.push(consortium.meet(acme).await);
     }
-    let mut client = consortium.dial(acme, &consortium.traitor()).await.expect("it is a member");
+    let mut client = consortium
+        .dial(acme, &consortium.traitor())
+        .await
+        .expect("it is a member");
     let hello = || Kind::Hello(consortium.hello());
-    let status = Stream::open(&mut client, hello()).await.err().expect("one too many");
+    let status = Stream::open(&mut client, hello())
+        .await
+        .err()
+        .expect("one too many");
     assert_eq!(reason(&status), "TOO_MANY_STREAMS");
     open.pop();
     eventually("there is room again", async || {
-        Stream::open(&mut client, hello()).await.map(drop).map_err(|status| status.to_string())
+        Stream::open(&mut client, hello())
+            .await
+            .map(drop)
+            .map_err(|status| status.to_string())
     })
     .await;
     honest_is_heard(&consortium, 100).await;
@@ -255,12 +353,16 @@ async fn metrics_are_served_on_loopback_to_whoever_asks_well() {
     let (head, body) = http(&metrics, "GET /metrics").await;
     assert!(head.starts_with("HTTP/1.1 200"), "{head}");
     assert!(
-        head.to_ascii_lowercase().contains("content-type: text/plain; version=0.0.4"),
+        head.to_ascii_lowercase()
+            .contains("content-type: text/plain; version=0.0.4"),
         "{head}"
     );
     let value = |name: &str| {
-        let line = body.lines().find(|line| line.starts_with(&format!("{name} ")));
-        line.and_then(|line| line.split(' ').nth(1)).unwrap_or_else(|| panic!("{name} in {body}"))
+        let line = body
+            .lines()
+            .find(|line| line.starts_with(&format!("{name} ")));
+        line.and_then(|line| line.split(' ').nth(1))
+            .unwrap_or_else(|| panic!("{name} in {body}"))
     };
     assert_eq!(value("interlock_records_total"), "1");
     assert_eq!(value("interlock_statements_total"), "1");
@@ -273,12 +375,22 @@ async fn metrics_are_served_on_loopback_to_whoever_asks_well() {
     assert!(!body.contains(&hidden[..16]), "{body}");
 
     assert!(http(&metrics, "GET /").await.0.starts_with("HTTP/1.1 404"));
-    assert!(http(&metrics, "POST /metrics").await.0.starts_with("HTTP/1.1 405"));
+    assert!(
+        http(&metrics, "POST /metrics")
+            .await
+            .0
+            .starts_with("HTTP/1.1 405")
+    );
     let mut garbage = TcpStream::connect(&metrics).await.expect("it listens");
     garbage.write_all(&[0xff; 1_000]).await.expect("it is sent");
     let mut rest = Vec::new();
     let _ = garbage.read_to_end(&mut rest).await;
-    assert!(http(&metrics, "GET /metrics").await.0.starts_with("HTTP/1.1 200"));
+    assert!(
+        http(&metrics, "GET /metrics")
+            .await
+            .0
+            .starts_with("HTTP/1.1 200")
+    );
 
     let mallory = &consortium.nodes[2];
     let config = mallory.path("node.toml");
@@ -287,5 +399,10 @@ async fn metrics_are_served_on_loopback_to_whoever_asks_well() {
     std::fs::write(&config, text).expect("it is ours");
     let ended = mallory.refused().await;
     assert_eq!(ended.code, Some(3), "{ended:?}");
-    assert!(ended.stderr.contains("metrics.listen: expected a loopback address"), "{ended:?}");
+    assert!(
+        ended
+            .stderr
+            .contains("metrics.listen: expected a loopback address"),
+        "{ended:?}"
+    );
 }

@@ -44,7 +44,10 @@ async fn all_decide(nodes: &[Node], measures: [Measure; 2]) {
 }
 
 fn shell(node: &Node, script: &str) {
-    let status = Command::new("sh").args(["-ec", script]).current_dir(node.path(".")).status();
+    let status = Command::new("sh")
+        .args(["-ec", script])
+        .current_dir(node.path("."))
+        .status();
     assert!(status.expect("sh starts").success(), "{script}");
 }
 
@@ -83,7 +86,9 @@ async fn a_vote_and_a_new_report_restore_the_repayments_of_both_branches() {
     for borrower in [1, 2] {
         let overdue = "--status OVERDUE --as-of 5d --days-overdue 95 --applied-measure LOCK";
         report(&consortium.nodes[0], borrower, overdue);
-        consortium.nodes[1].raise(flag(tag(borrower), Severity::High)).await;
+        consortium.nodes[1]
+            .raise(flag(tag(borrower), Severity::High))
+            .await;
     }
     all_decide(&consortium.nodes, [Measure::Lock; 2]).await;
     repay_on_two_branches(&mut consortium).await;
@@ -105,7 +110,11 @@ async fn a_vote_and_a_new_report_restore_the_repayments_of_both_branches() {
     consortium.connected(3).await;
     all_decide(&consortium.nodes, [Measure::Review, Measure::Lock]).await;
     for borrower in [1, 2] {
-        report(&consortium.nodes[0], borrower, "--status SETTLED --as-of 1ms");
+        report(
+            &consortium.nodes[0],
+            borrower,
+            "--status SETTLED --as-of 1ms",
+        );
     }
     all_decide(&consortium.nodes, [Measure::Review; 2]).await;
 }

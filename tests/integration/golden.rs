@@ -35,5 +35,10 @@ fn every_golden_case_evaluates_as_the_independent_evaluator_found() {
             wrong.push(format!("{}: got {found}{error}", case.display()));
         }
     }
-    assert!(wrong.is_empty(), "{} cases differ:\n{}", wrong.len(), wrong.join("\n"));
+    assert!(
+        wrong.is_empty(),
+        "{} cases differ:\n{}",
+        wrong.len(),
+        wrong.join("\n")
+    );
 }

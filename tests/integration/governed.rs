@@ -43,7 +43,11 @@ pub(crate) fn outcome(command: &mut std::process::Command) -> CommandOutput {
         serde_json::from_str(&stdout).unwrap_or_else(|error| panic!("{error}: {stdout}"))
     };
     let stderr = String::from_utf8(ended.stderr).expect("text");
-    CommandOutput { code: ended.status.code(), json, stderr }
+    CommandOutput {
+        code: ended.status.code(),
+        json,
+        stderr,
+    }
 }
 
 /// Runs a verb to its good end; the JSON that it printed.
@@ -66,7 +70,9 @@ pub(crate) fn word(path: &Path) -> &str {
 
 /// A new governance key in a directory of its own; its public half.
 fn governance(dir: &Path) -> String {
-    run(&["keygen", "--governance", word(dir)]).trim().to_owned()
+    run(&["keygen", "--governance", word(dir)])
+        .trim()
+        .to_owned()
 }
 
 impl Consortium {
@@ -89,7 +95,9 @@ impl Consortium {
 
     /// Such a consortium of which the first `running` nodes run and reach each other.
     pub(crate) async fn start_governed(members: &[&str], running: usize) -> Self {
-        Self::found_governed(members, |_| String::new()).run(running).await
+        Self::found_governed(members, |_| String::new())
+            .run(running)
+            .await
     }
 
     /// The file of a member's governance key, or of its recovery key.
@@ -112,15 +120,25 @@ impl Consortium {
         let key = self.signing_key("governance", member);
         let (document, key) = (word(document), word(&key));
         // Tests do not wait for signers, and most versions of theirs hold at once.
-        let words = ["--member", member, "--key", key, "--out", word(&out), "--late"];
+        let words = [
+            "--member",
+            member,
+            "--key",
+            key,
+            "--out",
+            word(&out),
+            "--late",
+        ];
         said(&[&["charter", "sign", document][..], &words].concat());
         out
     }
 
     /// Applies a document with these members' signatures at a node.
     pub(crate) fn apply(&self, at: &Node, document: &Path, signers: &[&str]) -> CommandOutput {
-        let signatures: Vec<PathBuf> =
-            signers.iter().map(|member| self.sign(document, member)).collect();
+        let signatures: Vec<PathBuf> = signers
+            .iter()
+            .map(|member| self.sign(document, member))
+            .collect();
         apply_signed(at, document, &signatures)
     }
 
@@ -129,15 +147,27 @@ impl Consortium {
         let read = |file: &Path| std::fs::read_to_string(file).expect("the program wrote it");
         let signatures = signers.iter().map(|member| -> CharterSignature {
             let text = read(&self.sign(document, member));
-            serde_json::from_str::<SignatureEntry>(&text).expect("a signature").into()
+            serde_json::from_str::<SignatureEntry>(&text)
+                .expect("a signature")
+                .into()
         });
-        let version = SignedCharter { document: read(document), signatures: signatures.collect() };
+        let version = SignedCharter {
+            document: read(document),
+            signatures: signatures.collect(),
+        };
         let transport = self.transport(&self.traitor());
-        let dialled = transport.dial(&to.address, to.name.parse().expect("a member id")).await;
+        let dialled = transport
+            .dial(&to.address, to.name.parse().expect("a member id"))
+            .await;
         let dialled = dialled.expect("the sender is a member");
-        let offer = tokio_stream::once(OfferChartersRequest { charter: Some((&version).into()) });
+        let offer = tokio_stream::once(OfferChartersRequest {
+            charter: Some((&version).into()),
+        });
         let mut client = CharterOffersClient::new(dialled.channel);
-        client.offer_charters(offer).await.expect("a quorum has signed it");
+        client
+            .offer_charters(offer)
+            .await
+            .expect("a quorum has signed it");
     }
 
     /// Proposes, signs and applies a version at a node; from when it is in force.
@@ -153,7 +183,14 @@ impl Consortium {
     /// The chain of charters as a node exports it.
     pub(crate) fn export(&self, at: &Node) -> PathBuf {
         let file = self.path(&fresh("chain.json"));
-        said(&["charter", "export", "--node", &at.api(), "--out", word(&file)]);
+        said(&[
+            "charter",
+            "export",
+            "--node",
+            &at.api(),
+            "--out",
+            word(&file),
+        ]);
         file
     }
 
@@ -170,7 +207,10 @@ impl Consortium {
     /// What a member that joins says of itself, with a governance key of its own.
     pub(crate) fn candidate(&self, node: &Node, key: &str) -> String {
         let governance_key = governance(&self.path("governance").join(&node.name));
-        format!("{}={}={key},governance={governance_key}", node.name, node.address)
+        format!(
+            "{}={}={key},governance={governance_key}",
+            node.name, node.address
+        )
     }
 }
 
@@ -187,10 +227,15 @@ pub(crate) fn apply_signed(at: &Node, document: &Path, signatures: &[PathBuf]) -
 /// Waits until all these nodes are at a charter version.
 pub(crate) async fn all_at(nodes: &[&Node], version: u32) {
     for node in nodes {
-        eventually(&format!("{} is at version {version}", node.name), async || {
-            let at = node.status().await.charter_version;
-            (at == version).then_some(()).ok_or_else(|| format!("version {at}"))
-        })
+        eventually(
+            &format!("{} is at version {version}", node.name),
+            async || {
+                let at = node.status().await.charter_version;
+                (at == version)
+                    .then_some(())
+                    .ok_or_else(|| format!("version {at}"))
+            },
+        )
         .await;
     }
 }
@@ -212,7 +257,10 @@ pub(crate) async fn alike(nodes: &[&Node]) {
 /// Whether a node reaches a member and is reached by it.
 pub(crate) async fn reach(node: &Node, member: &str) -> (bool, bool) {
     let peers = node.peers().await.peers;
-    let peer = peers.iter().find(|peer| peer.member == member).expect("members stay listed");
+    let peer = peers
+        .iter()
+        .find(|peer| peer.member == member)
+        .expect("members stay listed");
     (peer.dialled, peer.heard)
 }
 

@@ -31,7 +31,11 @@ pub(crate) fn finding(node: &Node, check: &str) -> Value {
 }
 
 fn findings(node: &Node) -> Vec<Value> {
-    doctor_output(node).1.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+    doctor_output(node)
+        .1
+        .lines()
+        .map(|line| serde_json::from_str(line).expect("JSON"))
+        .collect()
 }
 
 async fn reports_signer(node: &Node, cause: &str) {
@@ -48,7 +52,10 @@ async fn reports_signer(node: &Node, cause: &str) {
 #[tokio::test]
 async fn an_idle_node_reports_the_outage_and_the_return_of_its_signer() {
     let (mut consortium, metrics) = (Consortium::found(&["acme"]), reserve_address());
-    hand_over(&consortium.nodes[0], &format!("{SOCKET}\n[metrics]\nlisten = \"{metrics}\""));
+    hand_over(
+        &consortium.nodes[0],
+        &format!("{SOCKET}\n[metrics]\nlisten = \"{metrics}\""),
+    );
     let signer = start_signer(&consortium, &consortium.nodes[0]).await;
     assert_eq!(finding(&consortium.nodes[0], "SIGNER")["state"], "GOOD");
     consortium.nodes[0].start();
@@ -56,25 +63,42 @@ async fn an_idle_node_reports_the_outage_and_the_return_of_its_signer() {
     acme.answers().await;
     acme.signs().await;
     let signing = finding(acme, "SIGNING");
-    assert!(signing["state"] == "GOOD" && signing["skipped"].is_null(), "{signing}");
+    assert!(
+        signing["state"] == "GOOD" && signing["skipped"].is_null(),
+        "{signing}"
+    );
 
     drop(signer);
     reports_signer(acme, "signer.sock").await;
-    assert_eq!(metric(&metrics, "interlock_not_signing").await.as_deref(), Some("1"));
+    assert_eq!(
+        metric(&metrics, "interlock_not_signing").await.as_deref(),
+        Some("1")
+    );
     assert_eq!(finding(acme, "SIGNING")["state"], "WRONG");
 
     let _signer = start_signer(&consortium, acme).await;
     acme.signs().await;
-    assert_eq!(metric(&metrics, "interlock_not_signing").await.as_deref(), Some("0"));
-    for line in ["cannot use the external signer", "the external signer works again"] {
-        eventually(line, async || acme.log().find(line).ok_or_else(|| acme.log())).await;
+    assert_eq!(
+        metric(&metrics, "interlock_not_signing").await.as_deref(),
+        Some("0")
+    );
+    for line in [
+        "cannot use the external signer",
+        "the external signer works again",
+    ] {
+        eventually(line, async || {
+            acme.log().find(line).ok_or_else(|| acme.log())
+        })
+        .await;
     }
 }
 
 #[tokio::test]
 async fn a_node_starts_without_its_signer_and_connects_when_it_returns() {
     let mut consortium = Consortium::start(&["acme", "bolt"], 2).await;
-    consortium.nodes[1].raise(flag(tag(1), Severity::High)).await;
+    consortium.nodes[1]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     consortium.agreed().await;
     consortium.nodes[0].terminate().await;
     hand_over(&consortium.nodes[0], SOCKET);
@@ -88,7 +112,10 @@ async fn a_node_starts_without_its_signer_and_connects_when_it_returns() {
     reports_signer(acme, "signer.sock").await;
     assert_eq!(acme.decision(tag(1)).await.announced(), Measure::Review);
     let verdict = acme.status().await.readiness.expect("a verdict");
-    assert!(verdict.reasons().any(|it| it == DegradedReason::Isolated), "{verdict:?}");
+    assert!(
+        verdict.reasons().any(|it| it == DegradedReason::Isolated),
+        "{verdict:?}"
+    );
 
     let _signer = start_signer(&consortium, acme).await;
     acme.signs().await;
@@ -106,7 +133,10 @@ async fn a_signer_with_another_key_is_refused_before_and_after_the_start() {
     let signer = start_signer(&consortium, acme).await;
     assert_eq!(finding(acme, "SIGNER")["state"], "WRONG");
     let ended = acme.refused().await;
-    assert!(ended.code == Some(3) && ended.stderr.contains("the charter names"), "{ended:?}");
+    assert!(
+        ended.code == Some(3) && ended.stderr.contains("the charter names"),
+        "{ended:?}"
+    );
 
     drop(signer);
     consortium.nodes[0].start();
@@ -114,8 +144,15 @@ async fn a_signer_with_another_key_is_refused_before_and_after_the_start() {
     acme.answers().await;
     let _signer = start_signer(&consortium, acme).await;
     reports_signer(acme, "the charter names").await;
-    let raised = acme.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await;
-    assert_eq!(raised.expect_err("it cannot sign").code(), tonic::Code::Unavailable);
+    let raised = acme
+        .platform()
+        .await
+        .raise_flags(raising(flag(tag(1), Severity::High)))
+        .await;
+    assert_eq!(
+        raised.expect_err("it cannot sign").code(),
+        tonic::Code::Unavailable
+    );
     assert!(consortium.nodes[0].terminate().await.success());
     assert!(
         !consortium.nodes[0].log().contains("aborted at shutdown"),
@@ -130,10 +167,18 @@ fn doctor_says_when_it_lacks_the_passphrase_or_timedatectl() {
     encrypt(acme, "a long enough passphrase");
     assert_eq!(finding(acme, "PASSPHRASE")["skipped"], true);
     let mut doctor = program();
-    doctor.args(["doctor", "--lang", "en", "--config"]).arg(acme.path("node.toml"));
-    let output = doctor.env("PATH", &acme.home).output().expect("the program starts");
+    doctor
+        .args(["doctor", "--lang", "en", "--config"])
+        .arg(acme.path("node.toml"));
+    let output = doctor
+        .env("PATH", &acme.home)
+        .output()
+        .expect("the program starts");
     let text = String::from_utf8_lossy(&output.stdout);
-    assert!(text.contains("skip   the clock's") && text.contains("\n2 not checked\n"), "{text}");
+    assert!(
+        text.contains("skip   the clock's") && text.contains("\n2 not checked\n"),
+        "{text}"
+    );
 }
 
 #[tokio::test]
@@ -143,12 +188,21 @@ async fn doctor_with_a_token_finds_the_backup_but_cannot_list_tokens() {
     let consortium = consortium.run(1).await;
     let acme = &consortium.nodes[0];
     let token = create(acme, "desk", &["--role", "operate,watch,govern"]);
-    acme.online(&["store", "backup", "--out", word(&acme.path("backup"))]).success();
+    acme.online(&["store", "backup", "--out", word(&acme.path("backup"))])
+        .success();
     let mut doctor = program();
-    doctor.args(["doctor", "--lang", "en", "--config"]).arg(acme.path("node.toml"));
-    let output = doctor.env("INTERLOCK_TOKEN", token).output().expect("the program starts");
+    doctor
+        .args(["doctor", "--lang", "en", "--config"])
+        .arg(acme.path("node.toml"));
+    let output = doctor
+        .env("INTERLOCK_TOKEN", token)
+        .output()
+        .expect("the program starts");
     let text = String::from_utf8_lossy(&output.stdout);
-    assert!(text.contains("skip   the tokens") && text.contains("last backup"), "{output:?}");
+    assert!(
+        text.contains("skip   the tokens") && text.contains("last backup"),
+        "{output:?}"
+    );
 }
 
 fn self_signed(change: impl FnOnce(&mut CertificateParams)) -> (String, String) {
@@ -156,7 +210,10 @@ fn self_signed(change: impl FnOnce(&mut CertificateParams)) -> (String, String) 
     params.not_after = date_time_ymd(2090, 1, 1);
     change(&mut params);
     let key = KeyPair::generate().expect("a key");
-    (params.self_signed(&key).expect("a certificate").pem(), key.serialize_pem())
+    (
+        params.self_signed(&key).expect("a certificate").pem(),
+        key.serialize_pem(),
+    )
 }
 
 #[tokio::test]
@@ -171,13 +228,21 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
     acme.answers().await;
     assert_eq!(finding(acme, "API_TLS_TRUST")["skipped"], true);
     let authority = self_signed(|it| it.is_ca = IsCa::Ca(BasicConstraints::Unconstrained));
-    let client = self_signed(|it| it.extended_key_usages.push(ExtendedKeyUsagePurpose::ClientAuth));
+    let client = self_signed(|it| {
+        it.extended_key_usages
+            .push(ExtendedKeyUsagePurpose::ClientAuth)
+    });
     let early = self_signed(|it| it.not_before = date_time_ymd(2089, 1, 1));
     for (case, files, trusted, state) in [
         ("issued by an authority", issued, "ca.crt", "GOOD"),
         ("self-signed", self_signed(|_| ()), "api.crt", "GOOD"),
         ("marked as an authority", authority, "api.crt", "GOOD"),
-        ("without a name", self_signed(|it| it.subject_alt_names.clear()), "api.crt", "WRONG"),
+        (
+            "without a name",
+            self_signed(|it| it.subject_alt_names.clear()),
+            "api.crt",
+            "WRONG",
+        ),
         ("for clients only", client, "api.crt", "WRONG"),
         ("not valid yet", early, "api.crt", "WRONG"),
     ] {
@@ -185,8 +250,15 @@ async fn doctor_accepts_the_same_certificates_as_the_client() {
         assert_eq!(finding(acme, "API_TLS")["state"], state, "{case}");
         let mut status = program();
         status.args(["status", "--node", &format!("https://{listen}")]);
-        let output = status.env("INTERLOCK_CA", acme.path(trusted)).output().expect("it starts");
-        assert_eq!(output.status.success(), state == "GOOD", "{case}: {output:?}");
+        let output = status
+            .env("INTERLOCK_CA", acme.path(trusted))
+            .output()
+            .expect("it starts");
+        assert_eq!(
+            output.status.success(),
+            state == "GOOD",
+            "{case}: {output:?}"
+        );
     }
 }
 
@@ -199,19 +271,36 @@ fn doctor_loads_the_identity_providers_keys_or_says_that_it_did_not() {
     assert_eq!(finding(acme, "SSO_PROVIDER")["skipped"], true);
 
     let address = reserve_address();
-    acme.edit("node.toml", "keys_file = \"keys.json\"", &format!("keys_url = 'http://{address}/'"));
+    acme.edit(
+        "node.toml",
+        "keys_file = \"keys.json\"",
+        &format!("keys_url = 'http://{address}/'"),
+    );
     assert_eq!(finding(acme, "SSO_PROVIDER")["state"], "WRONG");
 
-    let (listener, keys) = (TcpListener::bind(&address).expect("a free port"), issuer.key_set());
+    let (listener, keys) = (
+        TcpListener::bind(&address).expect("a free port"),
+        issuer.key_set(),
+    );
     let provider = std::thread::spawn(move || {
         let (mut stream, _) = listener.accept()?;
         let head = BufReader::new(&stream).lines().map_while(Result::ok);
         head.take_while(|line| !line.is_empty()).for_each(drop);
-        write!(stream, "HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{keys}", keys.len())
+        write!(
+            stream,
+            "HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{keys}",
+            keys.len()
+        )
     });
     let all = findings(acme);
     assert_eq!(found(&all, "SSO_SIGN_IN")["skipped"], true);
     let loaded = found(&all, "SSO_PROVIDER");
-    assert!(loaded["state"] == "GOOD" && loaded["skipped"].is_null(), "{loaded}");
-    provider.join().expect("no panic").expect("the keys were sent");
+    assert!(
+        loaded["state"] == "GOOD" && loaded["skipped"].is_null(),
+        "{loaded}"
+    );
+    provider
+        .join()
+        .expect("no panic")
+        .expect("the keys were sent");
 }

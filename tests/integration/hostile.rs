@@ -48,7 +48,10 @@ impl Mask {
 
 /// A feed of a member.
 pub(crate) fn feed(member: &str, number: u32) -> FeedId {
-    FeedId { member: member.parse().expect("a member id"), number: FeedNumber(number) }
+    FeedId {
+        member: member.parse().expect("a member id"),
+        number: FeedNumber(number),
+    }
 }
 
 impl Node {
@@ -65,7 +68,11 @@ impl Consortium {
     pub(crate) fn traitor(&self) -> Mask {
         let node = self.nodes.last().expect("it has members");
         let consortium = self.id();
-        Mask { consortium, feed: feed(&node.name, 1), key: node.key() }
+        Mask {
+            consortium,
+            feed: feed(&node.name, 1),
+            key: node.key(),
+        }
     }
 
     /// The name under which the traitor signs.
@@ -83,7 +90,12 @@ impl Consortium {
     /// A way to meet nodes as `mask`.
     pub(crate) fn transport(&self, mask: &Mask) -> Transport<Tcp> {
         let (credentials, roster) = (mask.credentials(), Arc::new(self.roster()));
-        Transport { network: Tcp, credentials, roster, clock: Clock::system() }
+        Transport {
+            network: Tcp,
+            credentials,
+            roster,
+            clock: Clock::system(),
+        }
     }
 
     /// Dials a node as `mask`.
@@ -116,11 +128,15 @@ impl Consortium {
     pub(crate) async fn meet(&self, node: &Node) -> Stream {
         // A node that has just started answers its backend first.
         let mut client = eventually("the node lets its member in", async || {
-            self.dial(node, &self.traitor()).await.map_err(|error| format!("{error:?}"))
+            self.dial(node, &self.traitor())
+                .await
+                .map_err(|error| format!("{error:?}"))
         })
         .await;
         let hello = push_frame::Kind::Hello(self.hello());
-        Stream::open(&mut client, hello).await.expect("it is well said")
+        Stream::open(&mut client, hello)
+            .await
+            .expect("it is well said")
     }
 }
 
@@ -160,12 +176,17 @@ pub(crate) fn record(
 
 /// Records as they are sent.
 pub(crate) fn records(records: &[Vec<u8>]) -> push_frame::Kind {
-    push_frame::Kind::Records(peer::Records { records: records.to_vec() })
+    push_frame::Kind::Records(peer::Records {
+        records: records.to_vec(),
+    })
 }
 
 /// The stable name of a refusal.
 pub(crate) fn reason(status: &Status) -> String {
-    let info = status.get_error_details().error_info().map(|info| info.reason.clone());
+    let info = status
+        .get_error_details()
+        .error_info()
+        .map(|info| info.reason.clone());
     info.unwrap_or_else(|| panic!("an error without a reason: {status:?}"))
 }
 
@@ -187,22 +208,27 @@ impl Stream {
         let answers = client.exchange(ReceiverStream::new(outgoing));
         let mut answers = soon("an answer", answers).await?.into_inner();
         match soon("an answered hello", answers.message()).await? {
-            Some(peer::ReplyFrame { kind: Some(reply_frame::Kind::Hello(_)) }) => {}
+            Some(peer::ReplyFrame {
+                kind: Some(reply_frame::Kind::Hello(_)),
+            }) => {}
             other => panic!("expected a hello, got {other:?}"),
         }
         Ok(Self { frames, answers })
     }
 
     pub(crate) async fn send(&self, kind: Option<push_frame::Kind>) {
-        self.frames.send(peer::PushFrame { kind }).await.expect("the stream stands");
+        self.frames
+            .send(peer::PushFrame { kind })
+            .await
+            .expect("the stream stands");
     }
 
     /// The next refusal: its name, or that with which the stream ended.
     pub(crate) async fn refusal(&mut self) -> Result<String, String> {
         match soon("a refusal", self.answers.message()).await {
-            Ok(Some(peer::ReplyFrame { kind: Some(reply_frame::Kind::Refused(refused)) })) => {
-                Ok(refused.reason)
-            }
+            Ok(Some(peer::ReplyFrame {
+                kind: Some(reply_frame::Kind::Refused(refused)),
+            })) => Ok(refused.reason),
             Err(status) if status.code() != Code::Unknown => Err(reason(&status)),
             other => panic!("expected a refusal, got {other:?}"),
         }

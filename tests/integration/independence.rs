@@ -27,7 +27,10 @@ async fn raise(
         ..Default::default()
     };
     let raised = node.platform().await.raise_flags(request).await;
-    raised.expect("good flags are raised").into_inner().statements
+    raised
+        .expect("good flags are raised")
+        .into_inner()
+        .statements
 }
 
 fn asked(node: &Node, words: &[&str]) -> Value {
@@ -39,7 +42,9 @@ fn asked(node: &Node, words: &[&str]) -> Value {
 #[tokio::test]
 async fn every_flag_is_told_of_by_every_node() {
     let consortium = Consortium::start(&["acme", "bolt"], 2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { panic!("two nodes") };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        panic!("two nodes")
+    };
     // More subjects than are read at once, and more flags than are in one message.
     let flags = raise(bolt, 0..1_000, &[]).await;
     raise(bolt, 1_000..1_100, &[]).await;
@@ -53,16 +58,26 @@ async fn every_flag_is_told_of_by_every_node() {
         {
             let issuer = &issuers["issuers"][index];
             assert_eq!(issuer["member"], *member, "{issuer}");
-            assert_eq!(issuer["group"], consortium_group(&consortium, member), "{issuer}");
+            assert_eq!(
+                issuer["group"],
+                consortium_group(&consortium, member),
+                "{issuer}"
+            );
             assert_eq!(
                 (&issuer["flags"], &issuer["echoes"]),
                 (&(*flags).into(), &(*echoes).into())
             );
             assert!(issuer["last_record_at"].is_string(), "{issuer}");
-            assert!(issuer["feeds"][0]["sequence"].as_u64() > Some(0), "{issuer}");
+            assert!(
+                issuer["feeds"][0]["sequence"].as_u64() > Some(0),
+                "{issuer}"
+            );
         }
         let report = asked(node, &["--independence", "--all"]);
-        assert_eq!(report["members"][0]["subjects"], 69, "the echo says itself what it is");
+        assert_eq!(
+            report["members"][0]["subjects"], 69,
+            "the echo says itself what it is"
+        );
         assert_eq!(report["members"][1]["subjects"], 1_100);
         assert_eq!(report["pairs"].as_array().map(Vec::len), Some(2));
         assert_eq!(
@@ -75,5 +90,9 @@ async fn every_flag_is_told_of_by_every_node() {
 
 fn consortium_group(consortium: &Consortium, member: &str) -> String {
     let member = member.parse().expect("a member's id");
-    consortium.charter.group_of(member).expect("it is a member").to_owned()
+    consortium
+        .charter
+        .group_of(member)
+        .expect("it is a member")
+        .to_owned()
 }

@@ -42,30 +42,48 @@ impl RawSigner<'_> {
             ..peer::Head::default()
         });
         let heads = head.into_iter().collect();
-        let frontier = peer::Frontier { heads, complete: true, ..Default::default() };
-        stream.send(Some(push_frame::Kind::Frontier(frontier))).await;
+        let frontier = peer::Frontier {
+            heads,
+            complete: true,
+            ..Default::default()
+        };
+        stream
+            .send(Some(push_frame::Kind::Frontier(frontier)))
+            .await;
     }
 }
 
 async fn knows(node: &Node, sequence: u64) {
-    eventually(&format!("{} has mallory's record {sequence}", node.name), async || {
-        let head = node.head(feed("mallory", 1)).await;
-        let known = head.as_ref().map(|(known, _)| *known);
-        (known == Some(sequence)).then_some(()).ok_or_else(|| format!("{head:?}"))
-    })
+    eventually(
+        &format!("{} has mallory's record {sequence}", node.name),
+        async || {
+            let head = node.head(feed("mallory", 1)).await;
+            let known = head.as_ref().map(|(known, _)| *known);
+            (known == Some(sequence))
+                .then_some(())
+                .ok_or_else(|| format!("{head:?}"))
+        },
+    )
     .await;
 }
 
 async fn kinds(node: &Node, kind: &str) -> Vec<String> {
     let entries = node.journal_after("").await;
-    entries.into_iter().filter(|entry| entry.kind == kind).map(|entry| entry.detail).collect()
+    entries
+        .into_iter()
+        .filter(|entry| entry.kind == kind)
+        .map(|entry| entry.detail)
+        .collect()
 }
 
 #[tokio::test]
 async fn records_of_long_ago_are_late_and_a_burst_of_them_is_an_alarm() {
     let (consortium, metrics) = crate::flooding::besieged().await;
     let acme = &consortium.nodes[0];
-    let mut signer = RawSigner { consortium: &consortium, head: FeedHead::empty() };
+    let mut signer = RawSigner {
+        consortium: &consortium,
+        head: FeedHead::empty(),
+    };
     let stream = consortium.meet(acme).await;
     // It says that its feed is empty: what it signs from now on is of now. A frame that is refused
     // shows that the one before it was read.
@@ -84,7 +102,10 @@ async fn records_of_long_ago_are_late_and_a_burst_of_them_is_an_alarm() {
     assert!(late[0].contains(r#""feed":"mallory/1""#), "{}", late[0]);
     assert_eq!(kinds(acme, "LATE_BURST").await.len(), 0, "one is missing");
     assert_eq!(acme.status().await.late_feeds.len(), 0);
-    assert_eq!(metric(&metrics, "interlock_late_alarms").await.as_deref(), Some("0"));
+    assert_eq!(
+        metric(&metrics, "interlock_late_alarms").await.as_deref(),
+        Some("0")
+    );
 
     // One of less than an hour ago is not late, and one more that is makes the alarm.
     let fair = signer.signs(ago(2 * hour));
@@ -102,7 +123,9 @@ async fn records_of_long_ago_are_late_and_a_burst_of_them_is_an_alarm() {
     }
     // What comes within the hour is nothing of the kind.
     let recent = signer.signs(ago(hour - 60_000_000));
-    stream.send(Some(records(&[recent.signed().encode()]))).await;
+    stream
+        .send(Some(records(&[recent.signed().encode()])))
+        .await;
     knows(acme, LATE_BURST_FLAGS + 1).await;
     assert_eq!(acme.status().await.late_records, LATE_BURST_FLAGS);
     // A flag that comes late counts as any other does: it is an alarm, not a verdict.

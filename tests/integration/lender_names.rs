@@ -16,7 +16,9 @@ use crate::tokens::create;
 async fn the_journal_does_not_name_who_resolves_or_withdraws_an_application() {
     let consortium = Consortium::found_with(&["acme", "bolt"], &policy());
     let consortium = consortium.configure("seen_every = \"1s\"\n").run(2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two members") };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        unreachable!("two members")
+    };
     let first = hex(&check(acme, "A-1").await.activity);
     let second = hex(&check(acme, "A-2").await.activity);
     let (flagged, _) = acme.raise(flag(tag(2), Severity::High)).await;
@@ -32,14 +34,26 @@ async fn the_journal_does_not_name_who_resolves_or_withdraws_an_application() {
     }
     let mut journal = eventually("the flag is erased", async || {
         let journal = bolt.journal_after("").await;
-        let erased = journal.iter().filter(|entry| entry.kind == "STATEMENT_ERASED").count();
-        if erased == 1 { Ok(journal) } else { Err(format!("{journal:?}")) }
+        let erased = journal
+            .iter()
+            .filter(|entry| entry.kind == "STATEMENT_ERASED")
+            .count();
+        if erased == 1 {
+            Ok(journal)
+        } else {
+            Err(format!("{journal:?}"))
+        }
     })
     .await;
     journal.retain(|entry| entry.kind != "SEEN_ACCEPTED" && entry.detail.contains("acme"));
     assert_eq!(
         journal.iter().map(|entry| &*entry.kind).collect::<Vec<_>>(),
-        ["FLAG_ACCEPTED", "WITHDRAW_ACCEPTED", "ERASE_ACCEPTED", "STATEMENT_ERASED"],
+        [
+            "FLAG_ACCEPTED",
+            "WITHDRAW_ACCEPTED",
+            "ERASE_ACCEPTED",
+            "STATEMENT_ERASED"
+        ],
         "only the flag's entries name acme"
     );
     assert_eq!(audit_log(bolt).await[0].act, "DISPUTE");
@@ -66,24 +80,35 @@ async fn an_export_that_names_lenders_is_restricted_and_logged() {
     acme.terminate().await;
     let tokens = std::fs::read_to_string(acme.path("tokens.toml")).expect("tokens were created");
     let tokens: toml::Table = tokens.parse().expect("TOML");
-    assert!(!tokens.to_string().contains("DISCLOSE"), "released programs would refuse it");
+    assert!(
+        !tokens.to_string().contains("DISCLOSE"),
+        "released programs would refuse it"
+    );
     acme.edit("node.toml", "[api]", "[api]\nrestrict_lender_names = true");
     acme.start();
     acme.answers().await;
-    for (token, line, expected) in
-        [(&review, &full, "role disclose"), (&disclose, &bare, "purpose")]
-    {
+    for (token, line, expected) in [
+        (&review, &full, "role disclose"),
+        (&disclose, &bare, "purpose"),
+    ] {
         let refused = cli(acme, token, line).expect_err(expected);
         assert!(refused.contains(expected), "{refused}");
     }
     cli(acme, &disclose, &format!("{full} --by li --why subpoena")).expect("it has the role");
-    cli(acme, &review, &format!("decision export --tag {} --out -", tag(2))).expect("only flags");
+    cli(
+        acme,
+        &review,
+        &format!("decision export --tag {} --out -", tag(2)),
+    )
+    .expect("only flags");
 
     let log = audit_log(acme).await;
     let exports = log.iter().filter(|entry| entry.act == "EXPORT");
     let named = "proof that names lenders";
     assert_eq!(
-        exports.map(|entry| (&*entry.by, &*entry.detail)).collect::<Vec<_>>(),
+        exports
+            .map(|entry| (&*entry.by, &*entry.detail))
+            .collect::<Vec<_>>(),
         [("desk", named), ("legal: li", named), ("desk", "proof")]
     );
     let lookups = cli(acme, "", "lookup-log -o json").expect("the log is on");
@@ -94,20 +119,30 @@ async fn an_export_that_names_lenders_is_restricted_and_logged() {
 
 #[tokio::test]
 async fn without_tokens_the_restriction_leaves_only_the_socket() {
-    let (consortium, listen) = (Consortium::found_with(&["acme"], &policy()), reserve_address());
+    let (consortium, listen) = (
+        Consortium::found_with(&["acme"], &policy()),
+        reserve_address(),
+    );
     let api = format!("[api]\nlisten = \"{listen}\"\nrestrict_lender_names = true");
     consortium.nodes[0].edit("node.toml", "[api]", &api);
     let consortium = consortium.run(1).await;
     let acme = &consortium.nodes[0];
     check(acme, "A-1").await;
-    cli(acme, "", &format!("decision export --tag {} --names-lenders", tag(1)))
-        .expect("the owner may");
+    cli(
+        acme,
+        "",
+        &format!("decision export --tag {} --names-lenders", tag(1)),
+    )
+    .expect("the owner may");
     let request = v1::ExportDecisionRequest {
         subject: Some(subject(tag(1))),
         names_lenders: true,
         ..Default::default()
     };
     let client = v1::proof_client::ProofClient::connect(format!("http://{listen}")).await;
-    let refused = client.expect("the node listens").export_decision(request).await;
+    let refused = client
+        .expect("the node listens")
+        .export_decision(request)
+        .await;
     assert_eq!(reason(&refused.expect_err("anonymous")), "MISSING_ROLE");
 }

@@ -47,7 +47,9 @@ fn asking(numbers: &[u8], purpose: &str, consent: &str) -> v1::LookupRequest {
 fn exported(node: &Node, more: &[&str]) -> Vec<Value> {
     let node = node.api();
     let text = run(&[&["lookup-log", "--node", &node, "-o", "json"][..], more].concat());
-    text.lines().map(|line| serde_json::from_str(line).expect("a document")).collect()
+    text.lines()
+        .map(|line| serde_json::from_str(line).expect("a document"))
+        .collect()
 }
 
 async fn platform(address: &str) -> PlatformClient<Channel> {
@@ -77,28 +79,61 @@ async fn who_was_looked_up_by_whom_and_why() {
             (Code::InvalidArgument, "BAD_REQUEST")
         );
         let details = refused.get_error_details();
-        let fields = &details.bad_request().expect("it names the field").field_violations;
+        let fields = &details
+            .bad_request()
+            .expect("it names the field")
+            .field_violations;
         assert_eq!(fields[0].field, field);
     }
     let asked = with_token(asking(&[1, 2], "loan application", "K-1"), &token);
     backend.lookup(asked).await.expect("it is said why");
-    let question = v1::StreamLookupRequest { id: 1, lookup: Some(asking(&[3], "review", "K-2")) };
+    let question = v1::StreamLookupRequest {
+        id: 1,
+        lookup: Some(asking(&[3], "review", "K-2")),
+    };
     let asked = with_token(tokio_stream::iter([question]), &token);
-    let mut answers = backend.stream_lookup(asked).await.expect("a stream").into_inner();
-    let answer = answers.message().await.expect("it goes on").expect("an answer");
+    let mut answers = backend
+        .stream_lookup(asked)
+        .await
+        .expect("a stream")
+        .into_inner();
+    let answer = answers
+        .message()
+        .await
+        .expect("it goes on")
+        .expect("an answer");
     assert!(answer.answer.is_some(), "{answer:?}");
-    let request = v1::ExplainRequest { subject: Some(subject(tag(4))), ..Default::default() };
-    acme.platform().await.explain(request).await.expect("an explanation");
+    let request = v1::ExplainRequest {
+        subject: Some(subject(tag(4))),
+        ..Default::default()
+    };
+    acme.platform()
+        .await
+        .explain(request)
+        .await
+        .expect("an explanation");
 
     let lines = exported(acme, &[]);
     let shown = |line: &Value| {
         let text = |key: &str| line[key].as_str().expect("text").to_owned();
-        (text("caller"), text("purpose"), text("consent"), text("subject"), text("apply"))
+        (
+            text("caller"),
+            text("purpose"),
+            text("consent"),
+            text("subject"),
+            text("apply"),
+        )
     };
     let line = |caller: &str, purpose: &str, consent: &str, number, apply: &str| {
         let texts = [caller, purpose, consent].map(ToOwned::to_owned);
         let [caller, purpose, consent] = texts;
-        (caller, purpose, consent, hex(tag(number).as_bytes()), apply.to_owned())
+        (
+            caller,
+            purpose,
+            consent,
+            hex(tag(number).as_bytes()),
+            apply.to_owned(),
+        )
     };
     let expected = [
         line("loans", "loan application", "K-1", 1, "REVIEW"),
@@ -113,7 +148,10 @@ async fn who_was_looked_up_by_whom_and_why() {
         }
         line
     };
-    assert_eq!(lines.iter().map(shown).map(in_force).collect::<Vec<_>>(), expected);
+    assert_eq!(
+        lines.iter().map(shown).map(in_force).collect::<Vec<_>>(),
+        expected
+    );
     let third = lines[2]["at"].as_str().expect("a time");
     assert_eq!(exported(acme, &["--to", third]).len(), 2);
     let second = hex(tag(2).as_bytes());
@@ -124,12 +162,29 @@ async fn who_was_looked_up_by_whom_and_why() {
     let acme = &mut consortium.nodes[0];
     let files = std::fs::read_dir(acme.path("lookups")).expect("it is there");
     let files = files.map(|file| file.expect("it is there").path());
-    let unpacked = Command::new("gzip").arg("-dc").args(files).output().expect("gzip is there");
+    let unpacked = Command::new("gzip")
+        .arg("-dc")
+        .args(files)
+        .output()
+        .expect("gzip is there");
     assert!(unpacked.status.success(), "{unpacked:?}");
-    assert_eq!(String::from_utf8(unpacked.stdout).expect("text").lines().count(), 4);
+    assert_eq!(
+        String::from_utf8(unpacked.stdout)
+            .expect("text")
+            .lines()
+            .count(),
+        4
+    );
     acme.start();
     acme.answers().await;
-    let device = ["--device", "dev-7", "--purpose", "loan application", "--consent", "K-3"];
+    let device = [
+        "--device",
+        "dev-7",
+        "--purpose",
+        "loan application",
+        "--consent",
+        "K-3",
+    ];
     run(&[&["lookup", "--node", &acme.api()][..], &device].concat());
     let again = exported(acme, &[]);
     assert_eq!((again.len(), &again[..4]), (5, &lines[..]));
@@ -140,13 +195,22 @@ async fn a_node_without_a_log_says_so() {
     let consortium = Consortium::start(&["acme"], 1).await;
     let acme = &consortium.nodes[0];
     let request = v1::ListLookupsRequest::default();
-    let refused = acme.review().await.list_lookups(request).await.expect_err("there is none");
+    let refused = acme
+        .review()
+        .await
+        .list_lookups(request)
+        .await
+        .expect_err("there is none");
     assert_eq!(
         (refused.code(), reason(&refused).as_str()),
         (Code::FailedPrecondition, "NO_LOOKUP_LOG")
     );
     let anything = asking(&[1], &"p".repeat(1_000), "13800138001");
-    acme.platform().await.lookup(anything).await.expect("nobody reads it");
+    acme.platform()
+        .await
+        .lookup(anything)
+        .await
+        .expect("nobody reads it");
 }
 
 #[tokio::test]
@@ -159,9 +223,19 @@ async fn explanations_and_notices_log_an_optional_purpose_and_consent() {
         run(&explain);
         run(&[&explain[..], &["--purpose", "enquiry", "--consent", "K-1"]].concat());
         let refused = say(&[&explain[..], &["--purpose", "about 11010519491231002X"]].concat());
-        assert_eq!(refused.code, Some(5), "an identifier must not reach the log: {refused:?}");
+        assert_eq!(
+            refused.code,
+            Some(5),
+            "an identifier must not reach the log: {refused:?}"
+        );
     }
     let lines = exported(acme, &[]);
-    let logged: Value = lines.iter().map(|it| json!([it["purpose"], it["consent"]])).collect();
-    assert_eq!(logged, json!([["", ""], ["enquiry", "K-1"], ["", ""], ["enquiry", "K-1"]]));
+    let logged: Value = lines
+        .iter()
+        .map(|it| json!([it["purpose"], it["consent"]]))
+        .collect();
+    assert_eq!(
+        logged,
+        json!([["", ""], ["enquiry", "K-1"], ["", ""], ["enquiry", "K-1"]])
+    );
 }

@@ -23,21 +23,31 @@ fn keyed(number: u8) -> v1::RaiseFlagsRequest {
 }
 
 async fn raise(node: &Node, request: v1::RaiseFlagsRequest) -> v1::PublishResponse {
-    node.platform().await.raise_flags(request).await.expect("it is written").into_inner()
+    node.platform()
+        .await
+        .raise_flags(request)
+        .await
+        .expect("it is written")
+        .into_inner()
 }
 
 /// Runs `interlock store ...`; its exit code, and all that it says.
 fn store(node: &Node, words: &[&str]) -> (Option<i32>, String) {
     let mut command = program();
-    command.arg("store").args(words).arg("--config").arg(node.path("node.toml"));
+    command
+        .arg("store")
+        .args(words)
+        .arg("--config")
+        .arg(node.path("node.toml"));
     let done = command.output().expect("the program starts");
     let said = [done.stdout, done.stderr].concat();
     (done.status.code(), String::from_utf8(said).expect("text"))
 }
 
 fn newest(directory: &Path, ending: &str) -> PathBuf {
-    let files =
-        std::fs::read_dir(directory).expect("ours").map(|entry| entry.expect("ours").path());
+    let files = std::fs::read_dir(directory)
+        .expect("ours")
+        .map(|entry| entry.expect("ours").path());
     let files = files.filter(|file| file.to_string_lossy().contains(ending));
     files.max().expect("there is one")
 }
@@ -60,12 +70,19 @@ async fn a_damaged_log_is_refused_and_after_the_repair_nothing_is_written_twice(
     std::fs::write(&log, bytes).expect("ours");
 
     let refused = acme.refused().await;
-    let name = log.file_name().expect("a file").to_string_lossy().into_owned();
+    let name = log
+        .file_name()
+        .expect("a file")
+        .to_string_lossy()
+        .into_owned();
     for expected in [name.as_str(), "is damaged", "`interlock store check`"] {
         assert!(refused.stderr.contains(expected), "{expected}: {refused:?}");
     }
     let (code, said) = store(acme, &["check"]);
-    assert!(code == Some(1) && said.contains("`interlock store repair`"), "{said}");
+    assert!(
+        code == Some(1) && said.contains("`interlock store repair`"),
+        "{said}"
+    );
     let (code, said) = store(acme, &["repair"]);
     assert!(code == Some(0) && said.contains("LOST"), "{said}");
     let (code, said) = store(acme, &["check"]);
@@ -76,25 +93,55 @@ async fn a_damaged_log_is_refused_and_after_the_repair_nothing_is_written_twice(
     let acme = &consortium.nodes[0];
     let loss = acme.status().await.loss.expect("it is shown");
     assert!(loss.entries > 0 && loss.records > 0, "{loss:?}");
-    let request = v1::WatchJournalRequest { cursor: before.cursor, ..Default::default() };
-    let status = acme.operator().await.watch_journal(request).await.expect_err("it was cut");
+    let request = v1::WatchJournalRequest {
+        cursor: before.cursor,
+        ..Default::default()
+    };
+    let status = acme
+        .operator()
+        .await
+        .watch_journal(request)
+        .await
+        .expect_err("it was cut");
     assert_eq!(reason(&status), "CURSOR_OF_OTHER_STORE");
     acme.signs().await;
     for (number, statements) in (1..).zip(written) {
         let again = raise(acme, keyed(number)).await;
-        assert_eq!((again.repeated_request, again.statements), (true, statements), "{number}");
+        assert_eq!(
+            (again.repeated_request, again.statements),
+            (true, statements),
+            "{number}"
+        );
     }
     let new = raise(acme, keyed(40)).await;
     assert!(!new.repeated_request);
 
-    let words = ["acknowledge", "--reason", "looked at it", "--node", &acme.api()];
-    let acknowledged = program().arg("store").args(words).output().expect("the program starts");
+    let words = [
+        "acknowledge",
+        "--reason",
+        "looked at it",
+        "--node",
+        &acme.api(),
+    ];
+    let acknowledged = program()
+        .arg("store")
+        .args(words)
+        .output()
+        .expect("the program starts");
     assert!(acknowledged.status.success(), "{acknowledged:?}");
     assert_eq!(acme.status().await.loss, None);
-    let kinds: Vec<String> =
-        acme.journal_after("").await.into_iter().map(|entry| entry.kind).collect();
+    let kinds: Vec<String> = acme
+        .journal_after("")
+        .await
+        .into_iter()
+        .map(|entry| entry.kind)
+        .collect();
     for kind in ["COMMITS_LOST", "LOSS_ACKNOWLEDGED"] {
-        assert_eq!(kinds.iter().filter(|found| *found == kind).count(), 1, "{kind}: {kinds:?}");
+        assert_eq!(
+            kinds.iter().filter(|found| *found == kind).count(),
+            1,
+            "{kind}: {kinds:?}"
+        );
     }
     consortium.agreed().await;
 }
@@ -111,14 +158,23 @@ async fn zeros_at_the_end_of_the_manifest_are_repaired_without_loss() {
     bytes.extend([0; 4_096]);
     std::fs::write(&manifest, bytes).expect("ours");
     let refused = acme.refused().await;
-    assert!(refused.stderr.contains("MANIFEST") && refused.stderr.contains("zeros"), "{refused:?}");
+    assert!(
+        refused.stderr.contains("MANIFEST") && refused.stderr.contains("zeros"),
+        "{refused:?}"
+    );
     let (code, said) = store(acme, &["repair"]);
-    assert!(code == Some(0) && said.contains("nothing, as far as known"), "{said}");
+    assert!(
+        code == Some(0) && said.contains("nothing, as far as known"),
+        "{said}"
+    );
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;
     let after = consortium.nodes[0].status().await;
     let store = |cursor: &str| cursor.split('.').next().map(str::to_owned);
-    assert_eq!((after.loss, store(&after.cursor)), (None, store(&before.cursor)));
+    assert_eq!(
+        (after.loss, store(&after.cursor)),
+        (None, store(&before.cursor))
+    );
 }
 
 #[tokio::test]
@@ -128,9 +184,13 @@ async fn everything_that_a_node_stores_is_its_owners_only() {
     consortium.nodes[0].terminate().await;
     let open_to_all = |directory: &Path| {
         let files = std::fs::read_dir(directory).expect("ours");
-        let files = files.map(|entry| entry.expect("ours").path()).chain([directory.to_owned()]);
+        let files = files
+            .map(|entry| entry.expect("ours").path())
+            .chain([directory.to_owned()]);
         let mode = |file: &PathBuf| file.metadata().expect("ours").permissions().mode();
-        files.filter(|file| mode(file) & 0o077 != 0).collect::<Vec<_>>()
+        files
+            .filter(|file| mode(file) & 0o077 != 0)
+            .collect::<Vec<_>>()
     };
     let acme = &consortium.nodes[0];
     // As a released program left it, under the usual umask.
@@ -140,14 +200,26 @@ async fn everything_that_a_node_stores_is_its_owners_only() {
     consortium.nodes[0].answers().await;
     raise(&consortium.nodes[0], keyed(2)).await;
     for directory in ["data", "content-keys"] {
-        assert_eq!(open_to_all(&consortium.nodes[0].path(directory)), Vec::<PathBuf>::new());
+        assert_eq!(
+            open_to_all(&consortium.nodes[0].path(directory)),
+            Vec::<PathBuf>::new()
+        );
     }
 }
 
 /// Whether this machine lets tests have a disk of their own.
 fn can_mount() -> bool {
     let tried = Command::new("unshare")
-        .args(["--user", "--map-root-user", "--mount", "mount", "-t", "tmpfs", "tmpfs", "/mnt"])
+        .args([
+            "--user",
+            "--map-root-user",
+            "--mount",
+            "mount",
+            "-t",
+            "tmpfs",
+            "tmpfs",
+            "/mnt",
+        ])
         .output();
     tried.is_ok_and(|tried| tried.status.success())
 }
@@ -161,7 +233,11 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
     }
     let mut consortium = Consortium::found(&["acme", "bolt"]);
     let acme = &mut consortium.nodes[0];
-    acme.edit("node.toml", "data = \"data\"", "data = \"disk/data\"\nallow_core_dumps = true");
+    acme.edit(
+        "node.toml",
+        "data = \"data\"",
+        "data = \"disk/data\"\nallow_core_dumps = true",
+    );
     std::fs::create_dir(acme.path("disk")).expect("ours");
     acme.start_on_disk("disk", DISK);
     consortium.nodes[1].start();
@@ -172,7 +248,11 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
     consortium.agreed().await;
 
     // The test is outside the node's mounts, and reaches them through its process.
-    let disk = format!("/proc/{}/root{}", acme.process_id(), acme.path("disk").display());
+    let disk = format!(
+        "/proc/{}/root{}",
+        acme.process_id(),
+        acme.path("disk").display()
+    );
     let ballast = Path::new(&disk).join("ballast");
     let state = async || acme.status().await.disk.expect("it is known").state;
     assert_eq!(state().await, "ENOUGH");
@@ -183,12 +263,27 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
         other => Err(other.to_owned()),
     })
     .await;
-    let status = acme.platform().await.raise_flags(keyed(2)).await.expect_err("there is no room");
-    assert_eq!((status.code(), reason(&status).as_str()), (Code::ResourceExhausted, "DISK_FULL"));
+    let status = acme
+        .platform()
+        .await
+        .raise_flags(keyed(2))
+        .await
+        .expect_err("there is no room");
+    assert_eq!(
+        (status.code(), reason(&status).as_str()),
+        (Code::ResourceExhausted, "DISK_FULL")
+    );
     let person = format!("--id-number {}", crate::importing::person(1));
-    acme.ask(&format!("activity check {person} --case-ref A-1 --allow-unrecorded")).success();
+    acme.ask(&format!(
+        "activity check {person} --case-ref A-1 --allow-unrecorded"
+    ))
+    .success();
     bolt.raise(flag(tag(3), Severity::High)).await;
-    assert_eq!(acme.decision(tag(1)).await.announced(), v1::Measure::Review, "it answers");
+    assert_eq!(
+        acme.decision(tag(1)).await.announced(),
+        v1::Measure::Review,
+        "it answers"
+    );
     assert_eq!(acme.decision(tag(3)).await.announced(), v1::Measure::None);
     acme.degraded(&[v1::DegradedReason::Disk]).await;
 

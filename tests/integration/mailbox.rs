@@ -30,17 +30,24 @@ impl Proposal {
     pub(crate) fn new(consortium: &Consortium, at: &Node) -> Self {
         let (file, _) = consortium.propose(at, &["--limit", "disputes_a_day=7"]);
         let text = std::fs::read_to_string(&file).expect("the program wrote it");
-        Self { file, charter: Charter::parse("draft", &text).expect("the draft is valid") }
+        Self {
+            file,
+            charter: Charter::parse("draft", &text).expect("the draft is valid"),
+        }
     }
 
     pub(crate) fn publication(&self) -> v1::PublishDraftRequest {
-        v1::PublishDraftRequest { document: self.charter.text.clone().into_bytes() }
+        v1::PublishDraftRequest {
+            document: self.charter.text.clone().into_bytes(),
+        }
     }
 
     fn signature(&self, consortium: &Consortium, member: &str) -> CharterSignature {
         let text = std::fs::read_to_string(consortium.sign(&self.file, member))
             .expect("the program wrote it");
-        serde_json::from_str::<SignatureEntry>(&text).expect("a signature").into()
+        serde_json::from_str::<SignatureEntry>(&text)
+            .expect("a signature")
+            .into()
     }
 
     pub(crate) fn vote(&self, consortium: &Consortium, member: &str) -> v1::VoteForDraftRequest {
@@ -58,25 +65,44 @@ pub(crate) async fn await_list(
     holds: impl Fn(&v1::ListDraftsResponse) -> bool,
 ) -> v1::ListDraftsResponse {
     let client = owner(node);
-    eventually(&format!("{} lists the expected drafts", node.name), async || {
-        let list = client.call(&v1::ListDraftsRequest {}).await.map_err(|it| it.to_string())?;
-        if holds(&list) { Ok(list) } else { Err(format!("{list:?}")) }
-    })
+    eventually(
+        &format!("{} lists the expected drafts", node.name),
+        async || {
+            let list = client
+                .call(&v1::ListDraftsRequest {})
+                .await
+                .map_err(|it| it.to_string())?;
+            if holds(&list) {
+                Ok(list)
+            } else {
+                Err(format!("{list:?}"))
+            }
+        },
+    )
     .await
 }
 
 /// Waits until a node's first draft has these signers, and returns it.
 pub(crate) async fn await_signers(node: &Node, signers: &[&str]) -> v1::CharterDraft {
-    await_list(node, |it| it.drafts.first().is_some_and(|it| it.signers == signers))
-        .await
-        .drafts
-        .remove(0)
+    await_list(node, |it| {
+        it.drafts.first().is_some_and(|it| it.signers == signers)
+    })
+    .await
+    .drafts
+    .remove(0)
 }
 
 pub(crate) async fn apply_collected(node: &Node, signers: &[&str]) {
-    let v1::CharterDraft { document, signatures, .. } = await_signers(node, signers).await;
+    let v1::CharterDraft {
+        document,
+        signatures,
+        ..
+    } = await_signers(node, signers).await;
     owner(node)
-        .call(&v1::ApplyCharterRequest { document, signatures })
+        .call(&v1::ApplyCharterRequest {
+            document,
+            signatures,
+        })
         .await
         .expect("a quorum has signed");
 }
@@ -97,18 +123,32 @@ async fn votes_reach_only_a_proposer_behind_nat_and_survive_its_restore() {
     let mut consortium = consortium.run(3).await;
     let proposal = Proposal::new(&consortium, &consortium.nodes[0]);
     let votes = ["acme", "bolt"].map(|member| proposal.vote(&consortium, member));
-    let [acme, bolt, cato] = &mut consortium.nodes[..] else { unreachable!("three members") };
-    owner(acme).call(&proposal.publication()).await.expect("the draft is open");
+    let [acme, bolt, cato] = &mut consortium.nodes[..] else {
+        unreachable!("three members")
+    };
+    owner(acme)
+        .call(&proposal.publication())
+        .await
+        .expect("the draft is open");
     assert!(await_signers(bolt, &[]).await.awaits_signature);
-    owner(bolt).call(&votes[1]).await.expect("the signature counts");
+    owner(bolt)
+        .call(&votes[1])
+        .await
+        .expect("the signature counts");
     await_signers(cato, &["bolt"]).await;
 
     // After a restart, cato gets every offer again. Its own copy would collect any signature in them.
     cato.restart().await;
     await_list(cato, |it| it.unreachable_members.is_empty()).await;
-    owner(cato).call(&proposal.publication()).await.expect("the draft is open");
+    owner(cato)
+        .call(&proposal.publication())
+        .await
+        .expect("the draft is open");
     let seen = await_list(cato, |it| it.drafts.len() == 2).await.drafts;
-    assert!(seen.iter().all(|it| it.signatures.is_empty() && it.own == (it.proposer == "cato")));
+    assert!(
+        seen.iter()
+            .all(|it| it.signatures.is_empty() && it.own == (it.proposer == "cato"))
+    );
     assert_eq!(seen[0].quorums[0].missing_groups, ["acme", "cato"]);
 
     bolt.kill();
@@ -116,10 +156,18 @@ async fn votes_reach_only_a_proposer_behind_nat_and_survive_its_restore() {
     let backup = back_up(acme, "one.backup");
     acme.terminate().await;
     start_from_backup(acme, &backup).await;
-    let lost = acme.status().await.loss.expect("a restore raises the alarm").kinds;
+    let lost = acme
+        .status()
+        .await
+        .loss
+        .expect("a restore raises the alarm")
+        .kinds;
     assert!(lost.iter().any(|it| it == "CHARTER_DRAFTS"), "{lost:?}");
     await_signers(acme, &["bolt"]).await;
-    owner(acme).call(&votes[0]).await.expect("the signature counts");
+    owner(acme)
+        .call(&votes[0])
+        .await
+        .expect("the signature counts");
     apply_collected(acme, &["acme", "bolt"]).await;
     all_at(&[cato], 2).await;
     await_list(cato, |it| it.drafts.is_empty()).await;
@@ -143,24 +191,59 @@ async fn drafts_are_announced_and_audited_once_and_only_governors_read_signature
     );
 
     for is_first in [true, false] {
-        let published = governor.call(&proposal.publication()).await.expect("the draft is open");
+        let published = governor
+            .call(&proposal.publication())
+            .await
+            .expect("the draft is open");
         let status = run(&["status", "--node", &acme.api()]);
-        assert_eq!(status.contains("from acme awaits your signature"), is_first, "{status}");
+        assert_eq!(
+            status.contains("from acme awaits your signature"),
+            is_first,
+            "{status}"
+        );
         let voted = governor.call(&vote).await.expect("the signature counts");
         assert_eq!([published.changed, voted.changed], [is_first; 2]);
     }
-    assert_eq!(metric(&metrics, "interlock_charter_drafts").await.as_deref(), Some("1"));
+    assert_eq!(
+        metric(&metrics, "interlock_charter_drafts")
+            .await
+            .as_deref(),
+        Some("1")
+    );
     for (client, signatures) in [(&governor, 1), (&auditor, 0)] {
-        let list = client.call(&v1::ListDraftsRequest {}).await.expect("both may list");
+        let list = client
+            .call(&v1::ListDraftsRequest {})
+            .await
+            .expect("both may list");
         assert_eq!(list.drafts[0].signatures.len(), signatures);
     }
     let withdrawal = v1::WithdrawDraftRequest { hash: vote.hash };
     for is_first in [true, false] {
-        assert_eq!(governor.call(&withdrawal).await.expect("it answers").changed, is_first);
+        assert_eq!(
+            governor
+                .call(&withdrawal)
+                .await
+                .expect("it answers")
+                .changed,
+            is_first
+        );
     }
-    assert_eq!(metric(&metrics, "interlock_charter_drafts").await.as_deref(), Some("0"));
-    let audit = auditor.call(&v1::ListAuditRequest::default()).await.expect("it answers").entries;
-    let acts: Vec<_> = audit.iter().filter(|it| it.by == "li").map(|it| it.act.as_str()).collect();
+    assert_eq!(
+        metric(&metrics, "interlock_charter_drafts")
+            .await
+            .as_deref(),
+        Some("0")
+    );
+    let audit = auditor
+        .call(&v1::ListAuditRequest::default())
+        .await
+        .expect("it answers")
+        .entries;
+    let acts: Vec<_> = audit
+        .iter()
+        .filter(|it| it.by == "li")
+        .map(|it| it.act.as_str())
+        .collect();
     assert_eq!(acts, ["DRAFT_PUBLISHED", "DRAFT_VOTED", "DRAFT_WITHDRAWN"]);
 }
 
@@ -170,7 +253,9 @@ async fn offers_are_bounded_and_refused_from_a_removed_member() {
     let acme = &consortium.nodes[0];
     let send = async |offers: Vec<peer::OfferDraftsRequest>| {
         let transport = consortium.transport(&consortium.traitor());
-        let dialled = transport.dial(&acme.address, acme.name.parse().expect("a member id")).await;
+        let dialled = transport
+            .dial(&acme.address, acme.name.parse().expect("a member id"))
+            .await;
         let dialled = dialled.expect("the charter names the key");
         let mut client = DraftOffersClient::new(dialled.channel);
         client.offer_drafts(tokio_stream::iter(offers)).await
@@ -178,16 +263,37 @@ async fn offers_are_bounded_and_refused_from_a_removed_member() {
     let proposal = Proposal::new(&consortium, acme);
     let signature = peer::CharterSignature::from(&proposal.signature(&consortium, "bolt"));
     let offer = |drafts: usize, bytes: usize, signers: usize, votes: usize| {
-        let peer::CharterSignature { member, role, key, .. } = signature.clone();
+        let peer::CharterSignature {
+            member, role, key, ..
+        } = signature.clone();
         let signers = vec![peer::DraftSigner { member, role, key }; signers];
-        let vote = peer::DraftVote { draft: vec![7; 32], signature: Some(signature.clone()) };
-        let draft = peer::Draft { document: "#".repeat(bytes), signers };
-        peer::OfferDraftsRequest { drafts: vec![draft; drafts], votes: vec![vote; votes] }
+        let vote = peer::DraftVote {
+            draft: vec![7; 32],
+            signature: Some(signature.clone()),
+        };
+        let draft = peer::Draft {
+            document: "#".repeat(bytes),
+            signers,
+        };
+        peer::OfferDraftsRequest {
+            drafts: vec![draft; drafts],
+            votes: vec![vote; votes],
+        }
     };
-    let largest = offer(MAX_DRAFTS_PER_NODE, MAX_CHARTER_BYTES, MAX_SIGNATURES, MAX_VOTES_PER_NODE);
+    let largest = offer(
+        MAX_DRAFTS_PER_NODE,
+        MAX_CHARTER_BYTES,
+        MAX_SIGNATURES,
+        MAX_VOTES_PER_NODE,
+    );
     send(vec![largest]).await.expect("it is within the limits");
     await_list(acme, |it| it.members_with_unreadable_drafts == ["bolt"]).await;
-    assert_eq!(metric(&metrics, "interlock_charter_drafts").await.as_deref(), Some("1"));
+    assert_eq!(
+        metric(&metrics, "interlock_charter_drafts")
+            .await
+            .as_deref(),
+        Some("1")
+    );
     assert!(
         run(&["status", "--node", &acme.api()]).contains("from bolt, which this node cannot read")
     );
@@ -202,10 +308,14 @@ async fn offers_are_bounded_and_refused_from_a_removed_member() {
             "BAD_FRAME"
         );
     }
-    send(vec![offer(1, 3 * MAX_CHARTER_BYTES, 0, 0)]).await.expect_err("it is too large");
+    send(vec![offer(1, 3 * MAX_CHARTER_BYTES, 0, 0)])
+        .await
+        .expect_err("it is too large");
 
     consortium.amend(acme, &["--remove", "bolt"], &["acme", "bolt"]);
     await_list(acme, |it| it.members_with_unreadable_drafts.is_empty()).await;
-    let refused = send(vec![offer(0, 0, 0, 0)]).await.expect_err("its feed has ended");
+    let refused = send(vec![offer(0, 0, 0, 0)])
+        .await
+        .expect_err("its feed has ended");
     assert_eq!(hostile::reason(&refused), "FEED_ENDED");
 }

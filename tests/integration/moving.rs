@@ -16,16 +16,26 @@ const FOUR: [&str; 4] = ["acme", "bolt", "cato", "dune"];
 
 /// Waits until a node reaches a member at this address.
 async fn reaches(node: &Node, member: &str, address: &str) {
-    eventually(&format!("{} reaches {member} at {address}", node.name), async || {
-        let peers = node.peers().await.peers;
-        let peer = peers.into_iter().find(|peer| peer.member == member).expect("it is listed");
-        let at = if peer.reached_at.is_empty() { &peer.address } else { &peer.reached_at };
-        if peer.dialled && peer.callback_feeds.is_empty() && at == address {
-            Ok(())
-        } else {
-            Err(format!("{peer:?}"))
-        }
-    })
+    eventually(
+        &format!("{} reaches {member} at {address}", node.name),
+        async || {
+            let peers = node.peers().await.peers;
+            let peer = peers
+                .into_iter()
+                .find(|peer| peer.member == member)
+                .expect("it is listed");
+            let at = if peer.reached_at.is_empty() {
+                &peer.address
+            } else {
+                &peer.reached_at
+            };
+            if peer.dialled && peer.callback_feeds.is_empty() && at == address {
+                Ok(())
+            } else {
+                Err(format!("{peer:?}"))
+            }
+        },
+    )
     .await;
 }
 
@@ -33,7 +43,9 @@ async fn reaches(node: &Node, member: &str, address: &str) {
 async fn a_member_that_the_charter_moves_is_there_without_a_restart() {
     let consortium = Consortium::start_governed(&FOUR, 4).await;
     let new = reserve_address();
-    let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, dune] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     let moved = format!("dune={new}");
     consortium.amend(acme, &["--address", &moved], &["acme", "bolt", "cato"]);
     all_at(&[acme, bolt, cato, dune], 2).await;
@@ -55,7 +67,9 @@ async fn a_member_that_moved_before_the_charter_did_tells_the_others() {
     dune.configure("dune", &format!("listen = \"{new}\"\n{SEEN_SOON}"));
     dune.start();
     dune.answers().await;
-    let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, dune] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     // Only dune knows the version, and nobody reaches dune to fetch it.
     let moved = format!("dune={new}");
     consortium.amend(dune, &["--address", &moved], &["acme", "bolt", "dune"]);
@@ -72,16 +86,26 @@ async fn a_member_that_cannot_listen_at_its_new_address_says_so_and_stays_reacha
     let new = reserve_address();
     let taken = TcpListener::bind(&new).expect("it is free");
     let old = consortium.nodes[3].address.clone();
-    let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, dune] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     let moved = format!("dune={new}");
     consortium.amend(acme, &["--address", &moved], &["acme", "bolt", "cato"]);
     all_at(&[acme, bolt, cato, dune], 2).await;
     eventually("dune says why", async || {
         let why = dune.status().await.not_listening;
-        if why.contains(&new) && why.contains("in use") { Ok(()) } else { Err(why) }
+        if why.contains(&new) && why.contains("in use") {
+            Ok(())
+        } else {
+            Err(why)
+        }
     })
     .await;
-    let diagnostic = dune.status().await.not_listening_diagnostic.expect("a code");
+    let diagnostic = dune
+        .status()
+        .await
+        .not_listening_diagnostic
+        .expect("a code");
     assert_eq!(diagnostic.code().name(), "CANNOT_LISTEN");
     assert_eq!(diagnostic.arg("address"), Some(new.as_str()));
     consortium.nodes[0].terminate().await;

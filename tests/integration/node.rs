@@ -75,7 +75,13 @@ pub(crate) struct State {
 
 impl Node {
     pub(crate) fn new(name: &str, home: PathBuf, address: String) -> Self {
-        Self { name: name.to_owned(), home, address, process: None, forced: false }
+        Self {
+            name: name.to_owned(),
+            home,
+            address,
+            process: None,
+            forced: false,
+        }
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
@@ -106,7 +112,9 @@ impl Node {
     }
 
     fn command_of(&self, mut command: Command) -> Command {
-        command.args(["node", "run", "--config"]).arg(self.path("node.toml"));
+        command
+            .args(["node", "run", "--config"])
+            .arg(self.path("node.toml"));
         if self.forced {
             command.args(["--force-sign", FORCED]);
         }
@@ -131,7 +139,10 @@ impl Node {
         command.arg(format!(
             "mount -t tmpfs -o size={bytes},mode=700 tmpfs \"$1\" && exec \"$2\" node run --config \"$3\""
         ));
-        command.arg("sh").arg(self.path(directory)).arg(program().get_program());
+        command
+            .arg("sh")
+            .arg(self.path(directory))
+            .arg(program().get_program());
         command.arg(self.path("node.toml")).env_remove("RUST_LOG");
         self.start_as(command);
     }
@@ -139,7 +150,9 @@ impl Node {
     /// As [`Node::start`], with `cluster start`.
     pub(crate) fn start_in_cluster(&mut self) {
         let mut command = program();
-        command.args(["cluster", "start", "--config"]).arg(self.path("node.toml"));
+        command
+            .args(["cluster", "start", "--config"])
+            .arg(self.path("node.toml"));
         self.start_as(command);
     }
 
@@ -169,7 +182,10 @@ impl Node {
         let node = self.command();
         let mut command = Command::new("sh");
         command.args(["-c", &format!("ulimit -n {most} && exec \"$0\" \"$@\"")]);
-        command.arg(node.get_program()).args(node.get_args()).stdin(Stdio::null());
+        command
+            .arg(node.get_program())
+            .args(node.get_args())
+            .stdin(Stdio::null());
         command.env_remove("INTERLOCK_NODE").env_remove("RUST_LOG");
         self.start_as(command);
     }
@@ -177,7 +193,10 @@ impl Node {
     /// As [`Node::start`], with this command.
     pub(crate) fn start_as(&mut self, mut command: Command) {
         assert!(self.process.is_none(), "{} runs already", self.name);
-        self.process = Some(Process::spawn(command.stdout(Stdio::null()), self.path("node.log")));
+        self.process = Some(Process::spawn(
+            command.stdout(Stdio::null()),
+            self.path("node.log"),
+        ));
     }
 
     fn process(&self) -> &Process {
@@ -201,9 +220,14 @@ impl Node {
 
     /// Runs it when it ought to refuse: how it ended.
     pub(crate) async fn refused(&self) -> ProgramExit {
-        let process =
-            Process::spawn(self.command().stdout(Stdio::null()), self.path("refused.log"));
-        ProgramExit { code: process.exited().await.code(), stderr: process.log() }
+        let process = Process::spawn(
+            self.command().stdout(Stdio::null()),
+            self.path("refused.log"),
+        );
+        ProgramExit {
+            code: process.exited().await.code(),
+            stderr: process.log(),
+        }
     }
 
     /// Ends it as a power cut would.
@@ -231,19 +255,35 @@ impl Node {
     }
 
     pub(crate) async fn platform(&self) -> PlatformClient<Channel> {
-        PlatformClient::new(self.channel().await.unwrap_or_else(|_| panic!("{}", self.log())))
+        PlatformClient::new(
+            self.channel()
+                .await
+                .unwrap_or_else(|_| panic!("{}", self.log())),
+        )
     }
 
     pub(crate) async fn activities(&self) -> ActivitiesClient<Channel> {
-        ActivitiesClient::new(self.channel().await.unwrap_or_else(|_| panic!("{}", self.log())))
+        ActivitiesClient::new(
+            self.channel()
+                .await
+                .unwrap_or_else(|_| panic!("{}", self.log())),
+        )
     }
 
     pub(crate) async fn governance(&self) -> GovernanceClient<Channel> {
-        GovernanceClient::new(self.channel().await.unwrap_or_else(|_| panic!("{}", self.log())))
+        GovernanceClient::new(
+            self.channel()
+                .await
+                .unwrap_or_else(|_| panic!("{}", self.log())),
+        )
     }
 
     pub(crate) async fn operator(&self) -> OperatorClient<Channel> {
-        OperatorClient::new(self.channel().await.unwrap_or_else(|_| panic!("{}", self.log())))
+        OperatorClient::new(
+            self.channel()
+                .await
+                .unwrap_or_else(|_| panic!("{}", self.log())),
+        )
     }
 
     /// As [`Node::operator`], where the node may refuse the connection.
@@ -254,7 +294,11 @@ impl Node {
     }
 
     pub(crate) async fn review(&self) -> ReviewClient<Channel> {
-        ReviewClient::new(self.channel().await.unwrap_or_else(|_| panic!("{}", self.log())))
+        ReviewClient::new(
+            self.channel()
+                .await
+                .unwrap_or_else(|_| panic!("{}", self.log())),
+        )
     }
 
     /// Its log, for panics.
@@ -270,11 +314,18 @@ impl Node {
 
     /// Waits until it is connected in both directions to the members that `is_running` selects, and signs.
     pub(crate) async fn connected_to(&self, is_running: impl Fn(&str) -> bool) {
-        eventually(&format!("{} and the others reach each other", self.name), async || {
-            let mut peers = self.peers().await.peers;
-            peers.retain(|peer| is_running(&peer.member) && !(peer.dialled && peer.heard));
-            if peers.is_empty() { Ok(()) } else { Err(format!("{peers:?}")) }
-        })
+        eventually(
+            &format!("{} and the others reach each other", self.name),
+            async || {
+                let mut peers = self.peers().await.peers;
+                peers.retain(|peer| is_running(&peer.member) && !(peer.dialled && peer.heard));
+                if peers.is_empty() {
+                    Ok(())
+                } else {
+                    Err(format!("{peers:?}"))
+                }
+            },
+        )
         .await;
         self.signs().await;
     }
@@ -293,25 +344,40 @@ impl Node {
         eventually(&format!("{} has caught up", self.name), async || {
             let verdict = self.status().await.readiness.unwrap_or_default();
             let is_behind = verdict.reasons().any(|it| it == v1::DegradedReason::Behind);
-            if is_behind { Err(format!("{verdict:?}")) } else { Ok(()) }
+            if is_behind {
+                Err(format!("{verdict:?}"))
+            } else {
+                Ok(())
+            }
         })
         .await;
     }
 
     pub(crate) async fn status(&self) -> v1::GetStatusResponse {
-        let asked = self.operator().await.get_status(v1::GetStatusRequest {}).await;
+        let asked = self
+            .operator()
+            .await
+            .get_status(v1::GetStatusRequest {})
+            .await;
         asked.expect("it answers").into_inner()
     }
 
     pub(crate) async fn peers(&self) -> v1::ListPeersResponse {
-        let asked = self.operator().await.list_peers(v1::ListPeersRequest {}).await;
+        let asked = self
+            .operator()
+            .await
+            .list_peers(v1::ListPeersRequest {})
+            .await;
         asked.expect("it answers").into_inner()
     }
 
     /// How often it refused something for this reason.
     pub(crate) async fn refusals(&self, reason: &str) -> u64 {
         let refusals = self.peers().await.refusals;
-        refusals.iter().find(|refusal| refusal.reason == reason).map_or(0, |refusal| refusal.count)
+        refusals
+            .iter()
+            .find(|refusal| refusal.reason == reason)
+            .map_or(0, |refusal| refusal.count)
     }
 
     pub(crate) async fn state(&self) -> State {

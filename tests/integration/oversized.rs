@@ -30,7 +30,10 @@ fn memory_kib(node: &Node, name: &str) -> u64 {
     let status =
         fs::read_to_string(format!("/proc/{}/status", node.process_id())).expect("it runs");
     let mut words = status.split_whitespace().skip_while(|word| *word != name);
-    words.nth(1).and_then(|it| it.parse().ok()).expect("a number")
+    words
+        .nth(1)
+        .and_then(|it| it.parse().ok())
+        .expect("a number")
 }
 
 #[tokio::test]
@@ -39,34 +42,63 @@ async fn oversized_requests_are_refused_under_a_memory_cap() {
     let node = &consortium.nodes[0];
     let cap = Some((memory_kib(node, "VmData:") + CAP_KIB) << 10);
     let pid = Pid::from_raw(node.process_id().try_into().expect("a process id"));
-    prlimit(pid, Resource::Data, Rlimit { current: cap, maximum: cap }).expect("our own child");
+    prlimit(
+        pid,
+        Resource::Data,
+        Rlimit {
+            current: cap,
+            maximum: cap,
+        },
+    )
+    .expect("our own child");
     // The allocator has reserved some memory in advance, which the cap does not see.
     let peak_before = memory_kib(node, "VmHWM:");
     let send = |body: &[u8], words: &[&str]| {
         fs::write(node.path("body"), body).expect("a temporary file");
         let file = format!("@{}", node.path("body").display());
-        at_socket(node, REPORT_LOANS, &[words, &["--data-binary", &file]].concat())
+        at_socket(
+            node,
+            REPORT_LOANS,
+            &[words, &["--data-binary", &file]].concat(),
+        )
     };
 
     let entries = "{},".repeat(1_390_000) + "{}";
     for shape in [r#"{"loans":[*]}"#, r#"{"backfill":[*]}"#] {
         let answer = send(shape.replace('*', &entries).as_bytes(), &["-H", JSON]);
         assert_eq!(answer.status, 400);
-        assert!(answer.body.contains("body: got more than 50000 list entries"), "{answer:?}");
+        assert!(
+            answer
+                .body
+                .contains("body: got more than 50000 list entries"),
+            "{answer:?}"
+        );
     }
 
     let mut frame = vec![0_u8];
     frame.extend(4_000_000_u32.to_be_bytes());
     frame.extend([0x0a_u8, 0].repeat(2_000_000));
-    let answer = send(&frame, &["--http2-prior-knowledge", "-H", "content-type: application/grpc"]);
+    let answer = send(
+        &frame,
+        &[
+            "--http2-prior-knowledge",
+            "-H",
+            "content-type: application/grpc",
+        ],
+    );
     let message = answer.headers["grpc-message"].replace("%20", " ");
-    assert!(message.starts_with("loans: got more than 50000 list entries"), "{answer:?}");
+    assert!(
+        message.starts_with("loans: got more than 50000 list entries"),
+        "{answer:?}"
+    );
 
     // Unlike curl, most clients read the response only after they have sent everything.
     let body = vec![b' '; 40 << 20];
     for header in ["accept: */*", "expect: 100-continue"] {
         let mut socket = UnixStream::connect(node.path("interlock.sock")).expect("it listens");
-        socket.set_read_timeout(Some(DEADLINE)).expect("a valid timeout");
+        socket
+            .set_read_timeout(Some(DEADLINE))
+            .expect("a valid timeout");
         let head = format!(
             "POST {REPORT_LOANS} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n{JSON}\r\n{header}\r\ncontent-length: {}\r\n\r\n",
             body.len()
@@ -87,17 +119,30 @@ fn assert_refused(directory: &Path, arguments: &str, expected: &str) {
     let script = format!("ulimit -d {CAP_KIB} && exec \"$0\" {arguments}");
     let mut shell = program_at(Path::new("sh"));
     // The stacks of threads count too, so their number must not depend on the machine.
-    shell.env("TOKIO_WORKER_THREADS", "2").env("INTERLOCK_NODE", "unix:absent.sock");
-    let output = shell.args(["-c", &script, PROGRAM]).current_dir(directory).output();
+    shell
+        .env("TOKIO_WORKER_THREADS", "2")
+        .env("INTERLOCK_NODE", "unix:absent.sock");
+    let output = shell
+        .args(["-c", &script, PROGRAM])
+        .current_dir(directory)
+        .output();
     let output = output.expect("the shell starts");
     let stderr = String::from_utf8_lossy(&output.stderr);
-    assert!(stderr.contains(&format!("expected {expected}")), "{arguments}: {stderr}");
-    assert!(output.status.code().is_some_and(|code| code != 0), "{arguments}: {output:?}");
+    assert!(
+        stderr.contains(&format!("expected {expected}")),
+        "{arguments}: {stderr}"
+    );
+    assert!(
+        output.status.code().is_some_and(|code| code != 0),
+        "{arguments}: {output:?}"
+    );
 }
 
 fn write_sparse(path: &Path, start: &[u8], size: u64) {
     let mut file = File::create(path).expect("a temporary file");
-    file.write_all(start).and_then(|()| file.set_len(size)).expect("a sparse file");
+    file.write_all(start)
+        .and_then(|()| file.set_len(size))
+        .expect("a sparse file");
 }
 
 fn write_wrong_table(path: &Path) {
@@ -127,13 +172,22 @@ fn oversized_files_are_refused_under_a_memory_cap() {
         ("policy check /dev/zero", POLICY_LIMIT),
         ("policy eval --policy small --evidence large", FILE_LIMIT),
         ("sim run ./large --out out", FILE_LIMIT),
-        ("sim run collective-lock --out out --policy ./large", POLICY_LIMIT),
-        ("sim run collective-lock --out out --set policy=large", POLICY_LIMIT),
+        (
+            "sim run collective-lock --out out --policy ./large",
+            POLICY_LIMIT,
+        ),
+        (
+            "sim run collective-lock --out out --set policy=large",
+            POLICY_LIMIT,
+        ),
         (
             "sim run collective-lock --out out --set 'platforms.follows={graph=\"file\",file=\"large\"}'",
             "at most 536870912 bytes",
         ),
-        ("loan import small --as-of 2026-01-05 --map large", FILE_LIMIT),
+        (
+            "loan import small --as-of 2026-01-05 --map large",
+            FILE_LIMIT,
+        ),
         ("events delinquency large --lender a --lender b", FILE_LIMIT),
         ("charter show large", FILE_LIMIT),
         ("proof verify large", "at most 67108864 bytes"),
@@ -166,28 +220,47 @@ fn result_tables_may_be_large_but_wrong_ones_are_not_held() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let directory = directory.path();
     let succeed = |arguments: &str| {
-        let output = program().args(arguments.split(' ')).current_dir(directory).output();
-        assert!(output.as_ref().is_ok_and(|it| it.status.success()), "{arguments}: {output:?}");
+        let output = program()
+            .args(arguments.split(' '))
+            .current_dir(directory)
+            .output();
+        assert!(
+            output.as_ref().is_ok_and(|it| it.status.success()),
+            "{arguments}: {output:?}"
+        );
     };
     let sweep = "sim sweep herding --set borrowers.count=20,30 --reps 1 --out sweep";
     succeed(sweep);
     // Large tables of the right kind are read to their end, so resuming adds nothing.
     let rows = directory.join("sweep/rows.csv");
     let padded =
-        fs::read_to_string(&rows).expect("results").replacen('\n', &"\n".repeat(1 << 20), 1);
+        fs::read_to_string(&rows)
+            .expect("results")
+            .replacen('\n', &"\n".repeat(1 << 20), 1);
     fs::write(&rows, &padded).expect("a temporary file");
     succeed(sweep);
-    assert_eq!(fs::metadata(&rows).expect("results").len(), padded.len() as u64);
-    let days = ["any header\r\n\r\n", &"0,1,2,3.000000000000000\r\n".repeat(45_000)].concat();
+    assert_eq!(
+        fs::metadata(&rows).expect("results").len(),
+        padded.len() as u64
+    );
+    let days = [
+        "any header\r\n\r\n",
+        &"0,1,2,3.000000000000000\r\n".repeat(45_000),
+    ]
+    .concat();
     fs::write(directory.join("sweep/daily.csv"), days).expect("a temporary file");
     succeed("sim plot sweep");
     write_wrong_table(&directory.join("sweep/daily.csv"));
     assert_refused(directory, "sim plot sweep", "results of the simulator");
-    let refused = program().args(["sim", "plot", "sweep"]).current_dir(directory).output();
+    let refused = program()
+        .args(["sim", "plot", "sweep"])
+        .current_dir(directory)
+        .output();
     assert_eq!(refused.expect("the program starts").status.code(), Some(3));
     write_sparse(&rows, b"", WRONG_FILE_BYTES);
     let rows = File::options().append(true).open(rows);
-    rows.and_then(|mut it| it.write_all(b"\n")).expect("a temporary file");
+    rows.and_then(|mut it| it.write_all(b"\n"))
+        .expect("a temporary file");
     for arguments in ["sim plot sweep", sweep] {
         assert_refused(directory, arguments, "scenario,run,seed");
     }
@@ -195,14 +268,25 @@ fn result_tables_may_be_large_but_wrong_ones_are_not_held() {
 
 /// Starts each program with placeholders that are padded to this size, and sends it long lists.
 async fn assert_large_input_works(placeholders_bytes: u64) {
-    for path in NEWEST_RELEASE.program().into_iter().chain([PathBuf::from(PROGRAM)]) {
+    for path in NEWEST_RELEASE
+        .program()
+        .into_iter()
+        .chain([PathBuf::from(PROGRAM)])
+    {
         let directory = tempfile::tempdir().expect("a temporary directory");
         let options = ["--name", "test", "--max-clock-skew", "50ms"];
         let members = [("acme", ""), ("bolt", "")];
         let mut nodes = found_nodes(&path, directory.path(), POLICY, &options, members, "");
         let node = &mut nodes[0];
-        write_sparse(&node.path("list"), b"# Ours\nPHONE 13912345678\n#", placeholders_bytes);
-        node.configure("acme", &format!("#{}\nplaceholders = \"list\"\n", "-".repeat(1 << 20)));
+        write_sparse(
+            &node.path("list"),
+            b"# Ours\nPHONE 13912345678\n#",
+            placeholders_bytes,
+        );
+        node.configure(
+            "acme",
+            &format!("#{}\nplaceholders = \"list\"\n", "-".repeat(1 << 20)),
+        );
         node.start_program(&path);
         // Reading gibibytes on a busy machine takes longer than the usual deadline.
         let listens = async || fs::metadata(node.path("interlock.sock"));
@@ -215,7 +299,10 @@ async fn assert_large_input_works(placeholders_bytes: u64) {
         let file = format!("@{}", node.path("body").display());
         let method = "/interlock.v1.Customers/PreviewCustomers";
         let answer = at_socket(node, method, &["-H", JSON, "--data-binary", &file]);
-        assert!(answer.status == 200 && answer.body.contains("got 70001"), "{answer:?}");
+        assert!(
+            answer.status == 200 && answer.body.contains("got 70001"),
+            "{answer:?}"
+        );
     }
 }
 
@@ -239,7 +326,11 @@ fn the_files_that_a_configuration_names_are_limited_too() {
     for (from, to, limit) in [
         ("\"charter.toml\"", "\"large\"", NO_DOCUMENT),
         ("\"pepper.key\"", "\"large\"", NO_DOCUMENT),
-        ("[api]", "placeholders = \"large\"\n[api]", "a list of placeholders"),
+        (
+            "[api]",
+            "placeholders = \"large\"\n[api]",
+            "a list of placeholders",
+        ),
         ("[api]", "[local]\noverlay = \"large\"\n[api]", POLICY_LIMIT),
     ] {
         node.configure("acme", "");
@@ -255,8 +346,10 @@ async fn packed_tables_are_measured_before_they_are_held() {
     let node = &consortium.nodes[0];
     write_gzipped(&node.home);
     write_sparse(&node.path("large.xlsx"), b"PK\x03\x04", 2 << 30);
-    for (file, limit) in [("large.gz", FILE_LIMIT), ("large.xlsx", "at most 1 GiB after unpacking")]
-    {
+    for (file, limit) in [
+        ("large.gz", FILE_LIMIT),
+        ("large.xlsx", "at most 1 GiB after unpacking"),
+    ] {
         let arguments = format!("loan import {file} --as-of 2026-01-05 --node unix:interlock.sock");
         assert_refused(&node.home, &arguments, limit);
     }

@@ -38,7 +38,11 @@ fn shown(record: &VerifiedRecord) -> peer::Frontier {
         header: signed.header.clone(),
         signature: signed.signature.0.to_vec(),
     };
-    peer::Frontier { heads: vec![head], complete: true, ..peer::Frontier::default() }
+    peer::Frontier {
+        heads: vec![head],
+        complete: true,
+        ..peer::Frontier::default()
+    }
 }
 
 #[tokio::test]
@@ -61,7 +65,9 @@ async fn a_node_that_lost_everything_does_not_sign_below_what_a_member_shows() {
     assert_eq!(stream.refusal().await, Ok("BAD_FRAME".to_owned()));
     assert_eq!(acme.status().await.missing_head, None);
 
-    stream.send(Some(push_frame::Kind::Frontier(shown(last)))).await;
+    stream
+        .send(Some(push_frame::Kind::Frontier(shown(last))))
+        .await;
     let says = format!("record 3 is {:.12}: bolt has shown it", last.id());
     let waits = async |node: &Node| {
         eventually("it waits for its record", async || {
@@ -69,12 +75,23 @@ async fn a_node_that_lost_everything_does_not_sign_below_what_a_member_shows() {
             let missing = status.missing_head.map_or(0, |head| head.sequence);
             let named =
                 status.not_signing.contains(&says) && status.missing_head_shown_by == "bolt";
-            if named && missing == 3 { Ok(()) } else { Err(status.not_signing) }
+            if named && missing == 3 {
+                Ok(())
+            } else {
+                Err(status.not_signing)
+            }
         })
         .await;
-        let raised = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
+        let raised = node
+            .platform()
+            .await
+            .raise_flags(raising(flag(tag(9), Severity::High)))
+            .await;
         let refused = raised.expect_err("it would fork its own feed");
-        assert_eq!((refused.code(), reason(&refused).as_str()), (Code::Unavailable, "NOT_SIGNING"));
+        assert_eq!(
+            (refused.code(), reason(&refused).as_str()),
+            (Code::Unavailable, "NOT_SIGNING")
+        );
         assert!(refused.message().contains(&says), "{refused:?}");
     };
     waits(acme).await;
@@ -96,21 +113,32 @@ async fn a_node_that_lost_everything_does_not_sign_below_what_a_member_shows() {
     acme.answers().await;
     acme.raise(flag(tag(9), Severity::High)).await;
     let entries = acme.journal_after("").await;
-    let forced = entries.iter().find(|entry| entry.kind == "SIGNING_FORCED").expect("journaled");
+    let forced = entries
+        .iter()
+        .find(|entry| entry.kind == "SIGNING_FORCED")
+        .expect("journaled");
     let detail: serde_json::Value = serde_json::from_str(&forced.detail).expect("JSON");
     let given_up = serde_json::json!({
         "first": 1, "last": 3, "record": last.id().to_string(), "shown_by": "bolt",
     });
-    assert_eq!(detail, serde_json::json!({ "reason": FORCED, "given_up": given_up }));
+    assert_eq!(
+        detail,
+        serde_json::json!({ "reason": FORCED, "given_up": given_up })
+    );
     let log = acme.log();
-    assert!(log.contains("gives up these records") && log.contains("shown_by=\"bolt\""), "{log}");
+    assert!(
+        log.contains("gives up these records") && log.contains("shown_by=\"bolt\""),
+        "{log}"
+    );
 }
 
 #[tokio::test]
 async fn a_node_that_lost_everything_goes_on_after_its_last_record() {
     let mut consortium = Consortium::start(&["acme", "bolt", "coil"], 3).await;
     for number in 1..4 {
-        consortium.nodes[0].raise(flag(tag(number), Severity::High)).await;
+        consortium.nodes[0]
+            .raise(flag(tag(number), Severity::High))
+            .await;
     }
     consortium.agreed().await;
     consortium.nodes[0].terminate().await;
@@ -120,15 +148,30 @@ async fn a_node_that_lost_everything_goes_on_after_its_last_record() {
     let acme = &consortium.nodes[0];
     acme.answers().await;
     eventually("it signs again", async || {
-        let raised = acme.platform().await.raise_flags(raising(flag(tag(4), Severity::High))).await;
-        raised.map(drop).map_err(|status| status.message().to_owned())
+        let raised = acme
+            .platform()
+            .await
+            .raise_flags(raising(flag(tag(4), Severity::High)))
+            .await;
+        raised
+            .map(drop)
+            .map_err(|status| status.message().to_owned())
     })
     .await;
     consortium.agreed().await;
     for node in &consortium.nodes {
         let status = node.status().await;
-        let head = status.frontier.iter().find(|head| head.member == "acme").expect("it is known");
-        assert_eq!((head.sequence, status.equivocations), (4, 0), "{}", node.name);
+        let head = status
+            .frontier
+            .iter()
+            .find(|head| head.member == "acme")
+            .expect("it is known");
+        assert_eq!(
+            (head.sequence, status.equivocations),
+            (4, 0),
+            "{}",
+            node.name
+        );
     }
 }
 
@@ -136,7 +179,15 @@ async fn a_node_that_lost_everything_goes_on_after_its_last_record() {
 fn second_signer(consortium: &Consortium, node: &Node, key: &str) -> Output {
     let (feed, id) = (format!("{}/1", node.name), consortium.id().to_string());
     program()
-        .args(["signer", "--stdio", "--feed", &feed, "--consortium", &id, "--key"])
+        .args([
+            "signer",
+            "--stdio",
+            "--feed",
+            &feed,
+            "--consortium",
+            &id,
+            "--key",
+        ])
         .arg(node.path(key))
         .arg("--state")
         .arg(node.path("second.signed"))
@@ -156,12 +207,22 @@ async fn a_second_process_with_the_key_does_not_start_and_names_the_first() {
     let by_node = in_use("feed.key", acme.process_id(), "node run");
     let ended = second_signer(&consortium, acme, "feed.key");
     let stderr = String::from_utf8_lossy(&ended.stderr);
-    assert!(ended.status.code() == Some(8) && stderr.contains(&by_node), "{stderr}");
+    assert!(
+        ended.status.code() == Some(8) && stderr.contains(&by_node),
+        "{stderr}"
+    );
     // A node with directories of its own.
-    acme.edit("node.toml", "\"data\"", "\"data-2\"\nlast_signed = \"signed-2\"");
+    acme.edit(
+        "node.toml",
+        "\"data\"",
+        "\"data-2\"\nlast_signed = \"signed-2\"",
+    );
     acme.edit("node.toml", "\"interlock.sock\"", "\"second.sock\"");
     let ended = acme.refused().await;
-    assert!(ended.code == Some(8) && ended.stderr.contains(&by_node), "{ended:?}");
+    assert!(
+        ended.code == Some(8) && ended.stderr.contains(&by_node),
+        "{ended:?}"
+    );
     assert!(!acme.path("data-2").exists() && !acme.path("signed-2").exists());
 
     // A process that is killed leaves no lock.
@@ -170,7 +231,9 @@ async fn a_second_process_with_the_key_does_not_start_and_names_the_first() {
     std::fs::rename(acme.path("feed.key"), acme.path("held.key")).expect("both are ours");
     let (feed, id) = ("acme/1", consortium.id().to_string());
     let mut first = program();
-    first.args(["signer", "--feed", feed, "--consortium", &id, "--key"]).arg(acme.path("held.key"));
+    first
+        .args(["signer", "--feed", feed, "--consortium", &id, "--key"])
+        .arg(acme.path("held.key"));
     first.arg("--socket").arg(acme.path("signer.sock"));
     let first = Process::spawn(&mut first, acme.path("signer.log"));
     let connect = || std::os::unix::net::UnixStream::connect(acme.path("signer.sock")).ok();
@@ -178,5 +241,8 @@ async fn a_second_process_with_the_key_does_not_start_and_names_the_first() {
     let ended = second_signer(&consortium, acme, "held.key");
     let stderr = String::from_utf8_lossy(&ended.stderr);
     let by_signer = in_use("held.key", first.id(), "signer");
-    assert!(ended.status.code() == Some(8) && stderr.contains(&by_signer), "{stderr}");
+    assert!(
+        ended.status.code() == Some(8) && stderr.contains(&by_signer),
+        "{stderr}"
+    );
 }

@@ -42,7 +42,12 @@ async fn a_client_may_name_the_sockets_path_as_authority() {
     let mut client =
         UnixStream::connect(consortium.nodes[0].path("interlock.sock")).expect("it listens");
     client.set_read_timeout(Some(DEADLINE)).expect("a time");
-    let new = [&[0x40], &text(b":authority")[..], &text(b"tmp%2Facme%2Fnode.sock")].concat();
+    let new = [
+        &[0x40],
+        &text(b":authority")[..],
+        &text(b"tmp%2Facme%2Fnode.sock"),
+    ]
+    .concat();
     // The client's table has it now.
     let known = [0xbe];
     // `/tmp/node.sock` in Huffman's code, as clients in Go send it.
@@ -61,7 +66,11 @@ async fn a_client_may_name_the_sockets_path_as_authority() {
         client.read_exact(&mut head).expect("a frame");
         let mut payload = vec![0; usize::from(head[1]) << 8 | usize::from(head[2])];
         client.read_exact(&mut payload).expect("a whole frame");
-        assert!(![3, 7].contains(&head[3]), "stream {} was refused: {payload:?}", head[8]);
+        assert!(
+            ![3, 7].contains(&head[3]),
+            "stream {} was refused: {payload:?}",
+            head[8]
+        );
         if head[3] == 0 {
             assert_eq!(payload, SERVING);
             served.push(head[8]);

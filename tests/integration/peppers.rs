@@ -23,38 +23,53 @@ fn phone(number: u8) -> String {
 }
 
 fn subject(number: u8) -> v1::Subject {
-    let identifier = v1::RawIdentifier { id_type: v1::IdType::Phone.into(), value: phone(number) };
-    v1::Subject { by: Some(By::Identifier(identifier)) }
+    let identifier = v1::RawIdentifier {
+        id_type: v1::IdType::Phone.into(),
+        value: phone(number),
+    };
+    v1::Subject {
+        by: Some(By::Identifier(identifier)),
+    }
 }
 
 fn draft(number: u8) -> v1::FlagDraft {
     let subject = Some(subject(number));
-    v1::FlagDraft { subject, id_type: 0, ..flag(SubjectTag([0; 32]), Severity::High) }
+    v1::FlagDraft {
+        subject,
+        id_type: 0,
+        ..flag(SubjectTag([0; 32]), Severity::High)
+    }
 }
 
 async fn look_up(node: &Node, number: u8) -> Result<v1::SubjectDecision, tonic::Status> {
-    let request = v1::LookupRequest { subjects: vec![subject(number)], ..Default::default() };
+    let request = v1::LookupRequest {
+        subjects: vec![subject(number)],
+        ..Default::default()
+    };
     let answer = node.platform().await.lookup(request).await?.into_inner();
     Ok(answer.decisions[0].clone())
 }
 
 /// Waits until a look-up of a borrower finds this measure to apply; the tag that it found it under.
 async fn applies(node: &Node, number: u8, measure: Measure) -> SubjectTag {
-    eventually(&format!("{} applies {measure:?}", node.name), async || {
-        match look_up(node, number).await {
+    eventually(
+        &format!("{} applies {measure:?}", node.name),
+        async || match look_up(node, number).await {
             Ok(found) if found.apply() == measure => {
                 Ok(SubjectTag::from_slice(&found.subject).expect("a tag"))
             }
             saw => Err(format!("{saw:?}")),
-        }
-    })
+        },
+    )
     .await
 }
 
 /// Waits until a record time has come.
 pub(crate) async fn comes(instant: Time) {
     eventually("the version is in force", async || {
-        (now() >= instant).then_some(()).ok_or_else(|| format!("{instant} is to come"))
+        (now() >= instant)
+            .then_some(())
+            .ok_or_else(|| format!("{instant} is to come"))
     })
     .await;
 }
@@ -67,12 +82,17 @@ fn pepper(consortium: &Consortium, file: &str) -> Pepper {
 
 /// The tag of a borrower under a pepper.
 fn tagged(pepper: &Pepper, number: u8) -> SubjectTag {
-    tag(pepper, &normalise(IdType::Phone, &phone(number), 1).expect("it validates"))
+    tag(
+        pepper,
+        &normalise(IdType::Phone, &phone(number), 1).expect("it validates"),
+    )
 }
 
 /// Which of a hundred numbers are flagged, as whoever holds a pepper and the records finds out.
 fn enumerate(pepper: &Pepper, flagged: &BTreeSet<SubjectTag>) -> Vec<u8> {
-    (0..100).filter(|number| flagged.contains(&tagged(pepper, *number))).collect()
+    (0..100)
+        .filter(|number| flagged.contains(&tagged(pepper, *number)))
+        .collect()
 }
 
 /// The tags of all flags that a node knows.
@@ -81,7 +101,11 @@ async fn flagged(node: &Node) -> BTreeSet<SubjectTag> {
     let accepted = entries.iter().filter(|entry| entry.kind == "FLAG_ACCEPTED");
     let subject = |detail: &str| {
         let detail: serde_json::Value = serde_json::from_str(detail).expect("it is JSON");
-        detail["subject"].as_str().expect("flags have one").parse().expect("a tag")
+        detail["subject"]
+            .as_str()
+            .expect("flags have one")
+            .parse()
+            .expect("a tag")
     };
     accepted.map(|entry| subject(&entry.detail)).collect()
 }
@@ -122,7 +146,12 @@ async fn two_peppers() -> Consortium {
     consortium.nodes[0].raise(draft(7)).await;
     for node in &consortium.nodes {
         let found = applies(node, 7, Measure::Review).await;
-        assert_eq!(found, tagged(&pepper(&consortium, "pepper.key"), 7), "{}", node.name);
+        assert_eq!(
+            found,
+            tagged(&pepper(&consortium, "pepper.key"), 7),
+            "{}",
+            node.name
+        );
     }
     consortium
 }
@@ -130,7 +159,9 @@ async fn two_peppers() -> Consortium {
 #[tokio::test]
 async fn another_pepper_takes_force_on_nodes_that_run() {
     let mut consortium = two_peppers().await;
-    let [acme, bolt, cato, dune] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, dune] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     let new = consortium.path("pepper-2.key");
     let words = ["--pepper", word(&new), "--effective-from", "+10s"];
     let from = consortium.amend(acme, &words, &["acme", "bolt", "cato"]);
@@ -148,14 +179,22 @@ async fn another_pepper_takes_force_on_nodes_that_run() {
         told.then_some(()).ok_or(log)
     })
     .await;
-    assert_eq!(said(&["status", "--node", &acme.api()])["missing_pepper"], serde_json::Value::Null);
+    assert_eq!(
+        said(&["status", "--node", &acme.api()])["missing_pepper"],
+        serde_json::Value::Null
+    );
 
     comes(from).await;
     let second = pepper(&consortium, "pepper-2.key");
     bolt.raise(draft(7)).await;
     bolt.raise(draft(8)).await;
     for node in [acme, bolt, cato] {
-        assert_eq!(applies(node, 8, Measure::Review).await, tagged(&second, 8), "{}", node.name);
+        assert_eq!(
+            applies(node, 8, Measure::Review).await,
+            tagged(&second, 8),
+            "{}",
+            node.name
+        );
     }
     // The flag of the old epoch is found by the same number. The two are not added up: they are
     // two subjects, and it takes two witnesses of one to lock.
@@ -163,7 +202,12 @@ async fn another_pepper_takes_force_on_nodes_that_run() {
     applies(cato, 7, Measure::Review).await;
     cato.raise(draft(7)).await;
     for node in [acme, bolt, cato] {
-        assert_eq!(applies(node, 7, Measure::Lock).await, tagged(&second, 7), "{}", node.name);
+        assert_eq!(
+            applies(node, 7, Measure::Lock).await,
+            tagged(&second, 7),
+            "{}",
+            node.name
+        );
     }
     // Whoever has flagged a person under the old pepper takes that back as ever.
     let old = tagged(&pepper(&consortium, "pepper.key"), 7);
@@ -171,8 +215,14 @@ async fn another_pepper_takes_force_on_nodes_that_run() {
 
     // Dune says what it lacks, takes everything in, and decides on tags as the others do.
     for status in [
-        look_up(dune, 7).await.expect_err("it has no tag for anybody"),
-        dune.platform().await.raise_flags(raising(draft(9))).await.expect_err("nor can it flag"),
+        look_up(dune, 7)
+            .await
+            .expect_err("it has no tag for anybody"),
+        dune.platform()
+            .await
+            .raise_flags(raising(draft(9)))
+            .await
+            .expect_err("nor can it flag"),
     ] {
         assert_eq!(
             (status.code(), reason(&status).as_str()),
@@ -209,11 +259,23 @@ async fn who_was_removed_finds_nobody_who_is_flagged_under_the_next_pepper() {
     let dune = &consortium.nodes[3];
     assert_eq!(enumerate(&old, &flagged(dune).await), [7]);
     // Without the pepper nothing is found.
-    assert_eq!(enumerate(&Pepper::from_bytes([1; 32]), &flagged(dune).await), [0_u8; 0]);
+    assert_eq!(
+        enumerate(&Pepper::from_bytes([1; 32]), &flagged(dune).await),
+        [0_u8; 0]
+    );
 
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     let new = consortium.path("pepper-2.key");
-    let words = ["--remove", "dune", "--pepper", word(&new), "--effective-from", "+2s"];
+    let words = [
+        "--remove",
+        "dune",
+        "--pepper",
+        word(&new),
+        "--effective-from",
+        "+2s",
+    ];
     let from = consortium.amend(acme, &words, &["acme", "bolt", "cato"]);
     all_at(&[acme, bolt, cato], 2).await;
     comes(from).await;
@@ -227,15 +289,23 @@ async fn who_was_removed_finds_nobody_who_is_flagged_under_the_next_pepper() {
     let all = flagged(acme).await;
     assert_eq!(all.len(), 4);
     assert_eq!(enumerate(&old, &all), [7], "of the old epoch");
-    let since: BTreeSet<SubjectTag> =
-        all.into_iter().filter(|tag| *tag != tagged(&old, 7)).collect();
+    let since: BTreeSet<SubjectTag> = all
+        .into_iter()
+        .filter(|tag| *tag != tagged(&old, 7))
+        .collect();
     assert_eq!(enumerate(&old, &since), [0_u8; 0]);
     // A member has the new one, and tries as ever. Whoever passes it on gives all of it away.
-    assert_eq!(enumerate(&pepper(&consortium, "pepper-2.key"), &since), [7, 11, 23]);
+    assert_eq!(
+        enumerate(&pepper(&consortium, "pepper-2.key"), &since),
+        [7, 11, 23]
+    );
 
     all_at(&[dune], 2).await;
     let refused = fetching::fetch(dune, &[]);
-    assert!(refused.code == Some(1) && refused.stderr.contains("ended this feed"), "{refused:?}");
+    assert!(
+        refused.code == Some(1) && refused.stderr.contains("ended this feed"),
+        "{refused:?}"
+    );
 
     // Nor does dune's node start on the version without that pepper.
     let dune = &mut consortium.nodes[3];
@@ -245,5 +315,8 @@ async fn who_was_removed_finds_nobody_who_is_flagged_under_the_next_pepper() {
     std::fs::copy(&chain, dune.path("charter.toml")).expect("both are ours");
     dune.configure("dune", SEEN_SOON);
     let ended = dune.refused().await;
-    assert!(ended.stderr.contains("expected the pepper of epoch 2"), "{ended:?}");
+    assert!(
+        ended.stderr.contains("expected the pepper of epoch 2"),
+        "{ended:?}"
+    );
 }

@@ -12,13 +12,18 @@ fn played(scenario: &str, nodes: &str, settings: &[&str]) -> serde_json::Value {
 }
 
 fn count(report: &serde_json::Value, key: &str) -> u64 {
-    report[key].as_u64().unwrap_or_else(|| panic!("{key} in {report}"))
+    report[key]
+        .as_u64()
+        .unwrap_or_else(|| panic!("{key} in {report}"))
 }
 
 #[test]
 fn a_fault_with_copies_held_records_and_a_recall() {
-    let few =
-        ["borrowers.count=160", "platforms.breaker.flags=8", "platforms.breaker.releases=all"];
+    let few = [
+        "borrowers.count=160",
+        "platforms.breaker.flags=8",
+        "platforms.breaker.releases=all",
+    ];
     let report = played("one-platform-fault", "4", &few);
     assert!(count(&report, "statements") > 40, "{report}");
     assert!(count(&report, "in_force") > 20, "{report}");
@@ -29,7 +34,10 @@ fn members_that_count_each_others_receipts() {
     let report = played("herding", "5", &["borrowers.count=200"]);
     // The flags of a few persons, and what everybody did about them.
     assert!(count(&report, "statements") > 40, "{report}");
-    assert!(count(&report, "applied") > 5 * count(&report, "borrowers"), "{report}");
+    assert!(
+        count(&report, "applied") > 5 * count(&report, "borrowers"),
+        "{report}"
+    );
 }
 
 #[test]
@@ -56,7 +64,10 @@ fn monthly_reports_that_lenders_make_together_and_withdraw() {
 
 #[test]
 fn a_policy_that_changes_on_the_way() {
-    let shipped = concat!(env!("CARGO_MANIFEST_DIR"), "/../sim/scenarios/frozen-account");
+    let shipped = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../sim/scenarios/frozen-account"
+    );
     let read = |name: &str| std::fs::read_to_string(format!("{shipped}/{name}")).expect("shipped");
     let directory = tempfile::tempdir().expect("a directory");
     let write = |name: &str, text: &str| {
@@ -77,7 +88,11 @@ fn a_policy_that_changes_on_the_way() {
     let report = played(&scenario, "3", &["borrowers.count=250"]);
     let before = played("frozen-account", "3", &["borrowers.count=250"]);
     assert!(count(&report, "announced") > 15, "{report}");
-    assert_ne!(count(&report, "announced"), count(&before, "announced"), "it changes nothing");
+    assert_ne!(
+        count(&report, "announced"),
+        count(&before, "announced"),
+        "it changes nothing"
+    );
 }
 
 #[test]

@@ -4,7 +4,9 @@ pub(crate) use interlock_test_support::process::Process;
 
 /// A loopback address that is reserved for the caller.
 pub(crate) fn reserve_address() -> String {
-    interlock_test_support::ports::reserve().expect("a port is available").to_string()
+    interlock_test_support::ports::reserve()
+        .expect("a port is available")
+        .to_string()
 }
 
 #[tokio::test]

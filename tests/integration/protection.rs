@@ -17,14 +17,23 @@ const FAST: &str = include_str!("../../node-config/policy-fast.toml");
 pub(crate) fn warnings(node: &Node, check: &str) -> Vec<String> {
     let (code, lines) = doctor_output(node);
     assert_eq!(code, Some(0), "{lines}");
-    let findings = lines.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
+    let findings = lines
+        .lines()
+        .map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let warnings = findings.filter(|it| it["check"] == check && it["state"] == "WARNING");
-    warnings.map(|it| it["what"].as_str().expect("a sentence").to_owned()).collect()
+    warnings
+        .map(|it| it["what"].as_str().expect("a sentence").to_owned())
+        .collect()
 }
 
 /// Runs a command, whose words contain no spaces, at a node.
 pub(crate) fn ask(node: &Node, command: &str) -> Value {
-    said(&command.split(' ').chain(["--node", &node.api()]).collect::<Vec<_>>())
+    said(
+        &command
+            .split(' ')
+            .chain(["--node", &node.api()])
+            .collect::<Vec<_>>(),
+    )
 }
 
 /// `fast`, in which one lender is enough for FREEZE.
@@ -38,7 +47,11 @@ fn found(policy: &str, groups: &str) -> CommandOutput {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let run = |line: &str, more: &[&str]| {
         let mut command = program();
-        command.current_dir(&directory).args(line.split(' ')).args(more).args(["-o", "json"]);
+        command
+            .current_dir(&directory)
+            .args(line.split(' '))
+            .args(more)
+            .args(["-o", "json"]);
         let ended = outcome(&mut command);
         assert_eq!(ended.code, Some(0), "{ended:?}");
         ended
@@ -55,7 +68,10 @@ fn found(policy: &str, groups: &str) -> CommandOutput {
     let ended = run(&format!("{init} --member-file {}", files.join(" ")), &[]);
     let text = fs::read_to_string(directory.path().join("charter")).expect("it was written");
     let charter: toml::Table = text.parse().expect("it is TOML");
-    assert_eq!(charter["member"][0]["borrower_contact"].as_str(), Some(CONTACT));
+    assert_eq!(
+        charter["member"][0]["borrower_contact"].as_str(),
+        Some(CONTACT)
+    );
     ended
 }
 
@@ -65,12 +81,28 @@ fn founders_are_warned_of_rules_that_cannot_protect() {
     let only_observe = FAST.replace("measure = \"REVIEW\"", "measure = \"OBSERVE\"");
     for (policy, groups, expected) in [
         (FAST, "abc", ""),
-        (FAST, "abb", "takes 3 independent lenders, and the charter has 2"),
-        (&distrust, "abc", "takes 3 independent lenders, and the charter has 2"),
-        (AUTOMATIC, "abcd", "takes 5 independent lenders, and the charter has 4"),
+        (
+            FAST,
+            "abb",
+            "takes 3 independent lenders, and the charter has 2",
+        ),
+        (
+            &distrust,
+            "abc",
+            "takes 3 independent lenders, and the charter has 2",
+        ),
+        (
+            AUTOMATIC,
+            "abcd",
+            "takes 5 independent lenders, and the charter has 4",
+        ),
         (AUTOMATIC, "abcde", ""),
         (&only_observe, "abc", "no activity rule reaches REVIEW"),
-        (&single_freeze(), "abc", "one lender alone can trigger FREEZE"),
+        (
+            &single_freeze(),
+            "abc",
+            "one lender alone can trigger FREEZE",
+        ),
     ] {
         let stderr = found(policy, groups).stderr;
         assert!(stderr.contains(expected), "{groups}: {stderr}");
@@ -90,10 +122,19 @@ async fn doctor_and_a_review_name_the_missing_protections() {
 
     let file = consortium.path("next-policy.toml");
     fs::write(&file, single_freeze()).expect("it is writable");
-    assert_eq!(say(&["policy", "check", word(&file), "--deny-warnings"]).code, Some(0));
+    assert_eq!(
+        say(&["policy", "check", word(&file), "--deny-warnings"]).code,
+        Some(0)
+    );
     for (change, expected) in [
-        (["--policy", word(&file)], "one lender alone can trigger FREEZE"),
-        (["--suspend", "coin"], "takes 5 independent lenders, and the charter has 2"),
+        (
+            ["--policy", word(&file)],
+            "one lender alone can trigger FREEZE",
+        ),
+        (
+            ["--suspend", "coin"],
+            "takes 5 independent lenders, and the charter has 2",
+        ),
     ] {
         let (draft, _) = consortium.propose(acme, &change);
         let review = ask(acme, &format!("charter review {}", word(&draft))).to_string();
@@ -102,17 +143,35 @@ async fn doctor_and_a_review_name_the_missing_protections() {
 
     let flag = "--reason FRAUD_SUSPECTED --severity HIGH --confidence 90 --applied-measure REVIEW";
     for name in ["within", "recalled", "accepted"] {
-        ask(acme, &format!("flag raise --device dev-{name} --rule-version {name} {flag}"));
+        ask(
+            acme,
+            &format!("flag raise --device dev-{name} --rule-version {name} {flag}"),
+        );
     }
-    assert_eq!(warnings(acme, "HELD_RECORDS"), ["flags of acme in held records: 2"]);
-    ask(acme, "flag recall --rule-version recalled --cause ERROR --yes");
+    assert_eq!(
+        warnings(acme, "HELD_RECORDS"),
+        ["flags of acme in held records: 2"]
+    );
+    ask(
+        acme,
+        "flag recall --rule-version recalled --cause ERROR --yes",
+    );
     consortium.agreed().await;
-    let held =
-        acme.governance().await.list_held(interlock_wire::v1::ListHeldRequest::default()).await;
+    let held = acme
+        .governance()
+        .await
+        .list_held(interlock_wire::v1::ListHeldRequest::default())
+        .await;
     let newest = held.expect("it answers").into_inner().records[0].sequence;
     for peer in &consortium.nodes[1..] {
-        assert_eq!(warnings(peer, "HELD_RECORDS"), ["flags of acme in held records: 1"]);
-        ask(peer, &format!("breaker accept acme/1 {newest} --why confirmed --yes"));
+        assert_eq!(
+            warnings(peer, "HELD_RECORDS"),
+            ["flags of acme in held records: 1"]
+        );
+        ask(
+            peer,
+            &format!("breaker accept acme/1 {newest} --why confirmed --yes"),
+        );
     }
     eventually("accepted flags are no longer reported", async || {
         warnings(acme, "HELD_RECORDS").pop().map_or(Ok(()), Err)

@@ -20,21 +20,38 @@ impl Node {
 
     /// Waits until look-ups give exactly these reasons.
     pub(crate) async fn degraded(&self, expected: &[DegradedReason]) {
-        eventually(&format!("{} has the reasons {expected:?}", self.name), async || {
-            let (_, reasons) = look_up(self).await;
-            (reasons == expected).then_some(()).ok_or_else(|| format!("{reasons:?}"))
-        })
+        eventually(
+            &format!("{} has the reasons {expected:?}", self.name),
+            async || {
+                let (_, reasons) = look_up(self).await;
+                (reasons == expected)
+                    .then_some(())
+                    .ok_or_else(|| format!("{reasons:?}"))
+            },
+        )
         .await;
     }
 }
 
 async fn look_up(node: &Node) -> (Measure, Vec<DegradedReason>) {
-    let request = v1::LookupRequest { subjects: vec![subject(tag(1))], ..Default::default() };
-    let mut answer = node.platform().await.lookup(request).await.expect("an answer").into_inner();
+    let request = v1::LookupRequest {
+        subjects: vec![subject(tag(1))],
+        ..Default::default()
+    };
+    let mut answer = node
+        .platform()
+        .await
+        .lookup(request)
+        .await
+        .expect("an answer")
+        .into_inner();
     let freshness = answer.freshness.expect("always set");
     let verdict = freshness.readiness.expect("always set");
     assert_eq!(verdict.ready, verdict.reasons.is_empty());
-    assert!(verdict.ready || !freshness.members_unheard.is_empty(), "released clients are told");
+    assert!(
+        verdict.ready || !freshness.members_unheard.is_empty(),
+        "released clients are told"
+    );
     let decision = answer.decisions.remove(0).consortium.unwrap_or_default();
     (decision.announced(), verdict.reasons().collect())
 }
@@ -57,7 +74,10 @@ async fn a_node_that_catches_up_is_degraded_until_it_knows_the_lock() {
     cato.answers().await;
     let first_ready = eventually("cato is ready", async || {
         let (measure, reasons) = look_up(cato).await;
-        reasons.is_empty().then_some(measure).ok_or_else(|| format!("{reasons:?}"))
+        reasons
+            .is_empty()
+            .then_some(measure)
+            .ok_or_else(|| format!("{reasons:?}"))
     });
     assert_eq!(first_ready.await, Measure::Lock);
 }
@@ -73,15 +93,35 @@ async fn an_isolated_node_says_so_everywhere_and_still_takes_traffic() {
         said(&["explain", "--borrower", "--device", "d-1", "--node", &api])["readiness"],
         verdict
     );
-    let lookup = ["lookup", "--device", "d-1", "--node", &api, "--require-ready"];
+    let lookup = [
+        "lookup",
+        "--device",
+        "d-1",
+        "--node",
+        &api,
+        "--require-ready",
+    ];
     let warned = say(&lookup[..5]);
-    assert_eq!((warned.code, &warned.json["freshness"]["readiness"]), (Some(0), &verdict));
-    assert!(warned.stderr.contains("it hears no peer (ISOLATED)"), "{warned:?}");
+    assert_eq!(
+        (warned.code, &warned.json["freshness"]["readiness"]),
+        (Some(0), &verdict)
+    );
+    assert!(
+        warned.stderr.contains("it hears no peer (ISOLATED)"),
+        "{warned:?}"
+    );
     assert_eq!(say(&lookup).code, Some(4));
     let probe = at_socket(acme, "/readyz", &[]);
-    assert!(probe.status == 200 && probe.body.contains("ISOLATED"), "{probe:?}");
+    assert!(
+        probe.status == 200 && probe.body.contains("ISOLATED"),
+        "{probe:?}"
+    );
 
-    let watch = acme.platform().await.watch_decisions(v1::WatchDecisionsRequest::default()).await;
+    let watch = acme
+        .platform()
+        .await
+        .watch_decisions(v1::WatchDecisionsRequest::default())
+        .await;
     let mut stream = watch.expect("a stream").into_inner();
     let mut is_ready = async || match stream.message().await.expect("open").and_then(|it| it.kind) {
         Some(v1::watch_decisions_response::Kind::CaughtUp(end)) => {
@@ -91,7 +131,10 @@ async fn an_isolated_node_says_so_everywhere_and_still_takes_traffic() {
     };
     assert!(!is_ready().await);
     consortium.nodes[1].start();
-    crate::soon("a heartbeat says ready", async { while !is_ready().await {} }).await;
+    crate::soon("a heartbeat says ready", async {
+        while !is_ready().await {}
+    })
+    .await;
     assert_eq!(say(&lookup).code, Some(0));
 }
 
@@ -103,11 +146,23 @@ async fn a_draining_node_fails_its_probes_and_still_answers() {
     let acme = &consortium.nodes[0];
     let health_is = async |expected| {
         eventually("health follows the verdict", async || {
-            (serves(acme, "").await == expected).then_some(()).ok_or_else(String::new)
+            (serves(acme, "").await == expected)
+                .then_some(())
+                .ok_or_else(String::new)
         })
         .await;
-        for service in ["Platform", "Customers", "Activities", "Loans", "Review", "Proof"] {
-            assert_eq!(serves(acme, &format!("interlock.v1.{service}")).await, expected);
+        for service in [
+            "Platform",
+            "Customers",
+            "Activities",
+            "Loans",
+            "Review",
+            "Proof",
+        ] {
+            assert_eq!(
+                serves(acme, &format!("interlock.v1.{service}")).await,
+                expected
+            );
         }
         for service in ["Operator", "Governance", "Backup", "Access"] {
             assert!(serves(acme, &format!("interlock.v1.{service}")).await);
@@ -122,7 +177,9 @@ async fn a_draining_node_fails_its_probes_and_still_answers() {
 
 #[tokio::test]
 async fn an_application_is_answered_while_the_node_cannot_sign() {
-    let mut consortium = crate::borrowers::found(&crate::borrowers::policy()).run(2).await;
+    let mut consortium = crate::borrowers::found(&crate::borrowers::policy())
+        .run(2)
+        .await;
     for node in &consortium.nodes {
         node.signs().await;
         node.raise(flag(tag(1), Severity::High)).await;
@@ -146,11 +203,20 @@ async fn an_application_is_answered_while_the_node_cannot_sign() {
             allow_unrecorded,
             ..Default::default()
         };
-        activities.check_application(request).await.map(tonic::Response::into_inner)
+        activities
+            .check_application(request)
+            .await
+            .map(tonic::Response::into_inner)
     };
-    assert_eq!(check(false).await.expect_err("not signing").code(), tonic::Code::Unavailable);
+    assert_eq!(
+        check(false).await.expect_err("not signing").code(),
+        tonic::Code::Unavailable
+    );
     let answer = check(true).await.expect("an answer");
-    assert_eq!((answer.apply(), answer.recorded), (Measure::Lock, Some(false)));
+    assert_eq!(
+        (answer.apply(), answer.recorded),
+        (Measure::Lock, Some(false))
+    );
     assert_eq!(answer.not_recorded_reason, "NOT_SIGNING");
 
     consortium.nodes[1].start();

@@ -14,7 +14,9 @@ use crate::json::at_socket;
 use crate::node::Node;
 
 async fn start(members: &[&str]) -> Consortium {
-    Consortium::found_with(members, &policy()).run(members.len()).await
+    Consortium::found_with(members, &policy())
+        .run(members.len())
+        .await
 }
 
 /// Replaces a running node's store with a backup of it, and leaves the node stopped.
@@ -26,7 +28,12 @@ fn restore(node: &mut Node) {
 }
 
 fn reasons(status: &v1::GetStatusResponse) -> Vec<DegradedReason> {
-    status.readiness.as_ref().expect("a verdict").reasons().collect()
+    status
+        .readiness
+        .as_ref()
+        .expect("a verdict")
+        .reasons()
+        .collect()
 }
 
 /// Waits until the node reports one statement as unavailable, and is degraded only by its loss.
@@ -35,11 +42,16 @@ async fn raises_the_alarm(node: &Node) {
     eventually("the alarm is raised", async || {
         let status = node.status().await;
         let found = (status.unavailable_statements, reasons(&status));
-        (found == (1, vec![DataLoss])).then_some(()).ok_or(format!("{found:?}"))
+        (found == (1, vec![DataLoss]))
+            .then_some(())
+            .ok_or(format!("{found:?}"))
     })
     .await;
     let status = run(&["status", "--node", &node.api()]);
-    assert!(status.contains("1 statements, which no reachable member has"), "{status}");
+    assert!(
+        status.contains("1 statements, which no reachable member has"),
+        "{status}"
+    );
 }
 
 #[tokio::test]
@@ -53,7 +65,14 @@ async fn a_lone_member_is_degraded_until_its_loss_is_acknowledged() {
     acme.restart().await;
     raises_the_alarm(acme).await;
     assert_eq!(at_socket(acme, "/readyz", &[]).status, 200);
-    run(&["store", "acknowledge", "--reason", "entered again", "--node", &acme.api()]);
+    run(&[
+        "store",
+        "acknowledge",
+        "--reason",
+        "entered again",
+        "--node",
+        &acme.api(),
+    ]);
     let status = acme.status().await;
     assert_eq!(reasons(&status), []);
 }
@@ -61,7 +80,9 @@ async fn a_lone_member_is_degraded_until_its_loss_is_acknowledged() {
 #[tokio::test]
 async fn content_that_only_a_dead_member_has_raises_an_alarm_and_arrives_when_it_returns() {
     let mut consortium = start(&["acme", "bolt", "coin"]).await;
-    let [acme, bolt, coin] = &mut consortium.nodes[..] else { unreachable!("three members") };
+    let [acme, bolt, coin] = &mut consortium.nodes[..] else {
+        unreachable!("three members")
+    };
     bolt.kill();
     check(acme, "A-1").await;
     heard(coin, 1).await;
@@ -74,7 +95,10 @@ async fn content_that_only_a_dead_member_has_raises_an_alarm_and_arrives_when_it
     for node in [&*coin, &*bolt] {
         heard(node, 1).await;
         let status = node.status().await;
-        assert_eq!((status.missing_statements, status.unavailable_statements), (0, 0));
+        assert_eq!(
+            (status.missing_statements, status.unavailable_statements),
+            (0, 0)
+        );
     }
 }
 
@@ -83,10 +107,14 @@ async fn restore_many_applications(program_of_peer: Option<&Path>) {
     let mut consortium = start(&["acme", "bolt"]).await;
     for number in 0..1_100u32 {
         check(&consortium.nodes[0], &format!("A-{number}")).await;
-        consortium.nodes[0].raise(flag(tag(2 + (number % 250) as u8), Severity::Low)).await;
+        consortium.nodes[0]
+            .raise(flag(tag(2 + (number % 250) as u8), Severity::Low))
+            .await;
     }
     consortium.agreed().await;
-    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two members") };
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        unreachable!("two members")
+    };
     restore(bolt);
     if let Some(program) = program_of_peer {
         acme.terminate().await;
@@ -98,8 +126,13 @@ async fn restore_many_applications(program_of_peer: Option<&Path>) {
         let status = bolt.status().await;
         let (missing, reasons) = (status.missing_statements, reasons(&status));
         let says_so = reasons.contains(&MissingContent) || reasons.contains(&Behind);
-        assert!(missing == 0 || says_so, "{missing} are missing: {reasons:?}");
-        (reasons == [DataLoss]).then_some(()).ok_or(format!("{missing}: {reasons:?}"))
+        assert!(
+            missing == 0 || says_so,
+            "{missing} are missing: {reasons:?}"
+        );
+        (reasons == [DataLoss])
+            .then_some(())
+            .ok_or(format!("{missing}: {reasons:?}"))
     })
     .await;
     heard(bolt, 1).await;
@@ -126,7 +159,9 @@ async fn a_restored_node_fetches_many_applications_from_a_current_peer() {
 #[ignore = "waits for a minute: scripts/test full"]
 async fn a_node_whose_only_peer_is_dead_is_degraded_for_a_bounded_time() {
     let mut consortium = start(&["acme", "bolt"]).await;
-    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two members") };
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        unreachable!("two members")
+    };
     check(acme, "A-1").await;
     heard(bolt, 1).await;
     acme.kill();

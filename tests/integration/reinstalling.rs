@@ -29,22 +29,38 @@ fn lose_disk(node: &mut Node) {
 async fn waits_for(node: &Node, code: DiagnosticCode, members: &[&str]) {
     eventually("the node names the awaited members", async || {
         let status = node.status().await;
-        let has_code = status.not_signing_diagnostic.is_some_and(|why| why.code() == code);
-        (has_code && status.awaited_members == members).then_some(()).ok_or(status.not_signing)
+        let has_code = status
+            .not_signing_diagnostic
+            .is_some_and(|why| why.code() == code);
+        (has_code && status.awaited_members == members)
+            .then_some(())
+            .ok_or(status.not_signing)
     })
     .await;
     let status = ["status", "--node", &node.api()];
     assert_eq!(said(&status)["awaited_members"], serde_json::json!(members));
     let text = run(&status);
-    assert!(text.contains(&format!("\nwaiting for  {}\n", members.join(", "))), "{text}");
-    let raised = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
-    assert_eq!(reason(&raised.expect_err("the node is not signing")), "NOT_SIGNING");
+    assert!(
+        text.contains(&format!("\nwaiting for  {}\n", members.join(", "))),
+        "{text}"
+    );
+    let raised = node
+        .platform()
+        .await
+        .raise_flags(raising(flag(tag(9), Severity::High)))
+        .await;
+    assert_eq!(
+        reason(&raised.expect_err("the node is not signing")),
+        "NOT_SIGNING"
+    );
 }
 
 /// acme is reinstalled. bolt has its first record; only cato, which is down, has the second.
 async fn reinstalled() -> Consortium {
     let mut consortium = Consortium::start(&MEMBERS, 3).await;
-    let [acme, bolt, cato] = &mut consortium.nodes[..] else { unreachable!("three members") };
+    let [acme, bolt, cato] = &mut consortium.nodes[..] else {
+        unreachable!("three members")
+    };
     acme.raise(flag(tag(1), Severity::High)).await;
     alike(&[acme, bolt, cato]).await;
     bolt.kill();
@@ -62,13 +78,19 @@ async fn reinstalled() -> Consortium {
 #[tokio::test]
 async fn a_reinstalled_node_waits_for_the_only_member_with_its_last_record() {
     let mut consortium = reinstalled().await;
-    let [acme, bolt, cato] = &mut consortium.nodes[..] else { unreachable!("three members") };
+    let [acme, bolt, cato] = &mut consortium.nodes[..] else {
+        unreachable!("three members")
+    };
     restart(acme).await;
     waits_for(acme, DiagnosticCode::AwaitingAllMembers, &["cato"]).await;
     cato.start();
     cato.answers().await;
     acme.signs().await;
-    let loss = acme.status().await.loss.expect("the old store's local data is gone");
+    let loss = acme
+        .status()
+        .await
+        .loss
+        .expect("the old store's local data is gone");
     assert!(loss.kinds.contains(&"CUSTOMERS".to_owned()), "{loss:?}");
 
     // From now on a quorum is enough.
@@ -104,7 +126,9 @@ async fn hears_half(node: &Node) {
     node.answers().await;
     eventually("half of the others have answered", async || {
         let why = node.status().await.not_signing;
-        (why.is_empty() || why.contains("otherwise it signs in")).then_some(()).ok_or(why)
+        (why.is_empty() || why.contains("otherwise it signs in"))
+            .then_some(())
+            .ok_or(why)
     })
     .await;
 }
@@ -119,7 +143,10 @@ async fn signs_at(nodes: &[Node], time: &str, sequence: u8) {
     nodes[0].raise(flag(tag(sequence), Severity::High)).await;
     alike(&nodes.iter().collect::<Vec<_>>()).await;
     let status = nodes[1].status().await;
-    assert_eq!((status.records, status.equivocations), (u64::from(sequence), 0));
+    assert_eq!(
+        (status.records, status.equivocations),
+        (u64::from(sequence), 0)
+    );
 }
 
 #[tokio::test]
@@ -149,12 +176,21 @@ async fn half_of_the_others_are_enough_after_a_restart_a_rollback_and_a_lost_dis
     nodes[0].edit("node.toml", "00:00:20Z", "00:00:30Z");
     nodes[0].start();
     hears_half(&nodes[0]).await;
-    step(&nodes[0], "2026-03-01T00:05:00Z").await.expect("the clock is stepped");
-    waits_for(&nodes[0], DiagnosticCode::AwaitingAllMembers, &["dune", "echo"]).await;
+    step(&nodes[0], "2026-03-01T00:05:00Z")
+        .await
+        .expect("the clock is stepped");
+    waits_for(
+        &nodes[0],
+        DiagnosticCode::AwaitingAllMembers,
+        &["dune", "echo"],
+    )
+    .await;
     signs_at(nodes, "2026-03-01T00:10:30Z", 4).await;
     eventually("the node logs the end of its wait", async || {
         let log = nodes[0].log();
-        log.contains("no longer waits for the absent members").then_some(()).ok_or(log)
+        log.contains("no longer waits for the absent members")
+            .then_some(())
+            .ok_or(log)
     })
     .await;
     assert!(!nodes[0].path("last-signed.unconfirmed").exists());
@@ -175,7 +211,9 @@ async fn one_forced_start_ends_the_wait() {
 #[tokio::test]
 async fn founding_and_restarting_need_only_a_quorum() {
     let mut consortium = Consortium::start(&MEMBERS, 2).await;
-    let [acme, bolt, _] = &mut consortium.nodes[..] else { unreachable!("three members") };
+    let [acme, bolt, _] = &mut consortium.nodes[..] else {
+        unreachable!("three members")
+    };
     for number in [1, 2] {
         acme.raise(flag(tag(number), Severity::High)).await;
     }
@@ -192,10 +230,22 @@ async fn an_empty_founder_that_unknown_members_dial_is_behind_and_does_not_sign(
     let consortium = Consortium::start(&["acme"], 1).await;
     let acme = &consortium.nodes[0];
     acme.ready().await;
-    let later_member = Mask { feed: feed("bolt", 1), ..consortium.traitor() };
+    let later_member = Mask {
+        feed: feed("bolt", 1),
+        ..consortium.traitor()
+    };
     let _connection = consortium.dial(acme, &later_member).await;
     acme.degraded(&[DegradedReason::Behind]).await;
-    let raised = acme.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await;
-    assert!(raised.expect_err("it could fork the feed").message().contains("charter export"));
+    let raised = acme
+        .platform()
+        .await
+        .raise_flags(raising(flag(tag(1), Severity::High)))
+        .await;
+    assert!(
+        raised
+            .expect_err("it could fork the feed")
+            .message()
+            .contains("charter export")
+    );
     assert!(acme.status().await.not_signing.contains("charter export"));
 }

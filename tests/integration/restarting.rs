@@ -18,7 +18,10 @@ async fn raise_until_gone(
     let mut ids = Vec::new();
     for number in (0..=u64::MAX).map(|number| number % 200) {
         let subject = tag(u8::try_from(number).expect("below 200"));
-        match platform.raise_flags(raising(flag(subject, Severity::High))).await {
+        match platform
+            .raise_flags(raising(flag(subject, Severity::High)))
+            .await
+        {
             Ok(raised) => ids.extend(raised.into_inner().statements),
             Err(_) => break,
         }
@@ -28,23 +31,48 @@ async fn raise_until_gone(
 }
 
 async fn own_flags(node: &Node) -> Vec<v1::FlagAccount> {
-    let request = v1::ListFlagsRequest { limit: 1_000, ..Default::default() };
-    let listed = node.platform().await.list_flags(request).await.expect("it answers").into_inner();
-    assert!(!listed.more, "this machine is too fast for this test: stop earlier");
+    let request = v1::ListFlagsRequest {
+        limit: 1_000,
+        ..Default::default()
+    };
+    let listed = node
+        .platform()
+        .await
+        .list_flags(request)
+        .await
+        .expect("it answers")
+        .into_inner();
+    assert!(
+        !listed.more,
+        "this machine is too fast for this test: stop earlier"
+    );
     listed.flags
 }
 
 async fn decisions(node: &Node) -> Vec<v1::SubjectDecision> {
-    let subjects = (0..=210).map(|number| crate::calls::subject(tag(number))).collect();
-    let request = v1::LookupRequest { subjects, ..Default::default() };
-    let answer = node.platform().await.lookup(request).await.expect("it answers").into_inner();
+    let subjects = (0..=210)
+        .map(|number| crate::calls::subject(tag(number)))
+        .collect();
+    let request = v1::LookupRequest {
+        subjects,
+        ..Default::default()
+    };
+    let answer = node
+        .platform()
+        .await
+        .lookup(request)
+        .await
+        .expect("it answers")
+        .into_inner();
     answer.decisions
 }
 
 #[tokio::test]
 async fn a_killed_node_has_lost_nothing_and_catches_up() {
     let mut consortium = Consortium::start(&["acme", "bolt", "coil"], 3).await;
-    consortium.nodes[1].raise(flag(tag(210), Severity::High)).await;
+    consortium.nodes[1]
+        .raise(flag(tag(210), Severity::High))
+        .await;
     let bolt = &consortium.nodes[1];
     bolt.told(tag(210), Effective, Measure::Review).await;
     let saved = bolt.status().await.cursor;
@@ -52,21 +80,31 @@ async fn a_killed_node_has_lost_nothing_and_catches_up() {
     let (acknowledged, mut count) = tokio::sync::watch::channel(0);
     let raising = tokio::spawn(raise_until_gone(bolt.platform().await, acknowledged));
     let (elsewhere, _) = tokio::sync::watch::channel(0);
-    let raising_elsewhere =
-        tokio::spawn(raise_until_gone(consortium.nodes[0].platform().await, elsewhere));
-    count.wait_for(|count| *count >= 30).await.expect("it is raising");
+    let raising_elsewhere = tokio::spawn(raise_until_gone(
+        consortium.nodes[0].platform().await,
+        elsewhere,
+    ));
+    count
+        .wait_for(|count| *count >= 30)
+        .await
+        .expect("it is raising");
     consortium.nodes[1].kill();
     let acknowledged = raising.await.expect("no panic");
     assert!(acknowledged.len() >= 30);
 
     // Elsewhere life goes on.
     for number in 200..210 {
-        consortium.nodes[2].raise(flag(tag(number), Severity::High)).await;
+        consortium.nodes[2]
+            .raise(flag(tag(number), Severity::High))
+            .await;
     }
     consortium.nodes[1].start();
     consortium.nodes[1].answers().await;
-    let kept: BTreeSet<Vec<u8>> =
-        own_flags(&consortium.nodes[1]).await.into_iter().map(|flag| flag.statement).collect();
+    let kept: BTreeSet<Vec<u8>> = own_flags(&consortium.nodes[1])
+        .await
+        .into_iter()
+        .map(|flag| flag.statement)
+        .collect();
     let lost = acknowledged.iter().filter(|id| !kept.contains(*id)).count();
     assert_eq!(lost, 0, "of {} acknowledged", acknowledged.len());
 
@@ -83,11 +121,18 @@ async fn a_killed_node_has_lost_nothing_and_catches_up() {
             decisions(&consortium.nodes[2]).await,
         ];
         let same = all[0] == all[1] && all[1] == all[2];
-        if same { Ok(all) } else { Err("different decisions".to_owned()) }
+        if same {
+            Ok(all)
+        } else {
+            Err("different decisions".to_owned())
+        }
     })
     .await;
     let flagged = |decision: &&v1::SubjectDecision| {
-        decision.consortium.as_ref().is_some_and(|it| it.announced() >= Measure::Review)
+        decision
+            .consortium
+            .as_ref()
+            .is_some_and(|it| it.announced() >= Measure::Review)
     };
     assert!(all[0].iter().filter(flagged).count() >= 41);
     assert_eq!(consortium.nodes[1].status().await.equivocations, 0);
@@ -106,13 +151,19 @@ async fn journal_goes_on(node: &Node, saved: &str) {
         .map(|entry| entry.number)
         .collect();
     assert!(of_journal.len() >= 40, "{} decisions", of_journal.len());
-    let request = v1::WatchDecisionsRequest { cursor: saved.to_owned(), ..Default::default() };
+    let request = v1::WatchDecisionsRequest {
+        cursor: saved.to_owned(),
+        ..Default::default()
+    };
     let (mut watch, _) = node.watch(request).await;
     let mut of_watch = Vec::new();
     while of_watch.last() < of_journal.last() {
         of_watch.push(watch.event().await.number);
     }
-    assert_eq!(of_watch, of_journal, "both streams go on after the same cursor");
+    assert_eq!(
+        of_watch, of_journal,
+        "both streams go on after the same cursor"
+    );
 }
 
 #[tokio::test]
@@ -122,7 +173,10 @@ async fn a_node_that_is_asked_to_end_ends_well_and_starts_again() {
     let (id, _) = acme.raise(flag(tag(1), Severity::High)).await;
     // Endless answers and standing connections must not keep it from ending.
     let tail = v1::WatchStart::Tail.into();
-    let request = v1::WatchDecisionsRequest { start: tail, ..Default::default() };
+    let request = v1::WatchDecisionsRequest {
+        start: tail,
+        ..Default::default()
+    };
     let (mut watch, _) = acme.watch(request).await;
     let _idle = acme.platform().await;
     let before = acme.status().await;
@@ -131,7 +185,10 @@ async fn a_node_that_is_asked_to_end_ends_well_and_starts_again() {
     assert_eq!(status.code(), Some(0), "{}", consortium.nodes[0].log());
     let ended = watch.ended().await.expect("a watch does not end well");
     assert_eq!(ended.code(), tonic::Code::Unavailable, "{ended:?}");
-    assert!(!consortium.nodes[0].path("interlock.sock").exists(), "its socket is gone");
+    assert!(
+        !consortium.nodes[0].path("interlock.sock").exists(),
+        "its socket is gone"
+    );
 
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;
@@ -156,9 +213,17 @@ async fn a_node_goes_on_after_a_hangup() {
     acme.signal(Signal::HUP);
     eventually("its log says so", async || {
         let log = acme.log();
-        if log.contains("SIGHUP") { Ok(()) } else { Err(log) }
+        if log.contains("SIGHUP") {
+            Ok(())
+        } else {
+            Err(log)
+        }
     })
     .await;
     acme.raise(flag(tag(1), Severity::High)).await;
-    assert_eq!(acme.status().await.started_at, before.started_at, "it is the same process");
+    assert_eq!(
+        acme.status().await.started_at,
+        before.started_at,
+        "it is the same process"
+    );
 }

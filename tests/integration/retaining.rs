@@ -12,7 +12,11 @@ const ERASED: &str = "STATEMENT_ERASED";
 
 /// The journal's entries of this kind at a node.
 async fn entries(node: &crate::node::Node, kind: &str) -> usize {
-    node.journal_after("").await.iter().filter(|entry| entry.kind == kind).count()
+    node.journal_after("")
+        .await
+        .iter()
+        .filter(|entry| entry.kind == kind)
+        .count()
 }
 
 #[tokio::test]
@@ -25,19 +29,36 @@ async fn what_was_said_in_an_ended_feed_is_erased_once_when_its_retention_is_ove
         })
         .configure("retention_every = \"200ms\"\n");
     let mut consortium = consortium.run(3).await;
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     let (raised, _) = acme.raise(flag(tag(1), Severity::High)).await;
     eventually("the flag is there", async || {
         let announced = bolt.decision(tag(1)).await.announced();
-        (announced == Measure::Review).then_some(()).ok_or_else(|| format!("{announced:?}"))
+        (announced == Measure::Review)
+            .then_some(())
+            .ok_or_else(|| format!("{announced:?}"))
     })
     .await;
-    let old = FeedId { member: "acme".parse().expect("an id"), number: FeedNumber(1) };
+    let old = FeedId {
+        member: "acme".parse().expect("an id"),
+        number: FeedNumber(1),
+    };
     let (sequence, id) = bolt.head(old).await.expect("it has a record");
 
     let (fresh, key) = consortium.enrol("acme");
-    let (retire, add) = (format!("acme/1={sequence}:{id}"), format!("acme/2={key},quota=100/1h"));
-    let words = ["--retire", &retire, "--add-feed", &add, "--effective-from", "+1ms"];
+    let (retire, add) = (
+        format!("acme/1={sequence}:{id}"),
+        format!("acme/2={key},quota=100/1h"),
+    );
+    let words = [
+        "--retire",
+        &retire,
+        "--add-feed",
+        &add,
+        "--effective-from",
+        "+1ms",
+    ];
     consortium.amend(bolt, &words, &["bolt", "cato", "mallory"]);
     all_at(&[bolt, cato], 2).await;
     let chain = consortium.export(bolt);
@@ -51,13 +72,17 @@ async fn what_was_said_in_an_ended_feed_is_erased_once_when_its_retention_is_ove
     acme.answers().await;
     consortium.connected(3).await;
 
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     assert_eq!(entries(acme, ERASED).await, 0, "a flag that stands is kept");
     acme.withdraw(raised).await;
     for node in [acme, bolt, cato] {
         eventually(&format!("it is erased at {}", node.name), async || {
             let erased = entries(node, ERASED).await;
-            (erased == 1).then_some(()).ok_or_else(|| format!("{erased}"))
+            (erased == 1)
+                .then_some(())
+                .ok_or_else(|| format!("{erased}"))
         })
         .await;
     }

@@ -43,11 +43,19 @@ impl Sandbox {
         let process = Process::spawn(&mut command, output.path().join("stderr"));
         let is_json = words.contains(&"json");
         let is_whole = |printed: &String| {
-            if is_json { printed.ends_with('\n') } else { printed.contains("Ctrl-C") }
+            if is_json {
+                printed.ends_with('\n')
+            } else {
+                printed.contains("Ctrl-C")
+            }
         };
         let printed = || std::fs::read_to_string(&stdout).ok().filter(is_whole);
         let printed = process.wait_for("the sandbox is ready", printed).await;
-        Self { process, printed, output }
+        Self {
+            process,
+            printed,
+            output,
+        }
     }
 
     fn facts(&self) -> Value {
@@ -76,16 +84,26 @@ impl Api {
         let address = Endpoint::from_shared(text("address")).expect("an address");
         let channel = address.connect().await.expect("it listens");
         let activities = ActivitiesClient::new(channel.clone());
-        Self { platform: PlatformClient::new(channel), activities, token: text("token") }
+        Self {
+            platform: PlatformClient::new(channel),
+            activities,
+            token: text("token"),
+        }
     }
 
     async fn check_application(&mut self, subject: v1::Subject) -> v1::CheckApplicationResponse {
         let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers: vec![subject], customer: String::new() }),
+            applicant: Some(v1::Applicant {
+                identifiers: vec![subject],
+                customer: String::new(),
+            }),
             case_ref: "A-1".to_owned(),
             ..Default::default()
         };
-        let checked = self.activities.check_application(with_token(request, &self.token)).await;
+        let checked = self
+            .activities
+            .check_application(with_token(request, &self.token))
+            .await;
         checked.expect("an answer").into_inner()
     }
 
@@ -93,8 +111,14 @@ impl Api {
         &mut self,
         subjects: Vec<v1::Subject>,
     ) -> Result<Vec<v1::SubjectDecision>, tonic::Status> {
-        let request = v1::LookupRequest { subjects, ..Default::default() };
-        let found = self.platform.lookup(with_token(request, &self.token)).await?;
+        let request = v1::LookupRequest {
+            subjects,
+            ..Default::default()
+        };
+        let found = self
+            .platform
+            .lookup(with_token(request, &self.token))
+            .await?;
         Ok(found.into_inner().decisions)
     }
 }
@@ -102,11 +126,19 @@ impl Api {
 /// The identifiers in the row of a device.
 fn row(facts: &Value, device: &str) -> Vec<v1::Subject> {
     let rows = facts["identifiers"].as_array().expect("a list");
-    let row = rows.iter().find(|row| row["device"] == device).expect("it is there");
+    let row = rows
+        .iter()
+        .find(|row| row["device"] == device)
+        .expect("it is there");
     let subject = |(key, id_type): (&str, v1::IdType)| {
         let value = row[key].as_str().expect("text").to_owned();
-        let identifier = v1::RawIdentifier { id_type: id_type.into(), value };
-        v1::Subject { by: Some(By::Identifier(identifier)) }
+        let identifier = v1::RawIdentifier {
+            id_type: id_type.into(),
+            value,
+        };
+        v1::Subject {
+            by: Some(By::Identifier(identifier)),
+        }
     };
     let keys = [
         ("device", v1::IdType::Device),
@@ -120,13 +152,25 @@ fn row(facts: &Value, device: &str) -> Vec<v1::Subject> {
 #[tokio::test]
 async fn a_counter_and_the_outcomes_work_in_another_country() {
     let address = reserve_address();
-    let sandbox =
-        Sandbox::start(&["--country", "MX", "--counter", "--listen", &address, "-o", "json"]).await;
+    let sandbox = Sandbox::start(&[
+        "--country",
+        "MX",
+        "--counter",
+        "--listen",
+        &address,
+        "-o",
+        "json",
+    ])
+    .await;
     let facts = sandbox.facts();
     let mut api = Api::of(&facts).await;
     for (device, measure) in [("dev-locked", Measure::Lock), ("dev-asks", Measure::Review)] {
         let curp = row(&facts, device).swap_remove(1);
-        assert_eq!(api.check_application(curp).await.apply(), measure, "{device}");
+        assert_eq!(
+            api.check_application(curp).await.apply(),
+            measure,
+            "{device}"
+        );
     }
     sandbox.end().await;
 }
@@ -145,31 +189,54 @@ async fn each_identifier_brings_its_outcome() {
         ("dev-owes", Measure::ReduceLimit),
     ] {
         let found = api.lookup(row(&facts, device)).await.expect("an answer");
-        assert!(found.iter().all(|decision| decision.apply() == measure), "{device}: {found:?}");
+        assert!(
+            found.iter().all(|decision| decision.apply() == measure),
+            "{device}: {found:?}"
+        );
         let is_nobody = found.iter().all(|decision| !decision.problem.is_empty());
         assert_eq!(is_nobody, device == "dev-nobody");
     }
-    for (device, expected) in
-        [("dev-asks", (Measure::Review, 5, 0)), ("dev-owes", (Measure::ReduceLimit, 1, 3))]
-    {
+    for (device, expected) in [
+        ("dev-asks", (Measure::Review, 5, 0)),
+        ("dev-owes", (Measure::ReduceLimit, 1, 3)),
+    ] {
         for subject in row(&facts, device) {
             let answer = api.check_application(subject).await;
             let counts = answer.counts.unwrap_or_default();
-            assert_eq!((answer.apply(), counts.lenders, counts.loans), expected, "{device}");
+            assert_eq!(
+                (answer.apply(), counts.lenders, counts.loans),
+                expected,
+                "{device}"
+            );
         }
     }
     for subject in row(&facts, "dev-error") {
-        let error = api.lookup(vec![subject]).await.expect_err("it always fails");
-        assert_eq!((error.code(), reason(&error).as_str()), (Code::Unavailable, "SHUTTING_DOWN"));
+        let error = api
+            .lookup(vec![subject])
+            .await
+            .expect_err("it always fails");
+        assert_eq!(
+            (error.code(), reason(&error).as_str()),
+            (Code::Unavailable, "SHUTTING_DOWN")
+        );
     }
     let begun = Instant::now();
-    api.lookup(row(&facts, "dev-slow")).await.expect("an answer");
+    api.lookup(row(&facts, "dev-slow"))
+        .await
+        .expect("an answer");
     assert!(begun.elapsed() >= Duration::from_secs(5));
     for measure in [Measure::None, Measure::Lock, Measure::None] {
         eventually(&format!("it comes to {measure:?}"), async || {
-            let found = api.lookup(row(&facts, "dev-opens")).await.expect("an answer");
+            let found = api
+                .lookup(row(&facts, "dev-opens"))
+                .await
+                .expect("an answer");
             let is_there = found.iter().all(|decision| decision.apply() == measure);
-            if is_there { Ok(()) } else { Err(format!("{found:?}")) }
+            if is_there {
+                Ok(())
+            } else {
+                Err(format!("{found:?}"))
+            }
         })
         .await;
     }
@@ -190,15 +257,31 @@ async fn lenders_accept_what_the_breaker_holds() {
         })
         .collect();
     let flags = tags.iter().map(|tag| flag(*tag, Severity::High)).collect();
-    let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
-    let raised = api.platform.raise_flags(with_token(request, &api.token)).await.expect("written");
+    let request = v1::RaiseFlagsRequest {
+        flags,
+        ..Default::default()
+    };
+    let raised = api
+        .platform
+        .raise_flags(with_token(request, &api.token))
+        .await
+        .expect("written");
     let outcomes = raised.into_inner().outcomes;
-    assert_eq!(outcomes.last().map(v1::StatementOutcome::effect), Some(StatementEffect::Held));
+    assert_eq!(
+        outcomes.last().map(v1::StatementOutcome::effect),
+        Some(StatementEffect::Held)
+    );
     let last = tags.last().expect("there are some").0.to_vec();
     eventually("the last flag counts", async || {
-        let subject = v1::Subject { by: Some(By::Tag(last.clone())) };
+        let subject = v1::Subject {
+            by: Some(By::Tag(last.clone())),
+        };
         let found = api.lookup(vec![subject]).await.expect("an answer");
-        if found[0].apply() == Measure::Review { Ok(()) } else { Err(format!("{found:?}")) }
+        if found[0].apply() == Measure::Review {
+            Ok(())
+        } else {
+            Err(format!("{found:?}"))
+        }
     })
     .await;
     sandbox.end().await;
@@ -211,17 +294,31 @@ async fn a_kept_sandbox_goes_on_as_it_was() {
     let first =
         Sandbox::start(&["--dir", &home, "--listen", &reserve_address(), "-o", "json"]).await;
     let facts = first.facts();
-    let listen = facts["address"].as_str().expect("text").trim_start_matches("http://").to_owned();
-    let refused = program().args(["dev", "--listen", &listen]).output().expect("it ends");
+    let listen = facts["address"]
+        .as_str()
+        .expect("text")
+        .trim_start_matches("http://")
+        .to_owned();
+    let refused = program()
+        .args(["dev", "--listen", &listen])
+        .output()
+        .expect("it ends");
     let said = String::from_utf8(refused.stderr).expect("text");
-    assert!(refused.status.code() == Some(8) && said.contains("is in use"), "{said}");
+    assert!(
+        refused.status.code() == Some(8) && said.contains("is in use"),
+        "{said}"
+    );
     first.end().await;
 
     let again = Sandbox::start(&["--dir", &home, "-o", "json"]).await;
     for key in ["address", "token", "socket", "identifiers"] {
         assert_eq!(again.facts()[key], facts[key]);
     }
-    let found = Api::of(&facts).await.lookup(row(&facts, "dev-locked")).await.expect("an answer");
+    let found = Api::of(&facts)
+        .await
+        .lookup(row(&facts, "dev-locked"))
+        .await
+        .expect("an answer");
     assert_eq!(found[0].apply(), Measure::Lock);
     again.end().await;
 
@@ -230,24 +327,44 @@ async fn a_kept_sandbox_goes_on_as_it_was() {
             ["dev", "--dir", parent.path().to_str().expect("text")],
             "is neither empty nor a complete sandbox",
         ),
-        (["dev", "--listen", "0.0.0.0:7200"], "expected a loopback address"),
-        (["dev", "--production", &format!("--dir={home}")], "was created without it"),
-        (["dev", "--counter", &format!("--dir={home}")], "cannot be used with"),
+        (
+            ["dev", "--listen", "0.0.0.0:7200"],
+            "expected a loopback address",
+        ),
+        (
+            ["dev", "--production", &format!("--dir={home}")],
+            "was created without it",
+        ),
+        (
+            ["dev", "--counter", &format!("--dir={home}")],
+            "cannot be used with",
+        ),
     ] {
         let refused = program().args(words).output().expect("it ends");
         let said = String::from_utf8(refused.stderr).expect("text");
-        assert!(!refused.status.success() && said.contains(expected), "{said}");
+        assert!(
+            !refused.status.success() && said.contains(expected),
+            "{said}"
+        );
     }
 }
 
 #[tokio::test]
 async fn the_console_link_signs_in() {
     let sandbox = Sandbox::start(&["--listen", &reserve_address(), "-o", "json"]).await;
-    let link = sandbox.facts()["console"].as_str().expect("text").to_owned();
+    let link = sandbox.facts()["console"]
+        .as_str()
+        .expect("text")
+        .to_owned();
     // An empty --cookie keeps cookies across redirects.
-    let page = Command::new("curl").args(["-fsSL", "--cookie", "", &link]).output();
+    let page = Command::new("curl")
+        .args(["-fsSL", "--cookie", "", &link])
+        .output();
     let page = String::from_utf8(page.expect("curl is installed").stdout).expect("text");
-    assert!(page.contains("Sandbox Lender") && page.contains("/sign-out"), "{page}");
+    assert!(
+        page.contains("Sandbox Lender") && page.contains("/sign-out"),
+        "{page}"
+    );
     sandbox.end().await;
 }
 

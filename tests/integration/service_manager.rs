@@ -38,7 +38,9 @@ impl ServiceManager {
             let mut buffer = [0; 4096];
             while let Ok(length) = reads.recv(&mut buffer) {
                 let text = String::from_utf8_lossy(&buffer[..length]);
-                told.lock().expect("nobody panics here").extend(text.lines().map(str::to_owned));
+                told.lock()
+                    .expect("nobody panics here")
+                    .extend(text.lines().map(str::to_owned));
             }
         });
         Self { socket, lines }
@@ -53,7 +55,10 @@ impl ServiceManager {
     pub(crate) async fn hears(&self, begins: &str, from: usize) -> String {
         eventually(begins, async || {
             let lines = self.lines();
-            let found = lines.iter().skip(from).find(|line| line.starts_with(begins));
+            let found = lines
+                .iter()
+                .skip(from)
+                .find(|line| line.starts_with(begins));
             found.cloned().ok_or_else(|| format!("{lines:?}"))
         })
         .await
@@ -86,15 +91,27 @@ async fn systemd_hears_that_the_node_is_ready_how_it_does_and_that_it_stops() {
     consortium.nodes[0].decision(tag(1)).await;
     let status = manager.hears("STATUS=", 0).await;
     assert!(status.starts_with("STATUS=does not sign: "), "{status}");
-    assert!(status.ends_with("; connected to 0 of 1 other members"), "{status}");
+    assert!(
+        status.ends_with("; connected to 0 of 1 other members"),
+        "{status}"
+    );
 
     consortium.nodes[1].start();
-    manager.hears("STATUS=signs; connected to 1 of 1 other members", 0).await;
+    manager
+        .hears("STATUS=signs; connected to 1 of 1 other members", 0)
+        .await;
     assert_eq!(consortium.nodes[0].terminate().await.code(), Some(0));
     let lines = manager.lines();
     assert!(lines.contains(&"STOPPING=1".to_owned()), "{lines:?}");
-    assert_eq!(lines.iter().filter(|line| *line == "READY=1").count(), 1, "{lines:?}");
-    assert!(!lines.iter().any(|line| line.starts_with("WATCHDOG")), "nobody has asked: {lines:?}");
+    assert_eq!(
+        lines.iter().filter(|line| *line == "READY=1").count(),
+        1,
+        "{lines:?}"
+    );
+    assert!(
+        !lines.iter().any(|line| line.starts_with("WATCHDOG")),
+        "nobody has asked: {lines:?}"
+    );
 }
 
 #[tokio::test]
@@ -105,7 +122,10 @@ async fn systemd_hears_of_a_stopped_signer_and_of_its_return() {
     manager.start_node(&mut consortium.nodes[0], &[]);
     manager.hears("READY=1", 0).await;
     let status = manager.hears("STATUS=", 0).await;
-    assert!(status.starts_with("STATUS=does not sign: cannot use the external signer"), "{status}");
+    assert!(
+        status.starts_with("STATUS=does not sign: cannot use the external signer"),
+        "{status}"
+    );
     let _signer = start_signer(&consortium, &consortium.nodes[0]).await;
     manager.hears("STATUS=signs", 0).await;
 }
@@ -155,15 +175,25 @@ async fn systemd_hears_that_the_node_gets_on_only_while_its_writer_does() {
 
     hangs.store(true, Relaxed);
     let mut platform = acme.platform().await;
-    let write = async { platform.raise_flags(raising(flag(tag(2), Severity::High))).await };
+    let write = async {
+        platform
+            .raise_flags(raising(flag(tag(2), Severity::High)))
+            .await
+    };
     let silence = async {
         assert_eq!(soon("a question", signer_hears.recv()).await, Some("asked"));
         let before = manager.lines().len();
-        assert_eq!(soon("the node gives up", signer_hears.recv()).await, Some("given up"));
+        assert_eq!(
+            soon("the node gives up", signer_hears.recv()).await,
+            Some("given up")
+        );
         (before, manager.lines().len())
     };
     let (written, (before, after)) = tokio::join!(write, silence);
-    assert_eq!(reason(&written.expect_err("nobody signed")), "SIGNER_FAILED");
+    assert_eq!(
+        reason(&written.expect_err("nobody signed")),
+        "SIGNER_FAILED"
+    );
     let told = &manager.lines()[before..after];
     // The commit before it may have been told of late. The writer waited for two seconds.
     let times = told.iter().filter(|line| *line == "WATCHDOG=1").count();
@@ -177,7 +207,9 @@ async fn a_signer_that_the_node_starts_cannot_speak_for_it() {
     let acme = &consortium.nodes[0];
     let program = env!("CARGO_BIN_EXE_interlock").to_owned();
     let environment = acme.path("environment").display().to_string();
-    let mut words = ["sh", "-c", "env > \"$0\"; exec \"$@\""].map(str::to_owned).to_vec();
+    let mut words = ["sh", "-c", "env > \"$0\"; exec \"$@\""]
+        .map(str::to_owned)
+        .to_vec();
     words.extend([environment.clone(), program]);
     words.extend(signer(&consortium, acme));
     words.push("--stdio".to_owned());

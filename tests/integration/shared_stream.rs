@@ -27,15 +27,19 @@ async fn start(program: &Path) -> (Consortium, String) {
     });
     consortium.nodes[0].start_program(program);
     consortium.connected(1).await;
-    consortium.nodes[0].raise(flag(tag(3), Severity::High)).await;
+    consortium.nodes[0]
+        .raise(flag(tag(3), Severity::High))
+        .await;
     (consortium, metrics)
 }
 
 /// Makes concurrent look-ups, and checks that each caller gets its own answer.
 async fn look_up_together(client: &Client) -> Result<Vec<()>, Error> {
     try_join_all((1..=20).map(async |number| {
-        let request =
-            v1::LookupRequest { subjects: vec![subject(tag(number))], ..Default::default() };
+        let request = v1::LookupRequest {
+            subjects: vec![subject(tag(number))],
+            ..Default::default()
+        };
         let decision = client.call(&request).await?.decisions.remove(0);
         assert_eq!(decision.subject, tag(number).0);
         assert_eq!(
@@ -57,7 +61,11 @@ async fn until_streamed(client: &Client, metrics: &str, token: &str) {
         let before = unary_calls(metrics, token).await;
         look_up_together(client).await.expect("all are answered");
         let after = unary_calls(metrics, token).await;
-        if before.is_some() && before == after { Ok(()) } else { Err(format!("{after:?} calls")) }
+        if before.is_some() && before == after {
+            Ok(())
+        } else {
+            Err(format!("{after:?} calls"))
+        }
     })
     .await;
 }
@@ -71,17 +79,34 @@ async fn the_stream_keeps_errors_and_tokens_apart_and_survives_a_crash() {
     let client = owner(node).with_token(&first).expect("a valid token");
     until_streamed(&client, &metrics, "first").await;
 
-    let error = client.call(&v1::LookupRequest::default()).await.expect_err("it names nobody");
-    assert_eq!(error.refusal().expect("the node refuses").violations[0].0, "subjects");
-    let code =
-        async |client: &Client| look_up_together(client).await.expect_err("it is refused").code();
-    let other = client.with_token(&create(node, "other", &["--role=flag"])).expect("a valid token");
+    let error = client
+        .call(&v1::LookupRequest::default())
+        .await
+        .expect_err("it names nobody");
+    assert_eq!(
+        error.refusal().expect("the node refuses").violations[0].0,
+        "subjects"
+    );
+    let code = async |client: &Client| {
+        look_up_together(client)
+            .await
+            .expect_err("it is refused")
+            .code()
+    };
+    let other = client
+        .with_token(&create(node, "other", &["--role=flag"]))
+        .expect("a valid token");
     assert_eq!(code(&other).await, Some(Code::PermissionDenied));
 
-    client.clone().replace_token(&second).expect("a valid token");
+    client
+        .clone()
+        .replace_token(&second)
+        .expect("a valid token");
     until_streamed(&client, &metrics, "second").await;
     owner(node)
-        .call(&v1::RevokeTokenRequest { name: "second".to_owned() })
+        .call(&v1::RevokeTokenRequest {
+            name: "second".to_owned(),
+        })
         .await
         .expect("it exists");
     assert_eq!(code(&client).await, Some(Code::Unauthenticated));
@@ -96,7 +121,10 @@ async fn the_stream_keeps_errors_and_tokens_apart_and_survives_a_crash() {
 
 #[tokio::test]
 async fn a_token_with_limited_streams_keeps_them_for_its_followers() {
-    for program in [PROGRAM.into()].into_iter().chain(RELEASE_2D1D4D7F.program()) {
+    for program in [PROGRAM.into()]
+        .into_iter()
+        .chain(RELEASE_2D1D4D7F.program())
+    {
         let (consortium, metrics) = start(&program).await;
         let node = &consortium.nodes[0];
         let token = create(node, "backend", &["--role=lookup,watch", "--streams=1"]);
@@ -104,9 +132,14 @@ async fn a_token_with_limited_streams_keeps_them_for_its_followers() {
         eventually("the shared stream has ended", async || {
             look_up_together(&client).await.expect("all are answered");
             let (_, ended) = http(&metrics, "GET /metrics").await;
-            ended.find(r#"calls_total{method="StreamLookup""#).ok_or("it is open".to_owned())
+            ended
+                .find(r#"calls_total{method="StreamLookup""#)
+                .ok_or("it is open".to_owned())
         })
         .await;
-        client.call(&v1::WatchDecisionsRequest::default()).await.expect("its stream is free");
+        client
+            .call(&v1::WatchDecisionsRequest::default())
+            .await
+            .expect("its stream is free");
     }
 }

@@ -14,7 +14,9 @@ use crate::node::Node;
 pub(crate) async fn decides(node: &Node, number: u8, measure: Measure) {
     eventually(&format!("{} comes to {measure:?}", node.name), async || {
         let announced = node.decision(tag(number)).await.announced();
-        (announced == measure).then_some(()).ok_or_else(|| format!("{announced:?}"))
+        (announced == measure)
+            .then_some(())
+            .ok_or_else(|| format!("{announced:?}"))
     })
     .await;
 }
@@ -32,12 +34,13 @@ pub(crate) async fn all_decide(
 
 /// Waits until nothing goes either way between a node and a member.
 pub(crate) async fn parted(node: &Node, member: &str) {
-    eventually(&format!("{} has nothing to do with {member}", node.name), async || {
-        match reach(node, member).await {
+    eventually(
+        &format!("{} has nothing to do with {member}", node.name),
+        async || match reach(node, member).await {
             (false, false) => Ok(()),
             saw => Err(format!("{saw:?}")),
-        }
-    })
+        },
+    )
     .await;
 }
 
@@ -45,7 +48,9 @@ pub(crate) async fn parted(node: &Node, member: &str) {
 async fn a_stolen_key_is_revoked_and_a_new_feed_takes_over() {
     let names = ["acme", "bolt", "cato", "mallory"];
     let mut consortium = Consortium::start_governed(&names, 3).await;
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     acme.raise(flag(tag(1), Severity::High)).await;
     let (sequence, id) = bolt_knows(bolt, 1).await;
     // From here on it is the thief who signs.
@@ -58,7 +63,14 @@ async fn a_stolen_key_is_revoked_and_a_new_feed_takes_over() {
     let (fresh, key) = consortium.enrol("acme");
     let retire = format!("acme/1={sequence}:{id}");
     let new_feed = format!("acme/2={key},quota=100/1h");
-    let words = ["--retire", &retire, "--add-feed", &new_feed, "--effective-from", "+1ms"];
+    let words = [
+        "--retire",
+        &retire,
+        "--add-feed",
+        &new_feed,
+        "--effective-from",
+        "+1ms",
+    ];
     consortium.amend(bolt, &words, &["bolt", "cato", "mallory"]);
     all_at(&[bolt, cato], 2).await;
     for node in [bolt, cato] {
@@ -69,7 +81,10 @@ async fn a_stolen_key_is_revoked_and_a_new_feed_takes_over() {
 
     // What the thief signs later is kept wherever it turns up, and means nothing.
     let head = head_of(bolt, &consortium, acme).await;
-    let context = SealContext { charter_version: 1, ..consortium.context(feed("acme", 1)) };
+    let context = SealContext {
+        charter_version: 1,
+        ..consortium.context(feed("acme", 1))
+    };
     let later = record(&head, &acme.key(), context, harm(tag(3)));
     let relay = consortium.meet(bolt).await;
     relay.send(Some(records(&[later.signed().encode()]))).await;
@@ -94,7 +109,9 @@ async fn a_stolen_key_is_revoked_and_a_new_feed_takes_over() {
     acme.start();
     acme.answers().await;
     consortium.connected(3).await;
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     acme.raise(flag(tag(4), Severity::High)).await;
     for node in [acme, bolt, cato] {
         decides(node, 4, Measure::Review).await;
@@ -133,7 +150,11 @@ pub(crate) async fn head_of(at: &Node, consortium: &Consortium, of: &Node) -> Fe
         consortium: consortium.id().0.to_vec(),
         ranges: vec![range],
     };
-    let mut chunks = client.pull(request).await.expect("a good request").into_inner();
+    let mut chunks = client
+        .pull(request)
+        .await
+        .expect("a good request")
+        .into_inner();
     let mut head = FeedHead::empty();
     while let Some(chunk) = chunks.message().await.expect("the stream goes on") {
         for bytes in chunk.records {
@@ -149,9 +170,13 @@ pub(crate) async fn head_of(at: &Node, consortium: &Consortium, of: &Node) -> Fe
 #[tokio::test]
 async fn a_member_that_is_removed_is_cut_off_and_does_not_come_back() {
     let mut consortium = Consortium::start_governed(&["acme", "bolt", "cato", "dune"], 4).await;
-    consortium.nodes[3].raise(flag(tag(1), Severity::High)).await;
+    consortium.nodes[3]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     consortium.agreed().await;
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     consortium.amend(acme, &["--remove", "dune"], &["acme", "bolt", "cato"]);
     all_at(&[acme, bolt, cato], 2).await;
     for node in [acme, bolt, cato] {
@@ -160,7 +185,11 @@ async fn a_member_that_is_removed_is_cut_off_and_does_not_come_back() {
     }
     let shown = said(&["charter", "show", "--node", &acme.api()]);
     assert_eq!(shown["members"][3]["status"], "removed");
-    assert!(shown["feeds"][3]["last"].as_str().is_some_and(|last| last != "0"));
+    assert!(
+        shown["feeds"][3]["last"]
+            .as_str()
+            .is_some_and(|last| last != "0")
+    );
 
     // On a fresh disk it knows nothing of its removal, and knocks.
     let dune = &mut consortium.nodes[3];
@@ -173,32 +202,55 @@ async fn a_member_that_is_removed_is_cut_off_and_does_not_come_back() {
     let dune = &consortium.nodes[3];
     eventually("it is turned away again and again", async || {
         let knocks = door(&consortium.nodes[0]).await - before;
-        (knocks >= 2).then_some(()).ok_or_else(|| format!("{knocks} knocks"))
+        (knocks >= 2)
+            .then_some(())
+            .ok_or_else(|| format!("{knocks} knocks"))
     })
     .await;
-    let signed = dune.platform().await.raise_flags(raising(flag(tag(2), Severity::High))).await;
+    let signed = dune
+        .platform()
+        .await
+        .raise_flags(raising(flag(tag(2), Severity::High)))
+        .await;
     for node in &consortium.nodes[..3] {
         parted(node, "dune").await;
-        assert_eq!(node.decision(tag(2)).await.announced(), Measure::None, "{signed:?}");
+        assert_eq!(
+            node.decision(tag(2)).await.announced(),
+            Measure::None,
+            "{signed:?}"
+        );
     }
     assert_eq!(reach(dune, "acme").await, (false, false));
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four")
+    };
     acme.raise(flag(tag(3), Severity::High)).await;
     for node in [acme, bolt, cato] {
         decides(node, 3, Measure::Review).await;
     }
-    assert_eq!(dune.decision(tag(3)).await.announced(), Measure::None, "it hears nothing more");
+    assert_eq!(
+        dune.decision(tag(3)).await.announced(),
+        Measure::None,
+        "it hears nothing more"
+    );
 }
 
 /// How many connections a node has turned away.
 async fn door(node: &Node) -> u64 {
-    node.peers().await.refusals.iter().map(|refusal| refusal.count).sum()
+    node.peers()
+        .await
+        .refusals
+        .iter()
+        .map(|refusal| refusal.count)
+        .sum()
 }
 
 #[tokio::test]
 async fn who_joins_starts_from_an_exported_chain_and_gets_everything() {
     let consortium = Consortium::start_governed(&["acme", "bolt", "cato"], 3).await;
-    let [acme, bolt, cato] = &consortium.nodes[..] else { unreachable!("three") };
+    let [acme, bolt, cato] = &consortium.nodes[..] else {
+        unreachable!("three")
+    };
     acme.raise(flag(tag(1), Severity::High)).await;
     bolt.raise(flag(tag(1), Severity::High)).await;
     let (mut eris, key) = consortium.enrol("eris");
@@ -220,6 +272,10 @@ async fn who_joins_starts_from_an_exported_chain_and_gets_everything() {
         decides(node, 2, Measure::Review).await;
     }
     // And it has a say from now on.
-    consortium.amend(&eris, &["--limit", "disputes_a_day=7"], &["acme", "bolt", "eris"]);
+    consortium.amend(
+        &eris,
+        &["--limit", "disputes_a_day=7"],
+        &["acme", "bolt", "eris"],
+    );
     all_at(&[acme, bolt, cato, &eris], 3).await;
 }

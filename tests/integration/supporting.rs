@@ -17,9 +17,13 @@ const PHONE: &str = "13800138077";
 async fn a_support_bundle_has_no_secret_and_no_borrower() {
     let consortium = Consortium::start(&["acme", "bolt"], 2).await;
     let acme = &consortium.nodes[0];
-    let identifier =
-        v1::RawIdentifier { id_type: v1::IdType::Phone.into(), value: PHONE.to_owned() };
-    let subject = v1::Subject { by: Some(By::Identifier(identifier)) };
+    let identifier = v1::RawIdentifier {
+        id_type: v1::IdType::Phone.into(),
+        value: PHONE.to_owned(),
+    };
+    let subject = v1::Subject {
+        by: Some(By::Identifier(identifier)),
+    };
     let draft = v1::FlagDraft {
         subject: Some(subject.clone()),
         id_type: 0,
@@ -27,8 +31,17 @@ async fn a_support_bundle_has_no_secret_and_no_borrower() {
         ..flag(SubjectTag([0; 32]), Severity::High)
     };
     acme.raise(draft).await;
-    let request = v1::LookupRequest { subjects: vec![subject], ..Default::default() };
-    let answer = acme.platform().await.lookup(request).await.expect("it answers").into_inner();
+    let request = v1::LookupRequest {
+        subjects: vec![subject],
+        ..Default::default()
+    };
+    let answer = acme
+        .platform()
+        .await
+        .lookup(request)
+        .await
+        .expect("it answers")
+        .into_inner();
     let tag = hex(&answer.decisions[0].subject);
 
     let config = acme.path("node.toml").display().to_string();
@@ -47,15 +60,36 @@ async fn a_support_bundle_has_no_secret_and_no_borrower() {
         names.push(entry.path().expect("a name").display().to_string());
         entry.read_to_end(&mut all).expect("whole");
     }
-    for name in ["findings.txt", "status.json", "peers.json", "journal.txt", "configuration.toml"] {
-        assert!(names.contains(&format!("interlock-support/{name}")), "{names:?}");
+    for name in [
+        "findings.txt",
+        "status.json",
+        "peers.json",
+        "journal.txt",
+        "configuration.toml",
+    ] {
+        assert!(
+            names.contains(&format!("interlock-support/{name}")),
+            "{names:?}"
+        );
     }
-    assert!(contains(&all, b"DECISION_ANNOUNCED"), "the journal says what happened");
-    assert!(contains(&all, b"add what it wrote to stderr"), "log.txt says how it gets the log");
-    assert!(contains(&all, &tag.as_bytes()[..12]), "and to whom, in short");
+    assert!(
+        contains(&all, b"DECISION_ANNOUNCED"),
+        "the journal says what happened"
+    );
+    assert!(
+        contains(&all, b"add what it wrote to stderr"),
+        "log.txt says how it gets the log"
+    );
+    assert!(
+        contains(&all, &tag.as_bytes()[..12]),
+        "and to whom, in short"
+    );
     let secret = |name: &str| std::fs::read_to_string(acme.path(name)).expect("it is there");
     let secrets = [secret("feed.key"), secret("pepper.key")].map(|text| text.trim().to_owned());
-    for needle in [PHONE, "CASE-4711", &tag].into_iter().chain(secrets.iter().map(String::as_str)) {
+    for needle in [PHONE, "CASE-4711", &tag]
+        .into_iter()
+        .chain(secrets.iter().map(String::as_str))
+    {
         for form in forms(needle) {
             assert!(!contains(&all, &form), "{needle} is in the bundle");
         }

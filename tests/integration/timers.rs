@@ -14,16 +14,35 @@ fn expiring(number: u8, after: Duration) -> (v1::FlagDraft, Time) {
     let after = i64::try_from(after.as_micros()).expect("seconds");
     let at = interlock_node::system::clock::now().plus(Span::from_micros(after).expect("seconds"));
     let draft = flag(tag(number), Severity::Critical);
-    (v1::FlagDraft { expires_at: Some(timestamp(at)), ..draft }, at)
+    (
+        v1::FlagDraft {
+            expires_at: Some(timestamp(at)),
+            ..draft
+        },
+        at,
+    )
 }
 
 async fn opened_at(node: &Node, number: u8, at: Time) {
     let event = node.told(tag(number), Announced, Measure::None).await;
-    assert_eq!((event.from(), instant(event.at)), (Measure::Review, at), "{}", node.name);
+    assert_eq!(
+        (event.from(), instant(event.at)),
+        (Measure::Review, at),
+        "{}",
+        node.name
+    );
     let event = node.told(tag(number), Effective, Measure::None).await;
-    assert_eq!((event.from(), instant(event.at)), (Measure::Review, at), "{}", node.name);
+    assert_eq!(
+        (event.from(), instant(event.at)),
+        (Measure::Review, at),
+        "{}",
+        node.name
+    );
     let decision = node.decision(tag(number)).await;
-    assert_eq!((decision.announced(), decision.effective()), (Measure::None, Measure::None));
+    assert_eq!(
+        (decision.announced(), decision.effective()),
+        (Measure::None, Measure::None)
+    );
 }
 
 #[tokio::test]
@@ -35,7 +54,11 @@ async fn a_flag_that_expires_opens_everywhere_also_where_the_node_was_down() {
         let event = node.told(tag(1), Announced, Measure::Review).await;
         assert_eq!(instant(event.at), raised_at);
         let decision = node.decision(tag(1)).await;
-        assert_eq!(instant(decision.until), at, "its end is known from the start");
+        assert_eq!(
+            instant(decision.until),
+            at,
+            "its end is known from the start"
+        );
     }
     consortium.nodes[2].kill();
     for node in &consortium.nodes[..2] {
@@ -48,12 +71,18 @@ async fn a_flag_that_expires_opens_everywhere_also_where_the_node_was_down() {
     // In no order: how much of it came before the end depends on how fast this machine is.
     let mut told = coil.events(tag(1)).await;
     told.sort_by_key(|event| (event.change() as i32, instant(event.at)));
-    let told: Vec<_> = told.iter().map(|event| (event.change(), event.to())).collect();
+    let told: Vec<_> = told
+        .iter()
+        .map(|event| (event.change(), event.to()))
+        .collect();
     let expected = [
         (Announced, Measure::Review),
         (Announced, Measure::None),
         (Effective, Measure::Review),
         (Effective, Measure::None),
     ];
-    assert_eq!(told, expected, "what fell due while it was down is told in full, and once");
+    assert_eq!(
+        told, expected,
+        "what fell due while it was down is told in full, and once"
+    );
 }

@@ -159,8 +159,12 @@ const MAY: [(&str, &[&str]); 9] = [
     ),
 ];
 /// What only the node's own system user may call.
-const OWN: [&str; 4] =
-    ["Access/CreateToken", "Access/MarkToken", "Access/ListTokens", "Access/RevokeToken"];
+const OWN: [&str; 4] = [
+    "Access/CreateToken",
+    "Access/MarkToken",
+    "Access/ListTokens",
+    "Access/RevokeToken",
+];
 
 /// A node whose API needs tokens, and where it listens.
 pub(crate) async fn guarded() -> (Consortium, String) {
@@ -201,11 +205,13 @@ async fn call(channel: &Channel, method: &str, token: Option<&str>) -> Result<()
         Err(status) => Some(status),
     };
     let is_refused = |status: &Status| {
-        matches!(status.code(), Code::Unauthenticated | Code::PermissionDenied)
-            && matches!(
-                reason(status).as_str(),
-                "NO_TOKEN" | "BAD_TOKEN" | "MISSING_ROLE" | "OWNER_ONLY"
-            )
+        matches!(
+            status.code(),
+            Code::Unauthenticated | Code::PermissionDenied
+        ) && matches!(
+            reason(status).as_str(),
+            "NO_TOKEN" | "BAD_TOKEN" | "MISSING_ROLE" | "OWNER_ONLY"
+        )
     };
     refused.filter(is_refused).map_or(Ok(()), Err)
 }
@@ -214,14 +220,26 @@ async fn call(channel: &Channel, method: &str, token: Option<&str>) -> Result<()
 async fn each_role_may_call_its_own_methods_only() {
     let (consortium, api) = guarded().await;
     let acme = &consortium.nodes[0];
-    let channel = Endpoint::from_shared(api).expect("an address").connect().await.expect("there");
-    let all: BTreeSet<&str> =
-        MAY.iter().flat_map(|(_, methods)| *methods).chain(&OWN).copied().collect();
+    let channel = Endpoint::from_shared(api)
+        .expect("an address")
+        .connect()
+        .await
+        .expect("there");
+    let all: BTreeSet<&str> = MAY
+        .iter()
+        .flat_map(|(_, methods)| *methods)
+        .chain(&OWN)
+        .copied()
+        .collect();
     for (role, may) in MAY {
         let token = create(acme, role, &["--role", role]);
         for method in &all {
             let answer = call(&channel, method, Some(&token)).await;
-            assert_eq!(answer.is_ok(), may.contains(method), "{role}: {method}: {answer:?}");
+            assert_eq!(
+                answer.is_ok(),
+                may.contains(method),
+                "{role}: {method}: {answer:?}"
+            );
         }
     }
     for method in &all {
@@ -237,18 +255,29 @@ async fn each_role_may_call_its_own_methods_only() {
     for method in OWN {
         call(&socket, method, None).await.expect(method);
     }
-    assert_eq!(said(&["status", "--node", &acme.api()])["api_is_open"], false);
+    assert_eq!(
+        said(&["status", "--node", &acme.api()])["api_is_open"],
+        false
+    );
 }
 
 #[test]
 fn an_auditor_only_reads_and_the_narrow_roles_are_subsets() {
     use v1::Role::{Audit, Flag, Protect, Review};
     for method in Method::ALL {
-        let Callers::Roles(roles) = method.spec().callers else { continue };
+        let Callers::Roles(roles) = method.spec().callers else {
+            continue;
+        };
         if roles.contains(&Audit) {
-            assert!(method.spec().effect == Effect::Read && roles.contains(&Review), "{method:?}");
+            assert!(
+                method.spec().effect == Effect::Read && roles.contains(&Review),
+                "{method:?}"
+            );
         }
-        assert!(!roles.contains(&Protect) || roles.contains(&Flag), "{method:?}");
+        assert!(
+            !roles.contains(&Protect) || roles.contains(&Flag),
+            "{method:?}"
+        );
     }
 }
 
@@ -259,15 +288,25 @@ async fn a_clerk_cannot_end_a_protection() {
     let clerk = create(acme, "clerk", &["--role", "protect"]);
     let mut client =
         v1::platform_client::PlatformClient::new(acme.channel().await.expect("it answers"));
-    let end = v1::ProtectRequest { end: true, ..Default::default() };
-    let refused = client.protect(with_token(end, &clerk)).await.expect_err("it needs flag");
+    let end = v1::ProtectRequest {
+        end: true,
+        ..Default::default()
+    };
+    let refused = client
+        .protect(with_token(end, &clerk))
+        .await
+        .expect_err("it needs flag");
     assert_eq!(reason(&refused), "MISSING_ROLE");
 }
 
 #[tokio::test]
 async fn a_revoked_token_ends_its_streams_and_a_new_start_knows_the_others() {
     let (mut consortium, api) = guarded().await;
-    let token = create(&consortium.nodes[0], "bouncer", &["--role", "watch", "--streams", "1"]);
+    let token = create(
+        &consortium.nodes[0],
+        "bouncer",
+        &["--role", "watch", "--streams", "1"],
+    );
     let kept = create(&consortium.nodes[0], "kept", &["--role", "lookup,watch"]);
     let channel = async || {
         let endpoint = Endpoint::from_shared(api.clone()).expect("an address");
@@ -275,28 +314,59 @@ async fn a_revoked_token_ends_its_streams_and_a_new_start_knows_the_others() {
     };
     let mut client = v1::platform_client::PlatformClient::new(channel().await);
     let asked = || with_token(v1::WatchDecisionsRequest::default(), &token);
-    let mut watch = client.watch_decisions(asked()).await.expect("it may").into_inner();
-    watch.message().await.expect("it is open").expect("it has caught up");
+    let mut watch = client
+        .watch_decisions(asked())
+        .await
+        .expect("it may")
+        .into_inner();
+    watch
+        .message()
+        .await
+        .expect("it is open")
+        .expect("it has caught up");
     // A mark changes neither the count of open streams nor what a revocation does to them.
-    run(&["token", "mark", "bouncer", "--backend", "--node", &consortium.nodes[0].api()]);
-    let second = client.watch_decisions(asked()).await.expect_err("one stream is open");
+    run(&[
+        "token",
+        "mark",
+        "bouncer",
+        "--backend",
+        "--node",
+        &consortium.nodes[0].api(),
+    ]);
+    let second = client
+        .watch_decisions(asked())
+        .await
+        .expect_err("one stream is open");
     assert_eq!(reason(&second), "TOO_MANY_STREAMS");
-    run(&["token", "revoke", "bouncer", "--node", &consortium.nodes[0].api()]);
+    run(&[
+        "token",
+        "revoke",
+        "bouncer",
+        "--node",
+        &consortium.nodes[0].api(),
+    ]);
     let ended = loop {
         match watch.message().await {
             Ok(message) => assert!(message.is_some(), "it says why it ends"),
             Err(status) => break status,
         }
     };
-    assert_eq!((ended.code(), reason(&ended).as_str()), (Code::Unauthenticated, "BAD_TOKEN"));
+    assert_eq!(
+        (ended.code(), reason(&ended).as_str()),
+        (Code::Unauthenticated, "BAD_TOKEN")
+    );
 
     let acme = &mut consortium.nodes[0];
     assert!(acme.terminate().await.success());
     acme.start();
     acme.answers().await;
     let channel = channel().await;
-    call(&channel, "Platform/WatchDecisions", Some(&kept)).await.expect("it was kept");
-    call(&channel, "Platform/WatchDecisions", Some(&token)).await.expect_err("it was revoked");
+    call(&channel, "Platform/WatchDecisions", Some(&kept))
+        .await
+        .expect("it was kept");
+    call(&channel, "Platform/WatchDecisions", Some(&token))
+        .await
+        .expect_err("it was revoked");
 }
 
 #[tokio::test]
@@ -305,23 +375,38 @@ async fn the_audit_log_names_the_token_and_a_reporter_learns_no_measure() {
     let acme = &consortium.nodes[0];
     let reporter = create(acme, "collections", &["--role", "flag", "--rate", "1000"]);
     let reader = create(acme, "loans", &["--role", "flag,lookup"]);
-    let channel = Endpoint::from_shared(api.clone()).expect("an address").connect().await;
+    let channel = Endpoint::from_shared(api.clone())
+        .expect("an address")
+        .connect()
+        .await;
     let mut client = v1::platform_client::PlatformClient::new(channel.expect("it listens"));
     let mut raised = BTreeMap::new();
     for (number, token) in [(1, &reporter), (2, &reader)] {
         let request = with_token(raising(flag(tag(number), Severity::High)), token);
-        let answer = client.raise_flags(request).await.expect("it may").into_inner();
+        let answer = client
+            .raise_flags(request)
+            .await
+            .expect("it may")
+            .into_inner();
         raised.insert(number, answer);
     }
-    assert_eq!((raised[&1].outcomes[0].after(), raised[&1].measures_hidden), (Measure::None, true));
+    assert_eq!(
+        (raised[&1].outcomes[0].after(), raised[&1].measures_hidden),
+        (Measure::None, true)
+    );
     assert_ne!(raised[&2].outcomes[0].after(), Measure::None);
 
     // The program takes the token from its environment.
     let flag = hex(&raised[&1].statements[0]);
     let withdraw = |token: Option<&str>| {
         let mut command = program();
-        let words = ["flag", "withdraw", &flag, "--cause", "ERROR", "--by", "li", "--why", "typo"];
-        command.args(words).args(["--node", &api]).env_remove("INTERLOCK_TOKEN");
+        let words = [
+            "flag", "withdraw", &flag, "--cause", "ERROR", "--by", "li", "--why", "typo",
+        ];
+        command
+            .args(words)
+            .args(["--node", &api])
+            .env_remove("INTERLOCK_TOKEN");
         command.envs(token.map(|token| ("INTERLOCK_TOKEN", token)));
         command.output().expect("the program starts")
     };
@@ -341,7 +426,10 @@ async fn marks_survive_a_restart_and_keep_the_secret() {
     let secret = create(acme, "b", &["--role", "operate", "--person", "wang"]);
     create(acme, "c", &["--role", "lookup"]);
     let mark = |words: &[&str]| {
-        let done = program().args(["token", "mark", "--node", &acme.api()]).args(words).output();
+        let done = program()
+            .args(["token", "mark", "--node", &acme.api()])
+            .args(words)
+            .output();
         done.expect("the program starts").status.success()
     };
     assert!(mark(&["b", "--backend"]));
@@ -359,5 +447,7 @@ async fn marks_survive_a_restart_and_keep_the_secret() {
         [(false, Some("李娜 Li")), (true, None), (false, None)]
     );
     let socket = acme.channel().await.expect("it answers");
-    call(&socket, "Operator/GetStatus", Some(&secret)).await.expect("the secret is unchanged");
+    call(&socket, "Operator/GetStatus", Some(&secret))
+        .await
+        .expect("the secret is unchanged");
 }

@@ -36,7 +36,11 @@ async fn torture_cluster(
         dir: dir.path().to_owned(),
     };
     let (figures, wrong) = round.run().await.expect("the cluster starts");
-    println!("{}\ntime limits exceeded: {:?}", figures.table(), exceeded_limits(&figures));
+    println!(
+        "{}\ntime limits exceeded: {:?}",
+        figures.table(),
+        exceeded_limits(&figures)
+    );
     if !is_expected(&wrong) {
         let _ = dir.keep();
         panic!("{}", round.report(&wrong));
@@ -62,7 +66,13 @@ async fn the_checks_find_stale_local_reads() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
 async fn a_cluster_keeps_its_guarantees_through_every_procedure() {
-    torture_cluster(2, &Procedure::ALL, Reads::Linearizable, <[String]>::is_empty).await;
+    torture_cluster(
+        2,
+        &Procedure::ALL,
+        Reads::Linearizable,
+        <[String]>::is_empty,
+    )
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -106,7 +116,10 @@ mod ci {
             figures.of(Figure::AttemptsUnanswered) > 0,
             "nobody waited for an answer:\n{counted}"
         );
-        assert!(figures.of(Figure::WritesAfterRetries) > 0, "no write was tried again:\n{counted}");
+        assert!(
+            figures.of(Figure::WritesAfterRetries) > 0,
+            "no write was tried again:\n{counted}"
+        );
     }
 
     #[tokio::test(flavor = "multi_thread")]

@@ -51,7 +51,9 @@ fn exempt(node: &Node, who: &str, until: &str) {
 }
 
 async fn go_to(node: &Node, day: &str) {
-    step(node, &format!("{day}T00:00:00Z")).await.expect("time passes");
+    step(node, &format!("{day}T00:00:00Z"))
+        .await
+        .expect("time passes");
 }
 
 fn reason(status: &Status) -> String {
@@ -63,8 +65,16 @@ async fn journal(
     node: &Node,
     request: v1::WatchJournalRequest,
 ) -> Result<Vec<v1::WatchJournalResponse>, Status> {
-    let request = v1::WatchJournalRequest { until_now: true, ..request };
-    let mut stream = node.operator().await.watch_journal(request).await?.into_inner();
+    let request = v1::WatchJournalRequest {
+        until_now: true,
+        ..request
+    };
+    let mut stream = node
+        .operator()
+        .await
+        .watch_journal(request)
+        .await?
+        .into_inner();
     let mut entries = Vec::new();
     while let Some(entry) = stream.message().await? {
         entries.push(entry);
@@ -76,8 +86,13 @@ async fn journal(
 async fn trimmed_through(node: &Node, floor: u64) {
     eventually("the journal is trimmed", async || {
         let entries = journal(node, v1::WatchJournalRequest::default()).await;
-        let first = entries.map_err(|it| it.to_string())?.first().map(|entry| entry.number);
-        (first == Some(floor + 1)).then_some(()).ok_or_else(|| format!("{first:?}"))
+        let first = entries
+            .map_err(|it| it.to_string())?
+            .first()
+            .map(|entry| entry.number);
+        (first == Some(floor + 1))
+            .then_some(())
+            .ok_or_else(|| format!("{first:?}"))
     })
     .await;
 }
@@ -90,32 +105,61 @@ async fn no_reader_takes_a_trimmed_journal_for_a_whole_one() {
     let acme = &mut consortium.nodes[0];
     exempt(acme, ANN, "2090-01-02");
     go_to(acme, "2090-01-05").await;
-    let old = journal(acme, v1::WatchJournalRequest::default()).await.expect("it is whole");
+    let old = journal(acme, v1::WatchJournalRequest::default())
+        .await
+        .expect("it is whole");
     let floor = old.last().expect("the exemption and its end");
     go_to(acme, "2090-12-01").await;
     exempt(acme, BOB, "2090-12-02");
     go_to(acme, "2091-03-01").await;
     trimmed_through(acme, floor.number).await;
 
-    let after =
-        |cursor: &str| v1::WatchJournalRequest { cursor: cursor.into(), ..Default::default() };
-    let kept = journal(acme, after(&floor.cursor)).await.expect("nothing after it is missing");
+    let after = |cursor: &str| v1::WatchJournalRequest {
+        cursor: cursor.into(),
+        ..Default::default()
+    };
+    let kept = journal(acme, after(&floor.cursor))
+        .await
+        .expect("nothing after it is missing");
     assert_eq!(kept[0].number, floor.number + 1);
-    let refused = journal(acme, after(&old[0].cursor)).await.expect_err("a gap");
+    let refused = journal(acme, after(&old[0].cursor))
+        .await
+        .expect_err("a gap");
     assert_eq!(reason(&refused), "CURSOR_OF_OTHER_STORE");
     assert!(refused.message().contains("retention.journal"), "{refused}");
-    let latest = v1::WatchJournalRequest { latest: 1, ..after(&old[0].cursor) };
-    assert_eq!(journal(acme, latest).await.expect("it asks to skip")[..], kept[kept.len() - 1..]);
+    let latest = v1::WatchJournalRequest {
+        latest: 1,
+        ..after(&old[0].cursor)
+    };
+    assert_eq!(
+        journal(acme, latest).await.expect("it asks to skip")[..],
+        kept[kept.len() - 1..]
+    );
     let since = |time: &str| v1::WatchJournalRequest {
         since: Some(timestamp(time.parse().expect("a time"))),
         ..Default::default()
     };
-    assert_eq!(journal(acme, since("2090-02-01T00:00:00Z")).await.expect("it is kept"), kept);
-    let refused = journal(acme, since("2090-01-01T00:00:00Z")).await.expect_err("a gap");
+    assert_eq!(
+        journal(acme, since("2090-02-01T00:00:00Z"))
+            .await
+            .expect("it is kept"),
+        kept
+    );
+    let refused = journal(acme, since("2090-01-01T00:00:00Z"))
+        .await
+        .expect_err("a gap");
     assert_eq!(reason(&refused), "JOURNAL_CUT");
 
-    let stale = v1::WatchDecisionsRequest { cursor: old[0].cursor.clone(), ..Default::default() };
-    let refused = acme.platform().await.watch_decisions(stale).await.expect_err("a gap");
+    let stale = v1::WatchDecisionsRequest {
+        cursor: old[0].cursor.clone(),
+        ..Default::default()
+    };
+    let refused = acme
+        .platform()
+        .await
+        .watch_decisions(stale)
+        .await
+        .expect_err("a gap");
     assert_eq!(reason(&refused), "CURSOR_OF_OTHER_STORE");
     let (_, resynced) = acme.watch(v1::WatchDecisionsRequest::default()).await;
     assert_eq!(resynced.cursor, kept[kept.len() - 1].cursor);
@@ -126,10 +170,25 @@ async fn no_reader_takes_a_trimmed_journal_for_a_whole_one() {
     let person = json(acme, &format!("report person {ANN}"));
     assert_eq!(person["changes_after"], "2090-01-02T00:00:00Z");
     let limitations = person["limitations"].as_array().expect("a list");
-    assert!(limitations.contains(&"JOURNAL_TRIMMED".into()), "{limitations:?}");
-    assert_eq!(person["actions"][0]["act"], "EXEMPTED", "the audit log is kept");
-    let refused = cli(acme, "", &format!("decision export {ANN} --event 1 --out proof"));
-    assert!(refused.as_ref().is_err_and(|it| it.contains("journal begins at")), "{refused:?}");
+    assert!(
+        limitations.contains(&"JOURNAL_TRIMMED".into()),
+        "{limitations:?}"
+    );
+    assert_eq!(
+        person["actions"][0]["act"], "EXEMPTED",
+        "the audit log is kept"
+    );
+    let refused = cli(
+        acme,
+        "",
+        &format!("decision export {ANN} --event 1 --out proof"),
+    );
+    assert!(
+        refused
+            .as_ref()
+            .is_err_and(|it| it.contains("journal begins at")),
+        "{refused:?}"
+    );
 
     // A restored store keeps the floor, also without the setting.
     json(acme, "backup --out copy");
@@ -141,7 +200,9 @@ async fn no_reader_takes_a_trimmed_journal_for_a_whole_one() {
     acme.start();
     acme.answers().await;
     trimmed_through(acme, floor.number).await;
-    let refused = journal(acme, since("2090-01-01T00:00:00Z")).await.expect_err("a gap");
+    let refused = journal(acme, since("2090-01-01T00:00:00Z"))
+        .await
+        .expect_err("a gap");
     assert_eq!(reason(&refused), "JOURNAL_CUT");
     cli(acme, "", "audit --verify").expect("the chain is whole");
 }
@@ -159,36 +220,59 @@ fn holders(node: &Node, tag: &[u8]) -> Vec<PathBuf> {
         let is_audit = is_table && contains(bytes, b"nameaudit");
         !is_audit && needles().any(|needle| contains(bytes, needle))
     };
-    files(&node.home).into_iter().filter(holds).map(|(path, _)| path).collect()
+    files(&node.home)
+        .into_iter()
+        .filter(holds)
+        .map(|(path, _)| path)
+        .collect()
 }
 
 /// Gives a borrower a history of which nothing is left by 2092, and returns the borrower's tag.
 fn make_history(node: &Node) -> Vec<u8> {
-    let wrong =
-        raise(node, &format!("{ANN} --case-ref L-1 --notice-ref N-1 --idempotency-key k-1"));
+    let wrong = raise(
+        node,
+        &format!("{ANN} --case-ref L-1 --notice-ref N-1 --idempotency-key k-1"),
+    );
     let disputed = raise(node, &format!("{ANN} --case-ref L-2"));
     json(node, &format!("flag withdraw {wrong} --cause ERROR"));
     json(node, &format!("dispute open {disputed}"));
-    json(node, &format!("dispute resolve {disputed} --outcome UPHELD"));
+    json(
+        node,
+        &format!("dispute resolve {disputed} --outcome UPHELD"),
+    );
     exempt(node, ANN, "2090-01-02");
     let found = json(node, &format!("lookup {ANN}"));
-    unhex(found["decisions"][0]["subject"].as_str().unwrap_or_else(|| panic!("{found}")))
-        .expect("a tag")
+    unhex(
+        found["decisions"][0]["subject"]
+            .as_str()
+            .unwrap_or_else(|| panic!("{found}")),
+    )
+    .expect("a tag")
 }
 
 /// Succeeds once the journal shows this many erased statements.
 async fn has_erased(node: &Node, statements: usize) -> Result<(), String> {
-    let request =
-        v1::WatchJournalRequest { kinds: vec!["STATEMENT_ERASED".into()], ..Default::default() };
-    let erased = journal(node, request).await.map_err(|it| it.to_string())?.len();
-    (erased == statements).then_some(()).ok_or_else(|| erased.to_string())
+    let request = v1::WatchJournalRequest {
+        kinds: vec!["STATEMENT_ERASED".into()],
+        ..Default::default()
+    };
+    let erased = journal(node, request)
+        .await
+        .map_err(|it| it.to_string())?
+        .len();
+    (erased == statements)
+        .then_some(())
+        .ok_or_else(|| erased.to_string())
 }
 
 /// Checks the files of the running node, since a start rewrites some of them; then every row.
 async fn is_forgotten(node: &mut Node, tag: &[u8]) {
     eventually("no file has the tag", async || {
         let holders = holders(node, tag);
-        holders.is_empty().then_some(()).ok_or_else(|| format!("{holders:?}"))
+        holders
+            .is_empty()
+            .then_some(())
+            .ok_or_else(|| format!("{holders:?}"))
     })
     .await;
     cli(node, "", "audit --verify").expect("the chain is whole");
@@ -211,9 +295,15 @@ async fn an_erased_borrowers_tag_ends_up_in_no_file_but_the_audit_log() {
     let mut consortium = consortium.run(1).await;
     let acme = &mut consortium.nodes[0];
     let tag = make_history(acme);
-    json(acme, &format!("loan report L-3 {ANN} --as-of 2089-12-20 --status CURRENT"));
-    std::fs::write(acme.path("customers.csv"), "reference,id_number\nC-1,11010519491231002X\n")
-        .expect("it is ours");
+    json(
+        acme,
+        &format!("loan report L-3 {ANN} --as-of 2089-12-20 --status CURRENT"),
+    );
+    std::fs::write(
+        acme.path("customers.csv"),
+        "reference,id_number\nC-1,11010519491231002X\n",
+    )
+    .expect("it is ours");
     json(acme, "customers import customers.csv");
     json(acme, "customers remove C-1");
     // The next round of erasures waits for the clock to move again.
@@ -224,7 +314,11 @@ async fn an_erased_borrowers_tag_ends_up_in_no_file_but_the_audit_log() {
         has_erased(acme, 3).await
     })
     .await;
-    assert_ne!(holders(acme, &tag), Vec::<PathBuf>::new(), "the journal still has it");
+    assert_ne!(
+        holders(acme, &tag),
+        Vec::<PathBuf>::new(),
+        "the journal still has it"
+    );
     // Another borrower's rows share the tables.
     go_to(acme, "2091-03-01").await;
     raise(acme, &format!("{BOB} --case-ref L-4"));
@@ -235,21 +329,32 @@ async fn an_erased_borrowers_tag_ends_up_in_no_file_but_the_audit_log() {
 #[tokio::test]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn so_does_that_of_a_borrower_whom_a_released_program_has_erased() {
-    let Some(released) = RELEASE_C1959F6.program() else { return };
+    let Some(released) = RELEASE_C1959F6.program() else {
+        return;
+    };
     let rules = format!("rules = {DEFAULT_CHARTER_RULES}");
     let limits = "min_keep = \"1ms\"\nretention = \"1ms\"\nmax_clock_skew = ";
     let mut consortium = Consortium::found(&["acme", "bolt"])
-        .rewrite_charter(|it| it.replace("max_clock_skew = ", limits).replace(&rules, "rules = 2"))
+        .rewrite_charter(|it| {
+            it.replace("max_clock_skew = ", limits)
+                .replace(&rules, "rules = 2")
+        })
         .configure("seen_every = \"100ms\"\nretention_every = \"200ms\"\n");
     for node in &mut consortium.nodes {
         node.start_program(&released);
         node.answers().await;
     }
-    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two nodes") };
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        unreachable!("two nodes")
+    };
     acme.signs().await;
     let tag = SubjectTag(Sha256::digest("a borrower").into());
     let (case_ref, notice_ref) = ("L-1".to_owned(), "N-1".to_owned());
-    let draft = v1::FlagDraft { case_ref, notice_ref, ..flag(tag, v1::Severity::High) };
+    let draft = v1::FlagDraft {
+        case_ref,
+        notice_ref,
+        ..flag(tag, v1::Severity::High)
+    };
     acme.withdraw(acme.raise(draft).await.0).await;
     eventually("the flag is erased", async || has_erased(acme, 1).await).await;
     bolt.terminate().await;
@@ -257,7 +362,10 @@ async fn so_does_that_of_a_borrower_whom_a_released_program_has_erased() {
     {
         let store = Store::open(&acme.path("data"), [0; 8]).expect("it opens");
         for column in [Column::Evidence, Column::Local] {
-            assert!(store.get(column, &tag.0).expect("it is readable").is_some(), "{column:?}");
+            assert!(
+                store.get(column, &tag.0).expect("it is readable").is_some(),
+                "{column:?}"
+            );
         }
     }
     acme.edit("node.toml", "[api]", &format!("{CLOCK}{RETENTION}"));

@@ -103,7 +103,9 @@ $ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
         let directory = tempfile::tempdir().expect("a temporary directory can be created");
         let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
         postgres.set("fsync", "on").expect("the setting exists");
-        postgres.create_database("lender1").expect("the name is unused");
+        postgres
+            .create_database("lender1")
+            .expect("the name is unused");
         super::check_edited(names, |text| {
             text.replace(DATABASE, &postgres.url("postgres"))
                 .replace(CLUSTER_DATABASE, &postgres.url("lender1"))
@@ -115,7 +117,10 @@ $ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
 fn run_pages(pages: &[(&str, String)]) -> Output {
     let directory = tempfile::tempdir().expect("a temporary directory can be created");
     let program = Path::new(env!("CARGO_BIN_EXE_interlock"));
-    let programs = program.parent().expect("the program is in a directory").display();
+    let programs = program
+        .parent()
+        .expect("the program is in a directory")
+        .display();
     let path = std::env::var("PATH").expect("PATH is set");
     let mut runner = Command::new(Path::new(ROOT).join("tests/run-page"));
     for (name, text) in pages {
@@ -144,8 +149,14 @@ fn every_page_with_examples_is_run() {
         for entry in fs::read_dir(format!("{ROOT}/docs/{directory}")).expect("it exists") {
             let path = entry.expect("the directory is readable").path();
             let has_examples = fs::read_to_string(&path).is_ok_and(|it| it.contains("```console"));
-            let name = format!("{directory}{}", path.file_stem().expect("it has a name").display());
-            assert!(!has_examples || run.contains(&name.as_str()), "no test runs {name}");
+            let name = format!(
+                "{directory}{}",
+                path.file_stem().expect("it has a name").display()
+            );
+            assert!(
+                !has_examples || run.contains(&name.as_str()),
+                "no test runs {name}"
+            );
         }
     }
 }
@@ -154,12 +165,17 @@ fn every_page_with_examples_is_run() {
 fn the_rust_guide_shows_the_examples_that_are_compiled() {
     let read = |path: &str| fs::read_to_string(format!("{ROOT}/{path}")).expect("it exists");
     let page = read("docs/guides/rust.md");
-    let shown = page.split("```").filter_map(|block| block.strip_prefix("rust\n"));
+    let shown = page
+        .split("```")
+        .filter_map(|block| block.strip_prefix("rust\n"));
     let files =
         ["lookup", "backend", "counter"].map(|it| read(&format!("crates/client/examples/{it}.rs")));
     assert!(page.contains("```rust\n"));
     for excerpt in shown {
-        assert!(files.iter().any(|file| file.contains(excerpt)), "no example has {excerpt}");
+        assert!(
+            files.iter().any(|file| file.contains(excerpt)),
+            "no example has {excerpt}"
+        );
     }
 }
 
@@ -169,11 +185,17 @@ fn check(names: &[&str]) {
 
 fn check_edited(names: &[&str], edit: impl Fn(String) -> String) {
     // The pages have fixed ports, so they get their own host, which a reserved port number makes unique.
-    let [high, low] = ports::reserve().expect("a port is available").port().to_be_bytes();
+    let [high, low] = ports::reserve()
+        .expect("a port is available")
+        .port()
+        .to_be_bytes();
     let host = format!("127.1.{high}.{low}");
     let pages = names.iter().map(|&name| {
         let text = fs::read_to_string(format!("{ROOT}/docs/{name}.md"));
-        (name, edit(text.expect("the page exists").replace("127.0.0.1", &host)))
+        (
+            name,
+            edit(text.expect("the page exists").replace("127.0.0.1", &host)),
+        )
     });
     let output = run_pages(&pages.collect::<Vec<_>>());
     let [transcript, errors] =
@@ -184,8 +206,16 @@ fn check_edited(names: &[&str], edit: impl Fn(String) -> String) {
 #[test]
 fn only_timestamps_hashes_alignment_and_omissions_may_differ() {
     let cases = [
-        ("echo at 2026-01-02T03:04:05.6Z", "at 2027-11-12T13:14:15+08:00\n", true),
-        ("echo since 2026-01-02 03:04, until", "since 2027-11-12 13:14, until\n", true),
+        (
+            "echo at 2026-01-02T03:04:05.6Z",
+            "at 2027-11-12T13:14:15+08:00\n",
+            true,
+        ),
+        (
+            "echo since 2026-01-02 03:04, until",
+            "since 2027-11-12 13:14, until\n",
+            true,
+        ),
         ("test -t 1 && echo terminal", "terminal\n", true),
         ("echo 0123456789ab", "d154 f672 2a5a 3d8d\n", true),
         ("echo 'a   (b)'", "a (b)\n", true),
@@ -204,6 +234,10 @@ fn only_timestamps_hashes_alignment_and_omissions_may_differ() {
     ];
     for (command, shown, passes) in cases {
         let output = run_pages(&[("page.md", format!("```console\n$ {command}\n{shown}```\n"))]);
-        assert_eq!(output.status.success(), passes, "{command} shown as {shown:?}: {output:?}");
+        assert_eq!(
+            output.status.success(),
+            passes,
+            "{command} shown as {shown:?}: {output:?}"
+        );
     }
 }

@@ -14,7 +14,11 @@ use crate::process::reserve_address;
 /// Makes a node listen on an address that the charter does not name, and returns it.
 pub(crate) fn hide(node: &Node) -> String {
     let address = reserve_address();
-    node.edit("node.toml", "charter = ", &format!("listen = \"{address}\"\ncharter = "));
+    node.edit(
+        "node.toml",
+        "charter = ",
+        &format!("listen = \"{address}\"\ncharter = "),
+    );
     address
 }
 
@@ -24,11 +28,16 @@ async fn launch(node: &mut Node) {
 }
 
 async fn await_peer(node: &Node, member: &str, condition: impl Fn(&v1::Peer) -> bool) {
-    eventually(&format!("{} has the expected link to {member}", node.name), async || {
-        let peers = node.peers().await.peers;
-        let holds = peers.iter().any(|peer| peer.member == member && condition(peer));
-        holds.then_some(()).ok_or_else(|| format!("{peers:?}"))
-    })
+    eventually(
+        &format!("{} has the expected link to {member}", node.name),
+        async || {
+            let peers = node.peers().await.peers;
+            let holds = peers
+                .iter()
+                .any(|peer| peer.member == member && condition(peer));
+            holds.then_some(()).ok_or_else(|| format!("{peers:?}"))
+        },
+    )
     .await;
 }
 
@@ -38,7 +47,9 @@ async fn records_and_charters_flow_and_are_repaired_in_both_directions() {
     hide(&consortium.nodes[1]);
     let mut consortium = consortium.run(2).await;
     for (up, down, version) in [(1, 0, 2), (0, 1, 3)] {
-        consortium.nodes[up].raise(flag(tag(version), Severity::High)).await;
+        consortium.nodes[up]
+            .raise(flag(tag(version), Severity::High))
+            .await;
         consortium.agreed().await;
         consortium.nodes[down].kill();
         let node = &consortium.nodes[up];
@@ -60,7 +71,9 @@ async fn a_callback_is_reported_and_ends_when_the_firewall_opens() {
     let consortium = Consortium::found(&["acme", "bolt"]);
     let hidden = hide(&consortium.nodes[1]);
     let consortium = consortium.run(2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two members") };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        unreachable!("two members")
+    };
     let peer = &said(&["peers", "--node", &acme.api()])["peers"][0];
     assert_eq!(peer["callback_feeds"], serde_json::json!([1]));
     assert_eq!(peer["last_error_diagnostic"]["code"], "PEER_UNREACHABLE");
@@ -74,8 +87,13 @@ async fn a_callback_is_reported_and_ends_when_the_firewall_opens() {
     assert_eq!(found(&doctor(bolt).1, "REACHABLE")["state"], "WARNING");
 
     let [public, hidden] = [&bolt.address, &hidden].map(|it| it.parse().expect("an address"));
-    let _forwarding = Relay::start(public, &[hidden]).await.expect("the address is reserved");
-    await_peer(acme, "bolt", |peer| peer.dialled && peer.callback_feeds.is_empty()).await;
+    let _forwarding = Relay::start(public, &[hidden])
+        .await
+        .expect("the address is reserved");
+    await_peer(acme, "bolt", |peer| {
+        peer.dialled && peer.callback_feeds.is_empty()
+    })
+    .await;
     await_peer(bolt, "acme", |peer| peer.heard && !peer.heard_by_callback).await;
     acme.raise(flag(tag(1), Severity::High)).await;
     consortium.agreed().await;
@@ -96,10 +114,16 @@ async fn a_second_feed_runs_beside_the_first() {
     let mut consortium = Consortium::start_governed(&["acme", "bolt"], 2).await;
     let (mut second, key) = consortium.enrol("bolt");
     let feed = format!("bolt/2={key}");
-    consortium.amend(&consortium.nodes[0], &["--add-feed", &feed], &["acme", "bolt"]);
+    consortium.amend(
+        &consortium.nodes[0],
+        &["--add-feed", &feed],
+        &["acme", "bolt"],
+    );
     all_at(&[&consortium.nodes[1]], 2).await;
     launch_second_feed(&consortium, &mut second).await;
-    let [acme, first] = &mut consortium.nodes[..] else { unreachable!("two members") };
+    let [acme, first] = &mut consortium.nodes[..] else {
+        unreachable!("two members")
+    };
     acme.raise(flag(tag(1), Severity::High)).await;
     alike(&[acme, first, &second]).await;
 
@@ -122,14 +146,22 @@ async fn a_second_feed_runs_beside_the_first() {
 #[tokio::test]
 async fn a_trustee_needs_no_address() {
     let mut consortium = Consortium::start_governed(&["acme", "bolt", "cato"], 3).await;
-    let (raised, _) = consortium.nodes[2].raise(flag(tag(1), Severity::High)).await;
+    let (raised, _) = consortium.nodes[2]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     consortium.agreed().await;
     consortium.nodes[2].terminate().await;
     let (mut trustee, key) = consortium.enrol("cato");
-    let [acme, bolt, _] = &consortium.nodes[..] else { unreachable!("three members") };
+    let [acme, bolt, _] = &consortium.nodes[..] else {
+        unreachable!("three members")
+    };
     alike(&[acme, bolt]).await;
     let feed = format!("cato/2=bolt:{key}");
-    consortium.amend(acme, &["--remove", "cato", "--trustee", &feed], &["acme", "bolt"]);
+    consortium.amend(
+        acme,
+        &["--remove", "cato", "--trustee", &feed],
+        &["acme", "bolt"],
+    );
     all_at(&[acme, bolt], 2).await;
     launch_second_feed(&consortium, &mut trustee).await;
     alike(&[acme, bolt, &trustee]).await;

@@ -43,7 +43,9 @@ impl Gossip for Miser {
     ) -> Result<Response<Self::ExchangeStream>, Status> {
         let (answers, outgoing) = mpsc::channel(1);
         let hello = reply_frame::Kind::Hello(self.hello.clone());
-        answers.try_send(Ok(peer::ReplyFrame { kind: Some(hello) })).expect("there is room");
+        answers
+            .try_send(Ok(peer::ReplyFrame { kind: Some(hello) }))
+            .expect("there is room");
         tokio::spawn(async move {
             let mut frames = request.into_inner();
             while let Some(Ok(_)) = frames.next().await {}
@@ -90,15 +92,25 @@ impl Lair {
         let (refused, _) = mpsc::channel(1);
         let (_, incoming) = consortium
             .transport(&consortium.traitor())
-            .listen(&node.address, Refusals::new(refused), std::future::pending())
+            .listen(
+                &node.address,
+                Refusals::new(refused),
+                std::future::pending(),
+            )
             .await
             .expect("the address is ours");
         let pulls = Arc::new(AtomicU64::new(0));
-        let miser = Miser { hello: consortium.hello(), pulls: pulls.clone() };
+        let miser = Miser {
+            hello: consortium.hello(),
+            pulls: pulls.clone(),
+        };
         let service = GossipServer::new(miser);
         let serving = tokio::spawn(async move {
             let server = tonic::transport::Server::builder().add_service(service);
-            server.serve_with_incoming(incoming).await.expect("it serves");
+            server
+                .serve_with_incoming(incoming)
+                .await
+                .expect("it serves");
         });
         Self { pulls, serving }
     }
@@ -106,19 +118,32 @@ impl Lair {
 
 /// A head as the last member tells it.
 fn head(member: &str, sequence: u64, id: Vec<u8>) -> peer::Head {
-    peer::Head { member: member.to_owned(), feed: 1, sequence, id, ..peer::Head::default() }
+    peer::Head {
+        member: member.to_owned(),
+        feed: 1,
+        sequence,
+        id,
+        ..peer::Head::default()
+    }
 }
 
 async fn tell(stream: &Stream, heads: Vec<peer::Head>) {
-    let frontier = peer::Frontier { heads, complete: true, ..Default::default() };
-    stream.send(Some(push_frame::Kind::Frontier(frontier))).await;
+    let frontier = peer::Frontier {
+        heads,
+        complete: true,
+        ..Default::default()
+    };
+    stream
+        .send(Some(push_frame::Kind::Frontier(frontier)))
+        .await;
 }
 
 /// The heads that a node knows, but for one feed's.
 async fn heads_but(node: &Node, hidden: &str) -> Vec<peer::Head> {
     let frontier = node.status().await.frontier.into_iter();
     let told = frontier.filter(|known| known.member != hidden && known.sequence > 0);
-    told.map(|known| head(&known.member, known.sequence, known.head)).collect()
+    told.map(|known| head(&known.member, known.sequence, known.head))
+        .collect()
 }
 
 /// What `interlock node peers` says of every member that withholds, by name.
@@ -126,18 +151,34 @@ fn withholding(node: &Node) -> Vec<(String, Value)> {
     let shown = said(&["peers", "--node", &node.api()]);
     let peers = shown["peers"].as_array().expect("a list").iter();
     let named = peers.filter(|peer| peer["withholds"] != serde_json::json!([]));
-    named.map(|peer| (peer["member"].as_str().expect("text").to_owned(), peer.clone())).collect()
+    named
+        .map(|peer| {
+            (
+                peer["member"].as_str().expect("text").to_owned(),
+                peer.clone(),
+            )
+        })
+        .collect()
 }
 
 /// Waits until a node names mallory for this, and nobody else for anything.
 async fn names_mallory(node: &Node, sign: &str) -> Value {
-    eventually(&format!("{} names mallory for {sign}", node.name), async || {
-        let named = withholding(node);
-        let [(member, peer)] = &named[..] else { return Err(format!("{named:?}")) };
-        assert_eq!(member, "mallory", "{peer}");
-        let signs = peer["withholds"].as_array().expect("a list");
-        if signs.contains(&sign.into()) { Ok(peer.clone()) } else { Err(peer.to_string()) }
-    })
+    eventually(
+        &format!("{} names mallory for {sign}", node.name),
+        async || {
+            let named = withholding(node);
+            let [(member, peer)] = &named[..] else {
+                return Err(format!("{named:?}"));
+            };
+            assert_eq!(member, "mallory", "{peer}");
+            let signs = peer["withholds"].as_array().expect("a list");
+            if signs.contains(&sign.into()) {
+                Ok(peer.clone())
+            } else {
+                Err(peer.to_string())
+            }
+        },
+    )
     .await
 }
 
@@ -145,7 +186,9 @@ async fn names_mallory(node: &Node, sign: &str) -> Value {
 async fn who_hides_a_feed_and_then_stands_still_is_shown_and_nobody_misses_anything() {
     let consortium = Consortium::start(&["acme", "bolt", "cato", "mallory"], 3).await;
     let _lair = Lair::open(&consortium).await;
-    let [acme, bolt, cato, _] = &consortium.nodes[..] else { unreachable!("four members") };
+    let [acme, bolt, cato, _] = &consortium.nodes[..] else {
+        unreachable!("four members")
+    };
     for node in [acme, bolt, cato] {
         node.raise(flag(tag(1), Severity::High)).await;
     }
@@ -161,10 +204,18 @@ async fn who_hides_a_feed_and_then_stands_still_is_shown_and_nobody_misses_anyth
     }
     for node in [acme, bolt] {
         let shown = names_mallory(node, "HIDDEN_FEED").await;
-        assert_eq!(shown["hidden_feeds"], serde_json::json!(["cato/1"]), "{}", node.name);
+        assert_eq!(
+            shown["hidden_feeds"],
+            serde_json::json!(["cato/1"]),
+            "{}",
+            node.name
+        );
         assert_eq!(shown["lag_records"], 1, "{shown}");
         let text = crate::consortium::run(&["peers", "--node", &node.api()]);
-        assert!(text.contains("cato/1") && text.contains("HIDDEN_FEED"), "{text}");
+        assert!(
+            text.contains("cato/1") && text.contains("HIDDEN_FEED"),
+            "{text}"
+        );
     }
     // What it hid it tells of now, and from then on of nothing any more.
     for stream in [&to_acme, &to_bolt] {
@@ -173,7 +224,10 @@ async fn who_hides_a_feed_and_then_stands_still_is_shown_and_nobody_misses_anyth
     for node in [acme, bolt] {
         eventually("nothing is hidden any more", async || {
             let named = withholding(node);
-            named.is_empty().then_some(()).ok_or_else(|| format!("{named:?}"))
+            named
+                .is_empty()
+                .then_some(())
+                .ok_or_else(|| format!("{named:?}"))
         })
         .await;
     }
@@ -181,16 +235,28 @@ async fn who_hides_a_feed_and_then_stands_still_is_shown_and_nobody_misses_anyth
     for node in [acme, bolt] {
         decides(node, 2, Measure::Review).await;
         let shown = names_mallory(node, "STALE_FRONTIER").await;
-        assert_eq!((&shown["lag_records"], &shown["lag_feed"]), (&1.into(), &"cato/1".into()));
-        assert_eq!(shown["hidden_feeds"], serde_json::json!([]), "it told of every feed once");
-        assert!(shown["lag_seconds"].as_u64().is_some_and(|lag| lag >= 10), "{shown}");
+        assert_eq!(
+            (&shown["lag_records"], &shown["lag_feed"]),
+            (&1.into(), &"cato/1".into())
+        );
+        assert_eq!(
+            shown["hidden_feeds"],
+            serde_json::json!([]),
+            "it told of every feed once"
+        );
+        assert!(
+            shown["lag_seconds"].as_u64().is_some_and(|lag| lag >= 10),
+            "{shown}"
+        );
     }
 }
 
 #[tokio::test]
 async fn who_does_not_deliver_is_shown_and_others_are_asked() {
     let mut consortium = Consortium::start(&["acme", "bolt", "cato", "mallory"], 3).await;
-    let [acme, bolt, cato, _] = &mut consortium.nodes[..] else { unreachable!("four members") };
+    let [acme, bolt, cato, _] = &mut consortium.nodes[..] else {
+        unreachable!("four members")
+    };
     // What cato says while acme is away is known to bolt alone, and neither runs when acme is back.
     acme.terminate().await;
     cato.raise(flag(tag(1), Severity::High)).await;
@@ -206,11 +272,25 @@ async fn who_does_not_deliver_is_shown_and_others_are_asked() {
     let stream = consortium.meet(acme).await;
     tell(&stream, known).await;
     let shown = names_mallory(acme, "UNDELIVERED").await;
-    assert!(shown["undelivered_pulls"].as_u64().is_some_and(|pulls| pulls >= 3), "{shown}");
-    assert_eq!(acme.decision(tag(1)).await.announced(), Measure::None, "it got nothing");
+    assert!(
+        shown["undelivered_pulls"]
+            .as_u64()
+            .is_some_and(|pulls| pulls >= 3),
+        "{shown}"
+    );
+    assert_eq!(
+        acme.decision(tag(1)).await.announced(),
+        Measure::None,
+        "it got nothing"
+    );
     // Its own record it may still push: it is a member like others.
     let (key, mallory) = (consortium.traitor().key, feed("mallory", 1));
-    let own = record(&FeedHead::empty(), &key, consortium.context(mallory), harm(tag(2)));
+    let own = record(
+        &FeedHead::empty(),
+        &key,
+        consortium.context(mallory),
+        harm(tag(2)),
+    );
     stream.send(Some(records(&[own.signed().encode()]))).await;
     decides(acme, 2, Measure::Review).await;
 
@@ -218,7 +298,9 @@ async fn who_does_not_deliver_is_shown_and_others_are_asked() {
     let bolt = &mut consortium.nodes[1];
     bolt.start();
     bolt.answers().await;
-    let [acme, bolt, ..] = &consortium.nodes[..] else { unreachable!("four members") };
+    let [acme, bolt, ..] = &consortium.nodes[..] else {
+        unreachable!("four members")
+    };
     decides(acme, 1, Measure::Review).await;
     decides(bolt, 2, Measure::Review).await;
     let asked = lair.pulls.load(Ordering::Relaxed);

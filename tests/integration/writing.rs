@@ -13,7 +13,12 @@ async fn raise(node: &Node, key: &str, number: u8) -> Result<v1::PublishResponse
         idempotency_key: key.to_owned(),
         ..raising(flag(tag(number), Severity::High))
     };
-    Ok(node.platform().await.raise_flags(request).await?.into_inner())
+    Ok(node
+        .platform()
+        .await
+        .raise_flags(request)
+        .await?
+        .into_inner())
 }
 
 fn reused(refused: Result<v1::PublishResponse, Status>) {
@@ -28,12 +33,20 @@ async fn a_key_names_one_write_also_after_a_restart() {
     let acme = &consortium.nodes[0];
     let first = raise(acme, "one", 1).await.expect("a good request");
     assert!(!first.repeated_request);
-    let other = raise(acme, "two", 1).await.expect("another key is another write");
+    let other = raise(acme, "two", 1)
+        .await
+        .expect("another key is another write");
     assert_ne!(other.statements, first.statements);
     let before = acme.status().await.records;
 
-    let repeated = v1::PublishResponse { repeated_request: true, ..first.clone() };
-    assert_eq!(raise(acme, "one", 1).await.expect("the same request"), repeated);
+    let repeated = v1::PublishResponse {
+        repeated_request: true,
+        ..first.clone()
+    };
+    assert_eq!(
+        raise(acme, "one", 1).await.expect("the same request"),
+        repeated
+    );
     reused(raise(acme, "one", 2).await);
     // The same key for another kind of write, too.
     let cure = v1::RaiseCureRequest {
@@ -42,14 +55,23 @@ async fn a_key_names_one_write_also_after_a_restart() {
         idempotency_key: "one".to_owned(),
         ..Default::default()
     };
-    reused(acme.platform().await.raise_cure(cure).await.map(tonic::Response::into_inner));
+    reused(
+        acme.platform()
+            .await
+            .raise_cure(cure)
+            .await
+            .map(tonic::Response::into_inner),
+    );
     assert_eq!(acme.status().await.records, before, "nothing was written");
 
     consortium.nodes[0].kill();
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;
     let acme = &consortium.nodes[0];
-    assert_eq!(raise(acme, "one", 1).await.expect("the same request"), repeated);
+    assert_eq!(
+        raise(acme, "one", 1).await.expect("the same request"),
+        repeated
+    );
     reused(raise(acme, "one", 2).await);
     assert_eq!(acme.status().await.records, before, "nothing was written");
 }
@@ -79,22 +101,41 @@ async fn a_key_that_many_try_at_once_is_one_write() {
 #[tokio::test]
 async fn a_program_that_repeats_itself_is_stopped_at_its_own_node() {
     let consortium = Consortium::start(&["acme", "bolt"], 2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { panic!("two nodes") };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        panic!("two nodes")
+    };
     // Of flags that are no echoes, only one of a request is written.
     let derived_from = vec![vec![9; 32]];
-    let echo = v1::FlagDraft { derived_from, ..flag(tag(1), Severity::High) };
+    let echo = v1::FlagDraft {
+        derived_from,
+        ..flag(tag(1), Severity::High)
+    };
     let flags = |count| v1::RaiseFlagsRequest {
         flags: vec![echo.clone(); count],
         idempotency_key: String::new(),
         ..Default::default()
     };
     for count in [999, 1] {
-        acme.platform().await.raise_flags(flags(count)).await.expect("as many as it may");
+        acme.platform()
+            .await
+            .raise_flags(flags(count))
+            .await
+            .expect("as many as it may");
     }
-    let refused = acme.platform().await.raise_flags(flags(1)).await.expect_err("one too many");
+    let refused = acme
+        .platform()
+        .await
+        .raise_flags(flags(1))
+        .await
+        .expect_err("one too many");
     assert_eq!(refused.code(), Code::FailedPrecondition, "{refused:?}");
     assert_eq!(reason(&refused), "TOO_MANY_FLAGS");
-    assert!(refused.message().contains("1000 flags on this subject today"), "{refused:?}");
+    assert!(
+        refused
+            .message()
+            .contains("1000 flags on this subject today"),
+        "{refused:?}"
+    );
     raise(acme, "", 2).await.expect("another subject");
     raise(bolt, "", 1).await.expect("another member");
 }

@@ -38,19 +38,41 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
     let text = |message: Message| message.text(language);
     let mut rankings = vec![
         (text(msg!(backtest_policy)), &summary.policy),
-        (text(msg!(backtest_ever_flagged)), &summary.blacklist_ever_flagged),
-        (text(msg!(backtest_uncured_flag)), &summary.blacklist_uncured_flag),
+        (
+            text(msg!(backtest_ever_flagged)),
+            &summary.blacklist_ever_flagged,
+        ),
+        (
+            text(msg!(backtest_uncured_flag)),
+            &summary.blacklist_uncured_flag,
+        ),
     ];
-    rankings.extend(summary.compare.as_ref().map(|it| (text(msg!(backtest_compared)), it)));
+    rankings.extend(
+        summary
+            .compare
+            .as_ref()
+            .map(|it| (text(msg!(backtest_compared)), it)),
+    );
     let mut inputs = vec![(text(msg!(backtest_policy)), policies.0.to_owned())];
-    inputs.extend(policies.1.map(|name| (text(msg!(backtest_compared)), name.to_owned())));
-    let mut tables: Vec<_> = rankings.iter().map(|(name, it)| bands(name, it, language)).collect();
+    inputs.extend(
+        policies
+            .1
+            .map(|name| (text(msg!(backtest_compared)), name.to_owned())),
+    );
+    let mut tables: Vec<_> = rankings
+        .iter()
+        .map(|(name, it)| bands(name, it, language))
+        .collect();
     tables[1..].rotate_right(summary.compare.is_some().into());
     if !summary.moves.is_empty() {
         tables.insert(2, moves(summary, language));
     }
-    let highest =
-        summary.policy.by_measure.iter().map(|it| it.bad_rate).fold(f64::EPSILON, f64::max);
+    let highest = summary
+        .policy
+        .by_measure
+        .iter()
+        .map(|it| it.bad_rate)
+        .fold(f64::EPSILON, f64::max);
     let bar = |band: &Band| Bar {
         label: measure(band.measure, language),
         length: (band.bad_rate / highest * SIDE).round(),
@@ -60,8 +82,14 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
         subtitle: summary.member.is_some().then(|| text(msg!(member_ranking))),
         tiles: vec![
             (text(msg!(backtest_loans)), summary.loans.to_string()),
-            (text(msg!(backtest_with_evidence)), summary.loans_with_evidence.to_string()),
-            (text(msg!(backtest_bad_rate)), percent(Some(summary.bad_rate))),
+            (
+                text(msg!(backtest_with_evidence)),
+                summary.loans_with_evidence.to_string(),
+            ),
+            (
+                text(msg!(backtest_bad_rate)),
+                percent(Some(summary.bad_rate)),
+            ),
             ("AUC".to_owned(), decimal(summary.policy.auc)),
             ("KS".to_owned(), decimal(summary.policy.ks)),
         ],
@@ -70,7 +98,9 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
         bars_caption: text(msg!(backtest_bars)),
         curves: Plot {
             caption: text(msg!(backtest_curves)),
-            axes: [msg!(backtest_good_hit), msg!(backtest_bad_caught)].map(text).map(Axis::percent),
+            axes: [msg!(backtest_good_hit), msg!(backtest_bad_caught)]
+                .map(text)
+                .map(Axis::percent),
             has_diagonal: true,
             series: rankings
                 .iter()
@@ -79,17 +109,31 @@ pub fn html(summary: &Summary, policies: (&str, Option<&str>), language: Languag
                 .collect(),
         },
         tables,
-        notes: vec![text(msg!(backtest_note_columns)), text(msg!(backtest_note_bias))],
+        notes: vec![
+            text(msg!(backtest_note_columns)),
+            text(msg!(backtest_note_bias)),
+        ],
     };
-    let body =
-        summary.member_report().map_or_else(|| body.to_string(), |it| it.body(language, &body));
+    let body = summary
+        .member_report()
+        .map_or_else(|| body.to_string(), |it| it.body(language, &body));
     interlock_report::page(language, &text(msg!(backtest_title)), &body)
 }
 
 fn curve(name: &str, ranking: &Ranking, colour: &'static str) -> Series {
     let point = |band: &Band| band.good_share_at_or_above.zip(band.bad_share_at_or_above);
-    let points = ranking.by_measure.iter().filter_map(point).chain([(0.0, 0.0)]).collect();
-    Series { label: format!("{name} (AUC {})", decimal(ranking.auc)), colour, points, mean: None }
+    let points = ranking
+        .by_measure
+        .iter()
+        .filter_map(point)
+        .chain([(0.0, 0.0)])
+        .collect();
+    Series {
+        label: format!("{name} (AUC {})", decimal(ranking.auc)),
+        colour,
+        points,
+        mean: None,
+    }
 }
 
 fn bands(name: &str, ranking: &Ranking, language: Language) -> (String, Figures) {
@@ -109,7 +153,11 @@ fn bands(name: &str, ranking: &Ranking, language: Language) -> (String, Figures)
         cells
     };
     (
-        format!("{name} (AUC {}, KS {})", decimal(ranking.auc), decimal(ranking.ks)),
+        format!(
+            "{name} (AUC {}, KS {})",
+            decimal(ranking.auc),
+            decimal(ranking.ks)
+        ),
         Figures {
             titles: titles.map(|it| it.text(language)).into(),
             rows: ranking.by_measure.iter().map(row).collect(),
@@ -138,13 +186,20 @@ fn moves(summary: &Summary, language: Language) -> (String, Figures) {
     });
     (
         msg!(backtest_moves).text(language),
-        Figures { titles: titles.map(|it| it.text(language)).into(), rows: rows.collect() },
+        Figures {
+            titles: titles.map(|it| it.text(language)).into(),
+            rows: rows.collect(),
+        },
     )
 }
 
 fn measure(name: &str, language: Language) -> String {
-    if name == "LISTED" { msg!(backtest_listed) } else { msg!(measure, measure = name) }
-        .text(language)
+    if name == "LISTED" {
+        msg!(backtest_listed)
+    } else {
+        msg!(measure, measure = name)
+    }
+    .text(language)
 }
 
 fn percent(share: Option<f64>) -> String {
@@ -163,10 +218,19 @@ impl Band {
             self.measure.to_owned(),
             self.loans.to_string(),
             percent(Some(self.bad_rate)),
-            self.lift.map_or_else(|| "-".to_owned(), |it| format!("{it:.2}")),
-            format!("{} ({})", self.bad_caught_at_or_above, percent(self.bad_share_at_or_above)),
+            self.lift
+                .map_or_else(|| "-".to_owned(), |it| format!("{it:.2}")),
+            format!(
+                "{} ({})",
+                self.bad_caught_at_or_above,
+                percent(self.bad_share_at_or_above)
+            ),
             self.bad_amount_at_or_above.grouped(),
-            format!("{} ({})", self.good_hit_at_or_above, percent(self.good_share_at_or_above)),
+            format!(
+                "{} ({})",
+                self.good_hit_at_or_above,
+                percent(self.good_share_at_or_above)
+            ),
             self.good_amount_at_or_above.grouped(),
         ];
         // Nobody acts at NONE.

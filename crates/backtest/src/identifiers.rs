@@ -51,8 +51,12 @@ impl Identifiers {
     /// # Errors
     /// When the first one is missing or invalid.
     pub(crate) fn add(&mut self, given: &[(IdType, String)]) -> Result<Box<[Identifier]>, Cause> {
-        let mut read = given.iter().map(|(id_type, it)| normalise(*id_type, it, NEWEST_RULES));
-        let first = read.next().ok_or_else(|| cause!(NoIdentifier, "expected an identifier"))??;
+        let mut read = given
+            .iter()
+            .map(|(id_type, it)| normalise(*id_type, it, NEWEST_RULES));
+        let first = read
+            .next()
+            .ok_or_else(|| cause!(NoIdentifier, "expected an identifier"))??;
         let mut valid: Vec<_> = std::iter::once(first).chain(read.flatten()).collect();
         if valid.len() > 1 && !valid.iter().all(|it| self.placeholders.contains(it)) {
             valid.retain(|it| !self.placeholders.contains(it));
@@ -61,7 +65,11 @@ impl Identifiers {
         valid.dedup();
         let numbered = valid.iter().enumerate().map(|(place, it)| {
             let id_type = it.id_type();
-            let entry = self.numbers.entry(id_type).or_default().entry(it.reveal().into());
+            let entry = self
+                .numbers
+                .entry(id_type)
+                .or_default()
+                .entry(it.reveal().into());
             let number = *entry.or_insert_with(|| {
                 self.is_subject.push(id_type.is_document());
                 self.is_subject.len() - 1
@@ -78,28 +86,44 @@ impl Identifiers {
         let is_used = |id_type| self.subjects_of(id_type).next().is_some();
         let is_distinct =
             |it: IdType| it == IdType::Passport || (it.is_document() && country == Country::CHINA);
-        ID_PREFERENCE.into_iter().filter(|it| is_distinct(*it) || is_used(*it)).collect()
+        ID_PREFERENCE
+            .into_iter()
+            .filter(|it| is_distinct(*it) || is_used(*it))
+            .collect()
     }
 
     pub(crate) fn contains(&self, id: &Normalised) -> bool {
-        self.numbers.get(&id.id_type()).is_some_and(|it| it.contains_key(id.reveal()))
+        self.numbers
+            .get(&id.id_type())
+            .is_some_and(|it| it.contains_key(id.reveal()))
     }
 
     /// The identifiers that can be flagged, in no order. A text of several types has the preferred one.
     pub(crate) fn subjects(&self) -> impl Iterator<Item = (&str, Identifier)> {
-        ID_PREFERENCE.into_iter().enumerate().flat_map(move |(rank, id_type)| {
-            self.subjects_of(id_type).filter(move |(text, _)| {
-                let preferred = ID_PREFERENCE[..rank].iter();
-                let mut alike = preferred.filter_map(|it| self.numbers.get(it)?.get(*text));
-                !alike.any(|number| self.is_subject[*number])
+        ID_PREFERENCE
+            .into_iter()
+            .enumerate()
+            .flat_map(move |(rank, id_type)| {
+                self.subjects_of(id_type).filter(move |(text, _)| {
+                    let preferred = ID_PREFERENCE[..rank].iter();
+                    let mut alike = preferred.filter_map(|it| self.numbers.get(it)?.get(*text));
+                    !alike.any(|number| self.is_subject[*number])
+                })
             })
-        })
     }
 
     fn subjects_of(&self, id_type: IdType) -> impl Iterator<Item = (&str, Identifier)> {
         let all = self.numbers.get(&id_type).into_iter().flatten();
         all.filter(|(_, number)| self.is_subject[**number])
-            .map(move |(text, number)| (&**text, Identifier { number: *number, id_type }))
+            .map(move |(text, number)| {
+                (
+                    &**text,
+                    Identifier {
+                        number: *number,
+                        id_type,
+                    },
+                )
+            })
     }
 
     /// Groups the identifiers that these pairs connect, directly or through others.
@@ -135,7 +159,9 @@ impl IdentifierGroups {
 /// Omits the identifiers' texts.
 impl std::fmt::Debug for Identifiers {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Identifiers").field("count", &self.is_subject.len()).finish_non_exhaustive()
+        f.debug_struct("Identifiers")
+            .field("count", &self.is_subject.len())
+            .finish_non_exhaustive()
     }
 }
 
@@ -146,7 +172,12 @@ mod tests {
     #[test]
     fn a_kenyan_phone_is_not_tried_as_a_travel_permit() {
         let mut listed = Identifiers::default();
-        listed.add(&[(IdType::Phone, "+254700000002".to_owned())]).expect("a valid phone");
-        assert_eq!(listed.subject_types(Country::KENYA), [IdType::Passport, IdType::Phone]);
+        listed
+            .add(&[(IdType::Phone, "+254700000002".to_owned())])
+            .expect("a valid phone");
+        assert_eq!(
+            listed.subject_types(Country::KENYA),
+            [IdType::Passport, IdType::Phone]
+        );
     }
 }

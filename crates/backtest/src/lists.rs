@@ -68,7 +68,9 @@ impl ListsBuilder {
         self.dates.entry(lender).or_default().insert(as_of);
         let numbers = self.loans.entry(lender).or_default();
         for loan in loans {
-            let state = loan.reported(lender, as_of).with_minimum(min_overdue_amount);
+            let state = loan
+                .reported(lender, as_of)
+                .with_minimum(min_overdue_amount);
             let next = numbers.len();
             match self.identifiers.add(&loan.borrower) {
                 Ok(borrower) => self.rows.push(Row {
@@ -91,7 +93,12 @@ impl ListsBuilder {
 
     /// Checks the lists against each other, and groups their loans by borrower.
     pub fn finish(self) -> MonthlyLists {
-        let Self { mut rows, identifiers, dates, .. } = self;
+        let Self {
+            mut rows,
+            identifiers,
+            dates,
+            ..
+        } = self;
         let (mut missing, mut repeated) = (0, 0);
         rows.sort_unstable_by_key(|it| (it.loan, it.lender, it.as_of));
         for (index, it) in rows.iter().enumerate() {
@@ -105,10 +112,20 @@ impl ListsBuilder {
         }
         let moved = remove_moves(&mut rows);
         let groups = identifiers.group(rows.chunk_by(Row::is_same_loan).flat_map(|loan| {
-            loan.iter().flat_map(|it| &it.borrower).map(|it| [loan[0].borrower[0], *it])
+            loan.iter()
+                .flat_map(|it| &it.borrower)
+                .map(|it| [loan[0].borrower[0], *it])
         }));
         rows.sort_by_cached_key(|it| groups.of(it.borrower[0]));
-        MonthlyLists { rows, identifiers, groups, dates, missing, repeated, moved }
+        MonthlyLists {
+            rows,
+            identifiers,
+            groups,
+            dates,
+            missing,
+            repeated,
+            moved,
+        }
     }
 }
 
@@ -119,8 +136,11 @@ fn remove_moves(sorted: &mut Vec<Row>) -> Vec<(MemberId, Time, u64)> {
         if loan.replace((row.lender, row.loan)) != loan {
             known.clear();
         }
-        let (same, new): (Vec<Identifier>, Vec<_>) =
-            row.borrower.iter().filter(|it| it.is_document()).partition(|it| known.contains(*it));
+        let (same, new): (Vec<Identifier>, Vec<_>) = row
+            .borrower
+            .iter()
+            .filter(|it| it.is_document())
+            .partition(|it| known.contains(*it));
         if same.is_empty() && !new.is_empty() && !known.is_empty() {
             if !row.may_move {
                 moved.push((row.lender, row.as_of, row.line));
@@ -151,10 +171,16 @@ impl MonthlyLists {
     /// Whether another lender has a list at least a month before this one's first, or after its last.
     pub(crate) fn are_shorter_for(&self, lender: MemberId) -> bool {
         const SHORTEST_MONTH: Span = Span::from_days(28);
-        let own = self.dates.get(&lender).and_then(|it| it.first().zip(it.last()));
+        let own = self
+            .dates
+            .get(&lender)
+            .and_then(|it| it.first().zip(it.last()));
         own.is_some_and(|(first, last)| {
             let (before, after) = (first.minus(SHORTEST_MONTH), last.plus(SHORTEST_MONTH));
-            self.dates.values().flatten().any(|it| *it <= before || after <= *it)
+            self.dates
+                .values()
+                .flatten()
+                .any(|it| *it <= before || after <= *it)
         })
     }
 
@@ -188,7 +214,9 @@ mod tests {
             let map = Map::parse("map", &text).expect("a map");
             let mut lists = ListsBuilder::default();
             for (month, person) in [(1, 1), (2, 2), (3, 1)] {
-                let as_of = format!("2026-0{month}-01T00:00:00Z").parse().expect("a time");
+                let as_of = format!("2026-0{month}-01T00:00:00Z")
+                    .parse()
+                    .expect("a time");
                 let options = Options {
                     as_of,
                     applied_measure: None,
@@ -201,7 +229,12 @@ mod tests {
                 let text = format!("No,Pass,Days\nA,USA 91023924{person},0\n");
                 let list = LoanList::read(Source::bytes("f", text.into()), &map, options, &|_| ());
                 let (list, lender) = (list.expect("a list"), "acme".parse().expect("a member"));
-                lists.add((lender, as_of), list.states(), None, &mut Mistakes::new("f"));
+                lists.add(
+                    (lender, as_of),
+                    list.states(),
+                    None,
+                    &mut Mistakes::new("f"),
+                );
             }
             let lines: Vec<_> = lists.finish().moved.iter().map(|it| it.2).collect();
             assert_eq!(lines, moved);

@@ -18,12 +18,26 @@ const OUTCOME: usize = 3;
 const COLUMNS: [Column; 4] = [
     Column {
         name: "subject",
-        titles: &["idnumber", "身份证号", "身份证号码", "证件号码", "borrower", "借款人"],
+        titles: &[
+            "idnumber",
+            "身份证号",
+            "身份证号码",
+            "证件号码",
+            "borrower",
+            "借款人",
+        ],
         is_required: true,
     },
     Column {
         name: "applied_at",
-        titles: &["applicationdate", "申请日期", "申请时间", "进件日期", "date", "日期"],
+        titles: &[
+            "applicationdate",
+            "申请日期",
+            "申请时间",
+            "进件日期",
+            "date",
+            "日期",
+        ],
         is_required: true,
     },
     Column {
@@ -32,7 +46,9 @@ const COLUMNS: [Column; 4] = [
         is_required: true,
     },
     Column {
-        name: "outcome", titles: &["result", "表现", "结果", "好坏"], is_required: true
+        name: "outcome",
+        titles: &["result", "表现", "结果", "好坏"],
+        is_required: true,
     },
 ];
 
@@ -86,7 +102,10 @@ impl Loans {
         if summary.data == 0 {
             mistakes.add(1, "expected loans below the header, got none");
         }
-        mistakes.or(Self { all, warnings: summary.gaps.into_iter().map(String::from).collect() })
+        mistakes.or(Self {
+            all,
+            warnings: summary.gaps.into_iter().map(String::from).collect(),
+        })
     }
 
     /// Spells subjects as the lists do.
@@ -99,11 +118,14 @@ impl Loans {
         lists: &MonthlyLists,
         country: Country,
     ) -> Result<(), FileErrors> {
-        let (id_types, mut mistakes) =
-            (lists.identifiers.subject_types(country), Mistakes::new(file));
+        let (id_types, mut mistakes) = (
+            lists.identifiers.subject_types(country),
+            Mistakes::new(file),
+        );
         for loan in &mut self.all {
-            let mut readings =
-                id_types.iter().filter_map(|it| read_subject(&loan.subject, *it, country));
+            let mut readings = id_types
+                .iter()
+                .filter_map(|it| read_subject(&loan.subject, *it, country));
             let reading = if country == Country::CHINA {
                 readings.next()
             } else {
@@ -137,7 +159,9 @@ impl Loan {
         if !BAD.iter().chain(&GOOD).any(|it| *it == outcome) {
             return Err(format!("outcome: expected good or bad, got {outcome:?}"));
         }
-        let subject = row.value(SUBJECT)?.ok_or("subject: expected a borrower, got none")?;
+        let subject = row
+            .value(SUBJECT)?
+            .ok_or("subject: expected a borrower, got none")?;
         if is_masked(&subject) {
             return Err("subject: it is masked, so it would match no evidence".to_owned());
         }
@@ -167,7 +191,9 @@ mod tests {
             (Country::KENYA, "9900002.0", "KEN 09900002"),
         ] {
             assert_eq!(
-                read_subject(text, IdType::IdNumber, country).expect(text).reveal(),
+                read_subject(text, IdType::IdNumber, country)
+                    .expect(text)
+                    .reveal(),
                 expected
             );
         }

@@ -24,7 +24,12 @@ pub struct MemberGain {
 impl Summary {
     /// Acting alone beside sharing, if the back-test was for a member.
     pub fn member_report(&self) -> Option<Report> {
-        let MemberGain { name, lenders, has_shorter_lists, gain } = self.member.as_ref()?;
+        let MemberGain {
+            name,
+            lenders,
+            has_shorter_lists,
+            gain,
+        } = self.member.as_ref()?;
         let mut assumptions = vec![
             msg!(gain_note_refused),
             msg!(member_note_loans),
@@ -34,7 +39,11 @@ impl Summary {
             msg!(member_note_other_sources),
             msg!(gain_note_per_loan),
         ];
-        assumptions.extend(self.compare.is_some().then(|| msg!(member_note_first_policy)));
+        assumptions.extend(
+            self.compare
+                .is_some()
+                .then(|| msg!(member_note_first_policy)),
+        );
         let warnings = [
             (*lenders == 1).then(|| msg!(member_no_others)),
             has_shorter_lists.then(|| msg!(member_shorter_lists)),

@@ -25,7 +25,9 @@ impl Money {
             return None;
         }
         let thousandths: u64 = format!("{decimals:0<3.3}").parse().ok()?;
-        let cents = whole_number(whole)?.checked_mul(100)?.checked_add((thousandths + 5) / 10)?;
+        let cents = whole_number(whole)?
+            .checked_mul(100)?
+            .checked_add((thousandths + 5) / 10)?;
         (cents <= MAX_CENTS).then_some(Self(cents.into()))
     }
 
@@ -51,7 +53,10 @@ impl fmt::Display for Money {
 }
 
 impl Serialize for Money {
-    #[expect(clippy::cast_precision_loss, reason = "JSON numbers with a fraction are doubles")]
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "JSON numbers with a fraction are doubles"
+    )]
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         match u64::try_from(self.0 / 100) {
             Ok(whole) if self.0.is_multiple_of(100) => to.serialize_u64(whole),
@@ -74,7 +79,15 @@ mod tests {
         ] {
             assert_eq!(Money::parse(text), Some(Money(cents)), "{text}");
         }
-        for text in ["", "-5", "1.234", "1.234,50", "12,5", "2万", "99999999999999999"] {
+        for text in [
+            "",
+            "-5",
+            "1.234",
+            "1.234,50",
+            "12,5",
+            "2万",
+            "99999999999999999",
+        ] {
             assert_eq!(Money::parse(text), None, "{text}");
         }
         assert_eq!(Money(123_456_750).grouped(), "1,234,568");

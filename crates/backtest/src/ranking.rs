@@ -76,7 +76,10 @@ impl Ranking {
     /// `classes` go from the mildest to the most severe.
     pub(crate) fn of(classes: &[(&'static str, Tally)]) -> Self {
         let sum = |count: fn(&Tally) -> u64| {
-            classes.iter().map(|(_, it)| u128::from(count(it))).sum::<u128>()
+            classes
+                .iter()
+                .map(|(_, it)| u128::from(count(it)))
+                .sum::<u128>()
         };
         let (bad, good) = (sum(|it| it.bad), sum(|it| it.good));
         let (mut above, mut by_measure) = (Tally::default(), Vec::new());
@@ -93,7 +96,10 @@ impl Ranking {
                 loans: it.loans(),
                 bad: it.bad,
                 bad_rate: ratio(it.bad.into(), it.loans().into()).unwrap_or_default(),
-                lift: ratio(u128::from(it.bad) * (bad + good), u128::from(it.loans()) * bad),
+                lift: ratio(
+                    u128::from(it.bad) * (bad + good),
+                    u128::from(it.loans()) * bad,
+                ),
                 bad_amount: it.bad_amount,
                 good_amount: it.good_amount,
                 bad_caught_at_or_above: above.bad,
@@ -105,7 +111,11 @@ impl Ranking {
             });
         }
         by_measure.reverse();
-        Self { by_measure, auc: ratio(ordered, 2 * bad * good), ks: ratio(gap, bad * good) }
+        Self {
+            by_measure,
+            auc: ratio(ordered, 2 * bad * good),
+            ks: ratio(gap, bad * good),
+        }
     }
 }
 

@@ -43,7 +43,11 @@ pub(crate) struct ReplayedChunk<'a> {
 
 /// Divides the wanted subjects into chunks.
 pub(crate) fn chunks(lists: &MonthlyLists, is_wanted: impl Fn(&str) -> bool) -> Vec<Chunk<'_>> {
-    let mut subjects: Vec<_> = lists.identifiers.subjects().filter(|it| is_wanted(it.0)).collect();
+    let mut subjects: Vec<_> = lists
+        .identifiers
+        .subjects()
+        .filter(|it| is_wanted(it.0))
+        .collect();
     subjects.sort_unstable_by_key(|(_, it)| (lists.groups.of(*it), *it));
     let (mut chunks, mut chunk, mut rows) = (Vec::new(), Chunk::default(), 0);
     for group in subjects.chunk_by(|a, b| lists.groups.of(a.1) == lists.groups.of(b.1)) {
@@ -71,9 +75,16 @@ impl<'a> Chunk<'a> {
         warnings: &mut ListWarnings,
     ) -> Result<ReplayedChunk<'a>, ReplayError> {
         let mut lists = BTreeMap::<(MemberId, Time), Vec<&'a [Row]>>::new();
-        for loan in self.loans.iter().filter(|it| context.members.contains(&it[0].lender)) {
+        for loan in self
+            .loans
+            .iter()
+            .filter(|it| context.members.contains(&it[0].lender))
+        {
             for (index, row) in loan.iter().enumerate() {
-                lists.entry((row.lender, row.as_of)).or_default().push(&loan[index..]);
+                lists
+                    .entry((row.lender, row.as_of))
+                    .or_default()
+                    .push(&loan[index..]);
             }
         }
         let mut engine = LoanReplay::new(context.members, context.policies);
@@ -85,7 +96,9 @@ impl<'a> Chunk<'a> {
             for (outcome, rows) in engine.report(lender, as_of, reports)?.into_iter().zip(list) {
                 warnings.refused += u64::from(outcome.result == LoanResult::Refused);
                 if outcome.caveat == Some(LoanCaveat::SoldToOutsider) {
-                    warnings.outside_buyers.extend(rows[0].buyer.as_deref().map(str::to_owned));
+                    warnings
+                        .outside_buyers
+                        .extend(rows[0].buyer.as_deref().map(str::to_owned));
                 }
                 sources.extend(outcome.ids.into_iter().map(|id| (id, rows)));
             }
@@ -149,7 +162,9 @@ mod tests {
     fn rows_that_the_engine_refuses_are_counted_for_the_warning() {
         let lender: MemberId = "acme".parse().expect("a member");
         let document = (IdType::IdNumber, "11010519491231002X".to_owned());
-        let borrower = Identifiers::default().add(&[document]).expect("a valid number");
+        let borrower = Identifiers::default()
+            .add(&[document])
+            .expect("a valid number");
         let conflicting = [5, 95].map(|days_overdue| Row {
             lender,
             loan: 0,
@@ -170,8 +185,13 @@ mod tests {
             view: Perspective::Consortium,
         };
         let mut warnings = ListWarnings::default();
-        let chunk = Chunk { subjects: Vec::new(), loans: vec![conflicting.as_slice()] };
-        chunk.replay(&context, &mut warnings).expect("the rows are replayed");
+        let chunk = Chunk {
+            subjects: Vec::new(),
+            loans: vec![conflicting.as_slice()],
+        };
+        chunk
+            .replay(&context, &mut warnings)
+            .expect("the rows are replayed");
         assert_eq!(warnings.refused, 1);
     }
 }

@@ -35,8 +35,9 @@ impl<W: io::Write> Writer<W> {
     ) -> io::Result<Self> {
         // Excel needs the byte-order mark to recognise UTF-8.
         out.write_all("\u{feff}".as_bytes())?;
-        let mut titles =
-            ["subject", "applied_at", "amount", "outcome", "measure"].map(str::to_owned).to_vec();
+        let mut titles = ["subject", "applied_at", "amount", "outcome", "measure"]
+            .map(str::to_owned)
+            .to_vec();
         titles.extend(has_comparison.then(|| "compare_measure".to_owned()));
         visit(example, |name, window, _| {
             titles.push(window.map_or_else(
@@ -45,10 +46,15 @@ impl<W: io::Write> Writer<W> {
             ));
         });
         // Only the subject is text, and `write` quotes it.
-        let mut csv =
-            csv::WriterBuilder::new().quote_style(csv::QuoteStyle::Never).from_writer(out);
+        let mut csv = csv::WriterBuilder::new()
+            .quote_style(csv::QuoteStyle::Never)
+            .from_writer(out);
         csv.write_record(titles)?;
-        Ok(Self { csv, has_comparison, format })
+        Ok(Self {
+            csv,
+            has_comparison,
+            format,
+        })
     }
 
     /// `cells` are from [`cells`].
@@ -71,9 +77,12 @@ impl<W: io::Write> Writer<W> {
             score.measure.name(),
         ];
         let compared = self.has_comparison.then(|| score.compared.name());
-        Ok(self
-            .csv
-            .write_record(first.into_iter().chain(compared).chain(cells.split_terminator(',')))?)
+        Ok(self.csv.write_record(
+            first
+                .into_iter()
+                .chain(compared)
+                .chain(cells.split_terminator(',')),
+        )?)
     }
 
     pub(crate) fn finish(mut self) -> io::Result<()> {
@@ -95,7 +104,11 @@ pub(crate) fn cells(attributes: &Attributes) -> String {
 fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Option<u64>)) {
     let severity = |it: Option<Severity>| it.map_or(0, |it| u32::from(it.number()));
     column("risk_points", None, Some(it.risk_points));
-    column("days_since_overdue", None, it.days_since_overdue.map(u64::from));
+    column(
+        "days_since_overdue",
+        None,
+        it.days_since_overdue.map(u64::from),
+    );
     let mut count = |name, window, value: u32| column(name, window, Some(value.into()));
     count("overdue_lenders", None, it.overdue_lenders);
     count("worst_severity", None, severity(it.worst_severity));
@@ -121,7 +134,11 @@ fn visit(it: &Attributes, mut column: impl FnMut(&str, Option<(u32, char)>, Opti
     }
     // New columns go last, because programs may read the others by position.
     for overdue in &it.overdue {
-        count("calendar_months", Some((overdue.months, 'm')), overdue.calendar_months);
+        count(
+            "calendar_months",
+            Some((overdue.months, 'm')),
+            overdue.calendar_months,
+        );
     }
     count("repaid_lenders", None, it.repaid_lenders);
 }

@@ -110,8 +110,11 @@ impl<'a> Backtest<'a> {
         policy: &'a Schedule,
         compared: Option<&'a Schedule>,
     ) -> Self {
-        let setting =
-            |policies| EvaluationContext { policies, members, view: Perspective::Consortium };
+        let setting = |policies| EvaluationContext {
+            policies,
+            members,
+            view: Perspective::Consortium,
+        };
         let mut by_subject: Vec<usize> = (0..loans.all.len()).collect();
         by_subject.sort_unstable_by(|a, b| {
             cmp_ignoring_case(&loans.all[*a].subject, &loans.all[*b].subject)
@@ -159,8 +162,13 @@ impl<'a> Backtest<'a> {
         self.has_shorter_lists = self.member.is_some_and(|it| lists.are_shorter_for(it));
         // The member's lists are replayed apart, because alone it keeps its flag on a loan that it has sold.
         let members: BTreeSet<_> = self.member.into_iter().collect();
-        let alone = self.member.map(|_| EvaluationContext { members: &members, ..self.policy });
-        for chunk in chunks(lists, |subject| self.loans_like(&clean(subject)).next().is_some()) {
+        let alone = self.member.map(|_| EvaluationContext {
+            members: &members,
+            ..self.policy
+        });
+        for chunk in chunks(lists, |subject| {
+            self.loans_like(&clean(subject)).next().is_some()
+        }) {
             let first = chunk.replay(&self.policy, &mut warnings)?;
             // Policies grade arrears differently, so each has its own evidence.
             let replay = |context: &EvaluationContext<'_>| {
@@ -197,8 +205,9 @@ impl<'a> Backtest<'a> {
     ) {
         // The table's cells have been cleaned in the same way.
         let subject = clean(subject);
-        let (indices, others): (Vec<_>, Vec<_>) =
-            self.loans_like(&subject).partition(|it| *self.loans.all[*it].subject == *subject);
+        let (indices, others): (Vec<_>, Vec<_>) = self
+            .loans_like(&subject)
+            .partition(|it| *self.loans.all[*it].subject == *subject);
         for index in others {
             let listing = &mut self.scores[index].listing;
             *listing = Listing::OtherCase.max(*listing);
@@ -207,10 +216,16 @@ impl<'a> Backtest<'a> {
             return;
         }
         let first = timeline(&self.policy, evidence);
-        let second =
-            self.compared.as_ref().map(|it| timeline(it, for_compared)).unwrap_or_default();
+        let second = self
+            .compared
+            .as_ref()
+            .map(|it| timeline(it, for_compared))
+            .unwrap_or_default();
         let of_member = self.member.map(|member| {
-            let context = EvaluationContext { view: Perspective::Member(member), ..self.policy };
+            let context = EvaluationContext {
+                view: Perspective::Member(member),
+                ..self.policy
+            };
             [own, evidence].map(|it| timeline(&context, it))
         });
         let of_member = of_member.unwrap_or_default();
@@ -238,7 +253,9 @@ impl<'a> Backtest<'a> {
     /// # Errors
     /// Those of `out`.
     pub fn write_rows(&self, out: impl io::Write, format: SubjectFormat) -> io::Result<()> {
-        let Some((coverage, cells)) = &self.attributes else { return Ok(()) };
+        let Some((coverage, cells)) = &self.attributes else {
+            return Ok(());
+        };
         let of_nobody = |at| attributes(&self.policy, &[], *coverage, at);
         let mut writer =
             rows::Writer::new(out, &of_nobody(Time::MIN), self.compared.is_some(), format)?;
@@ -254,13 +271,19 @@ impl<'a> Backtest<'a> {
 
     /// How many loans have no evidence, although a subject differs from theirs only in letter case.
     pub fn near_misses(&self) -> usize {
-        self.scores.iter().filter(|it| it.listing == Listing::OtherCase).count()
+        self.scores
+            .iter()
+            .filter(|it| it.listing == Listing::OtherCase)
+            .count()
     }
 
     /// The result so far.
     pub fn summary(&self) -> Summary {
         let by_measure = |measure: fn(&Score) -> Measure| {
-            let tallies = self.tally(measure).into_iter().map(|(measure, it)| (measure.name(), it));
+            let tallies = self
+                .tally(measure)
+                .into_iter()
+                .map(|(measure, it)| (measure.name(), it));
             Ranking::of(&tallies.collect::<Vec<_>>())
         };
         let blacklist = |from: Listing| {
@@ -284,7 +307,10 @@ impl<'a> Backtest<'a> {
             policy: by_measure(|it| it.measure),
             blacklist_ever_flagged: blacklist(Listing::Repaid),
             blacklist_uncured_flag: blacklist(Listing::Flagged),
-            compare: self.compared.is_some().then(|| by_measure(|it| it.compared)),
+            compare: self
+                .compared
+                .is_some()
+                .then(|| by_measure(|it| it.compared)),
             moves: moves
                 .map(|((from, to), it)| Move {
                     from,
@@ -303,7 +329,10 @@ impl<'a> Backtest<'a> {
         let mut gain = LoanGain::default();
         for ([alone, sharing], loans) in self.tally(|it| it.member) {
             gain.add(
-                ComparedMeasures { alone: alone.into(), sharing: sharing.into() },
+                ComparedMeasures {
+                    alone: alone.into(),
+                    sharing: sharing.into(),
+                },
                 loans.bad,
                 loans.good,
             );
@@ -319,14 +348,19 @@ impl<'a> Backtest<'a> {
     fn tally<K: Ord>(&self, class: impl Fn(&Score) -> K) -> BTreeMap<K, Tally> {
         let mut tallies = BTreeMap::<K, Tally>::new();
         for (loan, score) in self.loans.all.iter().zip(&self.scores) {
-            tallies.entry(class(score)).or_default().add(loan.is_bad, loan.amount);
+            tallies
+                .entry(class(score))
+                .or_default()
+                .add(loan.is_bad, loan.amount);
         }
         tallies
     }
 }
 
 fn cmp_ignoring_case(a: &str, b: &str) -> Ordering {
-    a.bytes().map(|it| it.to_ascii_lowercase()).cmp(b.bytes().map(|it| it.to_ascii_lowercase()))
+    a.bytes()
+        .map(|it| it.to_ascii_lowercase())
+        .cmp(b.bytes().map(|it| it.to_ascii_lowercase()))
 }
 
 /// A blacklist knows no policy: no ageing, trust, disputes or breaker.
@@ -352,5 +386,9 @@ fn listing(evidence: &Evidence, flag: &Flag, over_at: Option<Time>, at: Time) ->
             && it.position >= flag.position
             && has_come(it.withdrawn_at)
     });
-    if has_come(over_at) || is_repaid || is_withdrawn { Listing::Repaid } else { Listing::Flagged }
+    if has_come(over_at) || is_repaid || is_withdrawn {
+        Listing::Repaid
+    } else {
+        Listing::Flagged
+    }
 }

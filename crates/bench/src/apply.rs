@@ -28,11 +28,16 @@ impl Apply {
             let [checks, flags] = schedule.compare([checks, flags]).await?;
             if callers == 1 {
                 let flag = flags.latency("  floor: flag");
-                rows.extend([checks.latency("application, one caller").beside(&flag), flag]);
+                rows.extend([
+                    checks.latency("application, one caller").beside(&flag),
+                    flag,
+                ]);
             } else {
                 let flags = flags.rate("  floor: flags", "flags/s");
                 let rate = checks.rate(format!("applications, {callers} callers"), "checks/s");
-                let rate = rate.beside(&flags).aim(if callers == 256 { ">= 0.9" } else { "" });
+                let rate = rate
+                    .beside(&flags)
+                    .aim(if callers == 256 { ">= 0.9" } else { "" });
                 rows.extend([rate, checks.latency("  until answered"), flags]);
             }
         }

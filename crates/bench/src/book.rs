@@ -55,7 +55,11 @@ enum Part {
 impl Book {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut rows = Vec::new();
-        for part in if self.parts.is_empty() { Part::value_variants() } else { &self.parts } {
+        for part in if self.parts.is_empty() {
+            Part::value_variants()
+        } else {
+            &self.parts
+        } {
             rows.extend(match part {
                 Part::Release => self.beside_release(schedule).await?,
                 Part::Age => self.aged(schedule).await?,
@@ -82,8 +86,17 @@ impl Book {
     }
 
     async fn lender(&self, name: &str, loans: Loans, setup: Setup<'_>) -> anyhow::Result<Lender> {
-        let Site { interlock, directory } = &self.site;
-        Box::pin(Lender::start(interlock, &directory.join(name), loans, setup)).await
+        let Site {
+            interlock,
+            directory,
+        } = &self.site;
+        Box::pin(Lender::start(
+            interlock,
+            &directory.join(name),
+            loans,
+            setup,
+        ))
+        .await
     }
 
     /// Overdue loans on this program and on the reference.
@@ -91,22 +104,33 @@ impl Book {
         let reference = self.reference.as_ref();
         let reference =
             reference.context("the part release needs --reference or INTERLOCK_RELEASED")?;
-        let (loans, nights) =
-            (Loans::overdue(self.subjects.unwrap_or(10)), self.nights.unwrap_or(365));
-        let (directory, measured) =
-            (self.site.directory.join("other"), nights.min(RENEW_EVERY_DAYS));
+        let (loans, nights) = (
+            Loans::overdue(self.subjects.unwrap_or(10)),
+            self.nights.unwrap_or(365),
+        );
+        let (directory, measured) = (
+            self.site.directory.join("other"),
+            nights.min(RENEW_EVERY_DAYS),
+        );
         let this = self.lender("this", loans, Setup::Feeds).await?;
         let other = Lender::start(reference, &directory, loans, Setup::Minimal).await?;
         this.age(nights - measured).await?;
         other.age(nights - measured).await?;
-        let times = schedule.with_rounds(measured).compare([this.nights(), other.nights()]).await?;
+        let times = schedule
+            .with_rounds(measured)
+            .compare([this.nights(), other.nights()])
+            .await?;
         let [rate, other_rate] = times.map(|it| 1e3 / it.millis("", "ms").mean());
         let rate = Row::of(
             format!("overdue loans after {nights} nights, to the other program"),
             rate,
             "loans/s",
         );
-        let flags = Row::of("flags signed, to the other program", this.flags() as f64, "flags");
+        let flags = Row::of(
+            "flags signed, to the other program",
+            this.flags() as f64,
+            "flags",
+        );
         Ok(vec![
             rate.over(other_rate).aim(">= 20"),
             flags.over(other.flags() as f64).aim("<= 0.125"),
@@ -115,13 +139,18 @@ impl Book {
 
     /// The last month of an old book, in turns with the first month of a new one.
     async fn aged(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let (loans, nights) =
-            (Loans::mixed(self.subjects.unwrap_or(2_000)), self.nights.unwrap_or(730));
+        let (loans, nights) = (
+            Loans::mixed(self.subjects.unwrap_or(2_000)),
+            self.nights.unwrap_or(730),
+        );
         let old = self.lender("old", loans, Setup::Feeds).await?;
         let measured = nights.min(MONTH);
         old.age(nights - measured).await?;
         let new = self.lender("new", loans, Setup::Feeds).await?;
-        let months = schedule.with_rounds(measured).compare([old.nights(), new.nights()]).await?;
+        let months = schedule
+            .with_rounds(measured)
+            .compare([old.nights(), new.nights()])
+            .await?;
         let [last, first] = months.map(|it| it.cpu_per_turn("").mean());
         let name = format!("a night after {nights} nights, to the first month");
         Ok(vec![Row::of(name, last, "CPU ms").over(first).aim("<= 2")])
@@ -135,13 +164,18 @@ impl Book {
         let loans = Loans::mixed(self.subjects.unwrap_or(20_000));
         let nights = self.nights.unwrap_or(MONTH);
         // A server has one log for all of its databases.
-        let servers =
-            [self.database("shared")?, self.database("unshared")?, self.database("reference")?];
+        let servers = [
+            self.database("shared")?,
+            self.database("unshared")?,
+            self.database("reference")?,
+        ];
         let [shared, unshared, other] = servers.each_ref().map(|it| it.create("counter"));
         let directory = self.site.directory.join("reference");
         let lenders = [
-            self.lender("shared", loans, Setup::Sharing(&shared?)).await?,
-            self.lender("unshared", loans, Setup::Counter(&unshared?)).await?,
+            self.lender("shared", loans, Setup::Sharing(&shared?))
+                .await?,
+            self.lender("unshared", loans, Setup::Counter(&unshared?))
+                .await?,
             Lender::start(reference, &directory, loans, Setup::Sharing(&other?)).await?,
         ];
         let mut cpu_micros: [Vec<f64>; 3] = Default::default();
@@ -175,17 +209,30 @@ impl Book {
         schedule: Schedule,
     ) -> anyhow::Result<Vec<Row>> {
         let count = self.subjects.unwrap_or(1_000_000);
-        let large = self.lender(&format!("{name}-large"), Loans::mixed(count), large).await?;
-        let small = self.lender(&format!("{name}-small"), Loans::mixed(count / 10), small).await?;
+        let large = self
+            .lender(&format!("{name}-large"), Loans::mixed(count), large)
+            .await?;
+        let small = self
+            .lender(&format!("{name}-small"), Loans::mixed(count / 10), small)
+            .await?;
         let table = Table::start(&self.site.directory.canonicalize()?.join(name)).await?;
-        let cases =
-            [large.nights(), large.idle(), table.nights(Loans::mixed(count)), small.nights()];
-        let [nights, idle, upserts, tenth] =
-            schedule.with_rounds(self.nights.unwrap_or(3)).compare(cases).await?;
+        let cases = [
+            large.nights(),
+            large.idle(),
+            table.nights(Loans::mixed(count)),
+            small.nights(),
+        ];
+        let [nights, idle, upserts, tenth] = schedule
+            .with_rounds(self.nights.unwrap_or(3))
+            .compare(cases)
+            .await?;
         let upserts = upserts.rate("  floor: PostgreSQL", "loans/s");
         let cpu = nights.cpu_per_turn("a night, to a tenth of the book");
-        let memory =
-            Row::of("peak memory, to a tenth of the book", large.peak_memory_mib()?, "MiB");
+        let memory = Row::of(
+            "peak memory, to a tenth of the book",
+            large.peak_memory_mib()?,
+            "MiB",
+        );
         Ok(vec![
             nights
                 .rate(format!("{count} unshared loans, {name}"), "loans/s")

@@ -53,7 +53,9 @@ impl Borrower {
             *place = b'0' + (digits % 10) as u8;
             digits /= 10;
         }
-        let sum = text[..17].iter().fold(0, |sum, digit| (sum + digit - b'0') * 2 % 11);
+        let sum = text[..17]
+            .iter()
+            .fold(0, |sum, digit| (sum + digit - b'0') * 2 % 11);
         text[17] = b"10X98765432"[usize::from(sum)];
         String::from_utf8(text).expect("digits are ASCII")
     }
@@ -64,8 +66,13 @@ impl Borrower {
 
     pub(crate) fn subject(self) -> v1::Subject {
         let id_type = v1::IdType::IdNumber.into();
-        let identifier = v1::RawIdentifier { id_type, value: self.id_number() };
-        v1::Subject { by: Some(By::Identifier(identifier)) }
+        let identifier = v1::RawIdentifier {
+            id_type,
+            value: self.id_number(),
+        };
+        v1::Subject {
+            by: Some(By::Identifier(identifier)),
+        }
     }
 
     /// A flag for a loan that is two months overdue. It triggers [`MEASURE`].
@@ -88,7 +95,10 @@ impl Borrower {
 
 /// Fails unless a server's answer for a borrower is right.
 pub(crate) fn check_answer(expected: bool, flagged: bool) -> anyhow::Result<()> {
-    ensure!(flagged == expected, "wrong answer: expected flagged = {expected}, got {flagged}");
+    ensure!(
+        flagged == expected,
+        "wrong answer: expected flagged = {expected}, got {flagged}"
+    );
     Ok(())
 }
 
@@ -106,11 +116,18 @@ impl Applicants {
         // A seed of its own, so that no caller finds another's borrowers in a cache.
         static SEED: AtomicU64 = AtomicU64::new(1);
         let dice = Dice::new(SEED.fetch_add(1, Ordering::Relaxed));
-        Self { flagged, flagged_permille: FLAGGED_PERMILLE, dice }
+        Self {
+            flagged,
+            flagged_permille: FLAGGED_PERMILLE,
+            dice,
+        }
     }
 
     pub(crate) fn all_flagged(flagged: u64) -> Self {
-        Self { flagged_permille: 1_000, ..Self::mixed(flagged) }
+        Self {
+            flagged_permille: 1_000,
+            ..Self::mixed(flagged)
+        }
     }
 
     pub(crate) fn pick(&mut self) -> Borrower {
@@ -132,10 +149,20 @@ mod tests {
 
     #[test]
     fn identity_numbers_are_valid_and_distinct() {
-        assert!([2, 3, 5, 7].iter().all(|prime| !SHUFFLE.is_multiple_of(*prime)));
-        let borrowers = (0..2_000).chain(UNFLAGGED.take(2_000)).chain(Borrower::fresh(2_000));
+        assert!(
+            [2, 3, 5, 7]
+                .iter()
+                .all(|prime| !SHUFFLE.is_multiple_of(*prime))
+        );
+        let borrowers = (0..2_000)
+            .chain(UNFLAGGED.take(2_000))
+            .chain(Borrower::fresh(2_000));
         let numbers: BTreeSet<String> = borrowers.map(|it| Borrower(it).id_number()).collect();
         assert_eq!(numbers.len(), 6_000);
-        assert!(numbers.iter().all(|number| normalise(IdType::IdNumber, number, 3).is_ok()));
+        assert!(
+            numbers
+                .iter()
+                .all(|number| normalise(IdType::IdNumber, number, 3).is_ok())
+        );
     }
 }

@@ -83,7 +83,11 @@ impl Cluster {
         let mut rows = Vec::new();
         for (departure, name, aim) in [
             (Departure::Kill, "pause of writes, leader killed", "5000 ms"),
-            (Departure::Freeze, "pause of writes, leader frozen", "5000 ms"),
+            (
+                Departure::Freeze,
+                "pause of writes, leader frozen",
+                "5000 ms",
+            ),
             (Departure::Stop, "pause of writes, planned stop", "1000 ms"),
         ] {
             let mut pauses = Vec::new();
@@ -126,16 +130,27 @@ impl Cluster {
             ("look-ups while flags arrive, standby", standby, ""),
         ];
         let mut rows = Vec::new();
-        for (nodes, flags_arrive, deferral) in
-            [(&lookups[..], false, Duration::ZERO), (&busy[..], true, NOTICE_DELAY)]
-        {
-            let load = Load { callers: 16, caller: lookup, flags_arrive, deferral };
+        for (nodes, flags_arrive, deferral) in [
+            (&lookups[..], false, Duration::ZERO),
+            (&busy[..], true, NOTICE_DELAY),
+        ] {
+            let load = Load {
+                callers: 16,
+                caller: lookup,
+                flags_arrive,
+                deferral,
+            };
             rows.extend(load.compare(schedule, &deployment, nodes).await?);
             let degraded = DEGRADED.swap(0, Ordering::Relaxed) as f64;
             rows.push(Row::of("  answered as degraded", degraded, "calls"));
         }
         let flag = |channel| Flags::new(channel, 1);
-        let load = Load { callers: 256, caller: flag, flags_arrive: false, deferral: NOTICE_DELAY };
+        let load = Load {
+            callers: 256,
+            caller: flag,
+            flags_arrive: false,
+            deferral: NOTICE_DELAY,
+        };
         rows.extend(load.compare(schedule, &deployment, &flags).await?);
         Ok(rows)
     }
@@ -166,7 +181,9 @@ impl<C: Caller> Load<C> {
             let case = Case::new(async move |budget| {
                 let calls = drive(&mut callers, budget);
                 let mut turn = if self.flags_arrive {
-                    Flags::during(node.url(), (1, ARRIVING_FLAGS), calls).await?.0
+                    Flags::during(node.url(), (1, ARRIVING_FLAGS), calls)
+                        .await?
+                        .0
                 } else {
                     calls.await?
                 };
@@ -176,7 +193,10 @@ impl<C: Caller> Load<C> {
                 turn.took += ended.elapsed();
                 Ok(turn)
             });
-            cases.push(case.served_by(Processes::one(process_id(node)?)).deferring(self.deferral));
+            cases.push(
+                case.served_by(Processes::one(process_id(node)?))
+                    .deferring(self.deferral),
+            );
         }
         let measured = schedule.compare_all(cases).await?;
         let floor = measured[0].rate("", "calls/s");
@@ -193,9 +213,16 @@ struct Lookups(PlatformClient<Channel>, Applicants);
 impl Caller for Lookups {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let borrower = self.1.pick();
-        let request = LookupRequest { subjects: vec![borrower.subject()], ..Default::default() };
+        let request = LookupRequest {
+            subjects: vec![borrower.subject()],
+            ..Default::default()
+        };
         let answer = self.0.lookup(request).await?.into_inner();
-        if !answer.freshness.and_then(|it| it.readiness).is_some_and(|it| it.ready) {
+        if !answer
+            .freshness
+            .and_then(|it| it.readiness)
+            .is_some_and(|it| it.ready)
+        {
             DEGRADED.fetch_add(1, Ordering::Relaxed);
         }
         check_answer(
@@ -225,8 +252,11 @@ async fn pause_after(deployment: &Deployment, departure: Departure) -> anyhow::R
 }
 
 async fn start_embedded(program: &Path, dir: &Path) -> anyhow::Result<Consortium> {
-    let workspace =
-        Workspace { program: program.to_owned(), dir: own_directory(dir)?, policy: POLICY };
+    let workspace = Workspace {
+        program: program.to_owned(),
+        dir: own_directory(dir)?,
+        policy: POLICY,
+    };
     let consortium = Consortium::found(&workspace, 1, &[])?;
     consortium.nodes[0].start()?;
     consortium.connected().await?;
@@ -235,12 +265,28 @@ async fn start_embedded(program: &Path, dir: &Path) -> anyhow::Result<Consortium
 
 /// Waits until the standbys have applied what the leader has.
 async fn replicated(deployment: &Deployment) -> anyhow::Result<()> {
-    let leader = deployment.nodes()[0].status().await?.cluster.unwrap_or_default();
-    ensure!(leader.is_leader, "the leader changed during the measurement");
+    let leader = deployment.nodes()[0]
+        .status()
+        .await?
+        .cluster
+        .unwrap_or_default();
+    ensure!(
+        leader.is_leader,
+        "the leader changed during the measurement"
+    );
     for node in deployment.nodes() {
         settled("a standby catches up", async || {
-            let step = node.status().await?.cluster.unwrap_or_default().applied_step;
-            ensure!(step >= leader.applied_step, "{} is at step {step}", node.name);
+            let step = node
+                .status()
+                .await?
+                .cluster
+                .unwrap_or_default()
+                .applied_step;
+            ensure!(
+                step >= leader.applied_step,
+                "{} is at step {step}",
+                node.name
+            );
             Ok(())
         })
         .await?;

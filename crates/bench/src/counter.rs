@@ -47,7 +47,10 @@ impl Counter {
         let (site, few) = (&self.site, self.subjects);
         let database = Database::start(&site.directory.join("postgres"), few)?;
         if let Some(interlock) = self.reference.clone() {
-            let reference = Site { interlock, directory: site.directory.clone() };
+            let reference = Site {
+                interlock,
+                directory: site.directory.clone(),
+            };
             return Box::pin(self.compare_with(&reference, &database, schedule)).await;
         }
         let mut large = Deployment::start(site, &database, "large").await?;
@@ -56,7 +59,14 @@ impl Counter {
         let small = Deployment::start(site, &database, "small").await?;
         small.fill(few, Device::None).await?;
 
-        let [with_few, with_many, plain, one_with_few, one_with_many, one_plain] = schedule
+        let [
+            with_few,
+            with_many,
+            plain,
+            one_with_few,
+            one_with_many,
+            one_plain,
+        ] = schedule
             .compare([
                 small.case(CALLERS, Device::None).await?,
                 large.case(CALLERS, Device::None).await?,
@@ -79,17 +89,29 @@ impl Counter {
             one_plain,
         ];
         let names = [many, few].map(|it| format!("{it} entries"));
-        rows.extend(growth(&names, &[with_many, with_few, one_with_many, one_with_few], "<= 1.5"));
+        rows.extend(growth(
+            &names,
+            &[with_many, with_few, one_with_many, one_with_few],
+            "<= 1.5",
+        ));
 
         // So far, nearly every check of the large database has changed index pages for the first time since
         // the checkpoint, so PostgreSQL has logged them whole.
         large.check(2 * few, Device::None).await?;
-        let cases =
-            [large.case(CALLERS, Device::None).await?, small.case(CALLERS, Device::None).await?];
+        let cases = [
+            large.case(CALLERS, Device::None).await?,
+            small.case(CALLERS, Device::None).await?,
+        ];
         let [with_many, with_few] = schedule.compare(cases).await?;
         let floor = with_few.micros(format!("  floor: {few} entries"), "µs/check");
         let name = format!("{many} entries, {CALLERS} callers, sustained");
-        rows.extend([with_many.micros(name, "µs/check").beside(&floor).aim("<= 1.5"), floor]);
+        rows.extend([
+            with_many
+                .micros(name, "µs/check")
+                .beside(&floor)
+                .aim("<= 1.5"),
+            floor,
+        ]);
 
         let cases = [
             small.drawdowns(CALLERS, few).await?,
@@ -107,7 +129,10 @@ impl Counter {
             small.case(1, Device::Shared).await?,
             small.case(1, Device::Own).await?,
         ];
-        let names = [format!("a device of {few} people"), "a new device".to_owned()];
+        let names = [
+            format!("a device of {few} people"),
+            "a new device".to_owned(),
+        ];
         rows.extend(growth(&names, &schedule.compare(cases).await?, "<= 1.5"));
         Ok(rows)
     }
@@ -149,14 +174,18 @@ fn growth(
     target: &'static str,
 ) -> [Row; 4] {
     let floor = format!("  floor: {floor}");
-    let (busy_floor, lone_floor) =
-        (busy_floor.micros(&floor, "µs/check"), lone_floor.latency(floor));
+    let (busy_floor, lone_floor) = (
+        busy_floor.micros(&floor, "µs/check"),
+        lone_floor.latency(floor),
+    );
     [
         busy.micros(format!("{name}, {CALLERS} callers"), "µs/check")
             .beside(&busy_floor)
             .aim(target),
         busy_floor,
-        lone.latency(format!("{name}, one caller")).beside(&lone_floor).aim(target),
+        lone.latency(format!("{name}, one caller"))
+            .beside(&lone_floor)
+            .aim(target),
         lone_floor,
     ]
 }
@@ -179,13 +208,27 @@ impl Caller for Checks {
         let (Self(client, device), borrower) = (self, Borrower::next());
         let mut identifiers = vec![borrower.subject()];
         if *device != Device::None {
-            let value =
-                format!("device-{:012}", if *device == Device::Own { borrower.0 } else { 1 });
-            let raw = v1::RawIdentifier { id_type: v1::IdType::Device.into(), value };
-            identifiers.push(v1::Subject { by: Some(By::Identifier(raw)) });
+            let value = format!(
+                "device-{:012}",
+                if *device == Device::Own {
+                    borrower.0
+                } else {
+                    1
+                }
+            );
+            let raw = v1::RawIdentifier {
+                id_type: v1::IdType::Device.into(),
+                value,
+            };
+            identifiers.push(v1::Subject {
+                by: Some(By::Identifier(raw)),
+            });
         }
         let request = v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+            applicant: Some(v1::Applicant {
+                identifiers,
+                ..Default::default()
+            }),
             case_ref: borrower.case_ref(),
             ..Default::default()
         };
@@ -194,15 +237,20 @@ impl Caller for Checks {
             !answer.known && answer.counts.is_some_and(|it| it.lenders == 1),
             "expected a new application at one lender"
         );
-        let others =
-            answer.shared_identifiers.first().map(|it| Some(it.windows.first()?.counts?.people));
+        let others = answer
+            .shared_identifiers
+            .first()
+            .map(|it| Some(it.windows.first()?.counts?.people));
         let expected = match device {
             Device::None => None,
             Device::Own => Some(None),
             Device::Spreading => others,
             Device::Shared => Some(Some(MAX_PEOPLE)),
         };
-        ensure!(others == expected, "expected {expected:?} other users, got {others:?}");
+        ensure!(
+            others == expected,
+            "expected {expected:?} other users, got {others:?}"
+        );
         Ok(1)
     }
 }

@@ -35,9 +35,10 @@ impl Processes {
         let read = |pid| Stat::read(pid).with_context(|| format!("process {pid} has exited"));
         let ticks = match self {
             Self::All(parts) => return parts.iter().map(Self::cpu_time).sum(),
-            Self::These(pids) => {
-                pids.iter().map(|pid| Ok(read(*pid)?.ticks)).sum::<anyhow::Result<u32>>()?
-            }
+            Self::These(pids) => pids
+                .iter()
+                .map(|pid| Ok(read(*pid)?.ticks))
+                .sum::<anyhow::Result<u32>>()?,
             Self::Family(pid) => {
                 let parent = read(*pid)?;
                 let children = std::fs::read_dir("/proc")?
@@ -58,7 +59,10 @@ impl Processes {
             if self.cpu_time()?.saturating_sub(before) <= TICK {
                 return Ok(());
             }
-            ensure!(begun.elapsed() < MAX_BUSY, "{self:?} is still busy after {MAX_BUSY:?}");
+            ensure!(
+                begun.elapsed() < MAX_BUSY,
+                "{self:?} is still busy after {MAX_BUSY:?}"
+            );
         }
     }
 }
@@ -71,8 +75,12 @@ pub(crate) fn resident_bytes(pid: u32) -> anyhow::Result<u64> {
 /// The number after `name` in a file such as `/proc/self/status`.
 pub(crate) fn proc_value(file: &str, name: &str) -> anyhow::Result<u64> {
     let text = std::fs::read_to_string(file).with_context(|| format!("cannot read {file}"))?;
-    let value = text.lines().find_map(|line| line.strip_prefix(name)?.split_whitespace().next());
-    Ok(value.with_context(|| format!("expected {name} in {file}"))?.parse()?)
+    let value = text
+        .lines()
+        .find_map(|line| line.strip_prefix(name)?.split_whitespace().next());
+    Ok(value
+        .with_context(|| format!("expected {name} in {file}"))?
+        .parse()?)
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -107,6 +115,13 @@ mod tests {
     #[test]
     fn a_name_with_spaces_and_brackets_does_not_shift_the_fields() {
         let text = "71 (a) b) S 7 71 71 0 -1 4194560 900 0 0 0 30 12 5 1 20 0 4 0";
-        assert_eq!(Stat::parse(text), Some(Stat { parent: 7, ticks: 42, reaped_ticks: 6 }));
+        assert_eq!(
+            Stat::parse(text),
+            Some(Stat {
+                parent: 7,
+                ticks: 42,
+                reaped_ticks: 6
+            })
+        );
     }
 }

@@ -35,8 +35,12 @@ impl Disk {
         ];
         let [with, without, fsync] = schedule.compare(cases).await?;
         let fsync = fsync.latency("  floor: fsync");
-        let without = without.latency("publish without last-signed").beside(&fsync);
-        let with = with.latency("publish with last-signed, as a node does").beside(&without);
+        let without = without
+            .latency("publish without last-signed")
+            .beside(&fsync);
+        let with = with
+            .latency("publish with last-signed, as a node does")
+            .beside(&without);
         Ok(vec![with, without, fsync])
     }
 

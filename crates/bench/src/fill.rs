@@ -40,8 +40,13 @@ pub(crate) struct Fill {
 /// A subject that `fill` makes up, as the API takes it.
 pub(crate) fn subject(number: u64) -> v1::Subject {
     let id_type = v1::IdType::Device.into();
-    let identifier = v1::RawIdentifier { id_type, value: identifier(number) };
-    v1::Subject { by: Some(v1::subject::By::Identifier(identifier)) }
+    let identifier = v1::RawIdentifier {
+        id_type,
+        value: identifier(number),
+    };
+    v1::Subject {
+        by: Some(v1::subject::By::Identifier(identifier)),
+    }
 }
 
 fn identifier(number: u64) -> String {
@@ -76,7 +81,11 @@ pub(crate) fn fill(
             let id = normalise(IdType::Device, &identifier(number), 1)?;
             let flag = Flag {
                 id_type: IdType::Device,
-                severity: if number < critical { Severity::Critical } else { Severity::High },
+                severity: if number < critical {
+                    Severity::Critical
+                } else {
+                    Severity::High
+                },
                 confidence: 90,
                 applied_measure: Measure::Freeze,
                 ..hard_flag(tag(&pepper, &id), now)
@@ -90,7 +99,13 @@ pub(crate) fn fill(
         store.commit(&step.changes)?;
         for effect in step.effects {
             match effect {
-                Effect::Written { response: WriteResponse { result: Err(error), .. }, .. } => {
+                Effect::Written {
+                    response:
+                        WriteResponse {
+                            result: Err(error), ..
+                        },
+                    ..
+                } => {
                     bail!("subject {done}: {error}")
                 }
                 Effect::Push(record) => records.push(record.to_vec()),
@@ -116,14 +131,33 @@ pub(crate) fn fill(
 
 /// The store of a node that does not run, and a replica on it.
 pub(crate) fn open(materials: LoadedConfig) -> anyhow::Result<Node> {
-    let LoadedConfig { config, first, later, feed, signer, settings, .. } = materials;
+    let LoadedConfig {
+        config,
+        first,
+        later,
+        feed,
+        signer,
+        settings,
+        ..
+    } = materials;
     std::fs::create_dir_all(&config.data)?;
     let store = Store::open(&config.data, [3; 8])?;
     store.bind(ConsortiumId(first.id().0))?;
-    let start =
-        SigningPrecondition::Forced { reason: "filled for a bench".to_owned(), last_signed: None };
-    let opening = ReplicaConfig { first, later, feed, signer, start };
+    let start = SigningPrecondition::Forced {
+        reason: "filled for a bench".to_owned(),
+        last_signed: None,
+    };
+    let opening = ReplicaConfig {
+        first,
+        later,
+        feed,
+        signer,
+        start,
+    };
     // Else the node would decide everybody anew at its start.
     let replica = Replica::open(&store, opening)?.with_settings(&store, settings)?;
-    Ok(Node { store, replica: replica.with_encoding(config.encoding()) })
+    Ok(Node {
+        store,
+        replica: replica.with_encoding(config.encoding()),
+    })
 }

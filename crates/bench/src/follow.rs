@@ -57,11 +57,16 @@ impl Follow {
                 case.served_by(Processes::one(self.pid))
             };
             let before = resident_bytes(self.pid)?;
-            let [stuck, free] = schedule.compare([Stuck::One, Stuck::None].map(case)).await?;
+            let [stuck, free] = schedule
+                .compare([Stuck::One, Stuck::None].map(case))
+                .await?;
             let grown =
                 resident_bytes(self.pid)?.saturating_sub(before) as f64 / f64::from(1 << 20);
             let free = free.rate("  floor: none stalled", "events/s");
-            let stuck = stuck.rate(format!("{followers} followers, another stalled"), "events/s");
+            let stuck = stuck.rate(
+                format!("{followers} followers, another stalled"),
+                "events/s",
+            );
             rows.extend([
                 stuck.beside(&free).aim("1"),
                 free,
@@ -112,7 +117,9 @@ impl Follow {
             })
             .collect();
         for task in tasks {
-            tokio::time::timeout(PATIENCE, task).await.context("no events within 120 s")???;
+            tokio::time::timeout(PATIENCE, task)
+                .await
+                .context("no events within 120 s")???;
         }
         let took = begun.elapsed();
         drop(held);
@@ -128,7 +135,10 @@ enum Stuck {
 }
 
 fn from(cursor: &str) -> v1::WatchDecisionsRequest {
-    v1::WatchDecisionsRequest { cursor: cursor.to_owned(), ..v1::WatchDecisionsRequest::default() }
+    v1::WatchDecisionsRequest {
+        cursor: cursor.to_owned(),
+        ..v1::WatchDecisionsRequest::default()
+    }
 }
 
 async fn one_follower(channel: Channel, start: String, expected: u64) -> anyhow::Result<()> {

@@ -50,9 +50,18 @@ impl Growth {
         let by_subjects = self.by_subjects(schedule, &mut rows).await?;
         if let Some(file) = &self.plot {
             let curves = [
-                Growing { what: "members of the consortium", costs: by_members },
-                Growing { what: "flags on the subject", costs: by_flags },
-                Growing { what: "subjects in the store", costs: by_subjects },
+                Growing {
+                    what: "members of the consortium",
+                    costs: by_members,
+                },
+                Growing {
+                    what: "flags on the subject",
+                    costs: by_flags,
+                },
+                Growing {
+                    what: "subjects in the store",
+                    costs: by_subjects,
+                },
             ];
             std::fs::write(file, growth(&curves)?)?;
         }
@@ -60,17 +69,25 @@ impl Growth {
     }
 
     async fn by_members(&self, schedule: Schedule, rows: &mut Vec<Row>) -> anyhow::Result<Curve> {
-        let consortia: Vec<_> = self.members.iter().map(|members| consortium(*members)).collect();
+        let consortia: Vec<_> = self
+            .members
+            .iter()
+            .map(|members| consortium(*members))
+            .collect();
         let mut loads = Vec::new();
         for (members, consortium) in self.members.iter().zip(&consortia) {
-            let mut load =
-                Load::open(consortium, self.directory.join(format!("members-{members}")))?;
+            let mut load = Load::open(
+                consortium,
+                self.directory.join(format!("members-{members}")),
+            )?;
             load.node.fill(&mut load.senders, SUBJECTS)?;
             loads.push(load);
         }
         let flags = loads.iter_mut().map(|load| load.flags(SUBJECTS)).collect();
         let flags = schedule.compare_all(flags).await?;
-        let seen = schedule.compare_all(loads.iter_mut().map(Load::seen).collect()).await?;
+        let seen = schedule
+            .compare_all(loads.iter_mut().map(Load::seen).collect())
+            .await?;
         let mut curve = Vec::new();
         for ((members, flags), seen) in self.members.iter().zip(flags).zip(seen) {
             let cost = flags.micros(format!("{members} members"), "us/flag");
@@ -117,7 +134,11 @@ impl Growth {
 type Curve = Vec<(f64, f64)>;
 
 fn consortium(members: u32) -> Consortium {
-    Consortium::new(&Shape { members, policy: POLICY, ..Shape::default() })
+    Consortium::new(&Shape {
+        members,
+        policy: POLICY,
+        ..Shape::default()
+    })
 }
 
 /// A replica and the members that send to it. Turns have a fixed size, because a longer one would
@@ -132,7 +153,12 @@ struct Load<'a> {
 impl<'a> Load<'a> {
     fn open(consortium: &'a Consortium, path: PathBuf) -> anyhow::Result<Self> {
         let node = Node::open(consortium, &path)?;
-        Ok(Self { consortium, senders: Senders::new(consortium), node, path })
+        Ok(Self {
+            consortium,
+            senders: Senders::new(consortium),
+            node,
+            path,
+        })
     }
 
     /// Flags through the node's own pipeline, half of them on the `known` subjects.
@@ -141,8 +167,13 @@ impl<'a> Load<'a> {
             let steps: Vec<Frames> = (0..STEPS)
                 .map(|_| Ok(vec![self.senders.any(BATCH, known)?.signed().encode()]))
                 .collect::<anyhow::Result<_>>()?;
-            let disk = self.node.disk(&self.path.with_extension("last-signed"), feed(0, 1))?;
-            let took = self.node.ingest(&self.consortium.charter, disk, steps, None).await?;
+            let disk = self
+                .node
+                .disk(&self.path.with_extension("last-signed"), feed(0, 1))?;
+            let took = self
+                .node
+                .ingest(&self.consortium.charter, disk, steps, None)
+                .await?;
             Ok(Turn::of(STEPS * BATCH, took))
         })
     }
@@ -151,10 +182,13 @@ impl<'a> Load<'a> {
     fn seen(&mut self) -> Case<'_> {
         Case::new(async move |_| {
             let others = 1..self.consortium.charter.members.len();
-            let minute: Vec<_> =
-                others.map(|_| self.senders.seen()).collect::<anyhow::Result<_>>()?;
+            let minute: Vec<_> = others
+                .map(|_| self.senders.seen())
+                .collect::<anyhow::Result<_>>()?;
             let begun = Instant::now();
-            minute.into_iter().try_for_each(|seen| self.node.take(vec![seen]))?;
+            minute
+                .into_iter()
+                .try_for_each(|seen| self.node.take(vec![seen]))?;
             Ok(Turn::of(1, begun.elapsed()))
         })
     }

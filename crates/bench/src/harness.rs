@@ -85,7 +85,9 @@ impl Schedule {
         self,
         mut cases: Vec<Case<'_>>,
     ) -> anyhow::Result<Vec<Measured>> {
-        let budget = self.operations.map_or(Budget::Time(self.seconds), Budget::Operations);
+        let budget = self
+            .operations
+            .map_or(Budget::Time(self.seconds), Budget::Operations);
         let mut measured: Vec<_> = cases.iter().map(|_| Measured::default()).collect();
         for round in 0..=self.rounds {
             for (case, measured) in cases.iter_mut().zip(&mut measured) {
@@ -141,7 +143,11 @@ impl Budget {
 impl Turn {
     /// A turn whose operations have no latencies of their own.
     pub(crate) fn of(operations: u64, took: Duration) -> Self {
-        Self { operations, took, ..Self::default() }
+        Self {
+            operations,
+            took,
+            ..Self::default()
+        }
     }
 
     /// Operations per second.
@@ -152,7 +158,11 @@ impl Turn {
 
 impl<'a> Case<'a> {
     pub(crate) fn new(turn: impl AsyncFnMut(Budget) -> anyhow::Result<Turn> + 'a) -> Self {
-        Self { turns: Box::new(turn), server: None, deferral: Duration::ZERO }
+        Self {
+            turns: Box::new(turn),
+            server: None,
+            deferral: Duration::ZERO,
+        }
     }
 
     /// A case of one operation after the other, each of which returns its own latency.
@@ -164,7 +174,10 @@ impl<'a> Case<'a> {
 
     /// Also measures the server's CPU time. The next turn starts when the server is idle.
     pub(crate) fn served_by(self, server: Processes) -> Self {
-        Self { server: Some(server), ..self }
+        Self {
+            server: Some(server),
+            ..self
+        }
     }
 
     /// For operations that cause more work after a delay, as a flag does when its measure takes
@@ -179,7 +192,11 @@ impl<'a> Case<'a> {
         let (server_before, client_before) = (server_time()?, Processes::own().cpu_time()?);
         let mut lead_in = 0;
         if !self.deferral.is_zero() {
-            lead_in = self.turns.take(Budget::Time(self.deferral)).await?.operations;
+            lead_in = self
+                .turns
+                .take(Budget::Time(self.deferral))
+                .await?
+                .operations;
         }
         let turn = self.turns.take(budget).await?;
         ensure!(turn.operations > 0, "a turn ended without an operation");
@@ -188,7 +205,9 @@ impl<'a> Case<'a> {
         if let Some(server) = &self.server {
             server.idle().await?;
         }
-        let server = server_time()?.zip(server_before).map(|(now, then)| now.saturating_sub(then));
+        let server = server_time()?
+            .zip(server_before)
+            .map(|(now, then)| now.saturating_sub(then));
         let each = |time: Duration| time.as_secs_f64() * 1e6 / (lead_in + turn.operations) as f64;
         Ok(Round {
             operations: turn.operations,
@@ -208,7 +227,9 @@ impl Measured {
 
     /// Operations per second of the server's CPU time.
     pub(crate) fn rate_by_cpu(&self, name: impl Into<String>, unit: &'static str) -> Row {
-        self.with_cpu(self.row(name, unit, |round| 1e6 / round.server_cpu.unwrap_or(f64::NAN)))
+        self.with_cpu(self.row(name, unit, |round| {
+            1e6 / round.server_cpu.unwrap_or(f64::NAN)
+        }))
     }
 
     /// The server's CPU time per operation.
@@ -267,7 +288,9 @@ impl<F: AsyncFnMut(Budget) -> anyhow::Result<Turn>> Turns for F {
 }
 
 fn seconds(text: &str) -> anyhow::Result<Duration> {
-    let length = Duration::try_from_secs_f64(text.parse()?).ok().filter(|it| !it.is_zero());
+    let length = Duration::try_from_secs_f64(text.parse()?)
+        .ok()
+        .filter(|it| !it.is_zero());
     length.ok_or_else(|| anyhow!("expected a positive number of seconds"))
 }
 
@@ -288,7 +311,11 @@ mod tests {
                 Ok(Turn::of(operations, Duration::from_secs(1)))
             })
         };
-        let schedule = Schedule { seconds: Duration::from_secs(1), rounds: 3, operations: None };
+        let schedule = Schedule {
+            seconds: Duration::from_secs(1),
+            rounds: 3,
+            operations: None,
+        };
         let cases = [case('a', [1, 10, 40, 90]), case('b', [1_000, 100, 50, 100])];
         let [a, b] = schedule.compare(cases).await?;
         assert_eq!(*order.borrow(), "abababab");

@@ -76,7 +76,11 @@ impl Heal {
             let [healing, alone] = schedule.compare([healing, alone]).await?;
             let alone = alone.millis("  floor: the same records without a network", "ms");
             let took = healing.millis(format!("catching up on {missing} statements"), "ms");
-            let wire = Row::of("  on the wire, beside the records' bytes", wire as f64, "bytes");
+            let wire = Row::of(
+                "  on the wire, beside the records' bytes",
+                wire as f64,
+                "bytes",
+            );
             let wire = wire.over(bytes as f64).aim("<= 1.05, plus 20 kB");
             rows.extend([took.beside(&alone).aim("<= 1.2"), alone, wire]);
         }
@@ -127,7 +131,12 @@ impl CountingProxy {
         let relay = Relay::observed(member.address.parse()?, &[behind], count).await;
         let relay = relay.context("cannot open the proxy")?;
         let feed = (materials.feed.member.to_string(), materials.feed.number.0);
-        Ok(Self { bytes, config: moved, feed, _relay: relay })
+        Ok(Self {
+            bytes,
+            config: moved,
+            feed,
+            _relay: relay,
+        })
     }
 
     /// Starts both nodes, the second with nothing; says how long it takes to catch up once it has begun,
@@ -139,7 +148,11 @@ impl CountingProxy {
         records: u64,
     ) -> anyhow::Result<(Duration, u64)> {
         let config = Config::load_file(to)?;
-        let socket = config.api.socket.clone().context("expected a node with a socket")?;
+        let socket = config
+            .api
+            .socket
+            .clone()
+            .context("expected a node with a socket")?;
         if config.data.exists() {
             std::fs::remove_dir_all(&config.data)?;
         }
@@ -157,7 +170,10 @@ impl CountingProxy {
         };
         let mut begun = None;
         while Instant::now() < given_up {
-            let status = client.get_status(v1::GetStatusRequest {}).await?.into_inner();
+            let status = client
+                .get_status(v1::GetStatusRequest {})
+                .await?
+                .into_inner();
             let head = status
                 .frontier
                 .iter()
@@ -177,5 +193,8 @@ impl CountingProxy {
 
 /// Starts a node, which logs beside its configuration.
 pub(crate) fn start_node(interlock: &Path, config: &Path) -> std::io::Result<Process> {
-    Process::start(&mut program::node(interlock, config), config.with_extension("log"))
+    Process::start(
+        &mut program::node(interlock, config),
+        config.with_extension("log"),
+    )
 }

@@ -48,9 +48,16 @@ impl HttpClient {
 
     /// Calls a JSON API, and returns the body of a successful response.
     pub(crate) async fn json(&mut self, request: Builder, body: String) -> anyhow::Result<String> {
-        let request = request.header(HOST, "localhost").header(CONTENT_TYPE, "application/json");
+        let request = request
+            .header(HOST, "localhost")
+            .header(CONTENT_TYPE, "application/json");
         let response = self.send(request.body(Full::from(body))?).await?;
-        ensure!(response.status().is_success(), "{}: {}", response.status(), response.body());
+        ensure!(
+            response.status().is_success(),
+            "{}: {}",
+            response.status(),
+            response.body()
+        );
         Ok(response.into_body())
     }
 }

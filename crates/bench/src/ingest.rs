@@ -56,16 +56,29 @@ pub(crate) struct Ingest {
 
 impl Ingest {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let consortium =
-            Consortium::new(&Shape { members: SENDERS + 1, policy: POLICY, ..Shape::default() });
+        let consortium = Consortium::new(&Shape {
+            members: SENDERS + 1,
+            policy: POLICY,
+            ..Shape::default()
+        });
         let mut senders = Senders::new(&consortium);
         let mut node = Node::open(&consortium, &self.directory.join("store"))?;
         let begun = Instant::now();
         node.fill(&mut senders, self.subjects)?;
         let disk = node.disk(&self.directory.join("last-signed"), feed(0, 1))?;
         let last = vec![vec![senders.any(1, 0)?.signed().encode()]];
-        node.ingest(&consortium.charter, disk, last, Some(senders.wait(NOTICE_DELAY)?)).await?;
-        eprintln!("{} subjects in {:.1} s", self.subjects, begun.elapsed().as_secs_f64());
+        node.ingest(
+            &consortium.charter,
+            disk,
+            last,
+            Some(senders.wait(NOTICE_DELAY)?),
+        )
+        .await?;
+        eprintln!(
+            "{} subjects in {:.1} s",
+            self.subjects,
+            begun.elapsed().as_secs_f64()
+        );
         let mut rows = Vec::new();
         for &size in &self.batches {
             let floor_store = Store::open(&self.directory.join(format!("floor-{size}")), [2; 8])?;
@@ -93,7 +106,9 @@ impl Ingest {
             });
             let [ingest, floor] = schedule.compare([ingest, floor]).await?;
             let floor = floor.rate("  floor: verifying and appending the records", "flags/s");
-            let row = ingest.rate(format!("ingest, batches of {size}"), "flags/s").beside(&floor);
+            let row = ingest
+                .rate(format!("ingest, batches of {size}"), "flags/s")
+                .beside(&floor);
             rows.extend([row, floor]);
         }
         Ok(rows)
@@ -103,7 +118,10 @@ impl Ingest {
 /// Waits for the store's compactions, which belong to this turn, and adds the CPU time.
 async fn with_cpu_since(before: Duration, turn: Turn) -> anyhow::Result<Turn> {
     Processes::own().idle().await?;
-    Ok(Turn { cpu: Some(Processes::own().cpu_time()?.saturating_sub(before)), ..turn })
+    Ok(Turn {
+        cpu: Some(Processes::own().cpu_time()?.saturating_sub(before)),
+        ..turn
+    })
 }
 
 /// Records as they are sent, those that are taken in one step.
@@ -141,20 +159,30 @@ impl Node {
             let records = records?;
             pipeline.ready().await?;
             let now = time_of(&records)?;
-            let step = self.replica.step(pipeline.ledger(), now, vec![came(records)])?;
+            let step = self
+                .replica
+                .step(pipeline.ledger(), now, vec![came(records)])?;
             pipeline.commit(Arc::new(step.changes), None, ()).await?;
         }
         while let Some(now) = until
-            && self.replica.next_due(pipeline.ledger())?.is_some_and(|due| due <= now)
+            && self
+                .replica
+                .next_due(pipeline.ledger())?
+                .is_some_and(|due| due <= now)
         {
             pipeline.ready().await?;
-            let step = self.replica.step(pipeline.ledger(), now, vec![Input::Tick])?;
+            let step = self
+                .replica
+                .step(pipeline.ledger(), now, vec![Input::Tick])?;
             pipeline.commit(Arc::new(step.changes), None, ()).await?;
         }
         drop(pipeline);
         disk.await.context("the disk's thread panicked")??;
         let took = begun.elapsed();
-        ensure!(self.replica.counters().statements > before, "expected statements to be taken");
+        ensure!(
+            self.replica.counters().statements > before,
+            "expected statements to be taken"
+        );
         Ok(took)
     }
 }
@@ -173,10 +201,17 @@ fn verifying(
                 let record = SignedRecord::decode(frame)?;
                 let feed = peek_header(&record)?.feed;
                 let member = &charter.members[&feed.member];
-                let key = member.feeds.get(&feed.number).context("a feed of the charter")?.key;
+                let key = member
+                    .feeds
+                    .get(&feed.number)
+                    .context("a feed of the charter")?
+                    .key;
                 Ok(verify(record, &id, &key)?)
             };
-            if sender.send(frames.iter().map(verify_one).collect()).is_err() {
+            if sender
+                .send(frames.iter().map(verify_one).collect())
+                .is_err()
+            {
                 return;
             }
         }

@@ -56,11 +56,18 @@ pub(crate) struct Join {
 
 impl Join {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let Site { interlock, directory } = &self.site;
+        let Site {
+            interlock,
+            directory,
+        } = &self.site;
         // Both programs read the same configuration, and an earlier release refuses newer settings.
         let oldest = self.reference.as_ref().unwrap_or(interlock);
         let consortium = found(oldest, directory, MEMBERS, Notice::Default)?;
-        let configs: Vec<_> = consortium.nodes.iter().map(|it| it.home.join("node.toml")).collect();
+        let configs: Vec<_> = consortium
+            .nodes
+            .iter()
+            .map(|it| it.home.join("node.toml"))
+            .collect();
         let (new, old) = configs.split_last().context("expected members")?;
         let mut records = Vec::new();
         for config in old {
@@ -73,24 +80,49 @@ impl Join {
             Case::new(async move |_| Ok(Turn::of(1, join(program, (new, old), count).await?)))
         });
         let measured = schedule.compare_all(cases.collect()).await?;
-        let own =
-            measured[0].millis(format!("joining with {} aged applications", self.subjects), "ms");
-        let Some(reference) = measured.get(1) else { return Ok(vec![own]) };
+        let own = measured[0].millis(
+            format!("joining with {} aged applications", self.subjects),
+            "ms",
+        );
+        let Some(reference) = measured.get(1) else {
+            return Ok(vec![own]);
+        };
         let reference = reference.millis("  the reference program", "ms");
-        Ok(vec![own.beside(&reference).aim("<= 0.05 of 0.2.0"), reference])
+        Ok(vec![
+            own.beside(&reference).aim("<= 0.05 of 0.2.0"),
+            reference,
+        ])
     }
 }
 
 /// One member's records, as they are once their applications have aged out.
 fn history(config: &Path, applications: u64) -> anyhow::Result<Vec<VerifiedRecord>> {
-    let LoadedConfig { first, later, feed, signer, .. } = Config::load_file(config)?.materials()?;
-    let start = SigningPrecondition::Forced { reason: "history".to_owned(), last_signed: None };
+    let LoadedConfig {
+        first,
+        later,
+        feed,
+        signer,
+        ..
+    } = Config::load_file(config)?.materials()?;
+    let start = SigningPrecondition::Forced {
+        reason: "history".to_owned(),
+        last_signed: None,
+    };
     let mut ledger = MemoryLedger::default();
-    let opening = ReplicaConfig { first, later, feed, signer, start };
+    let opening = ReplicaConfig {
+        first,
+        later,
+        feed,
+        signer,
+        start,
+    };
     let mut replica = Replica::open(&ledger, opening)?.without_clock_check();
     let statements = applications + applications / APPLICATIONS_PER_FLAG;
     let gap = Span::from_micros(HISTORY.1.micros() / i64::try_from(statements)?);
-    let (gap, mut at) = (gap.context("too many")?, now().minus(HISTORY.0).minus(HISTORY.1));
+    let (gap, mut at) = (
+        gap.context("too many")?,
+        now().minus(HISTORY.0).minus(HISTORY.1),
+    );
     let mut records = Vec::new();
     for number in 1..=statements {
         let subject = SubjectTag(random()?);
@@ -99,14 +131,27 @@ fn history(config: &Path, applications: u64) -> anyhow::Result<Vec<VerifiedRecor
         } else {
             let (id_type, kind) = (IdType::IdNumber, ActivityKind::Applied);
             let (observed_at, case_ref, journey) = (at, None, None);
-            Statement::Activity(Activity { subject, id_type, kind, observed_at, case_ref, journey })
+            Statement::Activity(Activity {
+                subject,
+                id_type,
+                kind,
+                observed_at,
+                case_ref,
+                journey,
+            })
         };
         let statements = vec![SaltedDraft::new(random()?, statement)];
         let step = replica.step(&ledger, at, vec![Input::publish(1, statements, None)])?;
         ledger.take(step.changes);
         for effect in step.effects {
             match effect {
-                Effect::Written { response: WriteResponse { result: Err(error), .. }, .. } => {
+                Effect::Written {
+                    response:
+                        WriteResponse {
+                            result: Err(error), ..
+                        },
+                    ..
+                } => {
                     bail!("statement {number}: {error}")
                 }
                 Effect::Push(bytes) => {
@@ -129,10 +174,17 @@ fn store(config: &Path, records: &[VerifiedRecord]) -> anyhow::Result<()> {
     let from = materials.feed.member;
     let mut node = open(materials)?;
     for records in records.chunks(RECORDS_PER_STEP) {
-        let input = Input::Records { from, records: records.to_vec() };
-        node.store.commit(&node.replica.step(&node.store, now(), vec![input])?.changes)?;
+        let input = Input::Records {
+            from,
+            records: records.to_vec(),
+        };
+        node.store
+            .commit(&node.replica.step(&node.store, now(), vec![input])?.changes)?;
     }
-    ensure!(node.replica.counters().arrivals == records.len() as u64, "records were refused");
+    ensure!(
+        node.replica.counters().arrivals == records.len() as u64,
+        "records were refused"
+    );
     let mut draft = Draft::new(&node.store);
     for (key, _) in node.store.all(Column::Holes)? {
         draft.remove(Column::Holes, key);
@@ -157,8 +209,10 @@ async fn join(
     }
     let begun = Instant::now();
     let node = start_node(program, new)?;
-    wait_for(&node, new, |status| status.records >= records && status.missing_statements == 0)
-        .await?;
+    wait_for(&node, new, |status| {
+        status.records >= records && status.missing_statements == 0
+    })
+    .await?;
     Ok(begun.elapsed())
 }
 
@@ -167,11 +221,21 @@ async fn wait_for(
     config: &Path,
     is_done: impl Fn(&v1::GetStatusResponse) -> bool,
 ) -> anyhow::Result<()> {
-    let socket = Config::load_file(config)?.api.socket.context("expected a node with a socket")?;
-    let (address, deadline) = (format!("unix:{}", socket.display()), Instant::now() + TIMEOUT);
+    let socket = Config::load_file(config)?
+        .api
+        .socket
+        .context("expected a node with a socket")?;
+    let (address, deadline) = (
+        format!("unix:{}", socket.display()),
+        Instant::now() + TIMEOUT,
+    );
     let mut client = None;
     while Instant::now() < deadline {
-        ensure!(node.status().is_none(), "the node has exited:\n{}", node.log());
+        ensure!(
+            node.status().is_none(),
+            "the node has exited:\n{}",
+            node.log()
+        );
         if client.is_none() {
             client = connect(&address).await.ok().map(OperatorClient::new);
         }
@@ -182,5 +246,9 @@ async fn wait_for(
         }
         tokio::time::sleep(POLL).await;
     }
-    bail!("{} is not complete after {} s", config.display(), TIMEOUT.as_secs())
+    bail!(
+        "{} is not complete after {} s",
+        config.display(),
+        TIMEOUT.as_secs()
+    )
 }

@@ -43,7 +43,10 @@ pub(crate) struct Link {
 
 impl From<Channel> for Link {
     fn from(channel: Channel) -> Self {
-        Self { channel, token: None }
+        Self {
+            channel,
+            token: None,
+        }
     }
 }
 
@@ -56,7 +59,9 @@ impl Link {
 fn request<T>(message: T, token: Option<&MetadataValue<Ascii>>) -> Request<T> {
     let mut request = Request::new(message);
     if let Some(token) = token {
-        request.metadata_mut().insert("authorization", token.clone());
+        request
+            .metadata_mut()
+            .insert("authorization", token.clone());
     }
     request
 }
@@ -89,7 +94,11 @@ pub(crate) struct Questions {
 impl Questions {
     /// One borrower per request.
     pub(crate) const fn new(applicants: Applicants) -> Self {
-        Self { applicants, borrowers: 1, brief: false }
+        Self {
+            applicants,
+            borrowers: 1,
+            brief: false,
+        }
     }
 
     /// Asks for brief answers. Releases before 0.2 answer in full.
@@ -112,11 +121,21 @@ impl Questions {
             borrower.subject()
         });
         let (subjects, brief) = (subjects.collect(), self.brief);
-        (v1::LookupRequest { subjects, brief, ..Default::default() }, flagged)
+        (
+            v1::LookupRequest {
+                subjects,
+                brief,
+                ..Default::default()
+            },
+            flagged,
+        )
     }
 
     fn check(&self, answer: &v1::LookupResponse, flagged: u64) -> anyhow::Result<u64> {
-        ensure!(answer.decisions.len() as u64 == self.borrowers, "expected a decision for each");
+        ensure!(
+            answer.decisions.len() as u64 == self.borrowers,
+            "expected a decision for each"
+        );
         for (place, decision) in answer.decisions.iter().enumerate() {
             ensure!(decision.problem.is_empty(), "{}", decision.problem);
             check_answer(flagged >> place & 1 == 1, decision.apply() == MEASURE)?;
@@ -135,14 +154,21 @@ pub(crate) struct Lookups {
 impl Lookups {
     pub(crate) fn new(link: &Link, questions: Questions) -> Self {
         let Link { channel, token } = link.clone();
-        Self { client: PlatformClient::new(channel), token, questions }
+        Self {
+            client: PlatformClient::new(channel),
+            token,
+            questions,
+        }
     }
 }
 
 impl Caller for Lookups {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let (question, flagged) = self.questions.next();
-        let answer = self.client.lookup(request(question, self.token.as_ref())).await?;
+        let answer = self
+            .client
+            .lookup(request(question, self.token.as_ref()))
+            .await?;
         self.questions.check(answer.get_ref(), flagged)
     }
 }
@@ -154,7 +180,10 @@ impl Caller for ClientLookups {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let (question, flagged) = self.1.next();
         let answer = self.0.lookup(question).await?;
-        check_answer(flagged == 1, answer.decisions[0].apply == Measure::try_from(MEASURE)?)?;
+        check_answer(
+            flagged == 1,
+            answer.decisions[0].apply == Measure::try_from(MEASURE)?,
+        )?;
         Ok(1)
     }
 }
@@ -177,8 +206,15 @@ impl StreamedLookups {
     ) -> anyhow::Result<Self> {
         let (requests, receiver) = mpsc::channel(usize::try_from(in_flight)?);
         let stream = request(ReceiverStream::new(receiver), link.token.as_ref());
-        let answers = PlatformClient::new(link.channel.clone()).stream_lookup(stream).await?;
-        Ok(Self { requests, answers: answers.into_inner(), questions, room: in_flight })
+        let answers = PlatformClient::new(link.channel.clone())
+            .stream_lookup(stream)
+            .await?;
+        Ok(Self {
+            requests,
+            answers: answers.into_inner(),
+            questions,
+            room: in_flight,
+        })
     }
 }
 
@@ -187,11 +223,20 @@ impl Caller for StreamedLookups {
         while self.room >= self.questions.borrowers {
             // The node echoes the id, so it can carry the expected answer.
             let (lookup, id) = self.questions.next();
-            self.requests.try_send(v1::StreamLookupRequest { id, lookup: Some(lookup) })?;
+            self.requests.try_send(v1::StreamLookupRequest {
+                id,
+                lookup: Some(lookup),
+            })?;
             self.room -= self.questions.borrowers;
         }
-        let response = self.answers.message().await?.context("the stream has ended")?;
-        let Some(answer) = &response.answer else { bail!("refused: {:?}", response.refused) };
+        let response = self
+            .answers
+            .message()
+            .await?
+            .context("the stream has ended")?;
+        let Some(answer) = &response.answer else {
+            bail!("refused: {:?}", response.refused)
+        };
         self.room += self.questions.borrowers;
         self.questions.check(answer, response.id)
     }
@@ -208,7 +253,12 @@ pub(crate) struct Flags {
 
 impl Flags {
     pub(crate) fn new(channel: Channel, per_call: u64) -> Self {
-        Self { client: PlatformClient::new(channel), per_call, per_borrower: 1, flagged: (0..0, 0) }
+        Self {
+            client: PlatformClient::new(channel),
+            per_call,
+            per_borrower: 1,
+            flagged: (0..0, 0),
+        }
     }
 
     /// Flags the same borrowers in this many consecutive calls, each time for another loan.
@@ -235,13 +285,19 @@ impl Flags {
                 idempotency_key: idempotency_key.to_owned(),
                 ..Default::default()
             };
-            if let Some(answer) = attempts.settle(self.client.raise_flags(request).await).await? {
+            if let Some(answer) = attempts
+                .settle(self.client.raise_flags(request).await)
+                .await?
+            {
                 break answer;
             }
         };
         let counted = answer.outcomes.iter().filter(|it| it.why.is_empty());
         let triggered = counted.filter(|outcome| outcome.after() >= MEASURE);
-        ensure!(triggered.count() == borrowers.count(), "expected {MEASURE:?} for each flag");
+        ensure!(
+            triggered.count() == borrowers.count(),
+            "expected {MEASURE:?} for each flag"
+        );
         Ok(())
     }
 
@@ -299,8 +355,20 @@ pub(crate) async fn look_up_borrowers(channel: Channel, count: u64) -> anyhow::R
     for first in (0..count).step_by(usize::try_from(BATCH)?) {
         let borrowers = first..count.min(first + BATCH);
         let subjects = borrowers.map(|number| Borrower(number).subject()).collect();
-        let answer = client.lookup(v1::LookupRequest { subjects, ..Default::default() }).await?;
-        check_answer(true, answer.get_ref().decisions.iter().all(|it| it.apply() == MEASURE))?;
+        let answer = client
+            .lookup(v1::LookupRequest {
+                subjects,
+                ..Default::default()
+            })
+            .await?;
+        check_answer(
+            true,
+            answer
+                .get_ref()
+                .decisions
+                .iter()
+                .all(|it| it.apply() == MEASURE),
+        )?;
     }
     Ok(())
 }
@@ -310,8 +378,20 @@ pub(crate) async fn in_force(channel: Channel, borrower: Borrower) -> anyhow::Re
     let mut client = PlatformClient::new(channel);
     settled("a measure takes effect", async || {
         let subjects = vec![borrower.subject()];
-        let answer = client.lookup(v1::LookupRequest { subjects, ..Default::default() }).await?;
-        check_answer(true, answer.get_ref().decisions.iter().any(|it| it.apply() == MEASURE))
+        let answer = client
+            .lookup(v1::LookupRequest {
+                subjects,
+                ..Default::default()
+            })
+            .await?;
+        check_answer(
+            true,
+            answer
+                .get_ref()
+                .decisions
+                .iter()
+                .any(|it| it.apply() == MEASURE),
+        )
     })
     .await
 }
@@ -333,16 +413,25 @@ impl Caller for Applications {
         let answer = loop {
             let identifiers = vec![borrower.subject()];
             let request = v1::CheckApplicationRequest {
-                applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+                applicant: Some(v1::Applicant {
+                    identifiers,
+                    ..Default::default()
+                }),
                 case_ref: borrower.case_ref(),
                 ..Default::default()
             };
             let request = self.1.request(request);
-            if let Some(answer) = attempts.settle(self.0.check_application(request).await).await? {
+            if let Some(answer) = attempts
+                .settle(self.0.check_application(request).await)
+                .await?
+            {
                 break answer;
             }
         };
-        ensure!(!answer.known && !answer.activity.is_empty(), "expected a new application");
+        ensure!(
+            !answer.known && !answer.activity.is_empty(),
+            "expected a new application"
+        );
         Ok(1)
     }
 }
@@ -358,7 +447,12 @@ impl Attempts {
         result: Result<Response<T>, Status>,
     ) -> Result<Option<T>, Status> {
         self.0 += 1;
-        match result.as_ref().err().and_then(retry_delay).filter(|_| self.0 < MAX_ATTEMPTS) {
+        match result
+            .as_ref()
+            .err()
+            .and_then(retry_delay)
+            .filter(|_| self.0 < MAX_ATTEMPTS)
+        {
             Some(delay) => {
                 tokio::time::sleep(delay).await;
                 Ok(None)

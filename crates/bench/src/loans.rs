@@ -32,7 +32,9 @@ impl Loans {
         for (callers, per_call) in SHAPES {
             let channels = node.channels(callers).await?;
             let flags = node.flags(&channels, per_call);
-            let reports = channels.into_iter().map(|it| LoanReports::new(it, per_call));
+            let reports = channels
+                .into_iter()
+                .map(|it| LoanReports::new(it, per_call));
             let reports = node.case(reports).deferring(NOTICE_DELAY);
             let [reports, flags] = schedule.compare([reports, flags]).await?;
             let flags = flags.rate("  floor: flags", "flags/s");
@@ -54,10 +56,18 @@ impl LoanReports {
 
 impl Caller for LoanReports {
     async fn call(&mut self) -> anyhow::Result<u64> {
-        let loans = Borrower::fresh(self.1).map(|number| overdue(Borrower(number))).collect();
-        let request = v1::ReportLoansRequest { loans, ..Default::default() };
+        let loans = Borrower::fresh(self.1)
+            .map(|number| overdue(Borrower(number)))
+            .collect();
+        let request = v1::ReportLoansRequest {
+            loans,
+            ..Default::default()
+        };
         let answer = self.0.report_loans(request).await?.into_inner();
-        let failed = answer.outcomes.iter().find(|it| it.result() != v1::LoanResult::Applied);
+        let failed = answer
+            .outcomes
+            .iter()
+            .find(|it| it.result() != v1::LoanResult::Applied);
         ensure!(failed.is_none(), "a report was not applied: {failed:?}");
         Ok(self.1)
     }
@@ -65,10 +75,16 @@ impl Caller for LoanReports {
 
 pub(crate) fn overdue(borrower: Borrower) -> v1::LoanReport {
     let by = Some(v1::identifier::By::Value(borrower.id_number()));
-    let identifiers = vec![v1::Identifier { id_type: v1::IdType::IdNumber.into(), by }];
+    let identifiers = vec![v1::Identifier {
+        id_type: v1::IdType::IdNumber.into(),
+        by,
+    }];
     v1::LoanReport {
         loan: borrower.case_ref(),
-        borrower: Some(v1::Borrower { identifiers, ..Default::default() }),
+        borrower: Some(v1::Borrower {
+            identifiers,
+            ..Default::default()
+        }),
         as_of: Some(SystemTime::now().into()),
         status: v1::LoanStatus::Overdue.into(),
         days_overdue: 65,

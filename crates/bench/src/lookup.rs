@@ -74,11 +74,24 @@ impl Lookup {
         let node = OwnNode::fresh(&self.site, Tcp::Tls).await?;
         node.fill(self.subjects).await?;
         let token = Some(format!("Bearer {}", node.token(&[Role::Lookup]).await?).parse()?);
-        let secure = Link { channel: node.tcp.connect().await?, token };
+        let secure = Link {
+            channel: node.tcp.connect().await?,
+            token,
+        };
         let plain = connect(&node.url()).await?.into();
-        let run = Run { node, subjects: self.subjects, schedule, plain, secure };
+        let run = Run {
+            node,
+            subjects: self.subjects,
+            schedule,
+            plain,
+            secure,
+        };
         let mut rows = Vec::new();
-        for part in if self.parts.is_empty() { Part::value_variants() } else { &self.parts } {
+        for part in if self.parts.is_empty() {
+            Part::value_variants()
+        } else {
+            &self.parts
+        } {
             rows.extend(match part {
                 Part::Latency => run.latency().await?,
                 Part::Single => run.single().await?,
@@ -98,15 +111,18 @@ impl Run {
     }
 
     fn empty_calls(&self, link: &Link, callers: usize) -> Case<'static> {
-        self.node.case((0..callers).map(|_| EmptyCalls::new(link.channel.clone())))
+        self.node
+            .case((0..callers).map(|_| EmptyCalls::new(link.channel.clone())))
     }
 
     fn lookups(&self, link: &Link, callers: usize) -> Case<'static> {
-        self.node.case((0..callers).map(|_| Lookups::new(link, self.questions())))
+        self.node
+            .case((0..callers).map(|_| Lookups::new(link, self.questions())))
     }
 
     fn brief_lookups(&self, link: &Link, callers: usize) -> Case<'static> {
-        self.node.case((0..callers).map(|_| Lookups::new(link, self.questions().brief())))
+        self.node
+            .case((0..callers).map(|_| Lookups::new(link, self.questions().brief())))
     }
 
     async fn latency(&self) -> anyhow::Result<Vec<Row>> {
@@ -115,15 +131,21 @@ impl Run {
             self.lookups(&self.plain, 1),
             self.brief_lookups(&self.plain, 1),
             self.node.case([Lookups::new(&self.plain, flagged)]),
-            self.node.case([StreamedLookups::open(&self.plain, self.questions(), 1).await?]),
+            self.node
+                .case([StreamedLookups::open(&self.plain, self.questions(), 1).await?]),
             self.empty_calls(&self.plain, 1),
         ];
         let [mixed, brief, flagged, streamed, empty] = self.schedule.compare(cases).await?;
         let empty = empty.latency("  floor: empty call");
         Ok(vec![
             mixed.latency("one caller").beside(&empty).aim("<= 1.4"),
-            brief.latency("one caller, brief").beside(&empty).aim("<= 1.4"),
-            flagged.latency("one caller, flagged borrowers only").beside(&empty),
+            brief
+                .latency("one caller, brief")
+                .beside(&empty)
+                .aim("<= 1.4"),
+            flagged
+                .latency("one caller, flagged borrowers only")
+                .beside(&empty),
             streamed.latency("one caller, streamed").beside(&empty),
             empty,
         ])
@@ -156,7 +178,10 @@ impl Run {
         let (mut lookups, mut empty) = (Vec::new(), Vec::new());
         for _ in 0..CALLERS {
             let applicants = Applicants::mixed(self.subjects);
-            lookups.push(JsonLookups::new(HttpClient::unix(&socket).await?, applicants));
+            lookups.push(JsonLookups::new(
+                HttpClient::unix(&socket).await?,
+                applicants,
+            ));
             empty.push(JsonEmptyCalls(HttpClient::unix(&socket).await?));
         }
         let cases = [self.node.case(lookups), self.node.case(empty)];
@@ -170,17 +195,36 @@ impl Run {
         let forms = [
             (1, "", &self.plain, self.questions()),
             (1, ", brief", &self.plain, self.questions().brief()),
-            (1, ", brief, TLS and token", &self.secure, self.questions().brief()),
-            (PER_MESSAGE, ", brief", &self.plain, self.questions().brief()),
+            (
+                1,
+                ", brief, TLS and token",
+                &self.secure,
+                self.questions().brief(),
+            ),
+            (
+                PER_MESSAGE,
+                ", brief",
+                &self.plain,
+                self.questions().brief(),
+            ),
         ];
         let (mut names, mut cases) = (Vec::new(), Vec::new());
         for (borrowers, form, link, questions) in forms {
-            names.push(format!("stream, {IN_FLIGHT} in flight, {borrowers} per message{form}"));
+            names.push(format!(
+                "stream, {IN_FLIGHT} in flight, {borrowers} per message{form}"
+            ));
             let questions = questions.per_request(borrowers);
-            cases.push(self.node.case([StreamedLookups::open(link, questions, IN_FLIGHT).await?]));
+            cases.push(
+                self.node
+                    .case([StreamedLookups::open(link, questions, IN_FLIGHT).await?]),
+            );
         }
         let measured = self.schedule.compare_all(cases).await?;
-        Ok(measured.iter().zip(names).map(|(it, name)| it.rate(name, "look-ups/s")).collect())
+        Ok(measured
+            .iter()
+            .zip(names)
+            .map(|(it, name)| it.rate(name, "look-ups/s"))
+            .collect())
     }
 
     async fn busy(&self, flags_per_second: u32) -> anyhow::Result<Vec<Row>> {
@@ -188,18 +232,31 @@ impl Run {
         let (mut raised, mut took) = (0, Duration::ZERO);
         let busy = Case::new(async |budget| {
             let begun = Instant::now();
-            let (rate, calls) = ((ARRIVING_BATCH, flags_per_second), drive(&mut lookups, budget));
+            let (rate, calls) = (
+                (ARRIVING_BATCH, flags_per_second),
+                drive(&mut lookups, budget),
+            );
             let (turn, count) = Flags::during(self.node.url(), rate, calls).await?;
             raised += count;
             took += begun.elapsed();
             Ok(turn)
         });
         let busy = busy.served_by(self.node.process()).deferring(NOTICE_DELAY);
-        let [busy, idle] = self.schedule.compare([busy, self.lookups(&self.plain, 1)]).await?;
+        let [busy, idle] = self
+            .schedule
+            .compare([busy, self.lookups(&self.plain, 1)])
+            .await?;
         let idle = idle.p99("  floor: p99 of an idle node");
         Ok(vec![
-            busy.p99("one caller, p99 while flags arrive").beside(&idle).aim("<= 3"),
-            Row::rate("  flags meanwhile", usize::try_from(raised)?, took, "flags/s"),
+            busy.p99("one caller, p99 while flags arrive")
+                .beside(&idle)
+                .aim("<= 3"),
+            Row::rate(
+                "  flags meanwhile",
+                usize::try_from(raised)?,
+                took,
+                "flags/s",
+            ),
             idle,
         ])
     }

@@ -53,7 +53,13 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[derive(Debug, Parser)]
 struct Cli {
     /// How results are written.
-    #[arg(short = 'o', long = "output", global = true, value_enum, default_value = "human")]
+    #[arg(
+        short = 'o',
+        long = "output",
+        global = true,
+        value_enum,
+        default_value = "human"
+    )]
     format: Format,
     #[command(flatten)]
     schedule: Schedule,
@@ -125,7 +131,11 @@ enum Bench {
 #[tokio::main]
 async fn main() -> anyhow::Result<()> {
     let matches = Cli::command().get_matches();
-    let Cli { format, schedule, bench } = Cli::from_arg_matches(&matches)?;
+    let Cli {
+        format,
+        schedule,
+        bench,
+    } = Cli::from_arg_matches(&matches)?;
     let rows = match bench {
         Bench::Propagation(bench) => bench.run(schedule).await?,
         Bench::Disk(bench) => bench.run(schedule).await?,

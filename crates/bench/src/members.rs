@@ -75,14 +75,29 @@ impl Members {
 
     /// The two parts that share a consortium.
     async fn in_real_time(&self) -> anyhow::Result<Vec<Row>> {
-        let Site { interlock, directory } = &self.site;
+        let Site {
+            interlock,
+            directory,
+        } = &self.site;
         let mut floor = None;
         if self.runs(Part::Cost) {
-            let few = found(interlock, &directory.join("few"), FEW_MEMBERS, Notice::Default)?.nodes;
+            let few = found(
+                interlock,
+                &directory.join("few"),
+                FEW_MEMBERS,
+                Notice::Default,
+            )?
+            .nodes;
             mesh::start(&few).await?;
             floor = Some(Cost::measure(&few).await?);
         }
-        let nodes = found(interlock, &directory.join("many"), self.nodes, Notice::Default)?.nodes;
+        let nodes = found(
+            interlock,
+            &directory.join("many"),
+            self.nodes,
+            Notice::Default,
+        )?
+        .nodes;
         mesh::start(&nodes).await?;
         let mut rows = Vec::new();
         if let Some(floor) = floor {

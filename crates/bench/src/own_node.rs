@@ -70,21 +70,36 @@ pub(crate) fn found(
 ) -> anyhow::Result<Consortium> {
     let (program, directory) = (program.canonicalize()?, own_directory(directory)?);
     let run = |line: &str| {
-        process::run(program::command(&program).args(line.split(' ')).current_dir(&directory))
+        process::run(
+            program::command(&program)
+                .args(line.split(' '))
+                .current_dir(&directory),
+        )
     };
     let mut options = vec!["--name", "bench"];
     let mut policy = run("policy show automatic")?;
     if notice == Notice::Short {
-        policy = set(&policy, "notice_delay", &format!("\"{}ms\"", NOTICE_DELAY.as_millis()))?;
+        policy = set(
+            &policy,
+            "notice_delay",
+            &format!("\"{}ms\"", NOTICE_DELAY.as_millis()),
+        )?;
         options.extend(["--max-clock-skew", MAX_CLOCK_SKEW]);
     }
     let mut nodes = Vec::new();
     for number in 1..=members {
         let (name, address) = (format!("lender-{number}"), reserve_address()?);
         run(&format!("init --member {name} --address {address}"))?;
-        nodes.push(Node::new(&name, address, directory.join(&name), program.clone()));
+        nodes.push(Node::new(
+            &name,
+            address,
+            directory.join(&name),
+            program.clone(),
+        ));
     }
-    let members = nodes.iter().map(|node| format!("{}={}", node.name, node.address));
+    let members = nodes
+        .iter()
+        .map(|node| format!("{}={}", node.name, node.address));
     program::found(&program, &directory, &policy, &options, members)?;
     let charter = std::fs::read_to_string(directory.join("charter.toml"))?;
     let charter = set(&charter, "statements_a_day", &STATEMENTS_A_DAY.to_string())?;
@@ -98,7 +113,9 @@ pub(crate) fn found(
 
 /// Replaces the first line of a TOML text that sets `key`.
 pub(crate) fn set(text: &str, key: &str, value: &str) -> anyhow::Result<String> {
-    let line = text.lines().find(|line| line.starts_with(&format!("{key} = ")));
+    let line = text
+        .lines()
+        .find(|line| line.starts_with(&format!("{key} = ")));
     let line = line.with_context(|| format!("expected a line that sets {key}"))?;
     Ok(text.replacen(line, &format!("{key} = {value}"), 1))
 }
@@ -138,13 +155,20 @@ impl OwnNode {
         };
         let config = node.home.join("node.toml");
         let api = format!("\"interlock.sock\"\n{keys}listen = \"{address}\"");
-        std::fs::write(&config, set(&std::fs::read_to_string(&config)?, "socket", &api)?)?;
+        std::fs::write(
+            &config,
+            set(&std::fs::read_to_string(&config)?, "socket", &api)?,
+        )?;
         consortium.nodes.iter().try_for_each(Node::start)?;
         consortium.connected().await?;
         // A store that is not empty at its first ticks is swept for retention, which is otherwise rare.
         tokio::time::sleep(Duration::from_millis(500)).await;
         let process_id = process_id(node)?;
-        Ok(Self { consortium, tcp, process_id })
+        Ok(Self {
+            consortium,
+            tcp,
+            process_id,
+        })
     }
 
     /// Stops the node, and times a start until it answers a look-up. [`Self::process`] is outdated afterwards.
@@ -190,7 +214,9 @@ impl OwnNode {
 
     /// A case in which each channel has a caller that raises flags.
     pub(crate) fn flags(&self, channels: &[Channel], per_call: u64) -> Case<'static> {
-        let callers = channels.iter().map(|channel| Flags::new(channel.clone(), per_call));
+        let callers = channels
+            .iter()
+            .map(|channel| Flags::new(channel.clone(), per_call));
         self.case(callers).deferring(NOTICE_DELAY)
     }
 
@@ -201,7 +227,9 @@ impl OwnNode {
             roles: roles.iter().copied().map(i32::from).collect(),
             ..Default::default()
         };
-        let created = AccessClient::new(connect(&self.url()).await?).create_token(request).await?;
+        let created = AccessClient::new(connect(&self.url()).await?)
+            .create_token(request)
+            .await?;
         Ok(created.into_inner().text)
     }
 
@@ -217,6 +245,8 @@ impl OwnNode {
 
 /// The process id of a running node.
 pub(crate) fn process_id(node: &Node) -> anyhow::Result<u32> {
-    let pid = node.process_id().with_context(|| format!("{} is not running", node.name))?;
+    let pid = node
+        .process_id()
+        .with_context(|| format!("{} is not running", node.name))?;
     Ok(u32::try_from(pid.as_raw_nonzero().get())?)
 }

@@ -103,7 +103,11 @@ impl Peers {
         fill(&servers.redis, subjects).await?;
         fill(&servers.crowdsec, subjects).await?;
         let mut rows = Vec::new();
-        for part in if self.parts.is_empty() { Part::value_variants() } else { &self.parts } {
+        for part in if self.parts.is_empty() {
+            Part::value_variants()
+        } else {
+            &self.parts
+        } {
             rows.extend(match part {
                 Part::Single => servers.single_lookups(schedule).await?,
                 Part::Stream => servers.pipelined_lookups(schedule).await?,
@@ -137,14 +141,30 @@ impl Servers {
 
     async fn single_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let link = Link::from(self.node.tcp.connect().await?);
-        let address = self.node.tcp.uri().to_string().trim_end_matches('/').parse()?;
+        let address = self
+            .node
+            .tcp
+            .uri()
+            .to_string()
+            .trim_end_matches('/')
+            .parse()?;
         let client = Client::connect(&address, Options::default()).await?;
         let cases = [
-            self.node.case((0..CALLERS).map(|_| ClientLookups(client.clone(), self.questions()))),
-            self.reading(&self.postgres, connections(&self.postgres, CALLERS).await?, 1),
+            self.node
+                .case((0..CALLERS).map(|_| ClientLookups(client.clone(), self.questions()))),
+            self.reading(
+                &self.postgres,
+                connections(&self.postgres, CALLERS).await?,
+                1,
+            ),
             self.reading(&self.redis, connections(&self.redis, CALLERS).await?, 1),
-            self.reading(&self.crowdsec, connections(&self.crowdsec, CALLERS).await?, 1),
-            self.node.case((0..CALLERS).map(|_| Lookups::new(&link, self.questions()))),
+            self.reading(
+                &self.crowdsec,
+                connections(&self.crowdsec, CALLERS).await?,
+                1,
+            ),
+            self.node
+                .case((0..CALLERS).map(|_| Lookups::new(&link, self.questions()))),
         ];
         let measured = schedule.compare(cases).await?;
         Ok(beside_postgres(
@@ -158,7 +178,10 @@ impl Servers {
     async fn pipelined_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let link = Link::from(self.node.tcp.connect().await?);
         let stream = async |questions| {
-            anyhow::Ok(self.node.case([StreamedLookups::open(&link, questions, IN_FLIGHT).await?]))
+            anyhow::Ok(
+                self.node
+                    .case([StreamedLookups::open(&link, questions, IN_FLIGHT).await?]),
+            )
         };
         let (singles, groups) = (usize::try_from(IN_FLIGHT)?, usize::try_from(PER_MESSAGE)?);
         // Queries that share a connection are pipelined.
@@ -169,13 +192,29 @@ impl Servers {
             stream(self.questions().brief()).await?,
             self.reading(&self.postgres, vec![postgres.clone(); singles], 1),
             self.reading(&self.redis, vec![self.redis.connect().await?], IN_FLIGHT),
-            self.reading(&self.crowdsec, connections(&self.crowdsec, singles).await?, 1),
+            self.reading(
+                &self.crowdsec,
+                connections(&self.crowdsec, singles).await?,
+                1,
+            ),
             stream(self.questions().brief().per_request(PER_MESSAGE)).await?,
-            self.reading(&self.postgres, vec![postgres; singles / groups], PER_MESSAGE),
+            self.reading(
+                &self.postgres,
+                vec![postgres; singles / groups],
+                PER_MESSAGE,
+            ),
             self.reading(&self.redis, vec![redis], IN_FLIGHT),
         ];
-        let [full, brief, postgres, redis, crowdsec, grouped, postgres_any, redis_mget] =
-            schedule.compare(cases).await?;
+        let [
+            full,
+            brief,
+            postgres,
+            redis,
+            crowdsec,
+            grouped,
+            postgres_any,
+            redis_mget,
+        ] = schedule.compare(cases).await?;
         let rate = |measured: &Measured, per_request: u64, name: &str| {
             let name = format!("{IN_FLIGHT} in flight, {per_request} per request: {name}");
             measured.rate(name, "look-ups/s")
@@ -201,7 +240,8 @@ impl Servers {
         let mut cases = Vec::new();
         for (callers, per_call) in [(WRITERS, 1), (BATCH_CALLERS, BATCH)] {
             cases.extend([
-                self.node.flags(&channels(&self.node.tcp, callers).await?, per_call),
+                self.node
+                    .flags(&channels(&self.node.tcp, callers).await?, per_call),
                 writing(&self.postgres, callers, per_call).await?,
                 writing(&self.redis, callers, per_call).await?,
                 writing(&self.crowdsec, callers, per_call).await?,
@@ -218,7 +258,13 @@ impl Servers {
 }
 
 /// The order of the cases in a comparison. Only look-ups have the last.
-const NAMES: [&str; 5] = ["Interlock", "PostgreSQL", "Redis", "CrowdSec", "Interlock, unary calls"];
+const NAMES: [&str; 5] = [
+    "Interlock",
+    "PostgreSQL",
+    "Redis",
+    "CrowdSec",
+    "Interlock, unary calls",
+];
 
 fn beside_postgres(
     what: &str,
@@ -227,9 +273,12 @@ fn beside_postgres(
     mut aim: &'static str,
 ) -> Vec<Row> {
     let floor = measured[1].rate("", unit);
-    let rows =
-        NAMES.iter().zip(measured).map(|(name, it)| it.rate(format!("{what}: {name}"), unit));
-    rows.map(|row| row.beside(&floor).aim(std::mem::take(&mut aim))).collect()
+    let rows = NAMES
+        .iter()
+        .zip(measured)
+        .map(|(name, it)| it.rate(format!("{what}: {name}"), unit));
+    rows.map(|row| row.beside(&floor).aim(std::mem::take(&mut aim)))
+        .collect()
 }
 
 async fn connections<S: Server>(server: &S, count: usize) -> anyhow::Result<Vec<S::Connection>> {
@@ -255,7 +304,10 @@ async fn writing(
     per_call: u64,
 ) -> anyhow::Result<Case<'static>> {
     let connections = connections(server, callers).await?.into_iter();
-    let callers = connections.map(|connection| Writes { connection, per_call });
+    let callers = connections.map(|connection| Writes {
+        connection,
+        per_call,
+    });
     Ok(calling(callers).served_by(server.processes()))
 }
 
@@ -271,7 +323,10 @@ impl<C: Connection> Caller for Reads<C> {
         self.borrowers.fill_with(|| self.applicants.pick());
         let listed = self.connection.look_up(&self.borrowers).await?;
         let expected = bits(self.borrowers.iter().map(|it| it.is_flagged()));
-        ensure!(listed == expected, "wrong answers: expected {expected:b}, got {listed:b}");
+        ensure!(
+            listed == expected,
+            "wrong answers: expected {expected:b}, got {listed:b}"
+        );
         Ok(self.borrowers.len() as u64)
     }
 }
@@ -290,13 +345,18 @@ impl<C: Connection> Caller for Writes<C> {
 
 /// The first is the lowest.
 fn bits(values: impl Iterator<Item = bool>) -> u64 {
-    values.enumerate().fold(0, |bits, (place, value)| bits | u64::from(value) << place)
+    values
+        .enumerate()
+        .fold(0, |bits, (place, value)| bits | u64::from(value) << place)
 }
 
 /// Starts a server that logs to `server.log` in its directory.
 fn spawn(command: &mut Command, directory: &Path) -> anyhow::Result<Process> {
     let log = directory.join("server.log");
-    command.current_dir(directory).stdin(Stdio::null()).stdout(open_log(&log)?);
+    command
+        .current_dir(directory)
+        .stdin(Stdio::null())
+        .stdout(open_log(&log)?);
     Ok(Process::start(command, log)?)
 }
 

@@ -86,7 +86,11 @@ impl<'a> Senders<'a> {
         let numbers: Vec<u64> = (0..count)
             .map(|index| {
                 let known = index % 2 == 0 && of > 0;
-                if known { self.dice.below(of) } else { of + self.dice.below(u64::MAX / 2) }
+                if known {
+                    self.dice.below(of)
+                } else {
+                    of + self.dice.below(u64::MAX / 2)
+                }
             })
             .collect();
         self.sign(&numbers)
@@ -115,20 +119,32 @@ impl<'a> Senders<'a> {
     /// What the next member has seen: the heads of all others.
     pub(crate) fn seen(&mut self) -> anyhow::Result<VerifiedRecord> {
         let next = (self.next + 1) % self.feeds.len();
-        let others = self.feeds.iter().enumerate().filter(|(index, _)| *index != next);
+        let others = self
+            .feeds
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| *index != next);
         let heads: Vec<SeenHead> = others
             .filter_map(|(_, (feed, head))| {
-                Some(SeenHead { feed: *feed, sequence: head.sequence, id: head.id? })
+                Some(SeenHead {
+                    feed: *feed,
+                    sequence: head.sequence,
+                    id: head.id?,
+                })
             })
             .collect();
-        let said = heads.chunks(MAX_LIST).map(|heads| Seen { heads: heads.to_vec() });
+        let said = heads.chunks(MAX_LIST).map(|heads| Seen {
+            heads: heads.to_vec(),
+        });
         let said: Vec<Statement> = said.map(Statement::Seen).collect();
         self.next(&said)
     }
 
     fn sign(&mut self, numbers: &[u64]) -> anyhow::Result<VerifiedRecord> {
         let time = Time::from_micros(self.micros).context("a time of this century")?;
-        let flags = numbers.iter().map(|number| Statement::Flag(flag(tag(*number), time)));
+        let flags = numbers
+            .iter()
+            .map(|number| Statement::Flag(flag(tag(*number), time)));
         self.next(&flags.collect::<Vec<_>>())
     }
 
@@ -175,7 +191,9 @@ fn tag(number: u64) -> SubjectTag {
     let mut tag = [0; 32];
     let mut word = number;
     for part in tag.chunks_mut(8) {
-        word = (word ^ 0x9e37_79b9_7f4a_7c15).wrapping_mul(0xbf58_476d_1ce4_e5b9).rotate_left(29);
+        word = (word ^ 0x9e37_79b9_7f4a_7c15)
+            .wrapping_mul(0xbf58_476d_1ce4_e5b9)
+            .rotate_left(29);
         part.copy_from_slice(&word.to_be_bytes());
     }
     SubjectTag(tag)
@@ -183,7 +201,10 @@ fn tag(number: u64) -> SubjectTag {
 
 /// A flag with a case number, which triggers a measure under [`POLICY`].
 pub(crate) fn flag(subject: SubjectTag, observed_at: Time) -> Flag {
-    Flag { case_ref: Some(case_digest(subject, observed_at)), ..hard_flag(subject, observed_at) }
+    Flag {
+        case_ref: Some(case_digest(subject, observed_at)),
+        ..hard_flag(subject, observed_at)
+    }
 }
 
 /// As long and as incompressible as what a node makes of a case number.
@@ -202,14 +223,22 @@ pub(crate) struct Node {
 impl Node {
     pub(crate) fn open(consortium: &Consortium, path: &std::path::Path) -> anyhow::Result<Self> {
         let store = Store::open(path, [1; 8])?;
-        let start = SigningPrecondition::Forced { reason: "a bench".to_owned(), last_signed: None };
+        let start = SigningPrecondition::Forced {
+            reason: "a bench".to_owned(),
+            last_signed: None,
+        };
         let replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?;
-        Ok(Self { store, replica: replica.with_encoding(Encoding::Batched) })
+        Ok(Self {
+            store,
+            replica: replica.with_encoding(Encoding::Batched),
+        })
     }
 
     /// A step and its commit, one after the other.
     pub(crate) fn take(&mut self, records: Vec<VerifiedRecord>) -> anyhow::Result<()> {
-        let step = self.replica.step(&self.store, time_of(&records)?, vec![came(records)])?;
+        let step = self
+            .replica
+            .step(&self.store, time_of(&records)?, vec![came(records)])?;
         Ok(self.store.commit(&step.changes)?)
     }
 
@@ -250,10 +279,17 @@ impl Node {
 
 /// The latest time among records: that of the step that takes them.
 pub(crate) fn time_of(records: &[VerifiedRecord]) -> anyhow::Result<Time> {
-    records.iter().map(|record| record.header().time).max().context("expected records")
+    records
+        .iter()
+        .map(|record| record.header().time)
+        .max()
+        .context("expected records")
 }
 
 /// Records that came from the first one's issuer.
 pub(crate) fn came(records: Vec<VerifiedRecord>) -> Input {
-    Input::Records { from: records[0].header().feed.member, records }
+    Input::Records {
+        from: records[0].header().feed.member,
+        records,
+    }
 }

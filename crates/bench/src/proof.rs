@@ -36,32 +36,52 @@ pub(crate) struct Proof {
 
 impl Proof {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let consortium = Consortium::new(&Shape { members: FLAGS + 1, ..Shape::default() });
+        let consortium = Consortium::new(&Shape {
+            members: FLAGS + 1,
+            ..Shape::default()
+        });
         let (ledger, replica, now) = flagged(&consortium, self.records)?;
         let charters = replica.charters();
         let (about, wanted) = (subject(0), DecisionSelector::AsOf(now));
         let file = export(&ledger, charters, about, wanted)?;
         let verdict = verify(&file, Some(consortium.id()))?;
-        ensure!(verdict.statements.len() == FLAGS as usize, "expected every member's flag");
+        ensure!(
+            verdict.statements.len() == FLAGS as usize,
+            "expected every member's flag"
+        );
         let signatures = verdict.signatures;
         let beside = file.len() - consortium.charter.text.len();
         eprintln!(
             "bundle of {FLAGS} flags: {beside} bytes beside the charter (at most {MOST_BYTES}), \
              {signatures} signatures"
         );
-        ensure!(beside <= MOST_BYTES, "the bundle takes {beside} bytes beside the charter");
+        ensure!(
+            beside <= MOST_BYTES,
+            "the bundle takes {beside} bytes beside the charter"
+        );
         let (key, message) = (consortium.key(feed(1, 1)), [7; 200]);
         let signature = key.sign(Domain::Record, &message);
-        let check = |_| key.public().verify(Domain::Record, black_box(&message), &signature);
+        let check = |_| {
+            key.public()
+                .verify(Domain::Record, black_box(&message), &signature)
+        };
         let cases = [
             timed(|| Ok(export(&ledger, charters, about, wanted)?)),
             timed(|| Ok(verify(&file, Some(consortium.id()))?)),
-            timed(|| (0..signatures).try_for_each(check).context("the signature is the key's")),
+            timed(|| {
+                (0..signatures)
+                    .try_for_each(check)
+                    .context("the signature is the key's")
+            }),
         ];
         let [made, checked, floor] = schedule.compare(cases).await?;
         let floor = floor.latency("  floor: as many signatures alone");
         let checked = checked.latency("verify").beside(&floor);
-        ensure!(checked.value() <= LONGEST_MS, "verifying takes {} ms", checked.value());
+        ensure!(
+            checked.value() <= LONGEST_MS,
+            "verifying takes {} ms",
+            checked.value()
+        );
         Ok(vec![made.latency("export").beside(&floor), checked, floor])
     }
 }
@@ -81,30 +101,50 @@ fn flagged(consortium: &Consortium, records: u32) -> anyhow::Result<(MemoryLedge
         &ledger,
         consortium.opening(
             feed(0, 1),
-            SigningPrecondition::Forced { reason: "a bench".to_owned(), last_signed: None },
+            SigningPrecondition::Forced {
+                reason: "a bench".to_owned(),
+                last_signed: None,
+            },
         ),
     )?;
-    let mut feeds: Vec<(FeedId, FeedHead)> =
-        (1..=FLAGS).map(|number| (feed(number, 1), FeedHead::empty())).collect();
+    let mut feeds: Vec<(FeedId, FeedHead)> = (1..=FLAGS)
+        .map(|number| (feed(number, 1), FeedHead::empty()))
+        .collect();
     let now = at(i64::from(records) + 100)?;
     let mut dice = Dice::new(1);
     for (feed, head) in &mut feeds {
         let mut said = Vec::new();
         for index in 0..records {
             let time = at(i64::from(index))?;
-            let about = if index + 10 == records { 0 } else { 1 + (index % 100) as u8 };
+            let about = if index + 10 == records {
+                0
+            } else {
+                1 + (index % 100) as u8
+            };
             let flag = Statement::Flag(hard_flag(subject(about), time));
             said.push(sign(consortium, *feed, head, (time, &mut dice), &[flag])?);
         }
         take(&mut replica, &mut ledger, now, said)?;
     }
     let heads = feeds.iter().filter_map(|(feed, head)| {
-        Some(SeenHead { feed: *feed, sequence: head.sequence, id: head.id? })
+        Some(SeenHead {
+            feed: *feed,
+            sequence: head.sequence,
+            id: head.id?,
+        })
     });
-    let seen = Statement::Seen(Seen { heads: heads.collect() });
+    let seen = Statement::Seen(Seen {
+        heads: heads.collect(),
+    });
     for (feed, head) in &mut feeds {
         let signing = (at(i64::from(records))?, &mut dice);
-        let record = sign(consortium, *feed, head, signing, std::slice::from_ref(&seen))?;
+        let record = sign(
+            consortium,
+            *feed,
+            head,
+            signing,
+            std::slice::from_ref(&seen),
+        )?;
         take(&mut replica, &mut ledger, now, vec![record])?;
     }
     Ok((ledger, replica, now))
@@ -122,7 +162,10 @@ fn take(
 ) -> anyhow::Result<()> {
     for record in records {
         let from = record.header().feed.member;
-        let inputs = vec![Input::Records { from, records: vec![record] }];
+        let inputs = vec![Input::Records {
+            from,
+            records: vec![record],
+        }];
         let step = replica.step(ledger, now, inputs)?;
         ledger.commit(&step.changes);
     }

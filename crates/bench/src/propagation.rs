@@ -57,27 +57,40 @@ impl Propagation {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut nodes = Vec::with_capacity(self.nodes.len());
         for address in &self.nodes {
-            nodes.push(Node::connect(address).await.with_context(|| address.clone())?);
+            nodes.push(
+                Node::connect(address)
+                    .await
+                    .with_context(|| address.clone())?,
+            );
         }
         let empty = calling([EmptyCalls::new(nodes[0].channel.clone())]);
         let mut rounds_apart = Vec::new();
         let flags = Case::new(async |budget: Budget| {
             let mut tags = Vec::new();
-            let turn = budget.repeat(async || propagate(&mut nodes, &mut tags).await).await?;
+            let turn = budget
+                .repeat(async || propagate(&mut nodes, &mut tags).await)
+                .await?;
             rounds_apart.push(Latency::of(in_force_apart(&mut nodes, &tags).await?));
             Ok(turn)
         });
         let cases = [flags, empty, floor::fsyncs(&self.directory)?, late_timers()];
         let [flags, empty, fsync, timers] = schedule.compare(cases).await?;
-        let (empty, fsync) =
-            (empty.latency("  floor: empty call"), fsync.latency("  floor: fsync"));
+        let (empty, fsync) = (
+            empty.latency("  floor: empty call"),
+            fsync.latency("  floor: fsync"),
+        );
         let timers = timers.latency("  floor: how late a timer fires");
         let everywhere = flags.latency("from acknowledgement to decision on all nodes");
         // The first round was the warm-up.
-        let apart = Row::latencies("from the first node in force to the last", &rounds_apart[1..]);
+        let apart = Row::latencies(
+            "from the first node in force to the last",
+            &rounds_apart[1..],
+        );
         Ok(vec![
             // Reaching the others costs one hop and one fsync.
-            everywhere.beside(&empty.plus(&fsync)).aim("p50 5 ms, p99 20 ms"),
+            everywhere
+                .beside(&empty.plus(&fsync))
+                .aim("p50 5 ms, p99 20 ms"),
             empty,
             fsync,
             apart.beside(&timers).aim("p99 5 ms"),
@@ -90,7 +103,10 @@ impl Propagation {
 /// acknowledgement until the last node has journaled the decision.
 async fn propagate(nodes: &mut [Node], tags: &mut Vec<Vec<u8>>) -> anyhow::Result<Duration> {
     let borrower = Borrower::next();
-    let request = v1::RaiseFlagsRequest { flags: vec![borrower.flag()], ..Default::default() };
+    let request = v1::RaiseFlagsRequest {
+        flags: vec![borrower.flag()],
+        ..Default::default()
+    };
     nodes[0].client.raise_flags(request).await?;
     let acknowledged = SystemTime::now();
     let tag = nodes[0].tag(borrower.subject()).await?;
@@ -112,7 +128,10 @@ async fn in_force_apart(nodes: &mut [Node], tags: &[Vec<u8>]) -> anyhow::Result<
             first = Some(first.map_or(at, |first: SystemTime| first.min(at)));
             last = last.max(at);
         }
-        apart.push(last.duration_since(first.unwrap_or(last)).unwrap_or_default());
+        apart.push(
+            last.duration_since(first.unwrap_or(last))
+                .unwrap_or_default(),
+        );
     }
     Ok(apart)
 }
@@ -127,19 +146,34 @@ impl Node {
         };
         let mut decisions = client.watch_decisions(request).await?.into_inner();
         match decisions.message().await? {
-            Some(v1::WatchDecisionsResponse { kind: Some(Kind::CaughtUp(_)), .. }) => {}
+            Some(v1::WatchDecisionsResponse {
+                kind: Some(Kind::CaughtUp(_)),
+                ..
+            }) => {}
             other => bail!("expected the watch to be caught up first, got {other:?}"),
         }
-        Ok(Self { client, channel, decisions, seen: HashMap::new() })
+        Ok(Self {
+            client,
+            channel,
+            decisions,
+            seen: HashMap::new(),
+        })
     }
 
     /// The subject's tag, to know its decision by.
     async fn tag(&mut self, subject: v1::Subject) -> anyhow::Result<Vec<u8>> {
         let found = self
             .client
-            .lookup(v1::LookupRequest { subjects: vec![subject], ..Default::default() })
+            .lookup(v1::LookupRequest {
+                subjects: vec![subject],
+                ..Default::default()
+            })
             .await?;
-        let decision = found.into_inner().decisions.pop().context("expected one decision")?;
+        let decision = found
+            .into_inner()
+            .decisions
+            .pop()
+            .context("expected one decision")?;
         Ok(decision.subject)
     }
 
@@ -150,9 +184,12 @@ impl Node {
                 return Ok(at);
             }
             let message = tokio::time::timeout(PATIENCE, self.decisions.message()).await;
-            let message =
-                message.context("no decision within 30 s")??.context("the watch ended")?;
-            let Some(Kind::Event(event)) = message.kind else { continue };
+            let message = message
+                .context("no decision within 30 s")??
+                .context("the watch ended")?;
+            let Some(Kind::Event(event)) = message.kind else {
+                continue;
+            };
             let change = match event.change() {
                 v1::DecisionChange::Announced => Wanted::Announced,
                 v1::DecisionChange::Effective => Wanted::Effective,

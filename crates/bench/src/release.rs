@@ -58,12 +58,19 @@ enum Load {
 impl ReleaseComparison {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut rows = Vec::new();
-        for &load in if self.loads.is_empty() { Load::value_variants() } else { &self.loads } {
+        for &load in if self.loads.is_empty() {
+            Load::value_variants()
+        } else {
+            &self.loads
+        } {
             let site = |program: &PathBuf, name| Site {
                 interlock: program.clone(),
                 directory: self.site.directory.join(name),
             };
-            let sites = [site(&self.site.interlock, "this"), site(&self.reference, "other")];
+            let sites = [
+                site(&self.site.interlock, "this"),
+                site(&self.reference, "other"),
+            ];
             let nodes = [load.start(&sites[0]).await?, load.start(&sites[1]).await?];
             let cases = [
                 load.case(&sites[0], &nodes[0], self.subjects).await?,
@@ -120,7 +127,11 @@ impl Load {
         if self == Self::Peppers {
             let home = &consortium.nodes[0].home;
             let mut keygen = program::command(&site.interlock);
-            process::run(keygen.args(["keygen", "--pepper"]).arg(home.join("pepper-2.key")))?;
+            process::run(
+                keygen
+                    .args(["keygen", "--pepper"])
+                    .arg(home.join("pepper-2.key")),
+            )?;
             let config = std::fs::read_to_string(home.join("node.toml"))?;
             let both = r#"{ 1 = "pepper.key", 2 = "pepper-2.key" }"#;
             std::fs::write(home.join("node.toml"), set(&config, "pepper", both)?)?;
@@ -135,7 +146,9 @@ impl Load {
         subjects: u64,
     ) -> anyhow::Result<Case<'a>> {
         let is_single = matches!(self, Self::Flags | Self::Applications);
-        let channels = node.channels(if is_single { WRITERS } else { BATCH_CALLERS }).await?;
+        let channels = node
+            .channels(if is_single { WRITERS } else { BATCH_CALLERS })
+            .await?;
         let each = channels.iter().cloned();
         Ok(match self {
             Self::Lookups | Self::Peppers | Self::Customers => {
@@ -155,9 +168,9 @@ impl Load {
                 node.case(callers).deferring(NOTICE_DELAY)
             }
             Self::Applications => node.case(each.map(Applications::new)),
-            Self::Loans => {
-                node.case(each.map(|it| LoanReports::new(it, BATCH))).deferring(NOTICE_DELAY)
-            }
+            Self::Loans => node
+                .case(each.map(|it| LoanReports::new(it, BATCH)))
+                .deferring(NOTICE_DELAY),
             Self::Ingest => {
                 let receiver = Processes::one(process_id(&node.peers()[0])?);
                 node.flags(&channels[..1], BATCH).served_by(receiver)
@@ -175,7 +188,9 @@ impl Load {
 /// A feed arrives in order, so a last flag shows that the peers have received all of it.
 async fn check_delivery(node: &OwnNode) -> anyhow::Result<()> {
     for peer in node.peers() {
-        Flags::new(connect(&node.url()).await?, 1).raise(0..1, "").await?;
+        Flags::new(connect(&node.url()).await?, 1)
+            .raise(0..1, "")
+            .await?;
         in_force(connect(&peer.url()).await?, Borrower(0)).await?;
     }
     Ok(())
@@ -183,18 +198,38 @@ async fn check_delivery(node: &OwnNode) -> anyhow::Result<()> {
 
 /// Times `customers import` on a file with an identity number and a phone in each row.
 fn import(site: &Site, node: &OwnNode, borrowers: Range<u64>) -> anyhow::Result<Turn> {
-    let (file, count) = (node.home().join("customers.csv"), borrowers.end - borrowers.start);
+    let (file, count) = (
+        node.home().join("customers.csv"),
+        borrowers.end - borrowers.start,
+    );
     let mut text = "reference,id_number,phone\n".to_owned();
     for number in borrowers {
         let (id_number, serial) = (Borrower(number).id_number(), number % 100_000_000);
-        writeln!(text, "C-{serial},{id_number},139{:08}", (serial + 1) * 7_919 % 100_000_000)?;
+        writeln!(
+            text,
+            "C-{serial},{id_number},139{:08}",
+            (serial + 1) * 7_919 % 100_000_000
+        )?;
     }
     std::fs::write(&file, text)?;
     let (mut command, begun) = (program::command(&site.interlock), Instant::now());
-    command.args(["customers", "import", "--yes", "-o", "json", "--node", &node.url()]).arg(file);
+    command
+        .args([
+            "customers",
+            "import",
+            "--yes",
+            "-o",
+            "json",
+            "--node",
+            &node.url(),
+        ])
+        .arg(file);
     let printed = process::run(&mut command)?;
     let took = begun.elapsed();
     let result: serde_json::Value = serde_json::from_str(&printed)?;
-    ensure!(result["added"] == count, "expected {count} new customers, got {result}");
+    ensure!(
+        result["added"] == count,
+        "expected {count} new customers, got {result}"
+    );
     Ok(Turn::of(count, took))
 }

@@ -51,13 +51,19 @@ struct Loan(u64);
 impl Results {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let begun = Instant::now();
-        let consortium =
-            found(&self.site.interlock, &self.site.directory.join("interlock"), 1, Notice::Short)?;
+        let consortium = found(
+            &self.site.interlock,
+            &self.site.directory.join("interlock"),
+            1,
+            Notice::Short,
+        )?;
         // The node creates its own store.
         consortium.nodes[0].start()?;
         consortium.connected().await?;
         consortium.nodes[0].stop().await?;
-        let floor = self.fill(&Config::load_file(&consortium.nodes[0].home.join("node.toml"))?)?;
+        let floor = self.fill(&Config::load_file(
+            &consortium.nodes[0].home.join("node.toml"),
+        )?)?;
         let node = OwnNode::start(consortium, Tcp::Plain).await?;
         node.process().idle().await?;
         let set_up = Row::of("set-up", begun.elapsed().as_secs_f64(), "s");
@@ -80,7 +86,9 @@ impl Results {
         let [report, idle] = schedule.compare([report, idle]).await?;
         let idle = idle.latency("  floor: without a report");
         Ok(vec![
-            report.latency(format!("results of {} loans", self.subjects)).beside(&floor),
+            report
+                .latency(format!("results of {} loans", self.subjects))
+                .beside(&floor),
             floor,
             Row::spans("a write meanwhile", during).beside(&idle),
             idle,
@@ -90,8 +98,10 @@ impl Results {
 
     /// Fills the store of a stopped node, and times one pass over the new rows.
     fn fill(&self, config: &Config) -> anyhow::Result<Row> {
-        let (store, now) =
-            (Store::open(&config.data, [0; 8])?, interlock_node::system::clock::now());
+        let (store, now) = (
+            Store::open(&config.data, [0; 8])?,
+            interlock_node::system::clock::now(),
+        );
         for first in (0..self.subjects).step_by(LOANS_PER_COMMIT.into()) {
             let mut draft = Draft::new(&store);
             for number in (first..self.subjects).take(LOANS_PER_COMMIT.into()) {
@@ -101,14 +111,23 @@ impl Results {
         }
         let begun = Instant::now();
         store.scan(Column::Retention, |_, _| true)?;
-        Ok(Row::spans("  floor: reading the rows in order", vec![begun.elapsed()]))
+        Ok(Row::spans(
+            "  floor: reading the rows in order",
+            vec![begun.elapsed()],
+        ))
     }
 
     /// The applications, and the good, bad and immature loans.
     fn expected(&self) -> [u64; 4] {
-        let mature = || (0..self.subjects).map(Loan).filter(|it| it.age_days() >= WINDOW_DAYS);
-        let (all, bad) =
-            (mature().count() as u64, mature().filter(|it| it.is_bad()).count() as u64);
+        let mature = || {
+            (0..self.subjects)
+                .map(Loan)
+                .filter(|it| it.age_days() >= WINDOW_DAYS)
+        };
+        let (all, bad) = (
+            mature().count() as u64,
+            mature().filter(|it| it.is_bad()).count() as u64,
+        );
         [self.subjects - all, all - bad, bad, self.subjects - all]
     }
 }
@@ -125,19 +144,29 @@ impl Loan {
 
     /// Writes its row and its check's summary, and the check unless that has expired.
     fn put(self, draft: &mut Draft<'_>, now: Time) {
-        let (case_ref, key) = (format!("A-{}", self.0), loan_key(&Borrower(self.0).case_ref()));
+        let (case_ref, key) = (
+            format!("A-{}", self.0),
+            loan_key(&Borrower(self.0).case_ref()),
+        );
         // Any hash serves as a tag or an id.
         let hash = |purpose: &str| CheckRow::unrecorded_id(&format!("{purpose} {}", self.0)).0;
-        let (tag, granted_at) =
-            (SubjectTag(hash("tag")), now.minus(Span::from_days(self.age_days())));
-        let history: Vec<_> =
-            (0..=self.age_days()).step_by(30).map(|age| self.state(granted_at, age)).collect();
+        let (tag, granted_at) = (
+            SubjectTag(hash("tag")),
+            now.minus(Span::from_days(self.age_days())),
+        );
+        let history: Vec<_> = (0..=self.age_days())
+            .step_by(30)
+            .map(|age| self.state(granted_at, age))
+            .collect();
         let latest = history[history.len() - 1].state.clone();
         let borrower = IdentifierTags::of_tag(tag, Some(IdType::IdNumber));
         let row = LoanRow {
             content_id: hash("loan").to_vec(),
             reported_at: latest.as_of,
-            grant_dates: vec![GrantRow { as_of: latest.as_of, granted_at: granted_at.micros() }],
+            grant_dates: vec![GrantRow {
+                as_of: latest.as_of,
+                granted_at: granted_at.micros(),
+            }],
             identifiers: vec![LoanIdentifierRow::from(&borrower)],
             latest,
             history,
@@ -146,7 +175,11 @@ impl Loan {
         draft.put(key.clone(), &row);
 
         let at = granted_at.minus(Span::from_secs(60));
-        let measure = if self.0.is_multiple_of(7) { Measure::Review } else { Measure::None };
+        let measure = if self.0.is_multiple_of(7) {
+            Measure::Review
+        } else {
+            Measure::None
+        };
         let check = CheckRow {
             summary: CheckSummary {
                 at: at.micros(),
@@ -175,8 +208,16 @@ impl Loan {
     }
 
     fn state(self, granted_at: Time, age_days: u16) -> DatedState {
-        let days_overdue = if self.is_bad() { age_days.saturating_sub(30) } else { 0 };
-        let status = if days_overdue > 0 { LoanStatus::Overdue } else { LoanStatus::Current };
+        let days_overdue = if self.is_bad() {
+            age_days.saturating_sub(30)
+        } else {
+            0
+        };
+        let status = if days_overdue > 0 {
+            LoanStatus::Overdue
+        } else {
+            LoanStatus::Current
+        };
         let state = LoanState {
             as_of: granted_at.plus(Span::from_days(age_days)).micros(),
             status: status.into(),
@@ -184,14 +225,20 @@ impl Loan {
             balance: Some((BOOK_DAYS - u64::from(age_days)) * (100_000 + self.0)),
             ..LoanState::default()
         };
-        DatedState { state, ..DatedState::default() }
+        DatedState {
+            state,
+            ..DatedState::default()
+        }
     }
 }
 
 /// The counts in the order of [`Results::expected`], and how long the report took.
 async fn fetch(channel: Channel) -> anyhow::Result<([u64; 4], Duration)> {
     let (begun, request) = (Instant::now(), v1::ReportResultsRequest::default());
-    let mut parts = ReportsClient::new(channel).report_results(request).await?.into_inner();
+    let mut parts = ReportsClient::new(channel)
+        .report_results(request)
+        .await?
+        .into_inner();
     let results = loop {
         let part = parts.message().await?.context("the report is incomplete")?;
         if let Some(results) = part.results {
@@ -202,7 +249,10 @@ async fn fetch(channel: Channel) -> anyhow::Result<([u64; 4], Duration)> {
     for pair in results.measures {
         let loans = pair.loans.unwrap_or_default();
         counts[0] += pair.applications;
-        for (count, total) in counts[1..].iter_mut().zip([loans.good, loans.bad, loans.immature]) {
+        for (count, total) in counts[1..]
+            .iter_mut()
+            .zip([loans.good, loans.bad, loans.immature])
+        {
             *count += total.unwrap_or_default().count;
         }
     }

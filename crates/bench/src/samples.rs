@@ -43,9 +43,16 @@ impl Latency {
         samples.sort_unstable();
         let at = |permille: usize| {
             let index = samples.len().saturating_sub(1) * permille / 1_000;
-            samples.get(index).map_or(0.0, |span| span.as_secs_f64() * 1_000.0)
+            samples
+                .get(index)
+                .map_or(0.0, |span| span.as_secs_f64() * 1_000.0)
         };
-        Self { median: at(500), p99: at(990), max: at(1_000), samples: samples.len() as u64 }
+        Self {
+            median: at(500),
+            p99: at(990),
+            max: at(1_000),
+            samples: samples.len() as u64,
+        }
     }
 }
 
@@ -113,12 +120,19 @@ impl Row {
 
     /// Sets the CPU time per operation from that of each round, in microseconds.
     pub(crate) fn with_cpu(self, server: Vec<f64>, client: Vec<f64>) -> Self {
-        Self { server_cpu: Spread::of(server), client_cpu: Spread::of(client), ..self }
+        Self {
+            server_cpu: Spread::of(server),
+            client_cpu: Spread::of(client),
+            ..self
+        }
     }
 
     /// Compares the row with one value in the same unit.
     pub(crate) fn over(self, floor: f64) -> Self {
-        Self { floors: vec![floor], ..self }
+        Self {
+            floors: vec![floor],
+            ..self
+        }
     }
 
     /// Compares the row with another round by round, or with its median if their rounds differ.
@@ -126,7 +140,10 @@ impl Row {
         if self.values.len() != floor.values.len() {
             return self.over(floor.value());
         }
-        Self { floors: floor.values.clone(), ..self }
+        Self {
+            floors: floor.values.clone(),
+            ..self
+        }
     }
 
     /// The sum of two rows from the same rounds, for a floor that has two parts.
@@ -153,7 +170,12 @@ impl Row {
 
     fn ratio(&self) -> Option<Spread> {
         let pairs = self.values.iter().zip(self.floors.iter().cycle());
-        Spread::of(pairs.filter(|(_, floor)| **floor > 0.0).map(|(a, b)| a / b).collect())
+        Spread::of(
+            pairs
+                .filter(|(_, floor)| **floor > 0.0)
+                .map(|(a, b)| a / b)
+                .collect(),
+        )
     }
 
     fn floor(&self) -> Option<f64> {
@@ -162,7 +184,9 @@ impl Row {
 
     /// The lowest and the highest round, if there are several.
     fn range(&self, spread: Option<Spread>) -> Option<[f64; 2]> {
-        spread.filter(|_| self.values.len() > 1).map(|it| [it.min, it.max])
+        spread
+            .filter(|_| self.values.len() > 1)
+            .map(|it| [it.min, it.max])
     }
 
     pub(crate) fn to_json(&self) -> Value {
@@ -181,7 +205,9 @@ impl Row {
         let number = |value: Option<f64>| value.map(shown).unwrap_or_default();
         let range = |spread| {
             let range = self.range(spread);
-            range.map(|[min, max]| format!("{}..{}", shown(min), shown(max))).unwrap_or_default()
+            range
+                .map(|[min, max]| format!("{}..{}", shown(min), shown(max)))
+                .unwrap_or_default()
         };
         [
             self.name.clone(),
@@ -240,7 +266,11 @@ pub(crate) fn print_table(rows: &[Row]) {
             continue;
         }
         let cells = std::iter::once(heading).chain(cells);
-        let width = cells.clone().map(|cell| cell.chars().count()).max().unwrap_or(0);
+        let width = cells
+            .clone()
+            .map(|cell| cell.chars().count())
+            .max()
+            .unwrap_or(0);
         for (line, cell) in lines.iter_mut().zip(cells) {
             let padded = match align {
                 Align::Left => format!("{cell:<width$}  "),
@@ -274,6 +304,9 @@ mod tests {
     #[test]
     fn a_single_value_is_compared_with_the_median_of_its_floor() {
         let floor = Row::rounds("floor", vec![12.0, 3.0, 2.0], "ms");
-        assert_eq!(Row::of("write", 9.0, "ms").beside(&floor).to_json()["ratio"], json!(3.0));
+        assert_eq!(
+            Row::of("write", 9.0, "ms").beside(&floor).to_json()["ratio"],
+            json!(3.0)
+        );
     }
 }

@@ -72,7 +72,11 @@ impl Sim {
             with_graph.push(drawn + took);
             let (again, took) = timed(|| {
                 let thresholds = Thresholds::of_receipts(black_box(&policy), MOST_PEERS);
-                spread.run(&graph, |member| thresholds.of_peers(graph.degree(member)), &[first])
+                spread.run(
+                    &graph,
+                    |member| thresholds.of_peers(graph.degree(member)),
+                    &[first],
+                )
             })?;
             asking.push(took);
             let needed: Vec<u32> = (0..MEMBERS).map(needed).collect();
@@ -85,7 +89,11 @@ impl Sim {
         }
         let floor = Row::spans("floor: a search with an array of thresholds", floor);
         let cascade = Row::spans("cascade of 10,000 members, z = 4", cascade);
-        ensure!(cascade.value() <= LONGEST_MS, "a cascade takes {} ms of CPU", cascade.value());
+        ensure!(
+            cascade.value() <= LONGEST_MS,
+            "a cascade takes {} ms of CPU",
+            cascade.value()
+        );
         let once = floor.value();
         let mut rows = vec![
             cascade.over(once),
@@ -114,15 +122,23 @@ impl Sim {
         let speed = passed.as_secs_f64() * self.trials as f64 / took.as_secs_f64();
         let deliveries = usize::try_from(tally.deliveries)?;
         Ok([
-            Row::of(format!("trials, {} members", shape.members), speed, "x real time")
-                .aim(">= 4000 x"),
+            Row::of(
+                format!("trials, {} members", shape.members),
+                speed,
+                "x real time",
+            )
+            .aim(">= 4000 x"),
             Row::rate("statements taken in there", deliveries, took, "/s"),
         ])
     }
 
     /// Members that flag as fast as the others take it in: full records, on whom nothing is decided yet.
     fn deliveries(&self) -> anyhow::Result<Row> {
-        let shape = consortium::Shape { members: SENDERS, policy: POLICY, ..Default::default() };
+        let shape = consortium::Shape {
+            members: SENDERS,
+            policy: POLICY,
+            ..Default::default()
+        };
         let mut network = Network::new(Consortium::new(&shape), Faults::NONE, self.seed);
         let mut dice = Dice::new(self.seed);
         let members = network.members();
@@ -133,7 +149,10 @@ impl Sim {
                     let flag = |_| {
                         let mut subject = SubjectTag([0; 32]);
                         subject.0[..8].copy_from_slice(&dice.next().to_le_bytes());
-                        let flag = Flag { severity: Severity::Low, ..hard_flag(subject, now) };
+                        let flag = Flag {
+                            severity: Severity::Low,
+                            ..hard_flag(subject, now)
+                        };
                         Statement::Flag(flag)
                     };
                     let flags = (0..MAX_STATEMENTS).map(flag).collect();
@@ -143,10 +162,15 @@ impl Sim {
             }
             network.run(Span::from_secs(1));
         })?;
-        let taken = members.iter().map(|member| network.replica(*member).counters().statements);
+        let taken = members
+            .iter()
+            .map(|member| network.replica(*member).counters().statements);
         let taken = usize::try_from(taken.sum::<u64>())?;
         let every = members.len() * members.len() * RECORDS_EACH * MAX_STATEMENTS;
-        ensure!(taken == every, "expected {every} statements to arrive, {taken} did");
+        ensure!(
+            taken == every,
+            "expected {every} statements to arrive, {taken} did"
+        );
         let name = format!("statements taken in, {MAX_STATEMENTS} a record");
         Ok(Row::rate(name, taken, took, "/s").aim(">= 1000000/s"))
     }

@@ -62,7 +62,11 @@ impl Size {
             for (index, member) in ["issuer", "receiver"].into_iter().enumerate() {
                 let sizes = (&measured[index], reference.as_ref().map(|it| &it[index]));
                 let is_main = input == Input::BatchedFlags && index == 0;
-                let aim = if is_main && reference.is_some() { "<= 0.65" } else { "" };
+                let aim = if is_main && reference.is_some() {
+                    "<= 0.65"
+                } else {
+                    ""
+                };
                 let flushed = (&sizes.0.flushed, sizes.1.map(|it| &it.flushed));
                 let compacted = (&sizes.0.compacted, sizes.1.map(|it| &it.compacted));
                 for (state, columns) in [("flushed", flushed), ("compacted", compacted)] {
@@ -110,7 +114,11 @@ impl Size {
     /// measures the engine that this benchmark was built with.
     fn expired_applications(&self) -> anyhow::Result<[Row; 2]> {
         let policy = POLICY.replace("version = 1", "version = 2");
-        let shape = Shape { members: SENDERS + 1, policy: &policy, ..Shape::default() };
+        let shape = Shape {
+            members: SENDERS + 1,
+            policy: &policy,
+            ..Shape::default()
+        };
         let consortium = Consortium::new(&shape);
         let path = self.site.directory.join("applications");
         let mut senders = Senders::new(&consortium);
@@ -125,7 +133,11 @@ impl Size {
         drop(node);
         let row = |name: &str| {
             let sizes = measure_columns(&path)?;
-            anyhow::Ok(total(name.to_owned(), (&sizes.compacted, None), records * FLAGS_A_RECORD))
+            anyhow::Ok(total(
+                name.to_owned(),
+                (&sizes.compacted, None),
+                records * FLAGS_A_RECORD,
+            ))
         };
         let kept = row("application in a batch, receiver, compacted")?;
         let mut node = population::Node::open(&consortium, &path)?;
@@ -134,7 +146,10 @@ impl Size {
         node.age(latest.plus(KEPT).plus(Span::from_days(2)))?;
         drop(node);
         let expired = row("application in a batch, receiver, after retention")?;
-        ensure!(expired.value() < kept.value() / 2.0, "the applications were not destroyed");
+        ensure!(
+            expired.value() < kept.value() / 2.0,
+            "the applications were not destroyed"
+        );
         Ok([kept, expired])
     }
 }
@@ -151,7 +166,9 @@ impl Input {
                 applications.call().await?;
             } else {
                 let key = format!("overdue-{}", Borrower(first).case_ref());
-                flags.raise(first..count.min(first + per_call), &key).await?;
+                flags
+                    .raise(first..count.min(first + per_call), &key)
+                    .await?;
             }
         }
         Ok(())
@@ -168,8 +185,11 @@ fn total(name: String, (measured, reference): Columns<'_>, count: u64) -> Row {
 
 /// The largest column first.
 fn by_column((measured, reference): Columns<'_>, count: u64) -> Vec<Row> {
-    let names: BTreeSet<_> =
-        [Some(measured), reference].into_iter().flatten().flat_map(BTreeMap::keys).collect();
+    let names: BTreeSet<_> = [Some(measured), reference]
+        .into_iter()
+        .flatten()
+        .flat_map(BTreeMap::keys)
+        .collect();
     let rows = names.into_iter().filter_map(|name| {
         let each = |it: &BTreeMap<String, u64>| *it.get(name).unwrap_or(&0) as f64 / count as f64;
         let (bytes, reference) = (each(measured), reference.map(each));

@@ -56,8 +56,15 @@ impl Start {
         });
         let [served, opened] = schedule.compare([served, opened]).await?;
         let floor = opened.latency("  floor: opening the store");
-        let served = served.latency("from start to first answer").beside(&floor).aim("<= 1.5");
-        let memory = Row::of("memory of the node then", memory as f64 / 1_048_576.0, "MiB");
+        let served = served
+            .latency("from start to first answer")
+            .beside(&floor)
+            .aim("<= 1.5");
+        let memory = Row::of(
+            "memory of the node then",
+            memory as f64 / 1_048_576.0,
+            "MiB",
+        );
         Ok(vec![served, floor, memory])
     }
 }
@@ -71,6 +78,9 @@ pub(crate) async fn first_answer(address: &str) -> anyhow::Result<()> {
 
 async fn look_up(address: &str) -> anyhow::Result<usize> {
     let mut client = PlatformClient::new(connect(address).await?);
-    let request = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
+    let request = v1::LookupRequest {
+        subjects: vec![subject(0)],
+        ..Default::default()
+    };
     Ok(client.lookup(request).await?.into_inner().decisions.len())
 }

@@ -128,7 +128,14 @@ impl Years {
             std::fs::write(file, over_years(&MEASURES.map(|it| it.series(&samples)))?)?;
         }
         let (mut rows, mut growing) = (Vec::new(), Vec::new());
-        for Measure { name, unit, must_be_flat, base_year, of } in MEASURES {
+        for Measure {
+            name,
+            unit,
+            must_be_flat,
+            base_year,
+            of,
+        } in MEASURES
+        {
             let mean = |year: &[Sample]| year.iter().map(of).sum::<f64>() / year.len() as f64;
             let years: Vec<f64> = samples.chunks(SAMPLES_PER_YEAR).map(mean).collect();
             let (base, last) = (years[base_year - 1], years[years.len() - 1]);
@@ -159,14 +166,19 @@ impl Measure {
 
 /// How much each column has grown in the last year, per statement of that year.
 fn growth(samples: &[Sample]) -> Vec<Row> {
-    let (first, last) =
-        (&samples[samples.len() - 1 - SAMPLES_PER_YEAR], &samples[samples.len() - 1]);
+    let (first, last) = (
+        &samples[samples.len() - 1 - SAMPLES_PER_YEAR],
+        &samples[samples.len() - 1],
+    );
     let statements = (last.statements - first.statements) as f64;
     let each = |before: u64, after: u64| (after as f64 - before as f64) / statements;
     let total = each(first.disk(), last.disk());
-    let columns = Column::ALL.iter().zip(first.columns.iter().zip(&last.columns));
-    let mut parts: Vec<_> =
-        columns.map(|(column, (before, after))| (column.name(), each(*before, *after))).collect();
+    let columns = Column::ALL
+        .iter()
+        .zip(first.columns.iter().zip(&last.columns));
+    let mut parts: Vec<_> = columns
+        .map(|(column, (before, after))| (column.name(), each(*before, *after)))
+        .collect();
     parts.push(("content keys", each(first.content_keys, last.content_keys)));
     parts.retain(|(_, bytes)| *bytes >= total * LEAST_GROWTH);
     parts.sort_by(|one, other| other.1.total_cmp(&one.1));
@@ -174,8 +186,16 @@ fn growth(samples: &[Sample]) -> Vec<Row> {
     let parts =
         parts.map(|(name, bytes)| Row::of(format!("growth on disk: {name}"), bytes, "B/statement"));
     let load = [
-        Row::of("content keys, rewritten by each purge", last.content_keys as f64 / MB, "MB"),
-        Row::of("load in the last year", statements / 365.0, "statements/day"),
+        Row::of(
+            "content keys, rewritten by each purge",
+            last.content_keys as f64 / MB,
+            "MB",
+        ),
+        Row::of(
+            "load in the last year",
+            statements / 365.0,
+            "statements/day",
+        ),
         Row::of(
             "load in the last year",
             (last.records - first.records) as f64 / 365.0,

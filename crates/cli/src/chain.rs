@@ -48,7 +48,10 @@ impl Chain {
     /// When it is malformed, or as [`Self::verify`].
     pub(crate) fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
         let (first, later) = file::read(name, text)?;
-        let first = SignedCharter { document: first.text, signatures: Vec::new() };
+        let first = SignedCharter {
+            document: first.text,
+            signatures: Vec::new(),
+        };
         Self::verify(name, std::iter::once(first).chain(later).collect())
     }
 
@@ -62,20 +65,28 @@ impl Chain {
             .ok_or_else(|| Failure::bad_input(format!("{name}: expected at least one charter")))?;
         let first = Charters::first(Charter::parse(name, &first.document)?);
         let charters = first.with_all(name, &signed[1..]).map_err(|error| {
-            Failure::bad_input(format!("{name}: a charter version does not verify: {error}"))
+            Failure::bad_input(format!(
+                "{name}: a charter version does not verify: {error}"
+            ))
         })?;
         Ok(Self { charters, signed })
     }
 
     /// A version by its hash.
     pub(crate) fn version(&self, id: Digest) -> Option<&Charter> {
-        self.charters.known().find(|charter| charter.id() == id).map(AsRef::as_ref)
+        self.charters
+            .known()
+            .find(|charter| charter.id() == id)
+            .map(AsRef::as_ref)
     }
 
     /// The groups that have signed a version, of those of the version before it and of its own.
     pub(crate) fn signed_by(&self, charter: &Charter) -> Option<[BTreeSet<String>; 2]> {
         let previous = self.version(charter.previous?)?;
-        let signed = self.signed.iter().find(|signed| signed.document == charter.text)?;
+        let signed = self
+            .signed
+            .iter()
+            .find(|signed| signed.document == charter.text)?;
         Some(Signers::of(previous, charter, &signed.signatures).map(|it| it.signed))
     }
 }
@@ -97,7 +108,9 @@ impl CharterFile {
     pub(crate) fn read(path: &Path) -> anyhow::Result<Self> {
         let (name, text) = (path.display().to_string(), read_text(path)?);
         if !text.trim_start().starts_with('{') || DraftFile::has_chain(&text) {
-            return Ok(Self::Document(Box::new(DraftFile::parse(&name, &text)?.draft)));
+            return Ok(Self::Document(Box::new(
+                DraftFile::parse(&name, &text)?.draft,
+            )));
         }
         Ok(Self::Chain(Chain::parse(&name, &text)?))
     }

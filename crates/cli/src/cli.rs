@@ -122,10 +122,14 @@ impl Cli {
 fn asks_a_node(program: &clap::Command, matches: &ArgMatches) -> bool {
     let (mut command, mut matches) = (program, matches);
     while let Some((name, below)) = matches.subcommand() {
-        let Some(found) = command.find_subcommand(name) else { return false };
+        let Some(found) = command.find_subcommand(name) else {
+            return false;
+        };
         (command, matches) = (found, below);
     }
-    command.get_arguments().any(|argument| argument.get_long() == Some(NODE_OPTION))
+    command
+        .get_arguments()
+        .any(|argument| argument.get_long() == Some(NODE_OPTION))
 }
 
 /// Runs a command that speaks to nodes, until it is done or the program is told to stop.
@@ -170,7 +174,10 @@ mod tests {
         ] {
             assert!(read(line).is_ok_and(|cli| cli.node.is_some()), "{line}");
         }
-        for line in ["interlock --node unix:a policy check a.toml", "interlock --node a status"] {
+        for line in [
+            "interlock --node unix:a policy check a.toml",
+            "interlock --node a status",
+        ] {
             let error = read(line).expect_err(line).to_string();
             assert!(error.contains("--node"), "{error}");
         }
@@ -183,8 +190,15 @@ mod tests {
             let subcommands: Vec<_> = command.get_subcommands().cloned().collect();
             // Some, such as `interlock audit`, do something themselves too.
             if !command.is_subcommand_required_set() {
-                let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
-                assert!(help.contains("Example:"), "{} has no example", command.get_name());
+                let help = command
+                    .get_after_help()
+                    .map(ToString::to_string)
+                    .unwrap_or_default();
+                assert!(
+                    help.contains("Example:"),
+                    "{} has no example",
+                    command.get_name()
+                );
             }
             left.extend(subcommands);
         }

@@ -6,6 +6,11 @@ use interlock_record::Time;
 
 /// Now, as far as the clock shows a time that can be written.
 pub(crate) fn now() -> Time {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    i64::try_from(since.as_micros()).ok().and_then(Time::from_micros).unwrap_or(Time::MAX)
+    let since = SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .unwrap_or_default();
+    i64::try_from(since.as_micros())
+        .ok()
+        .and_then(Time::from_micros)
+        .unwrap_or(Time::MAX)
 }

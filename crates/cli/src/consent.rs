@@ -50,8 +50,10 @@ impl Consent {
         self.ask(&shown).await?;
         let current = preview().await?;
         if current != shown {
-            self.ask(format!("This has changed meanwhile, and may change further:\n{current}"))
-                .await?;
+            self.ask(format!(
+                "This has changed meanwhile, and may change further:\n{current}"
+            ))
+            .await?;
         }
         Ok(())
     }
@@ -64,7 +66,10 @@ pub(crate) fn is_interactive() -> bool {
 
 /// Asks a question, and fails unless the answer is yes.
 pub(crate) async fn confirm(question: &str) -> Result<(), Failure> {
-    if prompt(&format!("{question} [y/N] ")).await.is_some_and(|line| is_yes(&line)) {
+    if prompt(&format!("{question} [y/N] "))
+        .await
+        .is_some_and(|line| is_yes(&line))
+    {
         return Ok(());
     }
     Err(Failure::new(Exit::Interrupted, "nothing was done"))
@@ -78,7 +83,9 @@ pub(crate) async fn prompt(text: &str) -> Option<String> {
     // Not a task: the program would wait for its end after Ctrl-C.
     thread::spawn(move || {
         let mut line = String::new();
-        let has_line = io::stdin().read_line(&mut line).is_ok_and(|bytes| bytes > 0);
+        let has_line = io::stdin()
+            .read_line(&mut line)
+            .is_ok_and(|bytes| bytes > 0);
         let _ = tell.send(has_line.then_some(line));
     });
     answer.await.ok().flatten()

@@ -53,7 +53,10 @@ impl DraftFile {
                 Err(_) if text.contains(KIND) => {
                     Err(invalid("remove the text before its first {".to_owned()).into())
                 }
-                draft => Ok(Self { draft: draft?, chain: None }),
+                draft => Ok(Self {
+                    draft: draft?,
+                    chain: None,
+                }),
             };
         }
         let saved: DraftWithChain =
@@ -66,7 +69,10 @@ impl DraftFile {
         if draft.id().to_string() != saved.hash {
             return Err(invalid("its text has changed since it was saved".to_owned()).into());
         }
-        Ok(Self { draft, chain: Some(chain) })
+        Ok(Self {
+            draft,
+            chain: Some(chain),
+        })
     }
 
     /// Whether a file's text is a draft with its chain.

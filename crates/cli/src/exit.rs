@@ -67,7 +67,10 @@ pub(crate) struct Failure {
 impl Failure {
     /// An error of this kind, that says what to do.
     pub(crate) fn new(exit: Exit, message: impl Into<String>) -> Self {
-        Self { exit, message: message.into() }
+        Self {
+            exit,
+            message: message.into(),
+        }
     }
 
     /// The command line is not understood.
@@ -87,19 +90,29 @@ pub(crate) fn report(error: &anyhow::Error) -> Exit {
     if exit == Exit::Done {
         return exit;
     }
-    if let Some(errors) = error.chain().find_map(|cause| cause.downcast_ref::<FileErrors>()) {
+    if let Some(errors) = error
+        .chain()
+        .find_map(|cause| cause.downcast_ref::<FileErrors>())
+    {
         errors.to_string().lines().for_each(say);
         return exit;
     }
     // A mistake in a file begins with file and line, as editors like it.
     let in_file = error.chain().any(<dyn Error>::is::<FileError>);
     let text = format!("{error:#}");
-    say(&if in_file { text } else { format!("interlock: {text}") });
+    say(&if in_file {
+        text
+    } else {
+        format!("interlock: {text}")
+    });
     exit
 }
 
 fn exit_of(error: &anyhow::Error) -> Exit {
-    error.chain().find_map(exit_of_cause).unwrap_or(Exit::Failed)
+    error
+        .chain()
+        .find_map(exit_of_cause)
+        .unwrap_or(Exit::Failed)
 }
 
 fn exit_of_cause(cause: &(dyn Error + 'static)) -> Option<Exit> {
@@ -136,7 +149,10 @@ pub(crate) fn report_usage(error: &clap::Error) -> Exit {
 /// What clap says in a paragraph, in one line.
 fn usage_line(text: &str) -> String {
     let message = text.split("\n\nUsage:").next().unwrap_or(text);
-    let message = message.split("\n\nFor more information").next().unwrap_or(message);
+    let message = message
+        .split("\n\nFor more information")
+        .next()
+        .unwrap_or(message);
     let message = message.strip_prefix("error: ").unwrap_or(message);
     let words: Vec<&str> = message.split_whitespace().collect();
     format!("{} (--help says what there is)", words.join(" "))
@@ -183,7 +199,10 @@ mod tests {
     #[test]
     fn every_exit_is_in_the_help() {
         for code in 0..=Exit::Pending as u8 {
-            assert!(HELP.contains(&format!("\n  {code}  ")), "{code} must be explained");
+            assert!(
+                HELP.contains(&format!("\n  {code}  ")),
+                "{code} must be explained"
+            );
         }
     }
 }

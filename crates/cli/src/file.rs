@@ -51,7 +51,11 @@ pub(crate) fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<Stri
     let bytes = read_unzipped(path, 2 * limit + 4, None)
         .map_err(|error| unreadable(path, &error, limit))?;
     let text = decode_text(path, bytes)?;
-    if text.len() as u64 > limit { Err(too_large(path, limit)) } else { Ok(text) }
+    if text.len() as u64 > limit {
+        Err(too_large(path, limit))
+    } else {
+        Ok(text)
+    }
 }
 
 /// Whether a regular file is gzipped.
@@ -62,7 +66,10 @@ pub(crate) fn is_gzipped(file: &File) -> bool {
 
 fn read_text_as(path: &Path, format: TextFormat) -> anyhow::Result<String> {
     let bytes = read_unzipped(path, MAX_BYTES, Some(format));
-    decode_text(path, bytes.map_err(|error| unreadable(path, &error, MAX_BYTES))?)
+    decode_text(
+        path,
+        bytes.map_err(|error| unreadable(path, &error, MAX_BYTES))?,
+    )
 }
 
 fn read_unzipped(path: &Path, limit: u64, format: Option<TextFormat>) -> io::Result<Vec<u8>> {
@@ -86,7 +93,10 @@ fn open_unzipped(path: &Path, limit: u64) -> io::Result<(Box<dyn Read>, u64)> {
         return Ok((Box::new(file), metadata.len()));
     }
     // It is measured first, so that refusing it takes no memory.
-    let size = io::copy(&mut MultiGzDecoder::new(&file).take(limit + 1), &mut io::sink())?;
+    let size = io::copy(
+        &mut MultiGzDecoder::new(&file).take(limit + 1),
+        &mut io::sink(),
+    )?;
     file.rewind()?;
     Ok((Box::new(MultiGzDecoder::new(file)), size))
 }
@@ -133,14 +143,19 @@ mod tests {
     fn the_limit_of_a_text_is_the_same_in_every_encoding() -> anyhow::Result<()> {
         let file = tempfile::NamedTempFile::new()?;
         let text = "version = 1\n";
-        let utf_16 = [0xfeff].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes);
+        let utf_16 = [0xfeff]
+            .into_iter()
+            .chain(text.encode_utf16())
+            .flat_map(u16::to_le_bytes);
         let mut gzipped = Vec::new();
         flate2::read::GzEncoder::new(text.as_bytes(), flate2::Compression::fast())
             .read_to_end(&mut gzipped)?;
         for bytes in [text.as_bytes().to_vec(), utf_16.collect(), gzipped] {
             fs::write(file.path(), bytes)?;
             assert_eq!(read_text_within(file.path(), 12)?, text);
-            let error = read_text_within(file.path(), 11).expect_err("too long").to_string();
+            let error = read_text_within(file.path(), 11)
+                .expect_err("too long")
+                .to_string();
             assert!(error.ends_with(":1: expected at most 11 bytes"), "{error}");
         }
         Ok(())
@@ -152,6 +167,9 @@ mod tests {
         let path = dir.path().join("x.toml");
         fs::write(&path, b"version = 1\n# \xff\n").expect("it can be written");
         let error = read_text(&path).expect_err("not UTF-8").to_string();
-        assert!(error.contains("x.toml:2: expected text in UTF-8"), "{error}");
+        assert!(
+            error.contains("x.toml:2: expected text in UTF-8"),
+            "{error}"
+        );
     }
 }

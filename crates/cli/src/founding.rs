@@ -22,7 +22,9 @@ pub(crate) async fn found(
     options: &[&str],
     members: &[(&str, String)],
 ) -> anyhow::Result<()> {
-    let addresses = free_ports(members.len())?.into_iter().map(|port| (host(), port).into());
+    let addresses = free_ports(members.len())?
+        .into_iter()
+        .map(|port| (host(), port).into());
     found_at(addresses, directory, policy_text, options, members).await
 }
 
@@ -46,8 +48,9 @@ pub(crate) async fn found_at(
         let key = interlock(&["key", "generate", "--out", &path(member)]).await?;
         lines.push(format!("{member}={address}={}{terms}", key.trim()));
     }
-    let mut words =
-        vec!["charter", "init", "--policy", &policy, "--pepper", &pepper, "--out", &charter];
+    let mut words = vec![
+        "charter", "init", "--policy", &policy, "--pepper", &pepper, "--out", &charter,
+    ];
     words.extend(options);
     words.extend(lines.iter().flat_map(|line| ["--member", line.as_str()]));
     interlock(&words).await.map(drop)
@@ -77,7 +80,12 @@ pub(crate) async fn interlock(words: &[&str]) -> anyhow::Result<String> {
         .await
         .context("cannot start another copy of the program")?;
     let said = String::from_utf8_lossy(&ended.stderr);
-    ensure!(ended.status.success(), "interlock {}: {}", words[0], said.trim());
+    ensure!(
+        ended.status.success(),
+        "interlock {}: {}",
+        words[0],
+        said.trim()
+    );
     Ok(String::from_utf8_lossy(&ended.stdout).into_owned())
 }
 
@@ -92,7 +100,9 @@ pub(crate) fn program() -> anyhow::Result<Command> {
     for name in interlock_node::config::Environment::of_process().names() {
         command.env_remove(name);
     }
-    command.stdin(std::process::Stdio::null()).kill_on_drop(true);
+    command
+        .stdin(std::process::Stdio::null())
+        .kill_on_drop(true);
     Ok(command)
 }
 
@@ -115,5 +125,8 @@ fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
     let listeners: Result<Vec<TcpListener>, _> =
         (0..count).map(|_| TcpListener::bind((host(), 0))).collect();
     let listeners = listeners.context("cannot listen on loopback")?;
-    listeners.iter().map(|listener| Ok(listener.local_addr()?.port())).collect()
+    listeners
+        .iter()
+        .map(|listener| Ok(listener.local_addr()?.port()))
+        .collect()
 }

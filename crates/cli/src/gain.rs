@@ -25,7 +25,10 @@ pub(crate) fn laid_out(report: &Report, language: Language) -> String {
     let mut blocks = vec![lines(report.facts.iter().map(fact))];
     blocks.extend(report.warnings.iter().chain(&report.answer).map(prose));
     for table in report.tables() {
-        let parts = tables(&indented_rows(table, text), screen::columns().unwrap_or(usize::MAX));
+        let parts = tables(
+            &indented_rows(table, text),
+            screen::columns().unwrap_or(usize::MAX),
+        );
         blocks.push(lines([prose(&table.heading), parts.join("\n\n")]));
         blocks.push(lines(table.notes.iter().map(prose)));
     }
@@ -54,10 +57,17 @@ fn lines(texts: impl IntoIterator<Item = String>) -> String {
 
 /// The titles and the rows. Labels below a heading are indented.
 fn indented_rows(table: &Table, text: impl Fn(&Message) -> String) -> Vec<(String, Vec<String>)> {
-    let mut rows = vec![(String::new(), table.titles.iter().map(&text).collect::<Vec<_>>())];
+    let mut rows = vec![(
+        String::new(),
+        table.titles.iter().map(&text).collect::<Vec<_>>(),
+    )];
     let mut indent = "";
     for (label, cells) in &table.rows {
-        let label = if cells.is_empty() { text(label) } else { format!("{indent}{}", text(label)) };
+        let label = if cells.is_empty() {
+            text(label)
+        } else {
+            format!("{indent}{}", text(label))
+        };
         indent = if cells.is_empty() { INDENT } else { indent };
         rows.push((label, cells.iter().map(&text).collect()));
     }
@@ -67,15 +77,26 @@ fn indented_rows(table: &Table, text: impl Fn(&Message) -> String) -> Vec<(Strin
 /// One table, or several if the columns do not fit side by side. A row without cells is a heading.
 fn tables(rows: &[(String, Vec<String>)], room: usize) -> Vec<String> {
     let with_cells = || rows.iter().filter(|(_, cells)| !cells.is_empty());
-    let labels = with_cells().map(|(label, _)| label.width()).max().unwrap_or(0);
+    let labels = with_cells()
+        .map(|(label, _)| label.width())
+        .max()
+        .unwrap_or(0);
     let width = |column: usize| {
-        GAP + with_cells().filter_map(|(_, it)| Some(it.get(column)?.width())).max().unwrap_or(0)
+        GAP + with_cells()
+            .filter_map(|(_, it)| Some(it.get(column)?.width()))
+            .max()
+            .unwrap_or(0)
     };
     let mut groups: Vec<Vec<usize>> = Vec::new();
     for column in 0..rows[0].1.len() {
         match groups.last_mut() {
             Some(group)
-                if labels + group.iter().chain([&column]).map(|it| width(*it)).sum::<usize>()
+                if labels
+                    + group
+                        .iter()
+                        .chain([&column])
+                        .map(|it| width(*it))
+                        .sum::<usize>()
                     <= room =>
             {
                 group.push(column);

@@ -18,11 +18,17 @@ pub(crate) fn of_environment() -> Language {
     let names = ["LC_ALL", "LC_MESSAGES", "LANG"];
     let mut set = names.iter().filter_map(|name| std::env::var(name).ok());
     let locale = set.find(|locale| !locale.is_empty()).unwrap_or_default();
-    let found = Language::ALL.into_iter().find(|language| locale.starts_with(language.code()));
+    let found = Language::ALL
+        .into_iter()
+        .find(|language| locale.starts_with(language.code()));
     found.unwrap_or(Language::English)
 }
 
 /// The locale's language on a terminal. Piped output is always English, because scripts rely on it.
 pub(crate) fn of_reader() -> Language {
-    if screen::is_for_people() { of_environment() } else { Language::English }
+    if screen::is_for_people() {
+        of_environment()
+    } else {
+        Language::English
+    }
 }

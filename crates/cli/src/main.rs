@@ -40,7 +40,9 @@ fn main() -> ExitCode {
     // dumps is no reason not to work.
     let _ = interlock_node::system::hardening::forbid_core_dumps();
     let exit = match Cli::read(std::env::args_os()) {
-        Ok(cli) => cli.run().unwrap_or_else(|error| exit::report(&client::with_advice(error))),
+        Ok(cli) => cli
+            .run()
+            .unwrap_or_else(|error| exit::report(&client::with_advice(error))),
         Err(error) => exit::report_usage(&error),
     };
     exit.into()

@@ -85,7 +85,10 @@ fn directory() -> PathBuf {
         let program = std::env::current_exe().ok()?;
         Some(program.parent()?.parent()?.join("share/doc/interlock/docs"))
     };
-    let installed = [beside(), Some(PathBuf::from("/usr/share/doc/interlock/docs"))];
+    let installed = [
+        beside(),
+        Some(PathBuf::from("/usr/share/doc/interlock/docs")),
+    ];
     let is_manual = |directory: &PathBuf| directory.join("guides/troubleshooting.md").exists();
     let found = installed.into_iter().flatten().find(is_manual);
     found.unwrap_or_else(|| Path::new("docs").to_owned())
@@ -102,7 +105,8 @@ mod tests {
             let text = std::fs::read_to_string(manual.join(page)).expect("it is there");
             let is_there = |line: &str| line.trim_start_matches('#').trim() == *heading;
             assert!(
-                text.lines().any(|line| line.starts_with('#') && is_there(line)),
+                text.lines()
+                    .any(|line| line.starts_with('#') && is_there(line)),
                 "{page} has no section {heading:?}"
             );
         }

@@ -28,7 +28,10 @@ pub(crate) struct Output {
 impl Output {
     /// Stdout, in this format.
     pub(crate) fn new(format: Format) -> Self {
-        Self { format, stdout: BufWriter::new(io::stdout()) }
+        Self {
+            format,
+            stdout: BufWriter::new(io::stdout()),
+        }
     }
 
     /// Whether JSON is asked for.
@@ -71,7 +74,11 @@ impl Output {
 
     /// As [`Self::next_step`], but only on a terminal, for a command whose result scripts capture.
     pub(crate) fn hint(&mut self, step: &str) -> io::Result<()> {
-        if crate::screen::is_for_people() { self.next_step(step) } else { Ok(()) }
+        if crate::screen::is_for_people() {
+            self.next_step(step)
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -81,7 +88,13 @@ pub(crate) fn printable(text: &str) -> String {
         return text.to_owned();
     }
     text.chars()
-        .map(|c| if c.is_control() { c.escape_default().to_string() } else { c.to_string() })
+        .map(|c| {
+            if c.is_control() {
+                c.escape_default().to_string()
+            } else {
+                c.to_string()
+            }
+        })
         .collect()
 }
 
@@ -101,13 +114,21 @@ pub(crate) fn counted(count: impl TryInto<u64>, noun: &str) -> String {
 
 /// "1 person", "2 people".
 pub(crate) fn people(count: u64) -> String {
-    if count == 1 { "1 person".to_owned() } else { format!("{count} people") }
+    if count == 1 {
+        "1 person".to_owned()
+    } else {
+        format!("{count} people")
+    }
 }
 
 /// As [`counted`] for people. Other programs always get the plural: the released program wrote it for one, too.
 pub(crate) fn tallied(count: impl TryInto<u64>, noun: &str) -> String {
     let count = count.try_into().unwrap_or(u64::MAX);
-    if screen::is_for_people() { counted(count, noun) } else { in_plural(count, noun) }
+    if screen::is_for_people() {
+        counted(count, noun)
+    } else {
+        in_plural(count, noun)
+    }
 }
 
 /// "LAG", "LAG and RULES", "LAG, RULES and CLOCK".
@@ -138,7 +159,10 @@ mod tests {
 
     #[test]
     fn a_path_in_a_command_is_one_word() {
-        for (path, word) in [("acme/node.toml", "acme/node.toml"), ("my node/$x", "'my node/$x'")] {
+        for (path, word) in [
+            ("acme/node.toml", "acme/node.toml"),
+            ("my node/$x", "'my node/$x'"),
+        ] {
             assert_eq!(quoted(Path::new(path)), word);
         }
     }
@@ -148,6 +172,10 @@ mod tests {
         assert_eq!(counted(1u32, "flag"), "1 flag");
         assert_eq!(counted(0u32, "flag"), "0 flags");
         assert_eq!(counted(2u32, "journal entry"), "2 journal entries");
-        assert_eq!(tallied(1u32, "burst"), "1 bursts", "no terminal reads the tests' output");
+        assert_eq!(
+            tallied(1u32, "burst"),
+            "1 bursts",
+            "no terminal reads the tests' output"
+        );
     }
 }

@@ -27,7 +27,10 @@ impl PrivateFile {
             Err(error) => return Err(error).with_context(|| cannot_write(path)),
             Ok(_) => bail!("{}: it already exists", cannot_write(path)),
         }
-        Ok(Self { may_replace: false, ..Self::replacing(path)? })
+        Ok(Self {
+            may_replace: false,
+            ..Self::replacing(path)?
+        })
     }
 
     /// As [`Self::create`], for a file that may exist.
@@ -43,7 +46,11 @@ impl PrivateFile {
             .suffix(".partial")
             .tempfile_in(directory_of(path))
             .with_context(|| cannot_write(path))?;
-        Ok(Self { path: path.to_owned(), partial, may_replace: true })
+        Ok(Self {
+            path: path.to_owned(),
+            partial,
+            may_replace: true,
+        })
     }
 
     pub(crate) fn file(&self) -> &File {
@@ -67,7 +74,9 @@ impl PrivateFile {
         } else {
             NamedTempFile::persist_noclobber
         };
-        persist(self.partial, &self.path).map_err(|it| it.error).context(failure)?;
+        persist(self.partial, &self.path)
+            .map_err(|it| it.error)
+            .context(failure)?;
         Ok(self.path)
     }
 }

@@ -43,7 +43,11 @@ pub(crate) struct PassphraseArgs {
 impl PassphraseArgs {
     /// Who may use the key and passphrase files.
     pub(crate) fn access(&self) -> SecretAccess {
-        if self.allow_group_secrets { SecretAccess::Group } else { access_from_environment() }
+        if self.allow_group_secrets {
+            SecretAccess::Group
+        } else {
+            access_from_environment()
+        }
     }
 }
 
@@ -64,10 +68,18 @@ pub(crate) fn read_seed(path: &Path, passphrase: &PassphraseArgs) -> anyhow::Res
     let read = || match KeyFile::read(path, access)? {
         KeyFile::Plain(seed) => Ok(seed),
         KeyFile::Encrypted(key) => {
-            let PassphraseArgs { passphrase_file: file, passphrase_env: env, .. } = passphrase;
-            let config = PassphraseConfig { file: file.clone(), env: env.clone() };
+            let PassphraseArgs {
+                passphrase_file: file,
+                passphrase_env: env,
+                ..
+            } = passphrase;
+            let config = PassphraseConfig {
+                file: file.clone(),
+                env: env.clone(),
+            };
             let passphrase = PassphraseSource::try_from(config)?.get(access)?;
-            key.open(&passphrase).with_context(|| path.display().to_string())
+            key.open(&passphrase)
+                .with_context(|| path.display().to_string())
         }
     };
     read().map_err(|error: anyhow::Error| Failure::bad_input(format!("{error:#}")).into())
@@ -83,11 +95,17 @@ pub(crate) fn encrypt(
     access: SecretAccess,
 ) -> anyhow::Result<EncryptedKey> {
     let source = passphrase.map_or(PassphraseSource::Terminal, PassphraseSource::File);
-    let passphrase =
-        source.get_new(access).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+    let passphrase = source
+        .get_new(access)
+        .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
     let mut randomness = [0; 40];
     fill_random(&mut randomness)?;
-    Ok(EncryptedKey::seal(seed, &passphrase, KdfCost::RECOMMENDED, randomness)?)
+    Ok(EncryptedKey::seal(
+        seed,
+        &passphrase,
+        KdfCost::RECOMMENDED,
+        randomness,
+    )?)
 }
 
 /// Writes a new file of an encrypted key; on disk when this returns.
@@ -173,7 +191,9 @@ pub(crate) fn read_secret(path: &Path) -> anyhow::Result<Secret> {
     let bytes = bytes.and_then(|bytes| bytes.as_slice().try_into().ok());
     let secret: [u8; 32] = bytes.ok_or_else(|| {
         // The line is not repeated: it is a secret all the same.
-        Failure::bad_input(format!("{name}:1: expected 64 hexadecimal digits in one line"))
+        Failure::bad_input(format!(
+            "{name}:1: expected 64 hexadecimal digits in one line"
+        ))
     })?;
     Ok(Zeroizing::new(secret))
 }
@@ -204,7 +224,12 @@ mod tests {
         let mode = path.metadata().expect("it is there").permissions().mode();
         assert_eq!(mode & 0o777, SECRET_MODE);
         let again = write_secret(&path, &new_secret().expect("randomness"));
-        assert!(again.expect_err("not overwritten").to_string().contains("is there already"));
+        assert!(
+            again
+                .expect_err("not overwritten")
+                .to_string()
+                .contains("is there already")
+        );
         assert_eq!(read_secret(&path).expect("it is there"), secret);
     }
 
@@ -213,7 +238,9 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let path = dir.path().join("pepper");
         write_public(&path, &"ab".repeat(32)).expect("a new file");
-        let error = read_secret(&path).expect_err("others may read it").to_string();
+        let error = read_secret(&path)
+            .expect_err("others may read it")
+            .to_string();
         assert!(error.contains("chmod 600"), "{error}");
     }
 
@@ -224,6 +251,9 @@ mod tests {
         fs::write(&path, "5ec2e7\n").expect("it can be written");
         fs::set_permissions(&path, fs::Permissions::from_mode(SECRET_MODE)).expect("ours");
         let error = read_secret(&path).expect_err("too short").to_string();
-        assert!(error.contains("expected 64") && !error.contains("5ec2e7"), "{error}");
+        assert!(
+            error.contains("expected 64") && !error.contains("5ec2e7"),
+            "{error}"
+        );
     }
 }

@@ -61,13 +61,20 @@ impl Table {
             is_prose: false,
         };
         let columns = titles.iter().map(column).collect();
-        Self { indent: 0, columns, rows: Vec::new(), spare: Vec::new() }
+        Self {
+            indent: 0,
+            columns,
+            rows: Vec::new(),
+            spare: Vec::new(),
+        }
     }
 
     /// The same table with these columns aligned right.
     pub(crate) fn right(mut self, titles: &[&str]) -> Self {
-        for column in
-            self.columns.iter_mut().filter(|column| titles.contains(&column.title.as_str()))
+        for column in self
+            .columns
+            .iter_mut()
+            .filter(|column| titles.contains(&column.title.as_str()))
         {
             column.align = Align::Right;
         }
@@ -76,8 +83,10 @@ impl Table {
 
     /// The same table, where these columns are shortened if the terminal is too narrow.
     pub(crate) fn prose(mut self, titles: &[&str]) -> Self {
-        for column in
-            self.columns.iter_mut().filter(|column| titles.contains(&column.title.as_str()))
+        for column in self
+            .columns
+            .iter_mut()
+            .filter(|column| titles.contains(&column.title.as_str()))
         {
             column.is_prose = true;
         }
@@ -113,7 +122,11 @@ impl Table {
     fn widths(&self) -> Vec<usize> {
         let width_of = |(index, column): (usize, &Column)| {
             let cells = self.rows.iter().filter_map(|row| row.get(index));
-            cells.map(|cell| cell.width()).max().unwrap_or(0).max(column.title.width())
+            cells
+                .map(|cell| cell.width())
+                .max()
+                .unwrap_or(0)
+                .max(column.title.width())
         };
         self.columns.iter().enumerate().map(width_of).collect()
     }
@@ -133,7 +146,11 @@ impl Table {
                 None => return Self::folded(widths, room),
             }
         }
-        Layout { widths: shorter, lines: vec![all], room }
+        Layout {
+            widths: shorter,
+            lines: vec![all],
+            room,
+        }
     }
 
     fn folded(widths: Vec<usize>, room: usize) -> Layout {
@@ -147,7 +164,11 @@ impl Table {
                 _ => lines.push(index..index + 1),
             }
         }
-        Layout { widths, lines, room }
+        Layout {
+            widths,
+            lines,
+            room,
+        }
     }
 
     /// A row on its lines, without blanks at their ends.
@@ -187,12 +208,20 @@ impl Table {
     fn without(&self, titles: &[&str]) -> Self {
         let stays = |column: &Column| !titles.contains(&column.title.as_str());
         let row = |row: &Vec<String>| {
-            let cells = row.iter().zip(&self.columns).filter(|(_, column)| stays(column));
+            let cells = row
+                .iter()
+                .zip(&self.columns)
+                .filter(|(_, column)| stays(column));
             cells.map(|(cell, _)| cell.clone()).collect()
         };
         Self {
             indent: self.indent,
-            columns: self.columns.iter().filter(|column| stays(column)).cloned().collect(),
+            columns: self
+                .columns
+                .iter()
+                .filter(|column| stays(column))
+                .cloned()
+                .collect(),
             rows: self.rows.iter().map(row).collect(),
             spare: Vec::new(),
         }
@@ -223,7 +252,9 @@ impl Table {
         self.write_row(f, &layout, |index| &self.columns[index].title)?;
         for row in &self.rows {
             f.write_str("\n")?;
-            self.write_row(f, &layout, |index| row.get(index).map_or("", String::as_str))?;
+            self.write_row(f, &layout, |index| {
+                row.get(index).map_or("", String::as_str)
+            })?;
         }
         Ok(())
     }
@@ -288,7 +319,11 @@ mod tests {
                 self.0.write(f, self.1)
             }
         }
-        Narrow(table, room).to_string().lines().map(str::to_owned).collect()
+        Narrow(table, room)
+            .to_string()
+            .lines()
+            .map(str::to_owned)
+            .collect()
     }
 
     fn cells<const N: usize>(cells: [&str; N]) -> [String; N] {
@@ -297,7 +332,9 @@ mod tests {
 
     #[test]
     fn columns_are_as_wide_as_their_widest_cell() {
-        let mut table = Table::new(&["who", "points"]).right(&["points"]).indented(2);
+        let mut table = Table::new(&["who", "points"])
+            .right(&["points"])
+            .indented(2);
         table.row(cells(["acme", "7"]));
         table.row(cells(["b", "1200"]));
         let lines = ["  who   points", "  acme       7", "  b       1200"];
@@ -311,14 +348,22 @@ mod tests {
         table.row(cells(["acme", "12"]));
         assert_eq!(
             on(&table, usize::MAX),
-            ["NAME          FLAGS", "蚂蚁消费金融      3", "acme             12"]
+            [
+                "NAME          FLAGS",
+                "蚂蚁消费金融      3",
+                "acme             12"
+            ]
         );
     }
 
     #[test]
     fn only_prose_is_shortened() {
         let mut table = Table::new(&["ID", "WHY", "BY"]).prose(&["WHY"]);
-        table.row(cells(["0123456789", "the borrower has repaid all of it", "li.na"]));
+        table.row(cells([
+            "0123456789",
+            "the borrower has repaid all of it",
+            "li.na",
+        ]));
         table.row(cells(["abc", "身份证被盗用，已向公安机关报案", "li.na"]));
         assert_eq!(
             on(&table, 40),
@@ -354,14 +399,25 @@ mod tests {
         let mut table =
             Table::new(&["NAME", "LAG", "SEEN AT", "RULES"]).spare(&["RULES", "LAG", "SEEN AT"]);
         table.row(cells(["acme", "0", "10:30", "2"]));
-        assert_eq!(on(&table, 25), ["NAME  LAG  SEEN AT  RULES", "acme  0    10:30    2"]);
-        let narrow =
-            ["NAME  SEEN AT", "acme  10:30", "(no room for", "RULES and LAG: -o", "json has all)"];
+        assert_eq!(
+            on(&table, 25),
+            ["NAME  LAG  SEEN AT  RULES", "acme  0    10:30    2"]
+        );
+        let narrow = [
+            "NAME  SEEN AT",
+            "acme  10:30",
+            "(no room for",
+            "RULES and LAG: -o",
+            "json has all)",
+        ];
         assert_eq!(on(&table, 17), narrow);
         // Where another line is needed all the same, nothing is left out in vain.
         let mut table = Table::new(&["FLAG", "LAG"]).spare(&["LAG"]);
         table.row(cells(["0123456789abcdef", "0"]));
-        assert_eq!(on(&table, 30), ["FLAG              LAG", "0123456789abcdef  0"]);
+        assert_eq!(
+            on(&table, 30),
+            ["FLAG              LAG", "0123456789abcdef  0"]
+        );
     }
 
     #[test]
@@ -370,13 +426,20 @@ mod tests {
         let id = "5d41".repeat(16);
         table.row(["2026-12-24".to_owned(), format!("LOCK, statement {id}")]);
         table.row(["x".repeat(51), String::new()]);
-        assert!(on(&table, 68).contains(&format!("    {id}")), "{:?}", on(&table, 68));
+        assert!(
+            on(&table, 68).contains(&format!("    {id}")),
+            "{:?}",
+            on(&table, 68)
+        );
     }
 
     #[test]
     fn a_long_text_goes_on_at_a_word() {
         let mut table = Table::new(&["NAME", "WHAT IT MODELS"]);
-        table.row(cells(["industry", "a thousand platforms and a million borrowers"]));
+        table.row(cells([
+            "industry",
+            "a thousand platforms and a million borrowers",
+        ]));
         assert_eq!(
             on(&table, 30),
             [

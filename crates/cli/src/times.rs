@@ -94,22 +94,50 @@ impl Moment {
 
 /// The beginning of something past, such as `--from`: 2h is two hours ago, a day is its beginning.
 pub(crate) fn since(text: &str) -> Result<Moment, String> {
-    read(text, Reading { duration: Direction::Ago, day: Edge::Beginning }, zone)
+    read(
+        text,
+        Reading {
+            duration: Direction::Ago,
+            day: Edge::Beginning,
+        },
+        zone,
+    )
 }
 
 /// The end of something past, such as `--to`: 2h is two hours ago, a day is included.
 pub(crate) fn before(text: &str) -> Result<Moment, String> {
-    read(text, Reading { duration: Direction::Ago, day: Edge::End }, zone)
+    read(
+        text,
+        Reading {
+            duration: Direction::Ago,
+            day: Edge::End,
+        },
+        zone,
+    )
 }
 
 /// The beginning of something to come, such as `--effective-from`: 2h is in two hours, a day is its beginning.
 pub(crate) fn from_then(text: &str) -> Result<Moment, String> {
-    read(text, Reading { duration: Direction::Ahead, day: Edge::Beginning }, zone)
+    read(
+        text,
+        Reading {
+            duration: Direction::Ahead,
+            day: Edge::Beginning,
+        },
+        zone,
+    )
 }
 
 /// The end of something to come, such as `--until`: 2h is in two hours, a day is included.
 pub(crate) fn until(text: &str) -> Result<Moment, String> {
-    read(text, Reading { duration: Direction::Ahead, day: Edge::End }, zone)
+    read(
+        text,
+        Reading {
+            duration: Direction::Ahead,
+            day: Edge::End,
+        },
+        zone,
+    )
 }
 
 fn read(
@@ -162,12 +190,21 @@ fn exact(text: &str) -> Option<Time> {
     if let Some(digits) = text.strip_suffix('Z') {
         let decimals = digits.get(MICROSECONDS..).unwrap_or_default();
         let is_finer = decimals.len() <= 3 && decimals.bytes().all(|digit| digit.is_ascii_digit());
-        let cut = if is_finer { digits.get(..MICROSECONDS) } else { None };
+        let cut = if is_finer {
+            digits.get(..MICROSECONDS)
+        } else {
+            None
+        };
         return format!("{}Z", cut.unwrap_or(digits)).parse().ok();
     }
     // The parser takes the second 60 for 59.
-    let is_plain = text.bytes().all(|byte| byte.is_ascii_digit() || b"-+:. T".contains(&byte));
-    let timestamp = text.parse().ok().filter(|_| is_plain && !text.contains(":60"));
+    let is_plain = text
+        .bytes()
+        .all(|byte| byte.is_ascii_digit() || b"-+:. T".contains(&byte));
+    let timestamp = text
+        .parse()
+        .ok()
+        .filter(|_| is_plain && !text.contains(":60"));
     timestamp.and_then(time_of)
 }
 
@@ -179,7 +216,9 @@ fn day(text: &str) -> Option<Date> {
 /// A day and a time of day, without an offset.
 fn time_of_day(text: &str) -> Option<DateTime> {
     let (day_text, clock) = text.split_once([' ', 'T'])?;
-    let is_clock = clock.bytes().all(|byte| byte.is_ascii_digit() || b":.".contains(&byte));
+    let is_clock = clock
+        .bytes()
+        .all(|byte| byte.is_ascii_digit() || b":.".contains(&byte));
     let is_full = clock.len() >= "18:30".len() && !clock.contains(":60") && is_clock;
     day(day_text)?;
     text.parse().ok().filter(|_| is_full)
@@ -227,7 +266,10 @@ fn with_times_in(text: &str, zone: &TimeZone) -> String {
     let word = |word: &str| {
         let core = word.trim_matches(|c: char| !c.is_ascii_alphanumeric());
         let time = core.parse().ok().filter(|_| core.ends_with('Z'));
-        time.map_or_else(|| word.to_owned(), |at| word.replacen(core, &in_zone(at, zone), 1))
+        time.map_or_else(
+            || word.to_owned(),
+            |at| word.replacen(core, &in_zone(at, zone), 1),
+        )
     };
     text.split(' ').map(word).collect::<Vec<_>>().join(" ")
 }
@@ -235,10 +277,13 @@ fn with_times_in(text: &str, zone: &TimeZone) -> String {
 /// To the second, as RFC 3339 has it but for minutes of the offset that are zero.
 fn in_zone(time: Time, zone: &TimeZone) -> String {
     // The years 1 and 9999 may have other numbers elsewhere.
-    let Ok(at) = Timestamp::from_microsecond(time.micros()) else { return time.to_string() };
+    let Ok(at) = Timestamp::from_microsecond(time.micros()) else {
+        return time.to_string();
+    };
     let at = at.to_zoned(zone.clone());
     let offset = if at.offset().is_zero() { "Z" } else { "%:::z" };
-    at.strftime(&format!("%Y-%m-%dT%H:%M:%S{offset}")).to_string()
+    at.strftime(&format!("%Y-%m-%dT%H:%M:%S{offset}"))
+        .to_string()
 }
 
 #[cfg(test)]

@@ -4,5 +4,9 @@
 pub(crate) const COMMIT: &str = env!("INTERLOCK_COMMIT");
 
 /// The version and the commit, such as `0.1.0 (c1959f6)`.
-pub(crate) const LONG: &str =
-    concat!(env!("CARGO_PKG_VERSION"), " (", env!("INTERLOCK_COMMIT"), ")");
+pub(crate) const LONG: &str = concat!(
+    env!("CARGO_PKG_VERSION"),
+    " (",
+    env!("INTERLOCK_COMMIT"),
+    ")"
+);

@@ -1,6 +1,10 @@
 //! Looks up four applicants concurrently, and decides what to do with each. Run it against
 //! `interlock dev --production`, with `INTERLOCK_NODE` and `INTERLOCK_TOKEN` set.
-#![expect(clippy::disallowed_macros, clippy::disallowed_methods, reason = "this is a program")]
+#![expect(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    reason = "this is a program"
+)]
 
 use std::env;
 
@@ -8,8 +12,13 @@ use interlock_client::{Client, Error, IdType, Measure, Options, identifier, v1};
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
-    let address = env::var("INTERLOCK_NODE").map_err(|_| "set INTERLOCK_NODE")?.parse()?;
-    let options = Options { token: env::var("INTERLOCK_TOKEN").ok(), ..Options::default() };
+    let address = env::var("INTERLOCK_NODE")
+        .map_err(|_| "set INTERLOCK_NODE")?
+        .parse()?;
+    let options = Options {
+        token: env::var("INTERLOCK_TOKEN").ok(),
+        ..Options::default()
+    };
     let client = Client::connect(&address, options).await?;
 
     let people = [
@@ -27,7 +36,10 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
 
 async fn decide(client: Client, id_number: &'static str) -> Result<&'static str, Error> {
     let identifiers = vec![identifier(IdType::IdNumber, id_number)];
-    let applicants = vec![v1::Applicant { identifiers, ..Default::default() }];
+    let applicants = vec![v1::Applicant {
+        identifiers,
+        ..Default::default()
+    }];
     let request = v1::LookupRequest {
         applicants,
         purpose: "loan application".to_owned(),
@@ -39,7 +51,10 @@ async fn decide(client: Client, id_number: &'static str) -> Result<&'static str,
         Err(error) if error.is_unavailable() => return Ok("no answer, so a person decides"),
         Err(error) => return Err(error),
     };
-    let is_ready = found.freshness.readiness.is_some_and(|readiness| readiness.ready);
+    let is_ready = found
+        .freshness
+        .readiness
+        .is_some_and(|readiness| readiness.ready);
     let answer = &found.applicants[0];
     Ok(if answer.apply >= Measure::ZeroLimit {
         "no credit"

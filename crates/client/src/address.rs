@@ -42,8 +42,9 @@ impl NodeAddress {
                 .endpoint(ca_pem, has_several.then_some(CONNECT_LIMIT))?
                 .connect_timeout(CONNECT_LIMIT);
             if has_several {
-                endpoint =
-                    endpoint.http2_keep_alive_interval(PING_AFTER).keep_alive_timeout(PING_LIMIT);
+                endpoint = endpoint
+                    .http2_keep_alive_interval(PING_AFTER)
+                    .keep_alive_timeout(PING_LIMIT);
             }
             Ok((node, endpoint))
         };
@@ -77,10 +78,17 @@ impl NodeAddress {
 
     /// Whether others could read along on the way to this one node.
     pub(crate) fn is_exposed(&self) -> bool {
-        let Some(authority) = self.0.strip_prefix("http://") else { return false };
-        let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host);
+        let Some(authority) = self.0.strip_prefix("http://") else {
+            return false;
+        };
+        let host = authority
+            .rsplit_once(':')
+            .map_or(authority, |(host, _)| host);
         let host = host.trim_start_matches('[').trim_end_matches(']');
-        host != "localhost" && !host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
+        host != "localhost"
+            && !host
+                .parse::<IpAddr>()
+                .is_ok_and(|address| address.is_loopback())
     }
 }
 
@@ -102,7 +110,9 @@ fn split(text: &str) -> impl Iterator<Item = &str> {
         let text = rest?;
         let next = text.match_indices(',').find_map(|(comma, _)| {
             let after = text[comma + 1..].trim_start();
-            let is_next = ["http://", "https://", "unix:"].iter().any(|it| after.starts_with(it));
+            let is_next = ["http://", "https://", "unix:"]
+                .iter()
+                .any(|it| after.starts_with(it));
             is_next.then_some((&text[..comma], after))
         });
         rest = next.map(|(_, after)| after);
@@ -113,11 +123,14 @@ fn split(text: &str) -> impl Iterator<Item = &str> {
 fn is_valid(node: &str) -> bool {
     let right = if let Some(path) = node.strip_prefix("unix:") {
         !path.trim_start_matches('/').is_empty()
-    } else if let Some(authority) =
-        node.strip_prefix("http://").or_else(|| node.strip_prefix("https://"))
+    } else if let Some(authority) = node
+        .strip_prefix("http://")
+        .or_else(|| node.strip_prefix("https://"))
     {
         let authority = authority.strip_suffix('/').unwrap_or(authority);
-        let port = authority.rsplit_once(':').map(|(host, port)| (host, port.parse::<u16>()));
+        let port = authority
+            .rsplit_once(':')
+            .map(|(host, port)| (host, port.parse::<u16>()));
         matches!(port, Some((host, Ok(_))) if !host.is_empty() && !host.contains(['/', ',']))
     } else {
         false
@@ -153,8 +166,9 @@ mod tests {
 
     #[test]
     fn a_list_is_split_only_before_a_scheme() {
-        let list: NodeAddress =
-            "unix:/a,b.sock,http://[::1]:1, https://h:2".parse().expect("a list");
+        let list: NodeAddress = "unix:/a,b.sock,http://[::1]:1, https://h:2"
+            .parse()
+            .expect("a list");
         let nodes: Vec<String> = list.nodes().map(|node| node.to_string()).collect();
         assert_eq!(nodes, ["unix:/a,b.sock", "http://[::1]:1", "https://h:2"]);
         assert!(list.is_tls());
@@ -188,7 +202,10 @@ mod tests {
             "http://h,i:2",
             "http://h:1,http://i",
         ] {
-            assert!(text.parse::<NodeAddress>().is_err(), "{text:?} must be refused");
+            assert!(
+                text.parse::<NodeAddress>().is_err(),
+                "{text:?} must be refused"
+            );
         }
     }
 }

@@ -13,20 +13,28 @@ impl Borrower {
     pub fn new(subjects: impl IntoIterator<Item = v1::Subject>) -> Self {
         use v1::identifier::By;
         let identifiers = subjects.into_iter().map(|subject| match subject.by {
-            Some(v1::subject::By::Identifier(raw)) => {
-                v1::Identifier { id_type: raw.id_type, by: Some(By::Value(raw.value)) }
-            }
-            Some(v1::subject::By::Tag(tag)) => {
-                v1::Identifier { id_type: 0, by: Some(By::Tag(tag)) }
-            }
+            Some(v1::subject::By::Identifier(raw)) => v1::Identifier {
+                id_type: raw.id_type,
+                by: Some(By::Value(raw.value)),
+            },
+            Some(v1::subject::By::Tag(tag)) => v1::Identifier {
+                id_type: 0,
+                by: Some(By::Tag(tag)),
+            },
             None => v1::Identifier::default(),
         });
-        Self(v1::Borrower { identifiers: identifiers.collect(), customer: String::new() })
+        Self(v1::Borrower {
+            identifiers: identifiers.collect(),
+            customer: String::new(),
+        })
     }
 
     /// The registered customer with this reference.
     pub fn customer(reference: impl Into<String>) -> Self {
-        Self(v1::Borrower { identifiers: Vec::new(), customer: reference.into() })
+        Self(v1::Borrower {
+            identifiers: Vec::new(),
+            customer: reference.into(),
+        })
     }
 
     /// The values of a request's fields `subject` and `borrower`. A single identifier goes into
@@ -34,15 +42,27 @@ impl Borrower {
     pub fn into_fields(self) -> (Option<v1::Subject>, Option<v1::Borrower>) {
         use v1::identifier::By;
         let by = match (&self.0.identifiers[..], self.0.customer.as_str()) {
-            ([v1::Identifier { id_type, by: Some(By::Value(value)) }], "") => {
-                v1::subject::By::Identifier(v1::RawIdentifier {
-                    id_type: *id_type,
-                    value: value.clone(),
-                })
-            }
-            ([v1::Identifier { id_type: 0, by: Some(By::Tag(tag)) }], "") => {
-                v1::subject::By::Tag(tag.clone())
-            }
+            (
+                [
+                    v1::Identifier {
+                        id_type,
+                        by: Some(By::Value(value)),
+                    },
+                ],
+                "",
+            ) => v1::subject::By::Identifier(v1::RawIdentifier {
+                id_type: *id_type,
+                value: value.clone(),
+            }),
+            (
+                [
+                    v1::Identifier {
+                        id_type: 0,
+                        by: Some(By::Tag(tag)),
+                    },
+                ],
+                "",
+            ) => v1::subject::By::Tag(tag.clone()),
             _ => return (None, Some(self.0)),
         };
         (Some(v1::Subject { by: Some(by) }), None)
@@ -80,7 +100,10 @@ impl Client {
     ) -> Result<T, Error> {
         let borrower = borrower.into();
         let (single, _) = borrower.clone().into_fields();
-        if let Some(v1::Subject { by: Some(v1::subject::By::Tag(tag)) }) = single {
+        if let Some(v1::Subject {
+            by: Some(v1::subject::By::Tag(tag)),
+        }) = single
+        {
             return call(tag, None).await;
         }
         match (call(Vec::new(), Some(borrower.0)).await, single) {
@@ -101,7 +124,10 @@ impl Client {
     ) -> Result<Messages<v1::ListLookupsResponse>, Error> {
         let mut messages = self.stream(&request).await?;
         if request.borrower.is_some()
-            && !messages.peek().await?.is_some_and(|first| first.filtered_by_borrower)
+            && !messages
+                .peek()
+                .await?
+                .is_some_and(|first| first.filtered_by_borrower)
         {
             return Err(self.borrowers_unsupported());
         }
@@ -118,7 +144,10 @@ impl Client {
 
 /// Whether a refusal is that of an older node, which has dropped the borrower and so finds nobody named.
 pub(crate) fn misses_subject(error: &Error) -> bool {
-    let mut violations = error.refusal().into_iter().flat_map(|refusal| &refusal.violations);
+    let mut violations = error
+        .refusal()
+        .into_iter()
+        .flat_map(|refusal| &refusal.violations);
     violations.any(|(field, _)| match field.rsplit('.').next() {
         Some("subject" | "statements") => true,
         Some("identifiers") => field.starts_with("applicant"),

@@ -85,7 +85,10 @@ impl Client {
         let (node, endpoint) = endpoints.remove(0);
         match endpoint.connect().await {
             Ok(connection) => Ok(Self::new(address, vec![(node, connection)], token, options)),
-            Err(error) => Err(Error::Connect { address: node, cause: root_cause(&error) }),
+            Err(error) => Err(Error::Connect {
+                address: node,
+                cause: root_cause(&error),
+            }),
         }
     }
 
@@ -104,7 +107,11 @@ impl Client {
     /// [`Error::InvalidToken`] or [`Error::InsecureToken`].
     pub fn with_token(&self, token: &str) -> Result<Self, Error> {
         let token = Bearer::new(&self.address, Some(token))?;
-        Ok(Self { token, streams: Arc::default(), ..self.clone() })
+        Ok(Self {
+            token,
+            streams: Arc::default(),
+            ..self.clone()
+        })
     }
 
     /// Replaces the token of this client and its clones, so that long work outlasts a short-lived
@@ -113,15 +120,22 @@ impl Client {
     /// # Errors
     /// [`Error::InvalidToken`] or [`Error::InsecureToken`].
     pub fn replace_token(&self, token: &str) -> Result<(), Error> {
-        self.token.replace(&Bearer::new(&self.address, Some(token))?);
-        self.streams.lock().unwrap_or_else(PoisonError::into_inner).clear();
+        self.token
+            .replace(&Bearer::new(&self.address, Some(token))?);
+        self.streams
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clear();
         Ok(())
     }
 
     /// A client with another [`Options::timeout`] on the same connection.
     #[must_use]
     pub fn with_timeout(&self, timeout: Duration) -> Self {
-        Self { timeout, ..self.clone() }
+        Self {
+            timeout,
+            ..self.clone()
+        }
     }
 
     /// A client whose writes are audited with this reason, unless their requests give one. The audit
@@ -129,7 +143,10 @@ impl Client {
     #[must_use]
     pub fn with_reason(&self, why: &str) -> Self {
         let reason = (!why.is_empty()).then(|| BinaryMetadataValue::from_bytes(why.as_bytes()));
-        Self { reason, ..self.clone() }
+        Self {
+            reason,
+            ..self.clone()
+        }
     }
 
     /// See [`Options::timeout`].
@@ -192,7 +209,11 @@ impl Client {
         &self,
         request: &impl Rpc<Response = Streaming<T>>,
     ) -> Result<Messages<T>, Error> {
-        Ok(Messages { stream: self.call(request).await?, client: self.clone(), peeked: None })
+        Ok(Messages {
+            stream: self.call(request).await?,
+            client: self.clone(),
+            peeked: None,
+        })
     }
 
     /// Makes one attempt at one node, without a timeout.
@@ -202,18 +223,24 @@ impl Client {
         request: &Q,
     ) -> Result<Q::Response, Error> {
         // Only a unary call's headers can warn about a consent reference.
-        let lookup =
-            request.as_lookup().filter(|it| it.consent.is_empty() || self.on_warning.is_none());
+        let lookup = request
+            .as_lookup()
+            .filter(|it| it.consent.is_empty() || self.on_warning.is_none());
         let lookup = lookup.map(|it| (it, self.lookup_stream(node).begin(|| self.channel(node))));
         if let Some((request, running)) = &lookup
-            && let Some(answer) = running.ask(request).await.inspect(|it| self.warn_of_gaps(it))
+            && let Some(answer) = running
+                .ask(request)
+                .await
+                .inspect(|it| self.warn_of_gaps(it))
             && let Some(response) = Q::from_lookup(answer)
         {
             return Ok(response);
         }
         // Boxed, because gRPC futures are large and callers nest several.
         let result = Box::pin(request.clone().send(self.channel(node))).await;
-        let headers = result.as_ref().map_or_else(Status::metadata, Response::metadata);
+        let headers = result
+            .as_ref()
+            .map_or_else(Status::metadata, Response::metadata);
         if let Some((handler, warning)) = self.on_warning.zip(headers.get(WARNING_HEADER)) {
             handler(&String::from_utf8_lossy(warning.as_encoded_bytes()));
         }
@@ -222,7 +249,10 @@ impl Client {
     }
 
     fn channel(&self, node: usize) -> Channel {
-        Channel::new(self.nodes.connection(node), Headers(self.token.clone(), self.reason.clone()))
+        Channel::new(
+            self.nodes.connection(node),
+            Headers(self.token.clone(), self.reason.clone()),
+        )
     }
 
     fn lookup_stream(&self, node: usize) -> Arc<LookupStream> {
@@ -235,7 +265,9 @@ impl Client {
 
     /// A streamed answer has no headers, but its decisions have the same warning.
     fn warn_of_gaps(&self, answer: &v1::LookupResponse) {
-        let Some(handler) = self.on_warning else { return };
+        let Some(handler) = self.on_warning else {
+            return;
+        };
         let of_applicants = answer.applicants.iter().flat_map(|it| &it.identifiers);
         let mut decisions = answer.decisions.iter().chain(of_applicants);
         if let Some(decision) = decisions.find(|it| !it.warning.is_empty()) {
@@ -248,7 +280,10 @@ impl Client {
     }
 
     pub(crate) fn timed_out(&self) -> Error {
-        Error::TimedOut { address: self.address.clone(), timeout: self.timeout }
+        Error::TimedOut {
+            address: self.address.clone(),
+            timeout: self.timeout,
+        }
     }
 
     pub(crate) fn has_several_nodes(&self) -> bool {
@@ -269,7 +304,9 @@ impl Client {
         options: Options,
     ) -> Result<Self, Error> {
         let token = Bearer::new(address, options.token.as_deref())?;
-        let connections = endpoints.into_iter().map(|(node, it)| (node, it.connect_lazy()));
+        let connections = endpoints
+            .into_iter()
+            .map(|(node, it)| (node, it.connect_lazy()));
         Ok(Self::new(address, connections.collect(), token, options))
     }
 
@@ -277,7 +314,11 @@ impl Client {
         address: &NodeAddress,
         connections: Vec<(NodeAddress, transport::Channel)>,
         token: Bearer,
-        Options { timeout, on_warning, .. }: Options,
+        Options {
+            timeout,
+            on_warning,
+            ..
+        }: Options,
     ) -> Self {
         let nodes = Arc::new(Nodes::new(connections));
         let (address, streams, runtime) = (address.clone(), Arc::default(), Handle::current());
@@ -306,7 +347,8 @@ impl<T> Messages<T> {
             return Ok(Some(message));
         }
         let next = tokio::time::timeout(self.client.timeout, self.stream.message()).await;
-        next.map_err(|_| self.client.timed_out())?.map_err(|status| self.client.error(&status))
+        next.map_err(|_| self.client.timed_out())?
+            .map_err(|status| self.client.error(&status))
     }
 
     /// The message that [`Self::next`] will return.
@@ -318,13 +360,20 @@ impl<T> Messages<T> {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { token: None, ca_pem: None, timeout: DEFAULT_TIMEOUT, on_warning: None }
+        Self {
+            token: None,
+            ca_pem: None,
+            timeout: DEFAULT_TIMEOUT,
+            on_warning: None,
+        }
     }
 }
 
 /// Omits the token.
 impl fmt::Debug for Options {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Options").field("timeout", &self.timeout).finish_non_exhaustive()
+        f.debug_struct("Options")
+            .field("timeout", &self.timeout)
+            .finish_non_exhaustive()
     }
 }

@@ -59,8 +59,11 @@ fn clock(diagnostic: &DiagnosticView) -> Option<Message> {
     let ahead: i64 = diagnostic.arg("ahead_micros")?.parse().ok()?;
     let ms = ahead.unsigned_abs() / 1_000;
     let seconds = format!("{}.{:03}", ms / 1_000, ms % 1_000);
-    let offset =
-        if ahead < 0 { msg!(node_clock_behind, seconds) } else { msg!(node_clock_ahead, seconds) };
+    let offset = if ahead < 0 {
+        msg!(node_clock_behind, seconds)
+    } else {
+        msg!(node_clock_ahead, seconds)
+    };
     Some(match diagnostic.code {
         Code::ClockUncertain => msg!(node_clock_uncertain, offset),
         Code::ClockSkewed => msg!(node_clock_skewed, offset),
@@ -75,17 +78,29 @@ fn signing(diagnostic: &DiagnosticView) -> Option<Message> {
     let arg = |name| diagnostic.arg(name);
     Some(match diagnostic.code {
         Code::FeedRetired => {
-            msg!(node_feed_retired, charter_version = arg("charter_version")?, feed = arg("feed")?)
+            msg!(
+                node_feed_retired,
+                charter_version = arg("charter_version")?,
+                feed = arg("feed")?
+            )
         }
         Code::FeedForked => {
-            msg!(node_feed_forked, feed = arg("feed")?, sequence = arg("sequence")?)
+            msg!(
+                node_feed_forked,
+                feed = arg("feed")?,
+                sequence = arg("sequence")?
+            )
         }
         Code::SignerFailed => msg!(node_signer_failed, error = arg("error")?),
         Code::CharterFileOutdated => msg!(node_charter_file_outdated),
         Code::KeyInUse => msg!(node_key_in_use, sequence = arg("sequence")?),
         Code::OwnRecordReplaced => msg!(node_own_record_replaced, sequence = arg("sequence")?),
         Code::OwnRecordsMissing => {
-            msg!(node_own_records_missing, sequence = arg("sequence")?, stored = arg("stored")?)
+            msg!(
+                node_own_records_missing,
+                sequence = arg("sequence")?,
+                stored = arg("stored")?
+            )
         }
         Code::OwnRecordsClaimed => msg!(
             node_own_records_claimed,
@@ -102,7 +117,11 @@ fn signing(diagnostic: &DiagnosticView) -> Option<Message> {
             groups = arg("groups")?
         ),
         Code::LastRecordInFuture => {
-            msg!(node_last_record_in_future, now = arg("now")?, until = arg("until")?)
+            msg!(
+                node_last_record_in_future,
+                now = arg("now")?,
+                until = arg("until")?
+            )
         }
         _ => return None,
     })
@@ -110,7 +129,10 @@ fn signing(diagnostic: &DiagnosticView) -> Option<Message> {
 
 /// Adds when the node will sign without the absent members, if it says so.
 fn with_wait(reason: Message, diagnostic: &DiagnosticView) -> Message {
-    match diagnostic.arg("more_groups").zip(diagnostic.arg("wait_seconds")) {
+    match diagnostic
+        .arg("more_groups")
+        .zip(diagnostic.arg("wait_seconds"))
+    {
         Some(("0", seconds)) => msg!(node_signs_in, reason, seconds),
         Some((groups, seconds)) => msg!(node_signs_after, reason, seconds, groups),
         None => reason,
@@ -121,7 +143,11 @@ fn connection(diagnostic: &DiagnosticView) -> Option<Message> {
     let arg = |name| diagnostic.arg(name);
     Some(match diagnostic.code {
         Code::CannotListen => {
-            msg!(node_cannot_listen, address = arg("address")?, error = arg("error")?)
+            msg!(
+                node_cannot_listen,
+                address = arg("address")?,
+                error = arg("error")?
+            )
         }
         Code::PeerUnreachable => msg!(node_peer_unreachable, reason = arg("reason")?),
         Code::PeerError => msg!(node_peer_error, reason = arg("reason")?),
@@ -169,13 +195,18 @@ mod tests {
                     answered: 1,
                     needed: 2,
                     groups,
-                    fallback: Some(RemainingWait { more_groups: 0, wait_seconds: 7 }),
+                    fallback: Some(RemainingWait {
+                        more_groups: 0,
+                        wait_seconds: 7,
+                    }),
                 },
                 Language::English,
                 "1 of 2 groups have answered; waiting for bolt; otherwise it signs in 7 s",
             ),
         ] {
-            let text = translate(cause.diagnostic()).expect(expected).text(language);
+            let text = translate(cause.diagnostic())
+                .expect(expected)
+                .text(language);
             assert!(text.contains(expected), "{text}");
         }
     }
@@ -183,7 +214,10 @@ mod tests {
     #[test]
     fn unknown_codes_and_bad_arguments_have_no_message() {
         for diagnostic in [
-            Diagnostic { code: 9_999, ..Default::default() },
+            Diagnostic {
+                code: 9_999,
+                ..Default::default()
+            },
             Code::FeedForked.with("feed", "acme/1"),
             Code::ClockSkewed.with("ahead_micros", "soon"),
         ] {

@@ -120,7 +120,10 @@ impl Error {
         let address = address.clone();
         // Only a status made by the local transport has a source.
         if let Some(source) = status.source() {
-            return Self::Disconnected { address, cause: root_cause(source) };
+            return Self::Disconnected {
+                address,
+                cause: root_cause(source),
+            };
         }
         let refusal = Box::new(Refusal::from(status));
         match status.code() {
@@ -150,7 +153,9 @@ impl Error {
 
     /// The id of the request, if the action is not in force because it waits for a second person.
     pub fn pending_approval(&self) -> Option<u64> {
-        self.refusal()?.approval.filter(|_| self.reason() == Some(&ErrorReason::ApprovalPending))
+        self.refusal()?
+            .approval
+            .filter(|_| self.reason() == Some(&ErrorReason::ApprovalPending))
     }
 
     /// Whether an approval failed because the request would now exceed the approved effect.
@@ -187,18 +192,27 @@ impl Error {
 
 impl Refusal {
     fn is_counter_failure(&self) -> bool {
-        self.reason.as_ref().is_some_and(|it| it.name().starts_with("COUNTER_"))
+        self.reason
+            .as_ref()
+            .is_some_and(|it| it.name().starts_with("COUNTER_"))
     }
 
     fn unavailability(&self) -> &'static str {
-        if self.is_counter_failure() { "cannot use the counter" } else { "is not available" }
+        if self.is_counter_failure() {
+            "cannot use the counter"
+        } else {
+            "is not available"
+        }
     }
 }
 
 impl From<&Status> for Refusal {
     fn from(status: &Status) -> Self {
         let details = status.get_error_details();
-        let violations = details.bad_request().into_iter().flat_map(|bad| &bad.field_violations);
+        let violations = details
+            .bad_request()
+            .into_iter()
+            .flat_map(|bad| &bad.field_violations);
         Self {
             code: status.code(),
             reason: details.error_info().map(|info| info.reason.clone().into()),
@@ -228,7 +242,9 @@ impl fmt::Display for Refusal {
                 write!(f, "; {violation}")?;
             }
         }
-        self.reason.as_ref().map_or(Ok(()), |reason| write!(f, " [{reason}]"))
+        self.reason
+            .as_ref()
+            .map_or(Ok(()), |reason| write!(f, " [{reason}]"))
     }
 }
 

@@ -109,13 +109,20 @@ impl Client {
                 start_at = Instant::now() + delay;
             }
             let may_start = running.len() < nodes.count() && degraded.is_none();
-            let wake_at = if may_start { start_at.min(deadline) } else { deadline };
+            let wake_at = if may_start {
+                start_at.min(deadline)
+            } else {
+                deadline
+            };
             let Ok((position, result)) = timeout_at(wake_at, first_ready(&mut running)).await
             else {
                 if wake_at < deadline {
                     continue;
                 }
-                running.iter().rev().for_each(|(slow, _)| nodes.demote(*slow));
+                running
+                    .iter()
+                    .rev()
+                    .for_each(|(slow, _)| nodes.demote(*slow));
                 let failure = failure.filter(|it| it.refusal().is_some() || running.is_empty());
                 return degraded.ok_or_else(|| failure.unwrap_or_else(|| self.timed_out()));
             };
@@ -129,12 +136,17 @@ impl Client {
                         return degraded.ok_or(error);
                     }
                     start_at = Instant::now() + self.back_off(failures);
-                    failure = failure.filter(|_| error.refusal().is_none()).or(Some(error));
+                    failure = failure
+                        .filter(|_| error.refusal().is_none())
+                        .or(Some(error));
                     continue;
                 }
                 result => result,
             };
-            running[..position].iter().rev().for_each(|(slow, _)| nodes.demote(*slow));
+            running[..position]
+                .iter()
+                .rev()
+                .for_each(|(slow, _)| nodes.demote(*slow));
             let response = match result {
                 Ok(response) => response,
                 Err(error) => return degraded.ok_or(error),
@@ -159,7 +171,9 @@ impl Client {
 
     fn back_off(&self, failures: usize) -> Duration {
         let doublings = failures.checked_sub(self.nodes.count());
-        doublings.map_or(Duration::ZERO, |n| MAX_BACK_OFF.min(FIRST_BACK_OFF * (1 << n.min(8))))
+        doublings.map_or(Duration::ZERO, |n| {
+            MAX_BACK_OFF.min(FIRST_BACK_OFF * (1 << n.min(8)))
+        })
     }
 }
 
@@ -171,7 +185,10 @@ impl Rpc for Probe {
     }
 
     async fn send(self, channel: Channel) -> Result<Response<HealthCheckResponse>, Status> {
-        match HealthClient::new(channel).check(HealthCheckRequest::default()).await {
+        match HealthClient::new(channel)
+            .check(HealthCheckRequest::default())
+            .await
+        {
             // A refusal also shows that the node is alive.
             Err(status) if !crate::error::is_transient(&status) => {
                 Ok(Response::new(HealthCheckResponse::default()))
@@ -186,9 +203,15 @@ pub(crate) fn is_locally_degraded(readiness: Option<&v1::Readiness>) -> bool {
     use DegradedReason::{
         Configuration, Disk, Diverged, MissingPepper, NoDatabase, ReplicationLag,
     };
-    readiness.into_iter().flat_map(v1::Readiness::reasons).any(|it| {
-        matches!(it, NoDatabase | ReplicationLag | Diverged | Configuration | Disk | MissingPepper)
-    })
+    readiness
+        .into_iter()
+        .flat_map(v1::Readiness::reasons)
+        .any(|it| {
+            matches!(
+                it,
+                NoDatabase | ReplicationLag | Diverged | Configuration | Disk | MissingPepper
+            )
+        })
 }
 
 /// The position and output of the first attempt to finish. Never ready if there is none.

@@ -95,7 +95,11 @@ pub fn decisions_from(start: Start, request: WatchDecisionsRequest) -> WatchDeci
         Start::Tail => (String::new(), WatchStart::Tail),
         Start::After(cursor) => (cursor, WatchStart::Unspecified),
     };
-    WatchDecisionsRequest { cursor, start: start.into(), ..request }
+    WatchDecisionsRequest {
+        cursor,
+        start: start.into(),
+        ..request
+    }
 }
 
 /// An endless stream that reconnects; see [`Client::follow`].
@@ -190,7 +194,10 @@ impl<W: Watch> Follower<W> {
                     self.heartbeat_due = Some(Instant::now() + MAX_SILENCE);
                 }
                 self.is_moving = W::reports_degraded(&message)
-                    && self.client.nodes.leave_degraded(self.node, AVOID_DEGRADED_STREAM);
+                    && self
+                        .client
+                        .nodes
+                        .leave_degraded(self.node, AVOID_DEGRADED_STREAM);
                 self.is_caught_up =
                     W::is_heartbeat(&message) && std::mem::replace(&mut self.has_greeted, true);
                 self.request.resume_after(&message);

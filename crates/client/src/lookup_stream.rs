@@ -56,8 +56,14 @@ pub(crate) struct RunningLookup(Arc<LookupStream>);
 
 impl LookupStream {
     pub(crate) fn new(runtime: Handle) -> Self {
-        let state = Mutex::new(State::Closed { until: Instant::now() });
-        Self { runtime, running: AtomicUsize::new(0), state }
+        let state = Mutex::new(State::Closed {
+            until: Instant::now(),
+        });
+        Self {
+            runtime,
+            running: AtomicUsize::new(0),
+            state,
+        }
     }
 
     /// Counts a look-up. If it overlaps with another, the stream is opened in the background.
@@ -90,13 +96,23 @@ impl RunningLookup {
     }
 
     fn send(&self, request: &v1::LookupRequest) -> Option<oneshot::Receiver<v1::LookupResponse>> {
-        let State::Open { requests, pending, last_id } = &mut *self.0.state() else { return None };
+        let State::Open {
+            requests,
+            pending,
+            last_id,
+        } = &mut *self.0.state()
+        else {
+            return None;
+        };
         let people = request.subjects.len() + request.applicants.len();
         if people > MAX_PEOPLE || pending.len() >= MAX_PENDING {
             return None;
         }
         *last_id += 1;
-        let request = v1::StreamLookupRequest { id: *last_id, lookup: Some(request.clone()) };
+        let request = v1::StreamLookupRequest {
+            id: *last_id,
+            lookup: Some(request.clone()),
+        };
         requests.try_send(request).ok()?;
         let (caller, answer) = oneshot::channel();
         pending.insert(*last_id, caller);
@@ -134,7 +150,11 @@ async fn receive(
     requests: mpsc::Sender<v1::StreamLookupRequest>,
     mut responses: impl Stream<Item = tonic::Result<v1::StreamLookupResponse>> + Unpin,
 ) -> Option<()> {
-    *stream.upgrade()?.state() = State::Open { requests, pending: HashMap::new(), last_id: 0 };
+    *stream.upgrade()?.state() = State::Open {
+        requests,
+        pending: HashMap::new(),
+        last_id: 0,
+    };
     let (mut periods, mut silent_ticks) = (interval_at(Instant::now() + PERIOD, PERIOD), 0);
     loop {
         tokio::select! {
@@ -170,9 +190,17 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_silent_stream_is_closed_a_period_later_while_a_lookup_runs() {
         for (running, periods) in [(0, 2), (1, 3)] {
-            let (stream, begun) = (Arc::new(LookupStream::new(Handle::current())), Instant::now());
+            let (stream, begun) = (
+                Arc::new(LookupStream::new(Handle::current())),
+                Instant::now(),
+            );
             stream.running.store(running, Ordering::Relaxed);
-            receive(&Arc::downgrade(&stream), mpsc::channel(1).0, tokio_stream::pending()).await;
+            receive(
+                &Arc::downgrade(&stream),
+                mpsc::channel(1).0,
+                tokio_stream::pending(),
+            )
+            .await;
             assert_eq!(begun.elapsed(), periods * PERIOD);
         }
     }

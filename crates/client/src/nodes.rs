@@ -32,8 +32,13 @@ struct Rank {
 impl Nodes {
     pub(crate) fn new(connections: Vec<(NodeAddress, Channel)>) -> Self {
         let avoid_until = Instant::now();
-        let order = (0..connections.len()).map(|node| Rank { node, avoid_until }).collect();
-        Self { connections, order: Mutex::new(order) }
+        let order = (0..connections.len())
+            .map(|node| Rank { node, avoid_until })
+            .collect();
+        Self {
+            connections,
+            order: Mutex::new(order),
+        }
     }
 
     pub(crate) const fn count(&self) -> usize {
@@ -54,14 +59,20 @@ impl Nodes {
 
     /// The most preferred node that is not busy.
     pub(crate) fn first_idle(&self, is_busy: impl Fn(usize) -> bool) -> Option<usize> {
-        self.order().iter().map(|rank| rank.node).find(|node| !is_busy(*node))
+        self.order()
+            .iter()
+            .map(|rank| rank.node)
+            .find(|node| !is_busy(*node))
     }
 
     /// Makes a node the last choice.
     pub(crate) fn demote(&self, node: usize) {
         let mut order = self.order();
         order.retain(|rank| rank.node != node);
-        order.push(Rank { node, avoid_until: Instant::now() + AVOID_FAILED });
+        order.push(Rank {
+            node,
+            avoid_until: Instant::now() + AVOID_FAILED,
+        });
     }
 
     /// Prefers another node to a degraded one. Returns false if all were degraded or failed lately.
@@ -71,7 +82,9 @@ impl Nodes {
             rank.avoid_until = rank.avoid_until.max(now + avoid_for);
         }
         let better = order.iter().position(|rank| rank.avoid_until <= now);
-        better.map(|position| order[..=position].rotate_right(1)).is_some()
+        better
+            .map(|position| order[..=position].rotate_right(1))
+            .is_some()
     }
 
     fn order(&self) -> MutexGuard<'_, Vec<Rank>> {

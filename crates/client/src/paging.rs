@@ -20,7 +20,10 @@ pub struct Pages<Q> {
 impl Client {
     /// The pages of a list, starting with the one that `request` asks for.
     pub fn pages<Q: Paged>(&self, request: Q) -> Pages<Q> {
-        Pages { client: self.clone(), request: Some(request) }
+        Pages {
+            client: self.clone(),
+            request: Some(request),
+        }
     }
 }
 
@@ -30,7 +33,9 @@ impl<Q: Paged> Pages<Q> {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn next(&mut self) -> Result<Option<Q::Response>, Error> {
-        let Some(request) = &self.request else { return Ok(None) };
+        let Some(request) = &self.request else {
+            return Ok(None);
+        };
         let page = self.client.call(request).await?;
         self.request = request.after(&page);
         Ok(Some(page))
@@ -61,6 +66,10 @@ impl Paged for v1::ExplainRequest {
     /// Pins the instant, so that all pages describe the same decision.
     fn after(&self, page: &v1::ExplainResponse) -> Option<Self> {
         let page_token = page.next_page_token.clone();
-        (!page_token.is_empty()).then(|| Self { page_token, at: page.at, ..self.clone() })
+        (!page_token.is_empty()).then(|| Self {
+            page_token,
+            at: page.at,
+            ..self.clone()
+        })
     }
 }

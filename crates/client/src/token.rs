@@ -14,12 +14,17 @@ pub(crate) type Channel = InterceptedService<tonic::transport::Channel, Headers>
 
 /// Adds the token and the caller's reason to each call.
 #[derive(Debug, Clone)]
-pub struct Headers(pub(crate) Bearer, pub(crate) Option<tonic::metadata::BinaryMetadataValue>);
+pub struct Headers(
+    pub(crate) Bearer,
+    pub(crate) Option<tonic::metadata::BinaryMetadataValue>,
+);
 
 impl Interceptor for Headers {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
         if let Some(reason) = &self.1 {
-            request.metadata_mut().insert_bin(interlock_wire::REASON_HEADER, reason.clone());
+            request
+                .metadata_mut()
+                .insert_bin(interlock_wire::REASON_HEADER, reason.clone());
         }
         self.0.call(request)
     }
@@ -32,12 +37,15 @@ pub(crate) struct Bearer(Arc<RwLock<Option<AsciiMetadataValue>>>);
 impl Bearer {
     /// Checks that the token is well-formed and safe to send to every node of `address`.
     pub(crate) fn new(address: &NodeAddress, token: Option<&str>) -> Result<Self, Error> {
-        let Some(token) = token else { return Ok(Self(Arc::default())) };
+        let Some(token) = token else {
+            return Ok(Self(Arc::default()));
+        };
         if let Some(exposed) = address.nodes().find(NodeAddress::is_exposed) {
             return Err(Error::InsecureToken(exposed));
         }
-        let mut header: AsciiMetadataValue =
-            format!("Bearer {}", token.trim()).parse().map_err(|_| Error::InvalidToken)?;
+        let mut header: AsciiMetadataValue = format!("Bearer {}", token.trim())
+            .parse()
+            .map_err(|_| Error::InvalidToken)?;
         header.set_sensitive(true);
         Ok(Self(Arc::new(RwLock::new(Some(header)))))
     }
@@ -48,7 +56,10 @@ impl Bearer {
     }
 
     fn header(&self) -> Option<AsciiMetadataValue> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0
+            .read()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone()
     }
 }
 

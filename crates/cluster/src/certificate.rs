@@ -84,16 +84,22 @@ impl Verifier {
     ) -> bool {
         let is_authority = matches!(issuer.basic_constraints(), Ok(Some(it))
             if it.value.ca && it.value.path_len_constraint.is_none_or(|most| most >= depth));
-        let may_sign =
-            issuer.key_usage().is_ok_and(|it| it.is_none_or(|it| it.value.key_cert_sign()));
+        let may_sign = issuer
+            .key_usage()
+            .is_ok_and(|it| it.is_none_or(|it| it.value.key_cert_sign()));
         let understood = [OID_X509_EXT_BASIC_CONSTRAINTS, OID_X509_EXT_KEY_USAGE];
-        let (message, signature) =
-            (certificate.tbs_certificate.as_ref(), &certificate.signature_value.data);
+        let (message, signature) = (
+            certificate.tbs_certificate.as_ref(),
+            &certificate.signature_value.data,
+        );
         is_authority
             && may_sign
             && is_for_servers(issuer)
             && is_unconstrained(issuer)
-            && issuer.extensions().iter().all(|it| !it.critical || understood.contains(&it.oid))
+            && issuer
+                .extensions()
+                .iter()
+                .all(|it| !it.critical || understood.contains(&it.oid))
             && issuer.subject().as_raw() == certificate.issuer().as_raw()
             && check_validity(issuer, now).is_ok()
             && has_signed(issuer, self.shared.algorithms().all, message, signature)
@@ -114,7 +120,11 @@ impl Verifier {
         if !uses_common_name {
             return verify_server_name(&ParsedCertificate::try_from(der)?, host);
         }
-        let name = leaf.subject().iter_common_name().next().and_then(|it| it.as_str().ok());
+        let name = leaf
+            .subject()
+            .iter_common_name()
+            .next()
+            .and_then(|it| it.as_str().ok());
         let (name, host) = (name.unwrap_or_default(), host.to_str());
         if name.eq_ignore_ascii_case(&host) {
             return Ok(());
@@ -151,8 +161,12 @@ impl ServerCertVerifier for Verifier {
         if certificate.version() != X509Version::V1 {
             return self.shared.verify_tls12_signature(message, der, signed);
         }
-        let mut schemes =
-            self.shared.algorithms().mapping.iter().filter(|(it, _)| *it == signed.scheme);
+        let mut schemes = self
+            .shared
+            .algorithms()
+            .mapping
+            .iter()
+            .filter(|(it, _)| *it == signed.scheme);
         if schemes.any(|(_, it)| has_signed(&certificate, it, message, signed.signature())) {
             return Ok(HandshakeSignatureValid::assertion());
         }
@@ -215,12 +229,18 @@ mod tests {
     #[test]
     fn a_common_name_does_not_count_beside_an_unparsable_certificate() {
         let mut parameters = rcgen::CertificateParams::default();
-        parameters.distinguished_name.push(rcgen::DnType::CommonName, "localhost");
+        parameters
+            .distinguished_name
+            .push(rcgen::DnType::CommonName, "localhost");
         let key = rcgen::KeyPair::generate().expect("a key");
         let leaf = parameters.self_signed(&key).expect("a certificate");
         let verifier = Verifier::new(Some(leaf.pem().as_bytes()), NameCheck::Verify).expect("PEM");
         let host = ServerName::try_from("localhost").expect("a host name");
         assert!(verifier.verify_name(leaf.der(), &[], &host).is_ok());
-        assert!(verifier.verify_name(leaf.der(), &[vec![0x30, 0].into()], &host).is_err());
+        assert!(
+            verifier
+                .verify_name(leaf.der(), &[vec![0x30, 0].into()], &host)
+                .is_err()
+        );
     }
 }

@@ -14,8 +14,10 @@ macro_rules! server_columns {
 }
 pub(crate) use server_columns;
 
-const CHECKS: &str =
-    concat!("SELECT current_setting('fsync')::bool AS has_fsync, ", server_columns!());
+const CHECKS: &str = concat!(
+    "SELECT current_setting('fsync')::bool AS has_fsync, ",
+    server_columns!()
+);
 
 /// The properties of a server that affect durability and speed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -36,8 +38,14 @@ impl Session {
     /// # Errors
     /// As [`Self::query`].
     pub async fn checks(&self) -> Result<DatabaseChecks, Error> {
-        let is_pooled = self.is_pooled.get_or_try_init(|| Box::pin(self.detect_pooler())).await?;
-        let mut checks = DatabaseChecks { keeps_session: !*is_pooled, ..DatabaseChecks::default() };
+        let is_pooled = self
+            .is_pooled
+            .get_or_try_init(|| Box::pin(self.detect_pooler()))
+            .await?;
+        let mut checks = DatabaseChecks {
+            keeps_session: !*is_pooled,
+            ..DatabaseChecks::default()
+        };
         for row in self.query(CHECKS, &[]).await? {
             checks.is_synchronous = column(&row, "synchronous")?;
             checks.snapshot_age = unsigned(&row, "snapshot_age")?;

@@ -82,20 +82,35 @@ pub(crate) struct Failure {
 
 impl From<String> for Failure {
     fn from(why: String) -> Self {
-        Self { why, is_wrong_password: false }
+        Self {
+            why,
+            is_wrong_password: false,
+        }
     }
 }
 
 impl From<tokio_postgres::Error> for Failure {
     fn from(error: tokio_postgres::Error) -> Self {
         let is_wrong_password = error.code() == Some(&SqlState::INVALID_PASSWORD);
-        Self { why: describe(&error), is_wrong_password }
+        Self {
+            why: describe(&error),
+            is_wrong_password,
+        }
     }
 }
 
 impl From<Failure> for Error {
-    fn from(Failure { why, is_wrong_password }: Failure) -> Self {
-        if is_wrong_password { Self::WrongPassword(why) } else { Self::Unavailable(why) }
+    fn from(
+        Failure {
+            why,
+            is_wrong_password,
+        }: Failure,
+    ) -> Self {
+        if is_wrong_password {
+            Self::WrongPassword(why)
+        } else {
+            Self::Unavailable(why)
+        }
     }
 }
 
@@ -118,7 +133,10 @@ impl Session {
     /// Another connection, on which a statement may take this much longer.
     #[must_use]
     pub fn with_extra_time(&self, extra: Duration) -> Self {
-        Self { statement_timeout: TIMEOUT + extra, ..self.another() }
+        Self {
+            statement_timeout: TIMEOUT + extra,
+            ..self.another()
+        }
     }
 
     /// Runs one statement in a transaction of its own, and returns once that has been committed.
@@ -132,7 +150,8 @@ impl Session {
         parameters: Parameters<'_>,
     ) -> Result<Vec<Row>, Error> {
         let connection = self.connection().await?;
-        self.supervise(&connection, connection.query(sql, parameters)).await
+        self.supervise(&connection, connection.query(sql, parameters))
+            .await
     }
 
     /// Runs several statements as one transaction, which is sent in one message.
@@ -141,7 +160,8 @@ impl Session {
     /// As [`Self::query`].
     pub async fn script(&self, sql: &str) -> Result<(), Error> {
         let connection = self.connection().await?;
-        self.supervise(&connection, connection.client.batch_execute(sql)).await
+        self.supervise(&connection, connection.client.batch_execute(sql))
+            .await
     }
 
     /// Closes the connection, after the caller has given up on a statement.
@@ -227,12 +247,20 @@ impl Connection {
             }
         });
         let (task, statements) = (task.abort_handle(), std::sync::Mutex::default());
-        let mut this = Self { started_at: String::new(), client, task, received_bytes, statements };
+        let mut this = Self {
+            started_at: String::new(),
+            client,
+            task,
+            received_bytes,
+            statements,
+        };
         for message in this.client.simple_query(SESSION).await? {
             if let SimpleQueryMessage::Row(row) = message
                 && row.get(0) == Some("f")
             {
-                row.get(2).unwrap_or_default().clone_into(&mut this.started_at);
+                row.get(2)
+                    .unwrap_or_default()
+                    .clone_into(&mut this.started_at);
                 return Ok(this);
             }
         }
@@ -244,7 +272,11 @@ impl Connection {
         sql: &'static str,
         parameters: Parameters<'_>,
     ) -> Result<Vec<Row>, tokio_postgres::Error> {
-        let statements = || self.statements.lock().unwrap_or_else(PoisonError::into_inner);
+        let statements = || {
+            self.statements
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+        };
         let prepared = statements().get(sql).cloned();
         let statement = if let Some(statement) = prepared {
             statement
@@ -267,7 +299,10 @@ impl Drop for Connection {
 async fn dial(address: &Address) -> Result<Socket, Failure> {
     let text = |error: std::io::Error| Failure::from(error.to_string());
     match address {
-        Address::Unix(path) => UnixStream::connect(path).await.map(Socket::new).map_err(text),
+        Address::Unix(path) => UnixStream::connect(path)
+            .await
+            .map(Socket::new)
+            .map_err(text),
         Address::Tcp(host, port) => {
             let addresses = lookup_host((host.as_str(), *port)).await.map_err(text)?;
             let attempts = addresses.map(|address| async move {
@@ -308,7 +343,10 @@ pub(crate) async fn race<T: Send + 'static>(
     // A stable message, so that callers can log it only when it changes.
     errors.sort();
     errors.dedup();
-    Err(Failure { why: errors.join("; "), is_wrong_password })
+    Err(Failure {
+        why: errors.join("; "),
+        is_wrong_password,
+    })
 }
 
 pub(crate) fn no_answer() -> String {

@@ -97,7 +97,12 @@ impl Database {
     ) -> Result<Self, Error> {
         let servers = Servers::new(settings, Box::new(reload))?;
         let [reads, lease, housekeeping] = [(); 3].map(|()| Arc::new(Session::new(&servers)));
-        Ok(Self { servers, reads, lease, housekeeping })
+        Ok(Self {
+            servers,
+            reads,
+            lease,
+            housekeeping,
+        })
     }
 
     /// Notes what this node has applied. Of several writable servers, one that has it is preferred, and
@@ -128,7 +133,10 @@ impl Database {
             ROLLBACK"
         );
         // A failure leaves the transaction open.
-        self.lease.script(&script).await.inspect_err(|_| self.lease.disconnect())
+        self.lease
+            .script(&script)
+            .await
+            .inspect_err(|_| self.lease.disconnect())
     }
 
     /// The head of the log, even if it is halted, or `None` if the tables do not exist.
@@ -164,9 +172,13 @@ impl Database {
             cluster = hex(&start.cluster),
             hash = hex(&start.hash),
         );
-        let Err(error) = self.housekeeping.script(&script).await else { return Ok(start) };
+        let Err(error) = self.housekeeping.script(&script).await else {
+            return Ok(start);
+        };
         if !replace && let Some(head) = self.exists().await? {
-            return Err(Error::AlreadyInitialised { cluster: head.position.cluster });
+            return Err(Error::AlreadyInitialised {
+                cluster: head.position.cluster,
+            });
         }
         Err(error)
     }
@@ -177,8 +189,15 @@ impl Database {
     /// # Errors
     /// [`Error::OtherCluster`], [`Error::NotInitialised`] or [`Error::Unavailable`].
     pub async fn halt(&self, cluster: [u8; 16], reason: &str) -> Result<(), Error> {
-        let rows = self.housekeeping.query(HALT, &[&&cluster[..], &reason]).await?;
-        if rows.is_empty() { Err(Error::OtherCluster) } else { Ok(()) }
+        let rows = self
+            .housekeeping
+            .query(HALT, &[&&cluster[..], &reason])
+            .await?;
+        if rows.is_empty() {
+            Err(Error::OtherCluster)
+        } else {
+            Ok(())
+        }
     }
 
     /// As [`Self::halt`], but only if the log lacks `position`. Returns whether it does.
@@ -186,9 +205,17 @@ impl Database {
     /// # Errors
     /// [`Error::NotInitialised`] or [`Error::Unavailable`].
     pub async fn halt_if_lacking(&self, position: Position, reason: &str) -> Result<bool, Error> {
-        let parameters: Parameters<'_> =
-            &[&&position.cluster[..], &reason, &bigint(position.step), &&position.hash[..]];
-        Ok(!self.housekeeping.query(HALT_IF_LACKING, parameters).await?.is_empty())
+        let parameters: Parameters<'_> = &[
+            &&position.cluster[..],
+            &reason,
+            &bigint(position.step),
+            &&position.hash[..],
+        ];
+        Ok(!self
+            .housekeeping
+            .query(HALT_IF_LACKING, parameters)
+            .await?
+            .is_empty())
     }
 
     /// Replaces the reason of a halted log, if it is still `old`.
@@ -196,7 +223,10 @@ impl Database {
     /// # Errors
     /// [`Error::NotInitialised`] or [`Error::Unavailable`].
     pub async fn amend_halt(&self, cluster: [u8; 16], old: &str, new: &str) -> Result<(), Error> {
-        self.housekeeping.query(AMEND_HALT, &[&&cluster[..], &old, &new]).await.map(drop)
+        self.housekeeping
+            .query(AMEND_HALT, &[&&cluster[..], &old, &new])
+            .await
+            .map(drop)
     }
 }
 
@@ -211,11 +241,15 @@ pub(crate) fn column<'a, T: FromSql<'a>>(row: &'a Row, name: &str) -> Result<T, 
 }
 
 pub(crate) fn unsigned(row: &Row, name: &str) -> Result<u64, Error> {
-    column::<i64>(row, name)?.try_into().map_err(|_| invalid_column(name))
+    column::<i64>(row, name)?
+        .try_into()
+        .map_err(|_| invalid_column(name))
 }
 
 pub(crate) fn array<const N: usize>(row: &Row, name: &str) -> Result<[u8; N], Error> {
-    column::<&[u8]>(row, name)?.try_into().map_err(|_| invalid_column(name))
+    column::<&[u8]>(row, name)?
+        .try_into()
+        .map_err(|_| invalid_column(name))
 }
 
 /// A counter as a parameter. No counter reaches the limit.

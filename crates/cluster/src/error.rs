@@ -75,8 +75,14 @@ impl Error {
 /// Whether the code comes with restarts and failovers: a lost connection (class 08), a conflict (40),
 /// a shutdown (57), a server that has become read-only, or a wait behind another commit.
 fn is_outage(code: &SqlState) -> bool {
-    ["08", "40", "57"].iter().any(|class| code.code().starts_with(class))
-        || [SqlState::READ_ONLY_SQL_TRANSACTION, SqlState::LOCK_NOT_AVAILABLE].contains(code)
+    ["08", "40", "57"]
+        .iter()
+        .any(|class| code.code().starts_with(class))
+        || [
+            SqlState::READ_ONLY_SQL_TRANSACTION,
+            SqlState::LOCK_NOT_AVAILABLE,
+        ]
+        .contains(code)
 }
 
 /// The driver's error with its causes, but without the server's details, which may quote rows.

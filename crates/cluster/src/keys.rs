@@ -65,7 +65,10 @@ impl Keys {
     /// # Errors
     /// If the file cannot be written.
     pub fn generate(path: &Path) -> io::Result<Self> {
-        let secret = Secret { epoch: 0, bytes: Zeroizing::new(random()) };
+        let secret = Secret {
+            epoch: 0,
+            bytes: Zeroizing::new(random()),
+        };
         Self::import(path, &encode(random(), &secret))
     }
 
@@ -118,7 +121,10 @@ impl Keys {
         }
         let secret = oldest.advanced_to(epoch).map_err(io::Error::other)?;
         replace_file(&path, &encode(self.0.cluster, &secret))?;
-        *self.ratchet() = Ratchet { oldest: secret.clone(), cached: secret };
+        *self.ratchet() = Ratchet {
+            oldest: secret.clone(),
+            cached: secret,
+        };
         Ok(())
     }
 
@@ -135,9 +141,16 @@ impl Keys {
         padded.push(0x80);
         padded.resize(length, 0);
         let nonce: [u8; NONCE_BYTES] = random();
-        let payload = Payload { msg: &padded, aad: &self.associated_data(epoch, context) };
+        let payload = Payload {
+            msg: &padded,
+            aad: &self.associated_data(epoch, context),
+        };
         let sealed = self.cipher(epoch)?.encrypt(&XNonce::from(nonce), payload);
-        Ok([&nonce[..], &sealed.map_err(|_| Error::TooLarge(plain.len()))?].concat())
+        Ok([
+            &nonce[..],
+            &sealed.map_err(|_| Error::TooLarge(plain.len()))?,
+        ]
+        .concat())
     }
 
     /// Reverses [`Self::seal`]. Fails with [`Error::Pruned`] if the epoch's key is destroyed.
@@ -152,13 +165,27 @@ impl Keys {
                 Context::Step(step, _) => format!("step {step}"),
                 Context::State(..) => "the leader's state".to_owned(),
             };
-            Error::Unreadable(format!("{what} is damaged or was encrypted under other keys"))
+            Error::Unreadable(format!(
+                "{what} is damaged or was encrypted under other keys"
+            ))
         };
         let cipher = self.cipher(epoch)?;
-        let (nonce, msg) = sealed.split_first_chunk::<NONCE_BYTES>().ok_or_else(unreadable)?;
-        let payload = Payload { msg, aad: &self.associated_data(epoch, context) };
-        let mut plain = cipher.decrypt(&XNonce::from(*nonce), payload).map_err(|_| unreadable())?;
-        plain.truncate(plain.iter().rposition(|byte| *byte != 0).ok_or_else(unreadable)?);
+        let (nonce, msg) = sealed
+            .split_first_chunk::<NONCE_BYTES>()
+            .ok_or_else(unreadable)?;
+        let payload = Payload {
+            msg,
+            aad: &self.associated_data(epoch, context),
+        };
+        let mut plain = cipher
+            .decrypt(&XNonce::from(*nonce), payload)
+            .map_err(|_| unreadable())?;
+        plain.truncate(
+            plain
+                .iter()
+                .rposition(|byte| *byte != 0)
+                .ok_or_else(unreadable)?,
+        );
         Ok(plain)
     }
 
@@ -167,7 +194,14 @@ impl Keys {
             Context::Step(step, hash) => (1, step, hash),
             Context::State(step, hash) => (2, step, hash),
         };
-        [&[kind][..], &self.0.cluster, &epoch.to_be_bytes(), &step.to_be_bytes(), &hash].concat()
+        [
+            &[kind][..],
+            &self.0.cluster,
+            &epoch.to_be_bytes(),
+            &step.to_be_bytes(),
+            &hash,
+        ]
+        .concat()
     }
 
     fn cipher(&self, epoch: u64) -> Result<XChaCha20Poly1305, Error> {
@@ -175,14 +209,21 @@ impl Keys {
         if epoch < ratchet.oldest.epoch {
             return Err(Error::Pruned);
         }
-        let from = if ratchet.cached.epoch <= epoch { &ratchet.cached } else { &ratchet.oldest };
+        let from = if ratchet.cached.epoch <= epoch {
+            &ratchet.cached
+        } else {
+            &ratchet.oldest
+        };
         ratchet.cached = from.clone().advanced_to(epoch)?;
         let key = ratchet.cached.derive(b"interlock cluster key");
         Ok(XChaCha20Poly1305::new_from_slice(key.as_ref()).expect("the key has 32 bytes"))
     }
 
     fn ratchet(&self) -> MutexGuard<'_, Ratchet> {
-        self.0.ratchet.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0
+            .ratchet
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     fn decode(path: &Path, bytes: &[u8]) -> io::Result<Self> {
@@ -196,31 +237,50 @@ impl Keys {
             (encode(*cluster, &secret).as_slice() == bytes).then_some((*cluster, secret))
         };
         let (cluster, secret) = parse().ok_or_else(|| {
-            io::Error::new(io::ErrorKind::InvalidData, "not a cluster key file, or a damaged one")
+            io::Error::new(
+                io::ErrorKind::InvalidData,
+                "not a cluster key file, or a damaged one",
+            )
         })?;
-        let ratchet = Mutex::new(Ratchet { oldest: secret.clone(), cached: secret });
-        Ok(Self(Arc::new(Shared { cluster, path: Mutex::new(path.to_owned()), ratchet })))
+        let ratchet = Mutex::new(Ratchet {
+            oldest: secret.clone(),
+            cached: secret,
+        });
+        Ok(Self(Arc::new(Shared {
+            cluster,
+            path: Mutex::new(path.to_owned()),
+            ratchet,
+        })))
     }
 }
 
 impl fmt::Debug for Keys {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Keys").field("oldest_epoch", &self.oldest_epoch()).finish_non_exhaustive()
+        f.debug_struct("Keys")
+            .field("oldest_epoch", &self.oldest_epoch())
+            .finish_non_exhaustive()
     }
 }
 
 impl Secret {
     fn derive(&self, label: &[u8]) -> Zeroizing<[u8; 32]> {
-        let hash = Sha256::new().chain_update(label).chain_update(self.bytes.as_ref());
+        let hash = Sha256::new()
+            .chain_update(label)
+            .chain_update(self.bytes.as_ref());
         Zeroizing::new(hash.finalize().into())
     }
 
     fn advanced_to(mut self, epoch: u64) -> Result<Self, Error> {
         if epoch - self.epoch > MAX_EPOCHS_AHEAD {
-            return Err(Error::Unreadable(format!("key epoch {epoch} is implausibly far ahead")));
+            return Err(Error::Unreadable(format!(
+                "key epoch {epoch} is implausibly far ahead"
+            )));
         }
         while self.epoch < epoch {
-            self = Self { epoch: self.epoch + 1, bytes: self.derive(b"interlock cluster ratchet") };
+            self = Self {
+                epoch: self.epoch + 1,
+                bytes: self.derive(b"interlock cluster ratchet"),
+            };
         }
         Ok(self)
     }
@@ -234,7 +294,12 @@ pub(crate) fn random<const N: usize>() -> [u8; N] {
 
 fn encode(cluster: [u8; 16], secret: &Secret) -> Zeroizing<Vec<u8>> {
     let mut bytes = Zeroizing::new(Vec::with_capacity(FILE_BYTES));
-    for part in [&MAGIC[..], &cluster, &secret.epoch.to_be_bytes(), secret.bytes.as_ref()] {
+    for part in [
+        &MAGIC[..],
+        &cluster,
+        &secret.epoch.to_be_bytes(),
+        secret.bytes.as_ref(),
+    ] {
         bytes.extend_from_slice(part);
     }
     let checksum = Sha256::digest(bytes.as_slice());

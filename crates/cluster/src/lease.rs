@@ -111,7 +111,9 @@ impl Database {
         ];
         let sent = Instant::now();
         let rows = self.lease.query(ACQUIRE, parameters).await?;
-        let Some(row) = rows.first() else { return Ok(None) };
+        let Some(row) = rows.first() else {
+            return Ok(None);
+        };
         Ok(Some(Lease {
             session: Arc::clone(&self.lease),
             keys: keys.clone(),
@@ -163,7 +165,9 @@ impl Lease {
     /// until the lease runs out.
     pub async fn renew(&mut self, state: Option<&[u8]>) -> Result<(), Error> {
         let kept = state.or(self.state.as_deref());
-        let sealed = kept.map(|state| self.seal_state(self.position, state)).transpose()?;
+        let sealed = kept
+            .map(|state| self.seal_state(self.position, state))
+            .transpose()?;
         self.write(RENEW, &[&sealed]).await?;
         if let Some(state) = state {
             self.state = Some(state.to_vec());
@@ -178,20 +182,31 @@ impl Lease {
     /// [`Error::Deposed`] or [`Error::Unavailable`]. The lease cannot be used again either way.
     pub async fn release(&mut self, successor: Option<&str>) -> Result<(), Error> {
         self.expire();
-        let parameters: Parameters<'_> =
-            &[&&self.position.cluster[..], &bigint(self.term), &&self.token[..], &successor];
+        let parameters: Parameters<'_> = &[
+            &&self.position.cluster[..],
+            &bigint(self.term),
+            &&self.token[..],
+            &successor,
+        ];
         let rows = self.session.query(RELEASE, parameters).await?;
-        if rows.is_empty() { Err(Error::Deposed) } else { Ok(()) }
+        if rows.is_empty() {
+            Err(Error::Deposed)
+        } else {
+            Ok(())
+        }
     }
 
     async fn try_append(&mut self, payload: &[u8], state: &[u8]) -> Result<Position, Error> {
         if payload.len() > MAX_PAYLOAD_BYTES {
             return Err(Error::TooLarge(payload.len()));
         }
-        let sealed = self.keys.seal(self.epoch, self.position.next_step_context(), payload)?;
+        let sealed = self
+            .keys
+            .seal(self.epoch, self.position.next_step_context(), payload)?;
         let next = self.position.next(&sealed);
         let sealed_state = self.seal_state(next, state)?;
-        self.write(APPEND, &[&sealed_state, &&next.hash[..], &sealed]).await?;
+        self.write(APPEND, &[&sealed_state, &&next.hash[..], &sealed])
+            .await?;
         self.position = next;
         self.state = Some(state.to_vec());
         Ok(next)
@@ -241,7 +256,9 @@ impl Lease {
 
 impl fmt::Debug for Lease {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Lease").field("term", &self.term).finish_non_exhaustive()
+        f.debug_struct("Lease")
+            .field("term", &self.term)
+            .finish_non_exhaustive()
     }
 }
 

@@ -83,13 +83,25 @@ pub struct Fetched {
 
 impl Position {
     pub(crate) fn start(cluster: [u8; 16]) -> Self {
-        Self { cluster, step: 0, hash: Sha256::digest(cluster).into() }
+        Self {
+            cluster,
+            step: 0,
+            hash: Sha256::digest(cluster).into(),
+        }
     }
 
     /// The chain covers ciphertext only, so it cannot confirm a guess at erased content.
     pub(crate) fn next(&self, sealed: &[u8]) -> Self {
-        let hash = Sha256::new().chain_update(self.hash).chain_update(sealed).finalize().into();
-        Self { cluster: self.cluster, step: self.step + 1, hash }
+        let hash = Sha256::new()
+            .chain_update(self.hash)
+            .chain_update(sealed)
+            .finalize()
+            .into();
+        Self {
+            cluster: self.cluster,
+            step: self.step + 1,
+            hash,
+        }
     }
 
     /// The context of the step that follows this position.
@@ -134,7 +146,10 @@ impl Database {
     pub async fn fetch(&self, after: Position, keys: &Keys) -> Result<Fetched, Error> {
         let first = bigint(after.step);
         let last = first.saturating_add(MAX_STEPS_PER_FETCH);
-        let rows = self.reads.query(FETCH, &[&first, &last, &MAX_BYTES_PER_FETCH]).await?;
+        let rows = self
+            .reads
+            .query(FETCH, &[&first, &last, &MAX_BYTES_PER_FETCH])
+            .await?;
         let row = rows.first().ok_or(Error::NotInitialised)?;
         let head = Head::from_row(row)?;
         if head.position.cluster != after.cluster || keys.cluster() != after.cluster {
@@ -143,7 +158,10 @@ impl Database {
         if let Some(reason) = head.halted {
             return Err(Error::Halted(reason));
         }
-        let lost = Error::LostCommits { node: after.step, database: head.position.step };
+        let lost = Error::LostCommits {
+            node: after.step,
+            database: head.position.step,
+        };
         let steps = if after == head.position {
             Vec::new()
         } else if after.step >= head.position.step {
@@ -167,15 +185,26 @@ impl Database {
     pub async fn steps_before(&self, step: u64, keys: &Keys) -> Result<Vec<Step>, Error> {
         let (end, first) = (bigint(step), (bigint(step) - MAX_STEPS_PER_FETCH).max(1));
         let mut steps = Vec::new();
-        for row in
-            self.housekeeping.query(STEPS_BEFORE, &[&end, &first, &MAX_BYTES_PER_FETCH]).await?
+        for row in self
+            .housekeeping
+            .query(STEPS_BEFORE, &[&end, &first, &MAX_BYTES_PER_FETCH])
+            .await?
         {
             let (step, hash) = (unsigned(&row, "step")? - 1, array(&row, "previous_hash")?);
-            let (before, sealed) =
-                (Position { cluster: keys.cluster(), step, hash }, column(&row, "payload")?);
+            let (before, sealed) = (
+                Position {
+                    cluster: keys.cluster(),
+                    step,
+                    hash,
+                },
+                column(&row, "payload")?,
+            );
             match keys.open(unsigned(&row, "epoch")?, before.next_step_context(), sealed) {
                 Err(Error::Pruned) => break,
-                payload => steps.push(Step { position: before.next(sealed), payload: payload? }),
+                payload => steps.push(Step {
+                    position: before.next(sealed),
+                    payload: payload?,
+                }),
             }
         }
         Ok(steps)
@@ -193,18 +222,26 @@ fn open_steps(
     let mut steps = Vec::with_capacity(rows.len());
     for row in rows {
         let sealed = column(row, "payload")?;
-        let payload = keys.open(unsigned(row, "epoch")?, position.next_step_context(), sealed)?;
+        let payload = keys.open(
+            unsigned(row, "epoch")?,
+            position.next_step_context(),
+            sealed,
+        )?;
         position = position.next(sealed);
         steps.push(Step { position, payload });
     }
     if position.step >= head.position.step && position != head.position {
-        return Err(Error::Unreadable("the head does not match the last step".to_owned()));
+        return Err(Error::Unreadable(
+            "the head does not match the last step".to_owned(),
+        ));
     }
     Ok(steps)
 }
 
 pub(crate) fn open_state(row: &Row, at: Position, keys: &Keys) -> Result<Option<Vec<u8>>, Error> {
-    let Some(sealed) = column(row, "state")? else { return Ok(None) };
+    let Some(sealed) = column(row, "state")? else {
+        return Ok(None);
+    };
     match keys.open(unsigned(row, "state_epoch")?, at.state_context(), sealed) {
         // The database was restored from a backup that is older than the keys.
         Err(Error::Pruned) => Ok(None),

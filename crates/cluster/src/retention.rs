@@ -74,10 +74,15 @@ impl Database {
     /// [`Error::Unavailable`] or [`Error::NotInitialised`]. The next call continues the work.
     pub async fn prune(&self, retention: Duration) -> Result<(), Error> {
         let epoch = retention / EPOCHS_PER_RETENTION;
-        self.housekeeping.query(ADVANCE, &[&epoch.as_secs_f64(), &retention.as_secs_f64()]).await?;
+        self.housekeeping
+            .query(ADVANCE, &[&epoch.as_secs_f64(), &retention.as_secs_f64()])
+            .await?;
         let deadline = Instant::now() + MAX_DELETE_TIME;
         loop {
-            let rows = self.housekeeping.query(DELETE, &[&MAX_STEPS_PER_DELETE]).await?;
+            let rows = self
+                .housekeeping
+                .query(DELETE, &[&MAX_STEPS_PER_DELETE])
+                .await?;
             let deleted: i64 = rows.first().map_or(Ok(0), |row| column(row, "count"))?;
             if deleted < MAX_STEPS_PER_DELETE || Instant::now() >= deadline {
                 return Ok(());

@@ -20,7 +20,10 @@ const REGISTER: &str = concat!(
     SET address = $2, version = $3, step = $4, eligible = $5, registered_at = now()"
 );
 
-const REMOVE: &str = concat!("DELETE FROM interlock_nodes WHERE name = $1 AND ", durable!());
+const REMOVE: &str = concat!(
+    "DELETE FROM interlock_nodes WHERE name = $1 AND ",
+    durable!()
+);
 
 /// One row per node, or a single row without a node. The head's `server` is the start time of the
 /// process and the table's file. `VACUUM FULL` and `TRUNCATE` change that file too, but unlike a new
@@ -107,8 +110,13 @@ impl Database {
             version.push(if index == 0 { '+' } else { '.' });
             version.push_str(label);
         }
-        let parameters: Parameters<'_> =
-            &[&node.name, &node.address, &version, &bigint(node.step), &node.eligible];
+        let parameters: Parameters<'_> = &[
+            &node.name,
+            &node.address,
+            &version,
+            &bigint(node.step),
+            &node.eligible,
+        ];
         self.housekeeping.query(REGISTER, parameters).await?;
         self.roster().await
     }
@@ -144,7 +152,9 @@ impl Database {
 }
 
 fn node(row: &Row) -> Result<Option<Node>, Error> {
-    let Some(name) = column(row, "name")? else { return Ok(None) };
+    let Some(name) = column(row, "name")? else {
+        return Ok(None);
+    };
     let version: &str = column(row, "version")?;
     let (version, labels) = version.split_once('+').unwrap_or((version, ""));
     Ok(Some(Node {

@@ -91,7 +91,11 @@ impl Servers {
             generation: 0,
             is_replaced: false,
         };
-        Ok(Arc::new(Self { reload, runtime, state: Mutex::new(state) }))
+        Ok(Arc::new(Self {
+            reload,
+            runtime,
+            state: Mutex::new(state),
+        }))
     }
 
     pub(crate) fn generation(&self) -> usize {
@@ -113,7 +117,11 @@ impl Servers {
 
     /// Fails if the primary's cluster has been replaced. Leading it too could fork the member's feed.
     pub(crate) fn check_not_replaced(&self) -> Result<(), Error> {
-        if self.state().is_replaced { Err(Error::Refused(REPLACED.to_owned())) } else { Ok(()) }
+        if self.state().is_replaced {
+            Err(Error::Refused(REPLACED.to_owned()))
+        } else {
+            Ok(())
+        }
     }
 
     /// Connects to the primary. Also returns the connection's generation.
@@ -122,11 +130,18 @@ impl Servers {
         let (list, known) = self.known();
         let first = known.as_ref().map_or(0, |(index, _)| *index);
         let indices = (0..list.len()).map(|offset| (first + offset) % list.len());
-        let attempts = indices.map(|index| open(index, Arc::clone(&list[index]))).collect();
-        let mut found = race(&self.runtime, attempts).await.map_err(|failure| match reloaded {
-            Ok(()) => failure,
-            Err(why) => Failure { why: format!("{}; {why}", failure.why), ..failure },
-        })?;
+        let attempts = indices
+            .map(|index| open(index, Arc::clone(&list[index])))
+            .collect();
+        let mut found = race(&self.runtime, attempts)
+            .await
+            .map_err(|failure| match reloaded {
+                Ok(()) => failure,
+                Err(why) => Failure {
+                    why: format!("{}; {why}", failure.why),
+                    ..failure
+                },
+            })?;
         if !known.is_some_and(|(index, at)| index == found.0 && at == found.1.started_at) {
             found = self.newest(&list, found, COMPARE_TIMEOUT).await;
         }
@@ -136,9 +151,16 @@ impl Servers {
     /// Switches to another server if its log is better than the primary's. Returns whether it has.
     pub(crate) async fn compare(&self, limit: Duration) -> bool {
         let (list, known) = self.known();
-        let Some((index, _)) = known.filter(|_| list.len() > 1) else { return false };
-        let opened = timeout(limit, self.runtime.spawn(open(index, Arc::clone(&list[index]))));
-        let Ok(Ok(Ok(primary))) = opened.await else { return false };
+        let Some((index, _)) = known.filter(|_| list.len() > 1) else {
+            return false;
+        };
+        let opened = timeout(
+            limit,
+            self.runtime.spawn(open(index, Arc::clone(&list[index]))),
+        );
+        let Ok(Ok(Ok(primary))) = opened.await else {
+            return false;
+        };
         let newest = self.newest(&list, primary, limit).await;
         let has_switched = newest.0 != index;
         if has_switched {
@@ -156,17 +178,26 @@ impl Servers {
     ) -> (usize, Connection) {
         // Taken before any log is read, so that the log that it came from has it.
         let (position, mut asked) = (self.state().position, JoinSet::new());
-        for (index, server) in list.iter().enumerate().filter(|(index, _)| *index != found.0) {
+        for (index, server) in list
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| *index != found.0)
+        {
             let opening = open(index, Arc::clone(server));
             let ask = async move {
                 let other = opening.await.ok()?;
                 Some((Progress::read(&other.1).await.ok()??, other))
             };
-            asked.spawn_on(async move { timeout(limit, ask).await.ok().flatten() }, &self.runtime);
+            asked.spawn_on(
+                async move { timeout(limit, ask).await.ok().flatten() },
+                &self.runtime,
+            );
         }
         let mut is_replaced = false;
         while let Some(answer) = asked.join_next().await {
-            let Ok(Some((progress, other))) = answer else { continue };
+            let Ok(Some((progress, other))) = answer else {
+                continue;
+            };
             // Both servers have answered, so this is worth a longer wait.
             let choice = timeout(TIMEOUT, prefers((progress, &other.1), &found.1, position));
             if let Ok(Ok(choice)) = choice.await {
@@ -181,7 +212,9 @@ impl Servers {
     /// Records the primary, and returns the generation of connections to it.
     fn choose(&self, (index, connection): &(usize, Connection)) -> usize {
         let mut state = self.state();
-        let previous = state.primary.replace((*index, connection.started_at.clone()));
+        let previous = state
+            .primary
+            .replace((*index, connection.started_at.clone()));
         state.generation += usize::from(previous.is_some_and(|(it, _)| it != *index));
         state.generation
     }
@@ -225,15 +258,25 @@ async fn prefers(
 ) -> Result<Choice, Error> {
     // Read second, so that a live log is not behind itself under another host name.
     let Some(own) = Progress::read(current).await? else {
-        return Ok(Choice { is_other: true, is_replaced: false });
+        return Ok(Choice {
+            is_other: true,
+            is_replaced: false,
+        });
     };
     let heads = (own.head, progress.head);
     let theirs = Side::read(other, progress, heads.0, position).await?;
     let ours = Side::read(current, own, heads.1, position).await?;
     let is_preferred = theirs.rank_against(&ours).is_gt();
-    let (better, worse, server) =
-        if is_preferred { (theirs, ours, current) } else { (ours, theirs, other) };
-    if let Some(Position { cluster, step, hash }) = position
+    let (better, worse, server) = if is_preferred {
+        (theirs, ours, current)
+    } else {
+        (ours, theirs, other)
+    };
+    if let Some(Position {
+        cluster,
+        step,
+        hash,
+    }) = position
         && worse.lacks_position
         && !worse.progress.is_halted
         && better.lacks_other
@@ -247,7 +290,10 @@ async fn prefers(
     let is_replaced = rejected.head.cluster != chosen.head.cluster
         && rejected.lease.0 > 0
         && rejected.epoch_started_at > chosen.epoch_started_at;
-    Ok(Choice { is_other: is_preferred, is_replaced })
+    Ok(Choice {
+        is_other: is_preferred,
+        is_replaced,
+    })
 }
 
 impl Progress {
@@ -302,13 +348,23 @@ impl Side {
         } else {
             this.epoch_started_at.total_cmp(&that.epoch_started_at)
         };
-        by_history(self).cmp(&by_history(other)).then(by_halt).then(by_activity)
+        by_history(self)
+            .cmp(&by_history(other))
+            .then(by_halt)
+            .then(by_activity)
     }
 }
 
 /// Whether the server has the position's cluster, and certainly lacks the position.
 async fn lacks(connection: &Connection, position: Option<Position>) -> Result<bool, Error> {
-    let Some(Position { cluster, step, hash }) = position else { return Ok(false) };
+    let Some(Position {
+        cluster,
+        step,
+        hash,
+    }) = position
+    else {
+        return Ok(false);
+    };
     let parameters: Parameters<'_> = &[&&cluster[..], &bigint(step), &&hash[..]];
     let rows = connection.query(LACKS, parameters).await;
     Ok(!rows.map_err(|error| Error::from_driver(&error))?.is_empty())
@@ -317,6 +373,9 @@ async fn lacks(connection: &Connection, position: Option<Position>) -> Result<bo
 async fn open(index: usize, server: Arc<Server>) -> Result<(usize, Connection), Failure> {
     let opened = timeout(TIMEOUT, Connection::open(&server)).await;
     let opened = opened.unwrap_or_else(|_| Err(no_answer().into()));
-    let named = |it: Failure| Failure { why: format!("{}: {}", server.address, it.why), ..it };
+    let named = |it: Failure| Failure {
+        why: format!("{}: {}", server.address, it.why),
+        ..it
+    };
     opened.map(|connection| (index, connection)).map_err(named)
 }

@@ -57,7 +57,9 @@ impl Settings {
         let (mut config, names) = parse(&self.url)?;
         if let Some(password) = &self.password {
             if config.get_password().is_some() {
-                return Err(invalid("there is both a password in the URL and a password file"));
+                return Err(invalid(
+                    "there is both a password in the URL and a password file",
+                ));
             }
             config.password(password.as_bytes());
         }
@@ -84,7 +86,11 @@ impl Settings {
         let hosts = config.get_hosts().iter().enumerate();
         hosts
             .map(|(index, host)| {
-                let port = ports.get(index).or(ports.first()).copied().unwrap_or(DEFAULT_PORT);
+                let port = ports
+                    .get(index)
+                    .or(ports.first())
+                    .copied()
+                    .unwrap_or(DEFAULT_PORT);
                 Server::new(host, port, config.clone(), tls.as_ref())
             })
             .collect()
@@ -106,9 +112,10 @@ impl Server {
         tls: Option<&MakeRustlsConnect>,
     ) -> Result<Self, Error> {
         let (address, tls) = match (host, tls) {
-            (Host::Unix(directory), _) => {
-                (Address::Unix(directory.join(format!(".s.PGSQL.{port}"))), None)
-            }
+            (Host::Unix(directory), _) => (
+                Address::Unix(directory.join(format!(".s.PGSQL.{port}"))),
+                None,
+            ),
             (Host::Tcp(name), Some(tls)) => {
                 ServerName::try_from(name.as_str())
                     .map_err(|_| invalid(format!("{name:?} is not a valid host name")))?;
@@ -127,8 +134,16 @@ impl Server {
                 (Address::Tcp(name.clone(), port), None)
             }
         };
-        config.ssl_mode(if tls.is_some() { SslMode::Require } else { SslMode::Disable });
-        Ok(Self { address, config, tls })
+        config.ssl_mode(if tls.is_some() {
+            SslMode::Require
+        } else {
+            SslMode::Disable
+        });
+        Ok(Self {
+            address,
+            config,
+            tls,
+        })
     }
 }
 
@@ -149,14 +164,24 @@ fn parse(url: &str) -> Result<(Config, NameCheck), Error> {
     // The driver would take the rest of such a password for a host name, which errors quote.
     let (credentials, rest) = url.split_at(url.find('@').map_or(0, |at| at + 1));
     if rest.contains('@') || credentials.contains("password=") {
-        return Err(invalid("write an @ in the URL's user name or password as %40"));
+        return Err(invalid(
+            "write an @ in the URL's user name or password as %40",
+        ));
     }
-    let has = |parameter: &str| rest.split(['?', '&']).skip(1).any(|it| it.starts_with(parameter));
+    let has = |parameter: &str| {
+        rest.split(['?', '&'])
+            .skip(1)
+            .any(|it| it.starts_with(parameter))
+    };
     if has("sslrootcert=") {
-        return Err(invalid("sslrootcert is not supported: name that file in ca_file"));
+        return Err(invalid(
+            "sslrootcert is not supported: name that file in ca_file",
+        ));
     }
     if has("sslcert=") || has("sslkey=") {
-        return Err(invalid("client certificates are not supported: use password_file"));
+        return Err(invalid(
+            "client certificates are not supported: use password_file",
+        ));
     }
     let skips_names = has("sslmode=verify-ca") && !has("sslmode=verify-full");
     // The driver knows neither mode, but its `require` verifies as our TLS settings say.
@@ -166,7 +191,11 @@ fn parse(url: &str) -> Result<(Config, NameCheck), Error> {
     let url = credentials.to_owned() + &required;
     let config: Config = url.parse().map_err(|error| {
         // The cause may quote a parameter, which could be a part of the password.
-        invalid(if rest.contains("password") { "invalid URL".into() } else { describe(&error) })
+        invalid(if rest.contains("password") {
+            "invalid URL".into()
+        } else {
+            describe(&error)
+        })
     })?;
     if config.get_hosts().is_empty() {
         return Err(invalid("the URL names no host"));
@@ -176,12 +205,27 @@ fn parse(url: &str) -> Result<(Config, NameCheck), Error> {
         ("hostaddr", !config.get_hostaddrs().is_empty()),
         ("connect_timeout", config.get_connect_timeout().is_some()),
         ("tcp_user_timeout", config.get_tcp_user_timeout().is_some()),
-        ("load_balance_hosts", config.get_load_balance_hosts() != LoadBalanceHosts::Disable),
-        ("target_session_attrs=read-only", attributes == TargetSessionAttrs::ReadOnly),
+        (
+            "load_balance_hosts",
+            config.get_load_balance_hosts() != LoadBalanceHosts::Disable,
+        ),
+        (
+            "target_session_attrs=read-only",
+            attributes == TargetSessionAttrs::ReadOnly,
+        ),
     ];
     match unsupported.iter().find(|(_, is_set)| *is_set) {
-        Some((name, _)) => Err(invalid(format!("{name} is not supported: remove it from the URL"))),
-        None => Ok((config, if skips_names { NameCheck::Skip } else { NameCheck::Verify })),
+        Some((name, _)) => Err(invalid(format!(
+            "{name} is not supported: remove it from the URL"
+        ))),
+        None => Ok((
+            config,
+            if skips_names {
+                NameCheck::Skip
+            } else {
+                NameCheck::Verify
+            },
+        )),
     }
 }
 

@@ -20,7 +20,10 @@ pub(crate) struct Socket {
 
 impl Socket {
     pub(crate) fn new(stream: impl Stream + 'static) -> Self {
-        Self { stream: Box::new(stream), received_bytes: Arc::default() }
+        Self {
+            stream: Box::new(stream),
+            received_bytes: Arc::default(),
+        }
     }
 }
 
@@ -32,7 +35,8 @@ impl AsyncRead for Socket {
     ) -> Poll<io::Result<()>> {
         let before = buf.filled().len();
         let polled = Pin::new(&mut self.stream).poll_read(cx, buf);
-        self.received_bytes.fetch_add(buf.filled().len() - before, Ordering::Relaxed);
+        self.received_bytes
+            .fetch_add(buf.filled().len() - before, Ordering::Relaxed);
         polled
     }
 }

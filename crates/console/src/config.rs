@@ -60,7 +60,11 @@ impl Config {
     pub(crate) fn site(&self, port: u16) -> Result<Site, Error> {
         let is_loopback = self.listen.ip().is_loopback();
         let is_secure = self.transport != Transport::Plain;
-        let (scheme, default_port) = if is_secure { ("https", ":443") } else { ("http", ":80") };
+        let (scheme, default_port) = if is_secure {
+            ("https", ":443")
+        } else {
+            ("http", ":80")
+        };
         if !is_loopback && !is_secure {
             return Err(Error::Unencrypted(self.listen));
         }
@@ -74,16 +78,26 @@ impl Config {
             }
             None => return Err(Error::NoPublicUrl),
         };
-        let hosts = hosts.iter().map(|host| host.trim_end_matches(default_port).to_owned());
+        let hosts = hosts
+            .iter()
+            .map(|host| host.trim_end_matches(default_port).to_owned());
         let hosts: Vec<String> = hosts.collect();
         // Cookies ignore ports, so two consoles on one host need different names.
-        let port = hosts[0].rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
+        let port = hosts[0]
+            .rsplit_once(':')
+            .and_then(|(_, port)| port.parse::<u16>().ok());
         let cookie = format!(
             "{}interlock_session{}",
             if is_secure { "__Host-" } else { "" },
             port.map(|port| format!("_{port}")).unwrap_or_default()
         );
-        Ok(Site { url: format!("{scheme}://{}", hosts[0]), scheme, default_port, hosts, cookie })
+        Ok(Site {
+            url: format!("{scheme}://{}", hosts[0]),
+            scheme,
+            default_port,
+            hosts,
+            cookie,
+        })
     }
 }
 
@@ -93,7 +107,10 @@ fn host_of(url: &str, scheme: &'static str) -> Result<String, Error> {
     });
     let host = uri.and_then(|uri| Some(uri.authority()?.as_str().to_ascii_lowercase()));
     host.filter(|host| !host.contains('@'))
-        .ok_or_else(|| Error::InvalidPublicUrl { url: url.to_owned(), scheme })
+        .ok_or_else(|| Error::InvalidPublicUrl {
+            url: url.to_owned(),
+            scheme,
+        })
 }
 
 /// The origins under which the console answers.
@@ -130,12 +147,21 @@ mod tests {
 
     fn site(listen: &str, transport: Transport, url: Option<&str>) -> Result<Site, Error> {
         let config = Config::new(listen.parse().expect("an address"));
-        Config { transport, public_url: url.map(str::to_owned), ..config }.site(7300)
+        Config {
+            transport,
+            public_url: url.map(str::to_owned),
+            ..config
+        }
+        .site(7300)
     }
 
     #[test]
     fn only_loopback_may_be_unencrypted() {
-        for url in [None, Some("http://console.example"), Some("https://console.example")] {
+        for url in [
+            None,
+            Some("http://console.example"),
+            Some("https://console.example"),
+        ] {
             let refused = site("0.0.0.0:7300", Transport::Plain, url);
             assert!(matches!(refused, Err(Error::Unencrypted(_))), "{url:?}");
         }
@@ -148,14 +174,29 @@ mod tests {
     fn a_proxy_needs_an_https_origin() {
         let proxied = |url| site("127.0.0.1:7300", Transport::Proxy, url);
         assert!(matches!(proxied(None), Err(Error::NoPublicUrl)));
-        for url in ["http://a.example", "https://a.example/x", "a.example", "https://u@a.example"] {
-            assert!(matches!(proxied(Some(url)), Err(Error::InvalidPublicUrl { .. })), "{url}");
+        for url in [
+            "http://a.example",
+            "https://a.example/x",
+            "a.example",
+            "https://u@a.example",
+        ] {
+            assert!(
+                matches!(proxied(Some(url)), Err(Error::InvalidPublicUrl { .. })),
+                "{url}"
+            );
         }
         let own = proxied(Some("https://A.example:443/")).expect("an origin");
-        assert_eq!((&*own.url, &*own.cookie), ("https://a.example", "__Host-interlock_session"));
+        assert_eq!(
+            (&*own.url, &*own.cookie),
+            ("https://a.example", "__Host-interlock_session")
+        );
         assert!(own.has_origin("https://a.example") && own.has_host("a.example:443"));
-        for origin in ["null", "http://a.example", "https://a.example:8443", "https://a.example.x"]
-        {
+        for origin in [
+            "null",
+            "http://a.example",
+            "https://a.example:8443",
+            "https://a.example.x",
+        ] {
             assert!(!own.has_origin(origin), "{origin}");
         }
     }

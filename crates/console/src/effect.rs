@@ -31,9 +31,17 @@ impl EffectSummary {
         warnings.extend(effect.warnings.iter().map(|it| {
             let translated = it.why_diagnostic.as_ref().and_then(diagnostic::message);
             let why = translated.unwrap_or_else(|| Message::verbatim(&it.why));
-            msg!(ui_effect_warning, why, count = (it.count > 1).then_some(it.count))
+            msg!(
+                ui_effect_warning,
+                why,
+                count = (it.count > 1).then_some(it.count)
+            )
         }));
-        Self { measures: effect.measures, absence, warnings }
+        Self {
+            measures: effect.measures,
+            absence,
+            warnings,
+        }
     }
 
     /// Asks the node; `None` if it is too old. A failure is only shown, because the write may be urgent.
@@ -46,14 +54,24 @@ impl EffectSummary {
 
     /// Says why a preview failed.
     pub(crate) fn unknown(error: &Error) -> Self {
-        let warning =
-            msg!(ui_sentences, first = msg!(ui_effect_unknown), next = problem::describe(error));
-        Self { measures: Vec::new(), absence: None, warnings: vec![warning] }
+        let warning = msg!(
+            ui_sentences,
+            first = msg!(ui_effect_unknown),
+            next = problem::describe(error)
+        );
+        Self {
+            measures: Vec::new(),
+            absence: None,
+            warnings: vec![warning],
+        }
     }
 
     /// For a place that explains the write's outcome itself.
     pub(crate) fn without_warnings(self) -> Self {
-        Self { warnings: Vec::new(), ..self }
+        Self {
+            warnings: Vec::new(),
+            ..self
+        }
     }
 
     /// Leaves out what a page about one borrower already shows. `None` if nothing remains.
@@ -73,7 +91,12 @@ impl EffectSummary {
     pub(crate) fn appended_to(self, notice: Message) -> Message {
         let changes = words::items(self.measures.iter().map(|it| {
             let [from, to] = [it.from, it.to].map(|measure| msg!(ui_measure, measure));
-            msg!(ui_effect_change, from, to, people = msg!(ui_effect_people, count = it.subjects))
+            msg!(
+                ui_effect_change,
+                from,
+                to,
+                people = msg!(ui_effect_people, count = it.subjects)
+            )
         }));
         let changes = changes.map(|changes| msg!(ui_effect_changes, changes));
         changes

@@ -55,14 +55,18 @@ impl<T: MaybeTime> MaybeTime for &T {
 #[filter_fn]
 pub fn date<T: MaybeTime>(at: T, values: &dyn Values) -> Result<String> {
     let locale = locale(values)?;
-    Ok(at.get().map_or_else(|| "–".to_owned(), |at| locale.date(at)))
+    Ok(at
+        .get()
+        .map_or_else(|| "–".to_owned(), |at| locale.date(at)))
 }
 
 /// The day and minute in the member's time zone, or a dash.
 #[filter_fn]
 pub fn time<T: MaybeTime>(at: T, values: &dyn Values) -> Result<String> {
     let locale = locale(values)?;
-    Ok(at.get().map_or_else(|| "–".to_owned(), |at| locale.time(at)))
+    Ok(at
+        .get()
+        .map_or_else(|| "–".to_owned(), |at| locale.time(at)))
 }
 
 /// A whole number with thousands separators.
@@ -77,5 +81,8 @@ pub fn pill<T: Display>(measure: T, values: &dyn Values) -> Result<Safe<String>>
     let name = msg!(ui_measure, measure).text(locale(values)?.language);
     let [class, name] = [measure.to_string(), name]
         .map(|text| askama::filters::escape(text, askama::filters::Html));
-    Ok(Safe(format!(r#"<span class="pill m-{}">{}</span>"#, class?, name?)))
+    Ok(Safe(format!(
+        r#"<span class="pill m-{}">{}</span>"#,
+        class?, name?
+    )))
 }

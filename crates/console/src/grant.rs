@@ -58,17 +58,27 @@ pub(crate) fn hold(app: Arc<App>, mut grant: Grant, session: Option<SignedIn>) {
 }
 
 async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> SessionEnd {
-    let SignedIn { secret, client, mut ended } = session;
+    let SignedIn {
+        secret,
+        client,
+        mut ended,
+    } = session;
     let (mut issued, mut lifetime) = (Instant::now(), grant.lifetime());
     let mut is_failing = false;
     let error = loop {
         let interval = (lifetime / RENEWALS_PER_LIFETIME).max(MIN_RENEWAL_INTERVAL);
-        let wait = if is_failing { interval.min(RETRY_INTERVAL) } else { interval };
+        let wait = if is_failing {
+            interval.min(RETRY_INTERVAL)
+        } else {
+            interval
+        };
         if let Ok(end) = tokio::time::timeout(wait, &mut ended).await {
             return end.unwrap_or(SessionEnd::Closed);
         }
         let adopted = match grant.renew().await {
-            Ok(Some(token)) => adopt(&client, token).await.map_err(|error| error.to_string()),
+            Ok(Some(token)) => adopt(&client, token)
+                .await
+                .map_err(|error| error.to_string()),
             Ok(None) => Err("the provider issued no new ID token".to_owned()),
             // Such as a maintenance page, which says nothing about the account.
             Err(Error::Unusable(why)) => Err(why),
@@ -87,7 +97,10 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> Sessio
             Err(error) => tracing::warn!(error, "keeping the previous ID token"),
         }
     };
-    tracing::info!(error, "a session ended because its ID token was not renewed");
+    tracing::info!(
+        error,
+        "a session ended because its ID token was not renewed"
+    );
     app.sessions.end(&secret);
     ended.try_recv().unwrap_or(SessionEnd::Closed)
 }

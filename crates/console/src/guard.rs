@@ -33,8 +33,14 @@ const HEADERS: [(HeaderName, &str); 6] = [
     // With no-referrer, browsers would send `Origin: null`.
     (REFERRER_POLICY, "same-origin"),
     (X_CONTENT_TYPE_OPTIONS, "nosniff"),
-    (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
-    (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
+    (
+        HeaderName::from_static("cross-origin-opener-policy"),
+        "same-origin",
+    ),
+    (
+        HeaderName::from_static("cross-origin-resource-policy"),
+        "same-origin",
+    ),
 ];
 
 pub(crate) async fn check(State(app): State<Arc<App>>, request: Request, next: Next) -> Response {
@@ -44,15 +50,25 @@ pub(crate) async fn check(State(app): State<Arc<App>>, request: Request, next: N
         || request.uri().path() == sso::CALLBACK_PATH;
     let language = locale::language(&app, headers);
     let mut response = if !host.is_some_and(|host| app.site.has_host(host)) {
-        (StatusCode::MISDIRECTED_REQUEST, msg!(ui_wrong_host).text(language)).into_response()
+        (
+            StatusCode::MISDIRECTED_REQUEST,
+            msg!(ui_wrong_host).text(language),
+        )
+            .into_response()
     } else if !is_read && !is_same_origin(&app, headers) {
         (StatusCode::FORBIDDEN, msg!(ui_wrong_origin).text(language)).into_response()
     } else {
         next.run(request).await
     };
-    let secure = app.site.is_secure().then_some((STRICT_TRANSPORT_SECURITY, "max-age=31536000"));
+    let secure = app
+        .site
+        .is_secure()
+        .then_some((STRICT_TRANSPORT_SECURITY, "max-age=31536000"));
     for (name, value) in HEADERS.into_iter().chain(secure) {
-        response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
+        response
+            .headers_mut()
+            .entry(name)
+            .or_insert(HeaderValue::from_static(value));
     }
     response
 }
@@ -70,12 +86,23 @@ fn is_same_origin(app: &App, headers: &HeaderMap) -> bool {
 /// The browser's address. Only the last forwarded entry is the proxy's own statement.
 pub(crate) fn client_address(app: &App, peer: SocketAddr, headers: &HeaderMap) -> IpAddr {
     let forwarded = || {
-        let line = headers.get_all("x-forwarded-for").iter().next_back()?.as_bytes();
-        let entry = str::from_utf8(line.rsplit(|byte| *byte == b',').next()?).ok()?.trim();
+        let line = headers
+            .get_all("x-forwarded-for")
+            .iter()
+            .next_back()?
+            .as_bytes();
+        let entry = str::from_utf8(line.rsplit(|byte| *byte == b',').next()?)
+            .ok()?
+            .trim();
         // Some proxies append the client's port.
-        entry.parse().or_else(|_| entry.parse().map(|it: SocketAddr| it.ip())).ok()
+        entry
+            .parse()
+            .or_else(|_| entry.parse().map(|it: SocketAddr| it.ip()))
+            .ok()
     };
-    let forwarded = (app.config.transport == Transport::Proxy).then(forwarded).flatten();
+    let forwarded = (app.config.transport == Transport::Proxy)
+        .then(forwarded)
+        .flatten();
     forwarded.unwrap_or(peer.ip()).to_canonical()
 }
 
@@ -86,7 +113,12 @@ pub(crate) fn header(headers: &HeaderMap, name: HeaderName) -> Option<&str> {
 
 /// The value of a request's cookie.
 pub(crate) fn cookie(headers: &HeaderMap, name: &str) -> Option<String> {
-    let lines = headers.get_all(COOKIE).iter().map(|line| String::from_utf8_lossy(line.as_bytes()));
+    let lines = headers
+        .get_all(COOKIE)
+        .iter()
+        .map(|line| String::from_utf8_lossy(line.as_bytes()));
     let mut cookies = lines.flat_map(Cookie::split_parse).flatten();
-    cookies.find(|cookie| cookie.name() == name).map(|cookie| cookie.value().to_owned())
+    cookies
+        .find(|cookie| cookie.name() == name)
+        .map(|cookie| cookie.value().to_owned())
 }

@@ -125,7 +125,11 @@ impl Layout<'_> {
 impl Staff {
     /// Whether the person works on cases, or can make requests that wait for a second person.
     pub(crate) fn has_work_list(&self) -> bool {
-        self.may(if self.strict_four_eyes { Section::Work.roles() } else { CASE_ROLES })
+        self.may(if self.strict_four_eyes {
+            Section::Work.roles()
+        } else {
+            CASE_ROLES
+        })
     }
 
     /// A whole page. `body` has the `h1`.

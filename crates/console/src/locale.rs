@@ -34,7 +34,11 @@ impl Locale {
 
     /// `None` on the last day of the year 9999, which is out of the time library's range.
     pub(crate) fn zoned(&self, at: Time) -> Option<Zoned> {
-        Some(Timestamp::from_microsecond(at.micros()).ok()?.to_zoned(self.zone.clone()))
+        Some(
+            Timestamp::from_microsecond(at.micros())
+                .ok()?
+                .to_zoned(self.zone.clone()),
+        )
     }
 
     /// The day, such as "3 Mar 2027".
@@ -50,14 +54,20 @@ impl Locale {
     /// A time in a `strftime` format from the catalogue.
     pub(crate) fn format(&self, at: Time, format: &Message) -> String {
         let format = format.text(self.language);
-        self.zoned(at).map_or_else(|| at.to_string(), |at| at.strftime(&format).to_string())
+        self.zoned(at)
+            .map_or_else(|| at.to_string(), |at| at.strftime(&format).to_string())
     }
 }
 
 /// The person's choice, or else the configured language, or else the browser's.
 pub(crate) fn language(app: &App, headers: &HeaderMap) -> Language {
     let chosen = guard::cookie(headers, LANGUAGE_COOKIE).and_then(|code| code.parse().ok());
-    let accepted = guard::header(headers, ACCEPT_LANGUAGE).unwrap_or_default().split(',');
+    let accepted = guard::header(headers, ACCEPT_LANGUAGE)
+        .unwrap_or_default()
+        .split(',');
     let mut accepted = accepted.filter_map(|tag| tag.trim().split(['-', ';']).next()?.parse().ok());
-    chosen.or(app.config.language).or_else(|| accepted.next()).unwrap_or(Language::English)
+    chosen
+        .or(app.config.language)
+        .or_else(|| accepted.next())
+        .unwrap_or(Language::English)
 }

@@ -46,31 +46,44 @@ impl Problem {
         if is_html || !(status.is_client_error() || status.is_server_error()) {
             return None;
         }
-        Some(response.extensions_mut().remove().unwrap_or_else(|| match status {
-            StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED => Self::NotFound,
-            StatusCode::PAYLOAD_TOO_LARGE => Self::Other(status, msg!(ui_problem_too_large)),
-            _ => Self::Other(status, msg!(ui_problem_bad_request)),
-        }))
+        Some(
+            response
+                .extensions_mut()
+                .remove()
+                .unwrap_or_else(|| match status {
+                    StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED => Self::NotFound,
+                    StatusCode::PAYLOAD_TOO_LARGE => {
+                        Self::Other(status, msg!(ui_problem_too_large))
+                    }
+                    _ => Self::Other(status, msg!(ui_problem_bad_request)),
+                }),
+        )
     }
 
     pub(crate) fn page(self, staff: &Staff) -> Response {
         let status = self.status();
         let (title, advice) = match self {
-            _ if status == StatusCode::FORBIDDEN => {
-                (msg!(ui_problem_forbidden), msg!(ui_problem_forbidden_advice))
-            }
+            _ if status == StatusCode::FORBIDDEN => (
+                msg!(ui_problem_forbidden),
+                msg!(ui_problem_forbidden_advice),
+            ),
             Self::Node(error) if error.is_unavailable() && !error.is_counter_failure() => {
                 tracing::warn!(%error, "the node is unavailable");
                 (msg!(ui_node_unreachable), describe(&error))
             }
             Self::Node(error) => (msg!(ui_problem), describe(&error)),
             Self::Other(_, advice) => (msg!(ui_problem), advice),
-            Self::NotFound | Self::Forbidden => {
-                (msg!(ui_problem_not_found), msg!(ui_problem_not_found_advice))
-            }
+            Self::NotFound | Self::Forbidden => (
+                msg!(ui_problem_not_found),
+                msg!(ui_problem_not_found_advice),
+            ),
         };
         let retry = staff.path.clone().filter(|_| status.is_server_error());
-        let page = ProblemPage { title, advice, retry };
+        let page = ProblemPage {
+            title,
+            advice,
+            retry,
+        };
         (status, staff.page(Section::None, &page.title, &page)).into_response()
     }
 
@@ -115,9 +128,10 @@ pub(crate) fn describe(error: &Error) -> Message {
         return msg!(ui_approval_effect_changed);
     }
     let counter = error.is_counter_failure().then(|| msg!(ui_error_counter));
-    if let Some(text) =
-        Message::list(counter.into_iter().chain(unconfirmed), Message::verbatim(" "))
-    {
+    if let Some(text) = Message::list(
+        counter.into_iter().chain(unconfirmed),
+        Message::verbatim(" "),
+    ) {
         return text;
     }
     if error.is_unavailable() {
@@ -132,8 +146,16 @@ pub(crate) fn describe(error: &Error) -> Message {
     if refusal.code == Code::Unimplemented {
         return msg!(ui_error_old_node);
     }
-    refusal.diagnostic.as_ref().and_then(diagnostic::message).unwrap_or_else(|| {
-        let reason = refusal.reason.as_ref().map(ToString::to_string).unwrap_or_default();
-        msg!(ui_error_refused, reason, detail = refusal.message)
-    })
+    refusal
+        .diagnostic
+        .as_ref()
+        .and_then(diagnostic::message)
+        .unwrap_or_else(|| {
+            let reason = refusal
+                .reason
+                .as_ref()
+                .map(ToString::to_string)
+                .unwrap_or_default();
+            msg!(ui_error_refused, reason, detail = refusal.message)
+        })
 }

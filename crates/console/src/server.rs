@@ -88,9 +88,11 @@ impl Console {
         // An unsafe configuration is refused before any socket is opened.
         config.site(config.listen.port())?;
         let tls = match &config.transport {
-            Transport::Tls { certificate, key } => {
-                Some(load_tls(certificate, key).await.map_err(Error::Certificate)?)
-            }
+            Transport::Tls { certificate, key } => Some(
+                load_tls(certificate, key)
+                    .await
+                    .map_err(Error::Certificate)?,
+            ),
             Transport::Plain | Transport::Proxy => None,
         };
         let failed = |error| Error::Listen(config.listen, error);
@@ -106,7 +108,11 @@ impl Console {
             grants: UnrevokedGrants::new(),
             config,
         };
-        Ok(Self { app: Arc::new(app), listener, tls })
+        Ok(Self {
+            app: Arc::new(app),
+            listener,
+            tls,
+        })
     }
 
     /// The URL that people open.
@@ -131,7 +137,9 @@ impl Console {
         let failed = |error| Error::Listen(app.config.listen, error);
         let service = router(&app).into_make_service_with_connect_info::<SocketAddr>();
         let handle = Handle::new();
-        let mut server = axum_server::from_tcp(listener).map_err(failed)?.handle(handle.clone());
+        let mut server = axum_server::from_tcp(listener)
+            .map_err(failed)?
+            .handle(handle.clone());
         limit_slow_clients(server.http_builder());
         let serving = async {
             match tls.clone() {
@@ -154,7 +162,10 @@ impl Console {
             never = background => never,
         };
         app.sessions.end_all();
-        if tokio::time::timeout(STOP_TIMEOUT, app.grants.all_released()).await.is_err() {
+        if tokio::time::timeout(STOP_TIMEOUT, app.grants.all_released())
+            .await
+            .is_err()
+        {
             tracing::warn!("stopping before all refresh tokens were revoked");
         }
         served
@@ -174,12 +185,24 @@ fn router(app: &Arc<App>) -> Router {
 
 /// Asks neither the node nor the identity provider: restarting the console would not help them.
 async fn health() -> impl IntoResponse {
-    ([(CONTENT_TYPE, "application/json"), (CACHE_CONTROL, "no-store")], "{\"alive\":true}\n")
+    (
+        [
+            (CONTENT_TYPE, "application/json"),
+            (CACHE_CONTROL, "no-store"),
+        ],
+        "{\"alive\":true}\n",
+    )
 }
 
 fn limit_slow_clients(builder: &mut Builder<TokioExecutor>) {
-    builder.http1().timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT);
-    builder.http2().timer(TokioTimer::new()).keep_alive_interval(HEADER_TIMEOUT);
+    builder
+        .http1()
+        .timer(TokioTimer::new())
+        .header_read_timeout(HEADER_TIMEOUT);
+    builder
+        .http2()
+        .timer(TokioTimer::new())
+        .keep_alive_interval(HEADER_TIMEOUT);
 }
 
 async fn maintain(app: &App, tls: Option<&RustlsConfig>) {

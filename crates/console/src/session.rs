@@ -61,7 +61,11 @@ impl Session {
         let now = Instant::now();
         Self {
             client,
-            token_id: caller.token.as_ref().map(|token| token.id.clone()).unwrap_or_default(),
+            token_id: caller
+                .token
+                .as_ref()
+                .map(|token| token.id.clone())
+                .unwrap_or_default(),
             caller: Mutex::new(caller),
             credential,
             address,
@@ -80,7 +84,9 @@ impl Session {
 
     /// Like [`Self::state`], but the value survives if the person has to sign in again.
     pub(crate) fn resumable_state<T: Default + Send + Sync + 'static>(&self) -> Arc<T> {
-        lock(&self.resumable).get_or_insert_default::<Arc<T>>().clone()
+        lock(&self.resumable)
+            .get_or_insert_default::<Arc<T>>()
+            .clone()
     }
 
     /// Completes when the session ends. Only the latest caller is told.
@@ -119,13 +125,20 @@ pub(crate) struct Sessions {
 
 impl Sessions {
     pub(crate) fn new(idle_timeout: Duration) -> Self {
-        Self { idle_timeout, open: Mutex::default(), suspended: Mutex::default() }
+        Self {
+            idle_timeout,
+            open: Mutex::default(),
+            suspended: Mutex::default(),
+        }
     }
 
     /// Starts a session and returns its secret.
     pub(crate) fn start(&self, session: Session) -> String {
         let mut open = lock(&self.open);
-        let same_token = || open.iter().filter(|(_, other)| other.token_id == session.token_id);
+        let same_token = || {
+            open.iter()
+                .filter(|(_, other)| other.token_id == session.token_id)
+        };
         if same_token().count() >= MAX_SESSIONS_PER_TOKEN
             && let Some((oldest, _)) = same_token().min_by_key(|(_, it)| *lock(&it.last_used))
         {
@@ -141,12 +154,17 @@ impl Sessions {
     /// state, and the result is true.
     pub(crate) fn resume(&self, previous: &str, new: &Session) -> bool {
         let mut open = lock(&self.open);
-        if let Some(old) = open.get(previous).filter(|old| old.token_id == new.token_id) {
+        if let Some(old) = open
+            .get(previous)
+            .filter(|old| old.token_id == new.token_id)
+        {
             old.announce(SessionEnd::Replaced);
         }
         self.suspend(&mut open, previous);
         let old = lock(&self.suspended).remove(previous);
-        let Some(old) = old.filter(|old| old.token_id == new.token_id) else { return false };
+        let Some(old) = old.filter(|old| old.token_id == new.token_id) else {
+            return false;
+        };
         *lock(&new.resumable) = old.state;
         true
     }
@@ -180,7 +198,10 @@ impl Sessions {
     pub(crate) fn drop_expired(&self) {
         let mut open = lock(&self.open);
         let expired = open.iter().filter(|(_, session)| !self.is_live(session));
-        for secret in expired.map(|(secret, _)| secret.clone()).collect::<Vec<_>>() {
+        for secret in expired
+            .map(|(secret, _)| secret.clone())
+            .collect::<Vec<_>>()
+        {
             self.suspend(&mut open, &secret);
         }
         lock(&self.suspended).retain(|_, it| it.since.elapsed() < RESUMABLE_FOR);
@@ -201,13 +222,25 @@ impl Sessions {
     }
 
     fn suspend(&self, open: &mut HashMap<String, Arc<Session>>, secret: &str) {
-        let Some(session) = close(open, secret) else { return };
+        let Some(session) = close(open, secret) else {
+            return;
+        };
         let (token_id, state) = (session.token_id.clone(), lock(&session.resumable).clone());
         let mut suspended = lock(&self.suspended);
-        if suspended.values().filter(|it| it.token_id == token_id).count() < MAX_SESSIONS_PER_TOKEN
+        if suspended
+            .values()
+            .filter(|it| it.token_id == token_id)
+            .count()
+            < MAX_SESSIONS_PER_TOKEN
         {
-            suspended
-                .insert(secret.to_owned(), Suspended { token_id, since: Instant::now(), state });
+            suspended.insert(
+                secret.to_owned(),
+                Suspended {
+                    token_id,
+                    since: Instant::now(),
+                    state,
+                },
+            );
         }
     }
 
@@ -218,7 +251,8 @@ impl Sessions {
 }
 
 fn close(open: &mut HashMap<String, Arc<Session>>, secret: &str) -> Option<Arc<Session>> {
-    open.remove(secret).inspect(|session| session.announce(SessionEnd::Closed))
+    open.remove(secret)
+        .inspect(|session| session.announce(SessionEnd::Closed))
 }
 
 /// 128 random bits, in hexadecimal.
@@ -245,12 +279,15 @@ mod tests {
         let caller = v1::GetCallerResponse::default();
         let mut session = Session::new(client, caller, Credential::Token, [127, 0, 0, 1].into());
         let sessions = Sessions::new(Duration::from_secs(15 * 60));
-        for (minutes, warning, is_live) in
-            [(717, None, true), (718, Some("age"), true), (720, Some("age"), false)]
-        {
+        for (minutes, warning, is_live) in [
+            (717, None, true),
+            (718, Some("age"), true),
+            (720, Some("age"), false),
+        ] {
             let age = Duration::from_secs(minutes * 60);
-            session.started =
-                Instant::now().checked_sub(age).expect("instants can precede the boot");
+            session.started = Instant::now()
+                .checked_sub(age)
+                .expect("instants can precede the boot");
             session.touch();
             assert_eq!(
                 (sessions.nearing_limit(&session), sessions.is_live(&session)),

@@ -71,7 +71,11 @@ impl Attempts {
         let mut attempts = lock(&self.0);
         attempts.retain(|_, (since, count)| *count > 0 && now - *since < ATTEMPT_WINDOW);
         let has_room = attempts.len() < MAX_ADDRESSES || attempts.contains_key(&address);
-        let address = if has_room { address } else { Ipv6Addr::UNSPECIFIED.into() };
+        let address = if has_room {
+            address
+        } else {
+            Ipv6Addr::UNSPECIFIED.into()
+        };
         let (_, count) = attempts.entry(address).or_insert((now, 0));
         let is_allowed = *count < MAX_FAILURES;
         *count += u32::from(is_allowed);
@@ -131,7 +135,12 @@ impl FromRequestParts<Arc<App>> for Visitor {
         let Query(Arrival { next, .. }) =
             parts.extract().await.map_err(IntoResponse::into_response)?;
         let address = guard::client_address(app, peer, &parts.headers);
-        Ok(Self { app: app.clone(), address, headers: parts.headers.clone(), next })
+        Ok(Self {
+            app: app.clone(),
+            address,
+            headers: parts.headers.clone(),
+            next,
+        })
     }
 }
 
@@ -152,7 +161,12 @@ impl Visitor {
 
     /// Starts the session in this browser, and passes its secret to `started`.
     pub(crate) fn enter(&self, session: Session, started: impl FnOnce(String)) -> Response {
-        let Self { app, address, headers, next } = self;
+        let Self {
+            app,
+            address,
+            headers,
+            next,
+        } = self;
         // An open API would give everybody every role, and the logs would name nobody.
         let Some(token) = lock(&session.caller).token.clone() else {
             return self.refuse(StatusCode::FORBIDDEN, msg!(ui_sign_in_open_api));
@@ -173,17 +187,33 @@ impl Visitor {
 
     /// The sign-in page with an error.
     pub(crate) fn refuse(&self, status: StatusCode, error: Message) -> Response {
-        (status, self.render(&SignIn { error: Some(error), ..self.form() })).into_response()
+        (
+            status,
+            self.render(&SignIn {
+                error: Some(error),
+                ..self.form()
+            }),
+        )
+            .into_response()
     }
 
     pub(crate) fn refuse_for_now(&self) -> Response {
         let minutes = ATTEMPT_WINDOW.as_secs() / 60;
-        self.refuse(StatusCode::TOO_MANY_REQUESTS, msg!(ui_sign_in_too_many, minutes))
+        self.refuse(
+            StatusCode::TOO_MANY_REQUESTS,
+            msg!(ui_sign_in_too_many, minutes),
+        )
     }
 
     pub(crate) fn render(&self, page: &impl Template) -> Html<String> {
         let language = locale::language(&self.app, &self.headers);
-        Html(Locale { language, zone: TimeZone::UTC }.render(page))
+        Html(
+            Locale {
+                language,
+                zone: TimeZone::UTC,
+            }
+            .render(page),
+        )
     }
 
     fn form(&self) -> SignIn {
@@ -192,7 +222,12 @@ impl Visitor {
             has_ended: false,
             error: None,
             path: returning_to("/sign-in", &self.next),
-            sso_path: self.app.config.sso.as_ref().map(|_| returning_to("/sso/start", &self.next)),
+            sso_path: self
+                .app
+                .config
+                .sso
+                .as_ref()
+                .map(|_| returning_to("/sso/start", &self.next)),
         }
     }
 }
@@ -207,11 +242,17 @@ fn returning_to(path: &str, next: &str) -> String {
         return path.to_owned();
     }
     let query = serde_urlencoded::to_string([("next", next)]).expect("strings can be encoded");
-    format!("{path}{}{query}", if path.contains('?') { '&' } else { '?' })
+    format!(
+        "{path}{}{query}",
+        if path.contains('?') { '&' } else { '?' }
+    )
 }
 
 async fn form(visitor: Visitor, query: Query<Arrival>) -> Html<String> {
-    visitor.render(&SignIn { has_ended: query.ended.is_some(), ..visitor.form() })
+    visitor.render(&SignIn {
+        has_ended: query.ended.is_some(),
+        ..visitor.form()
+    })
 }
 
 async fn submit(visitor: Visitor, Form(credentials): Form<Credentials>) -> Response {
@@ -264,18 +305,30 @@ async fn choose_language(
         return StatusCode::BAD_REQUEST.into_response();
     };
     let cookie = private(&app, LANGUAGE_COOKIE.to_owned(), language.code().to_owned()).permanent();
-    ([(SET_COOKIE, cookie.to_string())], Redirect::to(local_path(&choice.next))).into_response()
+    (
+        [(SET_COOKIE, cookie.to_string())],
+        Redirect::to(local_path(&choice.next)),
+    )
+        .into_response()
 }
 
 /// `path` if it cannot lead to another site, or else the start page.
 fn local_path(path: &str) -> &str {
-    let is_plain = path.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\');
-    if is_plain && path.starts_with('/') && !path.starts_with("//") { path } else { "/" }
+    let is_plain = path
+        .bytes()
+        .all(|byte| byte.is_ascii_graphic() && byte != b'\\');
+    if is_plain && path.starts_with('/') && !path.starts_with("//") {
+        path
+    } else {
+        "/"
+    }
 }
 
 pub(crate) fn private(app: &App, name: String, value: String) -> CookieBuilder<'static> {
     let cookie = Cookie::build((name, value)).path("/").http_only(true);
-    cookie.same_site(SameSite::Strict).secure(app.site.is_secure())
+    cookie
+        .same_site(SameSite::Strict)
+        .secure(app.site.is_secure())
 }
 
 #[cfg(test)]
@@ -298,7 +351,13 @@ mod tests {
     #[test]
     fn a_change_of_language_stays_on_the_site() {
         assert_eq!(local_path("/queues?measure=LOCK"), "/queues?measure=LOCK");
-        for path in ["//a.example", "/\\a.example", "https://a.example", "/\t/a.example", ""] {
+        for path in [
+            "//a.example",
+            "/\\a.example",
+            "https://a.example",
+            "/\t/a.example",
+            "",
+        ] {
             assert_eq!(local_path(path), "/", "{path:?}");
         }
     }

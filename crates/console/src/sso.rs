@@ -60,12 +60,17 @@ pub(crate) fn routes() -> Router<Arc<App>> {
 
 async fn start(visitor: Visitor) -> Response {
     let app = &visitor.app;
-    let Some(party) = &app.config.sso else { return Redirect::to("/sign-in").into_response() };
+    let Some(party) = &app.config.sso else {
+        return Redirect::to("/sign-in").into_response();
+    };
     let (url, attempt) = match party.begin(&callback_url(app)).await {
         Ok(begun) => begun,
         Err(error) => return failed(&visitor, &error),
     };
-    let pending = Pending { attempt, next: visitor.next.clone() };
+    let pending = Pending {
+        attempt,
+        next: visitor.next.clone(),
+    };
     let pending = serde_urlencoded::to_string(pending).expect("all fields are strings");
     let cookie = private(app, cookie_name(app), pending).max_age(MAX_ATTEMPT_AGE);
     ([(SET_COOKIE, cookie.to_string())], Redirect::to(&url)).into_response()
@@ -79,7 +84,11 @@ async fn start(visitor: Visitor) -> Response {
 async fn callback(visitor: Visitor, Form(answer): Form<Answer>) -> Response {
     let query = serde_urlencoded::to_string(answer).expect("all fields are strings");
     let finish = format!("/sso/finish?{query}");
-    ([(REFRESH, format!("0; url={finish}"))], visitor.render(&Callback { finish })).into_response()
+    (
+        [(REFRESH, format!("0; url={finish}"))],
+        visitor.render(&Callback { finish }),
+    )
+        .into_response()
 }
 
 async fn finish(mut visitor: Visitor, Query(answer): Query<Answer>) -> Response {
@@ -96,7 +105,10 @@ async fn finish(mut visitor: Visitor, Query(answer): Query<Answer>) -> Response 
     } else {
         failed(
             &visitor,
-            &Error::Refused(format!("{:.64}: {:.256}", answer.error, answer.error_description)),
+            &Error::Refused(format!(
+                "{:.64}: {:.256}",
+                answer.error, answer.error_description
+            )),
         )
     };
     let removal = private(&app, cookie_name(&app), String::new()).removal();
@@ -125,7 +137,13 @@ async fn redeem(
     let response = match visitor.identify(grant.id_token(), Credential::Sso).await {
         Ok(session) => {
             let (client, ended) = (session.client.clone(), session.ended());
-            visitor.enter(session, |secret| signed_in = Some(SignedIn { secret, client, ended }))
+            visitor.enter(session, |secret| {
+                signed_in = Some(SignedIn {
+                    secret,
+                    client,
+                    ended,
+                })
+            })
         }
         Err(error) => {
             tracing::warn!(%address, %error, "the node did not accept an ID token");

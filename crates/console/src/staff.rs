@@ -36,7 +36,10 @@ const LEADERLESS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The person behind a request, as the node described them a moment ago.
 #[derive(Clone)]
-#[allow(clippy::struct_excessive_bools, reason = "independent facts about the node")]
+#[allow(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about the node"
+)]
 pub(crate) struct Staff {
     pub session: Arc<Session>,
     /// Calls the node with the person's token.
@@ -70,45 +73,71 @@ impl Staff {
             Role::Flag => Role::Protect,
             other => other,
         };
-        self.token.roles().any(|role| roles.contains(&role) || roles.contains(&subset(role)))
+        self.token
+            .roles()
+            .any(|role| roles.contains(&role) || roles.contains(&subset(role)))
     }
 
     /// Refuses a person who has none of these roles.
     pub(crate) fn require(&self, roles: &[Role]) -> Result<(), Problem> {
-        if self.may(roles) { Ok(()) } else { Err(Problem::Forbidden) }
+        if self.may(roles) {
+            Ok(())
+        } else {
+            Err(Problem::Forbidden)
+        }
     }
 
     /// The id of the member with this name, or else the name.
     pub(crate) fn member_id<'a>(&'a self, name: &'a str) -> &'a str {
         let mut members = self.member_names.iter();
-        members.find(|(_, it)| !name.is_empty() && *it == name).map_or(name, |(id, _)| id)
+        members
+            .find(|(_, it)| !name.is_empty() && *it == name)
+            .map_or(name, |(id, _)| id)
     }
 
     /// A member's name in the charter, or else its id.
     pub(crate) fn member_name<'a>(&'a self, member: &'a str) -> &'a str {
-        self.member_names.get(member).filter(|name| !name.is_empty()).map_or(member, String::as_str)
+        self.member_names
+            .get(member)
+            .filter(|name| !name.is_empty())
+            .map_or(member, String::as_str)
     }
 
     /// Who sees the applications and loans that this member shares.
     pub(crate) fn sharing(&self) -> Message {
-        if self.uses_counter { msg!(ui_sharing_counter) } else { msg!(ui_sharing_feeds) }
+        if self.uses_counter {
+            msg!(ui_sharing_counter)
+        } else {
+            msg!(ui_sharing_feeds)
+        }
     }
 
     fn new(app: &App, session: Arc<Session>, request: &Request) -> Result<Self, Error> {
         let caller = lock(&session.caller).clone();
         let source = Source::try_from(caller.source.unwrap_or_default())?;
         let language = locale::language(app, request.headers());
-        let path = request.uri().path_and_query().filter(|_| request.method() == Method::GET);
-        let faults =
-            [DegradedReason::NoDatabase, DegradedReason::NoLeader, DegradedReason::Diverged];
-        let is_leaderless = faults.iter().any(|fault| source.readiness.reasons.contains(fault));
+        let path = request
+            .uri()
+            .path_and_query()
+            .filter(|_| request.method() == Method::GET);
+        let faults = [
+            DegradedReason::NoDatabase,
+            DegradedReason::NoLeader,
+            DegradedReason::Diverged,
+        ];
+        let is_leaderless = faults
+            .iter()
+            .any(|fault| source.readiness.reasons.contains(fault));
         Ok(Self {
             client: match path {
                 Some(_) if is_leaderless => session.client.with_timeout(LEADERLESS_TIMEOUT),
                 _ => session.client.clone(),
             },
             session,
-            locale: Locale { language, zone: source.zone().clone() },
+            locale: Locale {
+                language,
+                zone: source.zone().clone(),
+            },
             source,
             token: caller.token.unwrap_or_default(),
             four_eyes: caller.four_eyes,
@@ -172,7 +201,11 @@ pub(crate) async fn admit(
         Err(error) if is_renewable || !is_unauthenticated(&error) => Some(error),
         _ => return end(),
     };
-    if request.headers().get(LIVE_HEADER).is_none_or(|value| value == "active") {
+    if request
+        .headers()
+        .get(LIVE_HEADER)
+        .is_none_or(|value| value == "active")
+    {
         session.touch();
     }
     let mut staff = match Staff::new(&app, session, &request) {
@@ -197,7 +230,9 @@ pub(crate) async fn admit(
         next.run(request).await
     };
     if let Some(limit) = app.sessions.nearing_limit(&staff.session) {
-        response.headers_mut().insert(LIMIT_HEADER, HeaderValue::from_static(limit));
+        response
+            .headers_mut()
+            .insert(LIMIT_HEADER, HeaderValue::from_static(limit));
     }
     match Problem::take(&mut response) {
         Some(Problem::Node(error)) if is_unauthenticated(&error) && !is_renewable => end(),

@@ -17,7 +17,12 @@ pub(crate) fn manual_action(
     kind: impl std::fmt::Display,
     measure: impl std::fmt::Display,
 ) -> Message {
-    msg!(ui_manual_action, kind, measure = msg!(ui_measure, measure), ceiling = ceiling(&measure))
+    msg!(
+        ui_manual_action,
+        kind,
+        measure = msg!(ui_measure, measure),
+        ceiling = ceiling(&measure)
+    )
 }
 
 pub(crate) fn reason(reason: Reason) -> Message {
@@ -41,7 +46,11 @@ pub(crate) fn record_note(id: &[u8]) -> Option<Message> {
 
 /// A member's contact from the charter, which may have none.
 pub(crate) fn contact(contact: &str) -> Message {
-    if contact.is_empty() { msg!(ui_no_contact) } else { Message::verbatim(contact) }
+    if contact.is_empty() {
+        msg!(ui_no_contact)
+    } else {
+        Message::verbatim(contact)
+    }
 }
 
 /// An enumeration, or `None` if there are no items.

@@ -28,7 +28,9 @@ impl Transaction {
         if !self.consortium.keeps_history() {
             return self.rewrite(subject, change);
         }
-        let stored = self.row(subject).expect("the operation has asked for the row");
+        let stored = self
+            .row(subject)
+            .expect("the operation has asked for the row");
         let mut row = stored.clone();
         change(&mut row);
         remove_deleted(&mut row.entries);
@@ -41,14 +43,25 @@ impl Transaction {
                 changed.push((key(entry), old.map(|it| it.changed_at)));
             }
         }
-        changed.extend(before.into_iter().map(|(key, old)| (key, Some(old.changed_at))));
+        changed.extend(
+            before
+                .into_iter()
+                .map(|(key, old)| (key, Some(old.changed_at))),
+        );
         self.rewrite(subject, |stored| *stored = row);
         for ((member, id), previous) in changed {
             if self.entry(&member, subject, &id).is_some() {
                 self.touched.changed.insert((member, id), subject.to_vec());
             } else if let Some(previous) = previous {
                 let at = self.stamp().max(previous);
-                self.put_tombstone(&member, &Tombstone { id, at, ..Tombstone::default() });
+                self.put_tombstone(
+                    &member,
+                    &Tombstone {
+                        id,
+                        at,
+                        ..Tombstone::default()
+                    },
+                );
             }
         }
     }
@@ -69,8 +82,10 @@ impl Transaction {
             return entry.dispute != old.dispute || entry.earlier_disputes != old.earlier_disputes;
         }
         let known = old.unlinked.iter().chain(&old.applications);
-        let mut unlinked: Vec<_> =
-            known.filter(|it| !entry.applications.contains(it)).cloned().collect();
+        let mut unlinked: Vec<_> = known
+            .filter(|it| !entry.applications.contains(it))
+            .cloned()
+            .collect();
         entry.unlinked = unlinked.split_off(unlinked.len().saturating_sub(MAX_ENTRIES));
         entry.changed_at = self.stamp().max(old.changed_at + 1);
         true
@@ -82,7 +97,12 @@ fn key(entry: &Entry) -> EntryKey {
 }
 
 fn body(entry: &Entry) -> Entry {
-    Entry { answer: None, dispute: None, earlier_disputes: Vec::new(), ..entry.clone() }
+    Entry {
+        answer: None,
+        dispute: None,
+        earlier_disputes: Vec::new(),
+        ..entry.clone()
+    }
 }
 
 /// Removes mistakes and their links ahead of [`retention::expire`], whose removals leave no tombstone.

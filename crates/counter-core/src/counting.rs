@@ -19,7 +19,10 @@ use crate::users::{User, UserSearch};
 /// The pseudonyms of the identifiers that may be identity documents.
 fn documents(person: &[Identifier]) -> impl Iterator<Item = &Vec<u8>> {
     let is_document = |it: &&Identifier| it.id_type().try_into().map_or(true, IdType::is_document);
-    person.iter().filter(is_document).flat_map(|it| &it.pseudonyms)
+    person
+        .iter()
+        .filter(is_document)
+        .flat_map(|it| &it.pseudonyms)
 }
 
 impl Transaction {
@@ -31,21 +34,36 @@ impl Transaction {
         for (identifier, Identifier { pseudonyms, .. }) in (0..).zip(person) {
             let accounts = activity_accounts(&setting, &self.evidence(pseudonyms.iter()), at);
             let met = accounts.iter().filter(|it| it.until.is_some());
-            rules.extend(met.map(|it| MetRule { identifier, account: Some(it.into()) }));
+            rules.extend(met.map(|it| MetRule {
+                identifier,
+                account: Some(it.into()),
+            }));
         }
-        let counted =
-            self.evidence(person.iter().filter(|it| it.is_counted).flat_map(|it| &it.pseudonyms));
+        let counted = self.evidence(
+            person
+                .iter()
+                .filter(|it| it.is_counted)
+                .flat_map(|it| &it.pseudonyms),
+        );
         // A database that was set up again gets the earlier entries back from the nodes.
         let created_at = time(self.consortium.created_at);
-        let activities = charters.counter().map_or(created_at, |it| it.from.min(created_at));
-        let coverage = Coverage { flags: at, activities };
+        let activities = charters
+            .counter()
+            .map_or(created_at, |it| it.from.min(created_at));
+        let coverage = Coverage {
+            flags: at,
+            activities,
+        };
         let attributes = attributes(&setting, &[&self.evidence(documents(person))], coverage, at);
         let mut answer = Answer {
             exempt: Vec::new(),
             at: self.now,
             counts: Some(activity_counts(&setting, &counted, at).into()),
             rules,
-            attributes: Some(v1::Attributes { overdue: Vec::new(), ..attributes.into() }),
+            attributes: Some(v1::Attributes {
+                overdue: Vec::new(),
+                ..attributes.into()
+            }),
             ..Answer::default()
         };
         for index in shared {
@@ -69,9 +87,17 @@ impl Transaction {
     }
 
     fn evidence<'a>(&self, subjects: impl Iterator<Item = &'a Vec<u8>>) -> Evidence {
-        let rows = subjects.collect::<BTreeSet<_>>().into_iter().filter_map(|it| self.row(it));
-        let activities = rows.flat_map(|row| &row.entries).filter_map(|it| activity(it, self.now));
-        Evidence { activities: activities.collect(), ..Evidence::default() }
+        let rows = subjects
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .filter_map(|it| self.row(it));
+        let activities = rows
+            .flat_map(|row| &row.entries)
+            .filter_map(|it| activity(it, self.now));
+        Evidence {
+            activities: activities.collect(),
+            ..Evidence::default()
+        }
     }
 
     /// Adds the counts at all lenders, and at the caller alone if it has seen enough people.
@@ -88,13 +114,21 @@ impl Transaction {
             answer.fully_read.push(index);
         }
         let found = search.by_lender(&ranges);
-        let own: Vec<_> = found.users.iter().filter(|it| it.lender() == caller).collect();
+        let own: Vec<_> = found
+            .users
+            .iter()
+            .filter(|it| it.lender() == caller)
+            .collect();
         if own.len() >= MIN_PEOPLE as usize {
-            answer.shared_alone.push(count(self.windows(&own, |it| *it == caller)));
+            answer
+                .shared_alone
+                .push(count(self.windows(&own, |it| *it == caller)));
         }
         let all = search.across_lenders(found);
         let all: Vec<_> = all.iter().collect();
-        answer.shared.push(count(self.windows(&all, &search.is_trusted)));
+        answer
+            .shared
+            .push(count(self.windows(&all, &search.is_trusted)));
     }
 
     /// Only the defaults that trusted members have reported count.
@@ -103,8 +137,11 @@ impl Transaction {
         users: &[&User<'_>],
         is_trusted: impl Fn(&MemberId) -> bool,
     ) -> Vec<v1::SharedWindow> {
-        let defaulters: Vec<_> =
-            users.iter().copied().filter(|it| it.defaults.iter().any(&is_trusted)).collect();
+        let defaulters: Vec<_> = users
+            .iter()
+            .copied()
+            .filter(|it| it.defaults.iter().any(&is_trusted))
+            .collect();
         let policy = self.consortium.charters.policy_at(time(self.now));
         let mut last_uses: Vec<(MemberId, i64)> = Vec::new();
         for (member, at) in users.iter().flat_map(|it| it.uses.iter()) {
@@ -117,18 +154,32 @@ impl Transaction {
             let since = self.now - Span::from_days(days).micros();
             let is_recent = |(_, at): &&(MemberId, i64)| *at > since;
             let is_recent_user = |user: &&&User<'_>| user.uses.iter().any(|it| is_recent(&it));
-            let lenders: BTreeSet<_> =
-                last_uses.iter().filter(is_recent).map(|it| policy.group_of(it.0)).collect();
+            let lenders: BTreeSet<_> = last_uses
+                .iter()
+                .filter(is_recent)
+                .map(|it| policy.group_of(it.0))
+                .collect();
             let [people, lenders, defaulted] = [
-                users.iter().filter(is_recent_user).take(MAX_PEOPLE as usize).count(),
+                users
+                    .iter()
+                    .filter(is_recent_user)
+                    .take(MAX_PEOPLE as usize)
+                    .count(),
                 lenders.len(),
                 defaulters.iter().filter(is_recent_user).count(),
             ]
             .map(|count| u32::try_from(count).unwrap_or(MAX_PEOPLE));
             let defaulted = defaulted.min(MAX_PEOPLE);
-            let counts =
-                v1::SharedCounts { people, lenders, defaulted, capped: people == MAX_PEOPLE };
-            v1::SharedWindow { days: days.into(), counts: (people >= MIN_PEOPLE).then_some(counts) }
+            let counts = v1::SharedCounts {
+                people,
+                lenders,
+                defaulted,
+                capped: people == MAX_PEOPLE,
+            };
+            v1::SharedWindow {
+                days: days.into(),
+                counts: (people >= MIN_PEOPLE).then_some(counts),
+            }
         });
         windows.into()
     }

@@ -43,27 +43,44 @@ impl List {
 
 /// The row of one entry.
 pub(crate) fn entry(member: &str, id: &[u8]) -> Range {
-    Range { prefix: List::Entries.key(member, &[id]), from: Vec::new(), limit: 1 }
+    Range {
+        prefix: List::Entries.key(member, &[id]),
+        from: Vec::new(),
+        limit: 1,
+    }
 }
 
 /// The subjects that a member has checked together with a document.
 pub(crate) fn joined(member: &str, document: &[u8]) -> Range {
-    Range { prefix: List::Joined.key(member, &[document]), from: Vec::new(), limit: MAX_JOINED }
+    Range {
+        prefix: List::Joined.key(member, &[document]),
+        from: Vec::new(),
+        limit: MAX_JOINED,
+    }
 }
 
 /// The most recently used links of a phone, card or device.
 pub fn links(identifier: &[u8], limit: usize) -> Range {
-    Range { prefix: [b"l", identifier].concat(), from: Vec::new(), limit }
+    Range {
+        prefix: [b"l", identifier].concat(),
+        from: Vec::new(),
+        limit,
+    }
 }
 
 /// Those of [`links`] whose user has since defaulted.
 pub(crate) fn defaulted_links(identifier: &[u8], limit: usize) -> Range {
-    Range { prefix: [b"f", identifier].concat(), from: Vec::new(), limit }
+    Range {
+        prefix: [b"f", identifier].concat(),
+        from: Vec::new(),
+        limit,
+    }
 }
 
 /// The prefix of a key in [`links`] or [`defaulted_links`], and the rest.
 pub(crate) fn split_link(key: &[u8]) -> Option<(&[u8], &[u8])> {
-    key.split_at_checked(1 + HASH_BYTES).filter(|_| matches!(key[0], b'l' | b'f'))
+    key.split_at_checked(1 + HASH_BYTES)
+        .filter(|_| matches!(key[0], b'l' | b'f'))
 }
 
 /// The id at the end of a key.
@@ -78,7 +95,10 @@ pub(crate) fn split(value: &[u8]) -> (&[u8], &[u8]) {
 
 /// Enough of a pseudonym to tell apart the users of one identifier.
 pub(crate) fn short(pseudonym: &[u8]) -> u64 {
-    pseudonym.first_chunk().copied().map_or(0, u64::from_be_bytes)
+    pseudonym
+        .first_chunk()
+        .copied()
+        .map_or(0, u64::from_be_bytes)
 }
 
 pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<u8>> {
@@ -118,7 +138,10 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
         }
     }
     for dispute in row.disputes.iter().flat_map(|it| &it.dispute) {
-        rows.insert(List::Opened.key(&dispute.member, &[subject]), subject.to_vec());
+        rows.insert(
+            List::Opened.key(&dispute.member, &[subject]),
+            subject.to_vec(),
+        );
     }
     rows
 }
@@ -127,7 +150,11 @@ pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<
 fn uses<'a>(link: &'a Entry, row: &'a SubjectRow) -> impl Iterator<Item = &'a Entry> {
     let now = row.updated_at;
     let keeps_stolen = row.layout >= RING_LAYOUT && link.id_type() == IdType::Device;
-    let entries = if link.is_link() && link.is_true(now) { &row.entries[..] } else { &[] };
+    let entries = if link.is_link() && link.is_true(now) {
+        &row.entries[..]
+    } else {
+        &[]
+    };
     entries
         .iter()
         .filter(move |it| it.member == link.member && link.applications.contains(&it.id))
@@ -136,12 +163,23 @@ fn uses<'a>(link: &'a Entry, row: &'a SubjectRow) -> impl Iterator<Item = &'a En
 
 /// `None` unless the entry is a link that counts.
 fn link_row(link: &Entry, row: &SubjectRow) -> Option<LinkRow> {
-    let time_of = |it: &Entry| if link.is_added { link.observed_at } else { it.observed_at };
+    let time_of = |it: &Entry| {
+        if link.is_added {
+            link.observed_at
+        } else {
+            it.observed_at
+        }
+    };
     let used_at = uses(link, row).map(time_of).max()?;
     // A victim's defaults say nothing about the thief's device.
-    let first = uses(link, row).filter(|it| it.is_true(row.updated_at)).map(time_of).min();
-    let mut documents: Vec<_> =
-        uses(link, row).flat_map(|it| &it.documents).map(|it| short(it)).collect();
+    let first = uses(link, row)
+        .filter(|it| it.is_true(row.updated_at))
+        .map(time_of)
+        .min();
+    let mut documents: Vec<_> = uses(link, row)
+        .flat_map(|it| &it.documents)
+        .map(|it| short(it))
+        .collect();
     documents.sort_unstable();
     documents.dedup();
     Some(LinkRow {
@@ -166,15 +204,37 @@ mod tests {
     fn ring_member(layout: u32) -> SubjectRow {
         let (kind, id_type) = (ActivityKind::Applied.into(), IdType::Device.into());
         let entries = vec![
-            Entry { id: vec![1], kind, documents: vec![vec![9]], ..Entry::default() },
-            Entry { id: vec![2], id_type, applications: vec![vec![1]], ..Entry::default() },
+            Entry {
+                id: vec![1],
+                kind,
+                documents: vec![vec![9]],
+                ..Entry::default()
+            },
+            Entry {
+                id: vec![2],
+                id_type,
+                applications: vec![vec![1]],
+                ..Entry::default()
+            },
         ];
-        let defaults = vec![LoanDefault { until: 10, via: vec![vec![9]], ..Default::default() }];
-        SubjectRow { entries, defaults, layout, ..SubjectRow::default() }
+        let defaults = vec![LoanDefault {
+            until: 10,
+            via: vec![vec![9]],
+            ..Default::default()
+        }];
+        SubjectRow {
+            entries,
+            defaults,
+            layout,
+            ..SubjectRow::default()
+        }
     }
 
     fn prefixes(row: &SubjectRow) -> String {
-        derive(&[0], row).keys().map(|key| char::from(key[0])).collect()
+        derive(&[0], row)
+            .keys()
+            .map(|key| char::from(key[0]))
+            .collect()
     }
 
     #[test]

@@ -7,7 +7,11 @@
 //!
 //! Members keep copies of their entries. `changes` and `tombstones` record what they must learn, [`proof`]
 //! authenticates the copies, and [`recovery`] marks the answers while members send them back after a loss.
-#![deny(clippy::float_arithmetic, clippy::disallowed_methods, clippy::disallowed_types)]
+#![deny(
+    clippy::float_arithmetic,
+    clippy::disallowed_methods,
+    clippy::disallowed_types
+)]
 
 mod changes;
 mod counting;

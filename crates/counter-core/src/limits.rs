@@ -48,6 +48,9 @@ impl Default for Limits {
 impl Limits {
     /// A member's daily budget.
     pub fn budget_of(&self, member: MemberId) -> u64 {
-        self.budgets.get(&member).copied().unwrap_or(self.daily_budget)
+        self.budgets
+            .get(&member)
+            .copied()
+            .unwrap_or(self.daily_budget)
     }
 }

@@ -29,7 +29,11 @@ impl Link {
             key,
             documents: row.documents,
             last_use: (row.member.parse().ok()?, row.used_at),
-            defaults: row.defaults.iter().filter_map(|it| it.parse().ok()).collect(),
+            defaults: row
+                .defaults
+                .iter()
+                .filter_map(|it| it.parse().ok())
+                .collect(),
         })
     }
 }
@@ -43,7 +47,10 @@ impl Links {
     pub(crate) fn load(&mut self, range: &Range, rows: &[(Vec<u8>, Vec<u8>)]) {
         if index::split_link(&range.prefix).is_some() {
             let mut links = Vec::with_capacity(rows.len() + 1);
-            links.extend(rows.iter().filter_map(|(key, value)| Link::decode(key, value)));
+            links.extend(
+                rows.iter()
+                    .filter_map(|(key, value)| Link::decode(key, value)),
+            );
             links.sort_unstable_by_key(|it| it.key);
             self.0.insert(range.clone(), links);
         }
@@ -51,9 +58,19 @@ impl Links {
 
     /// Follows a change to any index row. `None` deletes it.
     pub(crate) fn set(&mut self, key: &[u8], value: Option<&[u8]>) {
-        let Some((prefix, rest)) = index::split_link(key) else { return };
-        let least = Range { prefix: prefix.to_vec(), from: Vec::new(), limit: 0 };
-        for (_, links) in self.0.range_mut(least..).take_while(|(it, _)| it.prefix == prefix) {
+        let Some((prefix, rest)) = index::split_link(key) else {
+            return;
+        };
+        let least = Range {
+            prefix: prefix.to_vec(),
+            from: Vec::new(),
+            limit: 0,
+        };
+        for (_, links) in self
+            .0
+            .range_mut(least..)
+            .take_while(|(it, _)| it.prefix == prefix)
+        {
             let replaced = match links.binary_search_by(|it| it.key[..].cmp(rest)) {
                 Ok(at) => at..at + 1,
                 Err(at) => at..at,

@@ -23,7 +23,9 @@ impl ProofKey {
     pub fn new(signer: &dyn Signer, consortium: ConsortiumId) -> anyhow::Result<Self> {
         let payload = [&b"interlock/counter-proof/v1"[..], &consortium.0].concat();
         let signature = signer.sign(Domain::Hello, &payload)?;
-        Ok(Self { mac: Hmac::new_from_slice(&signature.0).expect("HMAC takes keys of any length") })
+        Ok(Self {
+            mac: Hmac::new_from_slice(&signature.0).expect("HMAC takes keys of any length"),
+        })
     }
 
     /// Adds the proofs to a response's copies and marks.
@@ -40,19 +42,25 @@ impl ProofKey {
 
     /// Removes the copies with a wrong proof, and returns their number.
     pub fn reject_copies(&self, member: &str, operation: &mut Operation) -> u32 {
-        let (Operation::Resend(copies) | Operation::Put(Put { held: Some(copies), .. })) =
-            operation
+        let (Operation::Resend(copies)
+        | Operation::Put(Put {
+            held: Some(copies), ..
+        })) = operation
         else {
             return 0;
         };
         let sent = copies.entries.len();
-        copies.entries.retain(|it| is_right(self.of_copy(member, it), &it.proof));
+        copies
+            .entries
+            .retain(|it| is_right(self.of_copy(member, it), &it.proof));
         u32::try_from(sent - copies.entries.len()).unwrap_or(u32::MAX)
     }
 
     /// Dates the marks with a wrong proof before any recovery, so that they start none.
     pub fn backdate_unproven_marks(&self, member: &str, operation: &mut Operation) {
-        let Operation::Sync(sync) = operation else { return };
+        let Operation::Sync(sync) = operation else {
+            return;
+        };
         for mark in sync.cursor.iter_mut().chain(&mut sync.marks) {
             if !is_right(self.of_mark(member, mark), &mark.proof) {
                 mark.at = i64::MIN;
@@ -61,16 +69,27 @@ impl ProofKey {
     }
 
     fn of_copy(&self, member: &str, copy: &EntryCopy) -> Hmac<Sha256> {
-        self.begin("copy", member).chain_update(&copy.subject).chain_update(&copy.entry)
+        self.begin("copy", member)
+            .chain_update(&copy.subject)
+            .chain_update(&copy.entry)
     }
 
     fn of_mark(&self, member: &str, mark: &Mark) -> Hmac<Sha256> {
-        let fields = [mark.number.to_be_bytes(), mark.token.to_be_bytes(), mark.at.to_be_bytes()];
-        self.begin("mark", member).chain_update(fields.as_flattened())
+        let fields = [
+            mark.number.to_be_bytes(),
+            mark.token.to_be_bytes(),
+            mark.at.to_be_bytes(),
+        ];
+        self.begin("mark", member)
+            .chain_update(fields.as_flattened())
     }
 
     fn begin(&self, domain: &str, member: &str) -> Hmac<Sha256> {
-        self.mac.clone().chain_update(domain).chain_update(member).chain_update("\0")
+        self.mac
+            .clone()
+            .chain_update(domain)
+            .chain_update(member)
+            .chain_update("\0")
     }
 }
 

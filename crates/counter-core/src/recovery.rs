@@ -74,12 +74,21 @@ impl Transaction {
         window: Span,
     ) -> Verdict {
         let history = &self.histories[query];
-        let is_kept =
-            |mark: &Mark| history.marks.get(&mark.number).is_some_and(|it| it.token == mark.token);
-        let (stale, lost): (Vec<&Mark>, Vec<&Mark>) =
-            marks.filter(|it| !is_kept(it)).partition(|it| it.number < history.oldest);
+        let is_kept = |mark: &Mark| {
+            history
+                .marks
+                .get(&mark.number)
+                .is_some_and(|it| it.token == mark.token)
+        };
+        let (stale, lost): (Vec<&Mark>, Vec<&Mark>) = marks
+            .filter(|it| !is_kept(it))
+            .partition(|it| it.number < history.oldest);
         let Some(lost_at) = lost.iter().map(|it| it.at).max() else {
-            return if stale.is_empty() { Verdict::Kept } else { Verdict::Stale };
+            return if stale.is_empty() {
+                Verdict::Kept
+            } else {
+                Verdict::Stale
+            };
         };
         if lost_at > self.recovery.detected_at {
             self.begin_recovery(lost_at, window);
@@ -104,7 +113,9 @@ impl Transaction {
             recovery.awaited.retain(|it| it != member);
         }
         // A copy that is newer than a lost commit, but not lost itself, was taken after the loss.
-        let had_copies = sync.copied_at.is_some_and(|at| is_lost || at <= recovery.lost_at);
+        let had_copies = sync
+            .copied_at
+            .is_some_and(|at| is_lost || at <= recovery.lost_at);
         if !had_copies && insert(&mut recovery.gaps, member) {
             // This gives the node a mark, by which it notices if the database loses the gap.
             self.changes_of(member);

@@ -14,10 +14,14 @@ pub(crate) const MAX_ENTRIES: usize = 256;
 
 /// Changes a row and then removes what has expired. A default leaves with the application that joined its documents.
 pub fn apply(row: &mut SubjectRow, now: i64, change: impl FnOnce(&mut SubjectRow)) -> i64 {
-    let joined: Vec<_> = defaults(row).filter(|it| !it.via.is_empty()).cloned().collect();
+    let joined: Vec<_> = defaults(row)
+        .filter(|it| !it.via.is_empty())
+        .cloned()
+        .collect();
     change(row);
     let due_at = expire(row, now);
-    row.defaults.retain(|it| !joined.contains(it) || is_persons(it, &row.entries, row.updated_at));
+    row.defaults
+        .retain(|it| !joined.contains(it) || is_persons(it, &row.entries, row.updated_at));
     due_at
 }
 
@@ -37,8 +41,11 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
         !is_deleted(entry) && is_ahead(expiry.of(entry))
     });
     row.defaults.retain(|it| is_ahead(it.until));
-    row.disputes
-        .retain(|it| it.dispute.as_ref().is_some_and(|it| is_ahead(it.deadline + RESULT_KEPT)));
+    row.disputes.retain(|it| {
+        it.dispute
+            .as_ref()
+            .is_some_and(|it| is_ahead(it.deadline + RESULT_KEPT))
+    });
     drop_surplus(&mut row.entries);
     drop_orphaned_links(&mut row.entries);
     row.updated_at = now;
@@ -48,7 +55,9 @@ pub(crate) fn expire(row: &mut SubjectRow, now: i64) -> i64 {
 /// The defaults that count for a row's person. Others may wait in the row, because after a loss a loan
 /// may be restored before the application that joins its documents.
 pub(crate) fn defaults(row: &SubjectRow) -> impl Iterator<Item = &LoanDefault> {
-    row.defaults.iter().filter(move |it| is_persons(it, &row.entries, row.updated_at))
+    row.defaults
+        .iter()
+        .filter(move |it| is_persons(it, &row.entries, row.updated_at))
 }
 
 /// Whether a default is under one of its loan's documents, or an application at its lender still joins them.
@@ -56,7 +65,10 @@ pub(crate) fn is_persons(default: &LoanDefault, entries: &[Entry], now: i64) -> 
     let joins = |it: &Entry| {
         it.member == default.member
             && it.is_true(now)
-            && it.documents.iter().any(|document| default.via.contains(document))
+            && it
+                .documents
+                .iter()
+                .any(|document| default.via.contains(document))
     };
     default.via.is_empty() || entries.iter().any(joins)
 }
@@ -65,7 +77,9 @@ pub(crate) fn is_persons(default: &LoanDefault, entries: &[Entry], now: i64) -> 
 pub(crate) fn is_deleted(entry: &Entry) -> bool {
     entry.is_retracted()
         && entry.cause() != WithdrawCause::DisputeUpheld
-        && entry.dispute_results().all(|it| it.outcome() == Outcome::Rejected)
+        && entry
+            .dispute_results()
+            .all(|it| it.outcome() == Outcome::Rejected)
 }
 
 /// Removes missing applications from the links, and the links that have none left.

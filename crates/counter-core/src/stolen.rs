@@ -60,8 +60,11 @@ mod tests {
                 outcome: outcome.map_or(0, i32::from),
                 ..EntryDispute::default()
             });
-            let mut entry =
-                Entry { kind: ActivityKind::Applied.into(), dispute, ..Entry::default() };
+            let mut entry = Entry {
+                kind: ActivityKind::Applied.into(),
+                dispute,
+                ..Entry::default()
+            };
             note_ground(&mut entry);
             assert!(!entry.is_disowned, "it is not closed yet");
             note_close(&mut entry, WithdrawCause::DisputeUpheld, now);
@@ -70,7 +73,10 @@ mod tests {
             note_close(&mut entry, WithdrawCause::Other, now);
             assert_eq!(is_stolen(&entry), expected, "{entry:?}");
             note_close(&mut entry, WithdrawCause::Error, now);
-            assert_eq!((is_stolen(&entry), entry.answer.is_none()), (false, expected));
+            assert_eq!(
+                (is_stolen(&entry), entry.answer.is_none()),
+                (false, expected)
+            );
         }
     }
 }

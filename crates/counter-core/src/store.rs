@@ -198,5 +198,10 @@ pub type Marks = BTreeMap<String, Mark>;
 
 /// A mark without its proof.
 pub const fn mark(number: u64, token: u64, at: i64) -> Mark {
-    Mark { number, token, at, proof: Vec::new() }
+    Mark {
+        number,
+        token,
+        at,
+        proof: Vec::new(),
+    }
 }

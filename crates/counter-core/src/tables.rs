@@ -34,13 +34,19 @@ struct Row {
 impl Tables {
     /// Returns to a backup, without using any version again.
     pub fn restore(&mut self, backup: Self) {
-        *self = Self { last_version: self.last_version.max(backup.last_version), ..backup };
+        *self = Self {
+            last_version: self.last_version.max(backup.last_version),
+            ..backup
+        };
     }
 
     /// Stores the first settings, unless there are some.
     pub fn initialise(&mut self, settings: Settings) {
         let revision = self.next_version();
-        self.settings.get_or_insert(Settings { revision, ..settings });
+        self.settings.get_or_insert(Settings {
+            revision,
+            ..settings
+        });
     }
 
     /// Whether settings are stored.
@@ -59,11 +65,22 @@ impl Tables {
     /// Answers a query at `now`, in microseconds. Returns `None` if there are no settings.
     pub fn read(&self, query: &Query, now: i64) -> Option<Snapshot> {
         let settings = self.settings.as_ref()?;
-        let named = query.subjects.iter().filter_map(|it| self.subjects.get_key_value(it));
-        let due = self.subjects.iter().filter(|(_, row)| row.due_at <= now).take(query.due);
+        let named = query
+            .subjects
+            .iter()
+            .filter_map(|it| self.subjects.get_key_value(it));
+        let due = self
+            .subjects
+            .iter()
+            .filter(|(_, row)| row.due_at <= now)
+            .take(query.due);
         let ranges = query.ranges.iter().map(|range| {
-            let rows = self.index.range(range.start()..range.end()).take(range.limit);
-            rows.map(|(key, value)| (key.clone(), value.clone())).collect()
+            let rows = self
+                .index
+                .range(range.start()..range.end())
+                .take(range.limit);
+            rows.map(|(key, value)| (key.clone(), value.clone()))
+                .collect()
         });
         Some(Snapshot {
             now,
@@ -81,12 +98,22 @@ impl Tables {
     /// Returns `None` after a conflict, which changes nothing.
     pub fn commit(&mut self, mut commit: Commit) -> Option<Marks> {
         let version = self.next_version();
-        let Tables { settings: Some(settings), subjects, index, log, usage, .. } = self else {
+        let Tables {
+            settings: Some(settings),
+            subjects,
+            index,
+            log,
+            usage,
+            ..
+        } = self
+        else {
             return None;
         };
         for (account, (amount, _)) in &mut commit.charges {
-            *amount +=
-                usage.get(account).filter(|(day, _)| *day >= commit.day).map_or(0, |it| it.1);
+            *amount += usage
+                .get(account)
+                .filter(|(day, _)| *day >= commit.day)
+                .map_or(0, |it| it.1);
         }
         if settings.revision != commit.revision
             || commit
@@ -105,7 +132,14 @@ impl Tables {
         }
         for (key, value, due_at) in commit.subjects {
             match value {
-                Some(value) => subjects.insert(key, Row { version, due_at, value }),
+                Some(value) => subjects.insert(
+                    key,
+                    Row {
+                        version,
+                        due_at,
+                        value,
+                    },
+                ),
                 None => subjects.remove(&key),
             };
         }
@@ -117,7 +151,10 @@ impl Tables {
         }
         log.extend(commit.questions);
         usage.extend(
-            commit.charges.into_iter().map(|(account, (total, _))| (account, (commit.day, total))),
+            commit
+                .charges
+                .into_iter()
+                .map(|(account, (total, _))| (account, (commit.day, total))),
         );
         if let Some(charters) = commit.charters {
             settings.charters = charters;
@@ -127,7 +164,11 @@ impl Tables {
 
     /// The logged questions about a pseudonym, the oldest first.
     pub fn questions(&self, subject: &[u8]) -> Vec<Question> {
-        self.log.iter().filter(|it| it.subject == subject).cloned().collect()
+        self.log
+            .iter()
+            .filter(|it| it.subject == subject)
+            .cloned()
+            .collect()
     }
 
     /// Deletes the questions from before a time.
@@ -151,7 +192,14 @@ impl Tables {
         self.last_version
     }
 
-    fn append(&mut self, ChangeRows { token, at, by_member }: ChangeRows) -> Marks {
+    fn append(
+        &mut self,
+        ChangeRows {
+            token,
+            at,
+            by_member,
+        }: ChangeRows,
+    ) -> Marks {
         let mut marks = Marks::new();
         for (member, changes) in by_member {
             let list = self.changes.entry(member.clone()).or_default();
@@ -162,17 +210,31 @@ impl Tables {
         marks
     }
 
-    fn history(&self, HistoryQuery { member, numbers, after }: &HistoryQuery) -> History {
-        let Some(list) = self.changes.get(member) else { return History::default() };
+    fn history(
+        &self,
+        HistoryQuery {
+            member,
+            numbers,
+            after,
+        }: &HistoryQuery,
+    ) -> History {
+        let Some(list) = self.changes.get(member) else {
+            return History::default();
+        };
         let (mut page, mut bytes) = (BTreeMap::new(), 0);
-        let later = after.iter().flat_map(|it| list.range(it.saturating_add(1)..));
+        let later = after
+            .iter()
+            .flat_map(|it| list.range(it.saturating_add(1)..));
         for (number, (_, changes)) in later.take(MAX_PAGE_ROWS) {
             if bytes < MAX_PAGE_BYTES {
                 page.insert(*number, changes.clone());
             }
             bytes += changes.len();
         }
-        let named = numbers.iter().chain(page.keys()).filter_map(|it| list.get(it));
+        let named = numbers
+            .iter()
+            .chain(page.keys())
+            .filter_map(|it| list.get(it));
         History {
             oldest: list.first_key_value().map_or(0, |(number, _)| *number),
             newest: list.last_key_value().map_or(0, |(number, _)| *number),

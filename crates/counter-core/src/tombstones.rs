@@ -16,7 +16,11 @@ const BY_TIME: &[u8] = b"x";
 
 /// A page of a member's tombstones, by id.
 pub(crate) fn page(member: &str, from: &[u8]) -> Range {
-    Range { prefix: key(member, &[]), from: from.to_vec(), limit: MAX_BATCH }
+    Range {
+        prefix: key(member, &[]),
+        from: from.to_vec(),
+        limit: MAX_BATCH,
+    }
 }
 
 /// The row of one tombstone.
@@ -43,27 +47,60 @@ impl Transaction {
     }
 
     pub(crate) fn put_tombstone(&mut self, member: &str, tombstone: &Tombstone) {
-        let Tombstone { id, at, bars_loan, loan, moved_to } = tombstone;
+        let Tombstone {
+            id,
+            at,
+            bars_loan,
+            loan,
+            moved_to,
+        } = tombstone;
         let version = loan.map(|it| it.encode_length_delimited_to_vec());
-        let loan = version.map(|it| [&it[..], moved_to].concat()).unwrap_or_default();
+        let loan = version
+            .map(|it| [&it[..], moved_to].concat())
+            .unwrap_or_default();
         let (key, time) = (key(member, id), at.to_be_bytes());
-        self.commit.index.insert([BY_TIME, &time, &key].concat(), Some(key.clone()));
-        self.commit.index.insert(key, Some([&time[..], &[u8::from(*bars_loan)], &loan].concat()));
-        self.touched.deleted.insert((member.to_owned(), id.clone()), tombstone.clone());
+        self.commit
+            .index
+            .insert([BY_TIME, &time, &key].concat(), Some(key.clone()));
+        self.commit.index.insert(
+            key,
+            Some([&time[..], &[u8::from(*bars_loan)], &loan].concat()),
+        );
+        self.touched
+            .deleted
+            .insert((member.to_owned(), id.clone()), tombstone.clone());
     }
 
     /// Makes the tombstone that the running call has left for a loan keep it from being recorded again.
     pub(crate) fn bar_loan(&mut self, member: &str, id: &[u8]) {
-        if let Some(left) = self.touched.deleted.remove(&(member.to_owned(), id.to_vec())) {
-            self.put_tombstone(member, &Tombstone { bars_loan: true, ..left });
+        if let Some(left) = self
+            .touched
+            .deleted
+            .remove(&(member.to_owned(), id.to_vec()))
+        {
+            self.put_tombstone(
+                member,
+                &Tombstone {
+                    bars_loan: true,
+                    ..left
+                },
+            );
         }
     }
 
     /// Adds a loan's version to its tombstone, if there is one and it has no later version.
     pub(crate) fn note_loan_version(&mut self, member: &str, id: &[u8], version: LoanVersion) {
-        let Some(old) = self.tombstone(member, id) else { return };
-        let loan = Some(LoanVersion { reported_at: version.reported_at.min(self.now), ..version });
-        let new = Tombstone { loan, ..old.clone() };
+        let Some(old) = self.tombstone(member, id) else {
+            return;
+        };
+        let loan = Some(LoanVersion {
+            reported_at: version.reported_at.min(self.now),
+            ..version
+        });
+        let new = Tombstone {
+            loan,
+            ..old.clone()
+        };
         if new.supersedes(&old) {
             self.put_tombstone(member, &new);
         }
@@ -71,23 +108,37 @@ impl Transaction {
 
     /// Adds a loan's current id to the tombstone of a former one.
     pub(crate) fn note_move(&mut self, member: &str, from: &[u8], to: &[u8]) {
-        if let Some(old) = self.tombstone(member, from).filter(|it| from != to && it.moved_to != to)
+        if let Some(old) = self
+            .tombstone(member, from)
+            .filter(|it| from != to && it.moved_to != to)
         {
-            self.put_tombstone(member, &Tombstone { moved_to: to.to_vec(), ..old });
+            self.put_tombstone(
+                member,
+                &Tombstone {
+                    moved_to: to.to_vec(),
+                    ..old
+                },
+            );
         }
     }
 
     /// Asks for a page of the oldest tombstones.
     pub fn want_expired_tombstones(&self, query: &mut Query) {
         query.ranges.insert(oldest());
-        query.ranges.extend(self.expired_tombstones().into_iter().map(|(_, it)| it));
+        query
+            .ranges
+            .extend(self.expired_tombstones().into_iter().map(|(_, it)| it));
     }
 
     /// Deletes those of them that have expired.
     pub fn expire_tombstones(&mut self) {
         for (by_time, tombstone) in self.expired_tombstones() {
             // The entry may have been recorded and deleted again since.
-            if self.range(&tombstone).iter().any(|(_, at)| time_in(at) + KEPT <= self.now) {
+            if self
+                .range(&tombstone)
+                .iter()
+                .any(|(_, at)| time_in(at) + KEPT <= self.now)
+            {
                 self.commit.index.insert(tombstone.prefix, None);
             }
             self.commit.index.insert(by_time, None);
@@ -97,7 +148,9 @@ impl Transaction {
     fn expired_tombstones(&self) -> Vec<(Vec<u8>, Range)> {
         let rows = self.range(&oldest()).into_iter();
         let expired = rows.filter(|(key, _)| time_in(&key[BY_TIME.len()..]) + KEPT <= self.now);
-        expired.map(|(key, value)| (key.to_vec(), only(value.to_vec()))).collect()
+        expired
+            .map(|(key, value)| (key.to_vec(), only(value.to_vec())))
+            .collect()
     }
 }
 
@@ -106,11 +159,19 @@ fn key(member: &str, id: &[u8]) -> Vec<u8> {
 }
 
 const fn only(key: Vec<u8>) -> Range {
-    Range { prefix: key, from: Vec::new(), limit: 1 }
+    Range {
+        prefix: key,
+        from: Vec::new(),
+        limit: 1,
+    }
 }
 
 fn oldest() -> Range {
-    Range { prefix: BY_TIME.to_vec(), from: Vec::new(), limit: MAX_BATCH }
+    Range {
+        prefix: BY_TIME.to_vec(),
+        from: Vec::new(),
+        limit: MAX_BATCH,
+    }
 }
 
 fn time_in(bytes: &[u8]) -> i64 {

@@ -73,7 +73,9 @@ impl ReadRanges {
 
     /// Whether the store may have rows beyond the range's limit.
     pub(crate) fn is_cut(&self, range: &Range) -> bool {
-        self.0.get(range).is_some_and(|rows| rows.len() == range.limit)
+        self.0
+            .get(range)
+            .is_some_and(|rows| rows.len() == range.limit)
     }
 }
 
@@ -116,14 +118,19 @@ impl Transaction {
         (self.now, self.usage) = (snapshot.now, snapshot.usage);
         for (subject, (version, value)) in snapshot.subjects {
             let row = SubjectRow::decode(&value[..])?;
-            self.subjects.entry(subject).or_insert(Subject { version, row, due_at: None });
+            self.subjects.entry(subject).or_insert(Subject {
+                version,
+                row,
+                due_at: None,
+            });
         }
         self.add_empty_rows(query.subjects);
         for (range, rows) in query.ranges.into_iter().zip(snapshot.ranges) {
             self.links.load(&range, &rows);
             self.ranges.0.insert(range, rows);
         }
-        self.histories.extend(query.histories.into_iter().zip(snapshot.histories));
+        self.histories
+            .extend(query.histories.into_iter().zip(snapshot.histories));
         Ok(())
     }
 
@@ -138,7 +145,9 @@ impl Transaction {
     pub fn skip_loaded(&self, query: &mut Query) {
         query.subjects.retain(|it| !self.subjects.contains_key(it));
         query.ranges.retain(|it| !self.ranges.contains(it));
-        query.histories.retain(|it| !self.histories.contains_key(it));
+        query
+            .histories
+            .retain(|it| !self.histories.contains_key(it));
     }
 
     /// The pseudonyms whose rows have been read.
@@ -152,7 +161,10 @@ impl Transaction {
     }
 
     pub(crate) fn entry(&self, member: &str, subject: &[u8], id: &[u8]) -> Option<&Entry> {
-        self.row(subject)?.entries.iter().find(|it| it.id == id && it.member == member)
+        self.row(subject)?
+            .entries
+            .iter()
+            .find(|it| it.id == id && it.member == member)
     }
 
     /// The keys and values in a range, in order. Rows that this batch has added may exceed its limit.
@@ -169,15 +181,21 @@ impl Transaction {
         let added = changes
             .range(range.start()..range.end())
             .filter_map(|(key, value)| Some((key, value.as_ref()?)));
-        let mut rows: Vec<_> =
-            stored.chain(added).map(|(key, value)| (&key[..], &value[..])).collect();
+        let mut rows: Vec<_> = stored
+            .chain(added)
+            .map(|(key, value)| (&key[..], &value[..]))
+            .collect();
         rows.sort_unstable();
         rows
     }
 
     /// The last key that was read of a range, if the store may have more.
     pub(crate) fn cut_at(&self, range: &Range) -> Option<&[u8]> {
-        let rows = self.ranges.0.get(range).filter(|_| self.ranges.is_cut(range))?;
+        let rows = self
+            .ranges
+            .0
+            .get(range)
+            .filter(|_| self.ranges.is_cut(range))?;
         rows.iter().map(|(key, _)| &key[..]).max()
     }
 
@@ -186,8 +204,10 @@ impl Transaction {
     /// # Panics
     /// If the row has not been read.
     pub fn rewrite(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
-        let Subject { row, due_at, .. } =
-            self.subjects.get_mut(subject).expect("the operation has asked for the row");
+        let Subject { row, due_at, .. } = self
+            .subjects
+            .get_mut(subject)
+            .expect("the operation has asked for the row");
         let mut old = index::derive(subject, row);
         *due_at = Some(retention::apply(row, self.now, change));
         // Set afterwards, because the change may replace the whole row.
@@ -208,14 +228,19 @@ impl Transaction {
     /// no copy, so no owner needs to be told.
     pub(crate) fn change_answers(&mut self, subject: &[u8], change: impl FnOnce(&mut SubjectRow)) {
         match self.subjects.get_mut(subject) {
-            Some(Subject { row, due_at: Some(_), .. }) => change(row),
+            Some(Subject {
+                row,
+                due_at: Some(_),
+                ..
+            }) => change(row),
             _ => self.rewrite(subject, change),
         }
     }
 
     /// The current time, made later than every earlier stamp and than the last detected loss.
     pub(crate) fn stamp(&self) -> i64 {
-        self.stamps.next(self.now.max(self.recovery.detected_at + 1))
+        self.stamps
+            .next(self.now.max(self.recovery.detected_at + 1))
     }
 
     /// The row that the commit adds to a member's list of changes. Even an empty one gets a mark.
@@ -230,9 +255,16 @@ impl Transaction {
 
     /// What an account has used today.
     pub fn used(&self, account: &str) -> i64 {
-        let stored = self.usage.get(account).filter(|(day, _)| *day >= self.day());
+        let stored = self
+            .usage
+            .get(account)
+            .filter(|(day, _)| *day >= self.day());
         stored.map_or(0, |(_, used)| *used)
-            + self.commit.charges.get(account).map_or(0, |(amount, _)| *amount)
+            + self
+                .commit
+                .charges
+                .get(account)
+                .map_or(0, |(amount, _)| *amount)
     }
 
     /// Charges an account, unless that would exceed its daily limit.
@@ -258,12 +290,26 @@ impl Transaction {
                 .map(|(member, it)| (member.clone(), it.encode_to_vec()))
                 .collect(),
         });
-        let mut commit =
-            Commit { day: self.day(), revision: self.consortium.revision, changes, ..self.commit };
+        let mut commit = Commit {
+            day: self.day(),
+            revision: self.consortium.revision,
+            changes,
+            ..self.commit
+        };
         if self.recovery != self.consortium.recovery {
-            commit.index.insert(RECOVERY_KEY.to_vec(), Some(self.recovery.encode_to_vec()));
+            commit
+                .index
+                .insert(RECOVERY_KEY.to_vec(), Some(self.recovery.encode_to_vec()));
         }
-        for (subject, Subject { version, row, due_at }) in self.subjects {
+        for (
+            subject,
+            Subject {
+                version,
+                row,
+                due_at,
+            },
+        ) in self.subjects
+        {
             if let Some(due_at) = due_at {
                 let is_empty =
                     row.entries.is_empty() && row.disputes.is_empty() && row.defaults.is_empty();

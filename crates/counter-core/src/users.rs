@@ -58,7 +58,9 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
     /// Asks for as many of an identifier's links as it takes to count its users.
     pub(crate) fn want(&self, identifier: &Identifier, query: &mut Query) {
         for range in newest_links(identifier) {
-            query.ranges.extend(self.is_too_short(&range).then(|| extended(&range)));
+            query
+                .ranges
+                .extend(self.is_too_short(&range).then(|| extended(&range)));
             query.ranges.insert(range);
         }
     }
@@ -68,7 +70,11 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
         let ranges = newest_links(identifier).map(|range| {
             let longer = extended(&range);
             // Another check in the batch may have read more than this one needs.
-            if self.read.contains(&longer) && self.is_too_short(&range) { longer } else { range }
+            if self.read.contains(&longer) && self.is_too_short(&range) {
+                longer
+            } else {
+                range
+            }
         });
         ranges.collect()
     }
@@ -103,7 +109,10 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
                 uses: Cow::from(from_ref(&link.last_use)),
                 defaults: Cow::from(&link.defaults),
             };
-            let is_repeat = link.documents.iter().any(|it| repeated.binary_search(it).is_ok());
+            let is_repeat = link
+                .documents
+                .iter()
+                .any(|it| repeated.binary_search(it).is_ok());
             while is_repeat
                 && let Some(same) = by_lender
                     .iter()
@@ -116,12 +125,18 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
             by_lender.push(user);
         }
         by_lender.retain(|it| !it.has_any(&self.applicant));
-        UsersByLender { users: by_lender, has_repeats: !repeated.is_empty() }
+        UsersByLender {
+            users: by_lender,
+            has_repeats: !repeated.is_empty(),
+        }
     }
 
     /// The users at all trusted lenders, each listed once.
     pub(crate) fn across_lenders(&self, found: UsersByLender<'a>) -> Vec<User<'a>> {
-        let UsersByLender { users: mut by_lender, has_repeats } = found;
+        let UsersByLender {
+            users: mut by_lender,
+            has_repeats,
+        } = found;
         by_lender.retain(|it| (self.is_trusted)(&it.lender()));
         if !has_repeats {
             return by_lender;
@@ -143,7 +158,10 @@ fn repeated_documents(links: &[&Link]) -> Vec<u64> {
     let mut all = Vec::with_capacity(links.len());
     all.extend(links.iter().flat_map(|it| &it.documents).copied());
     all.sort_unstable();
-    all.windows(2).filter(|it| it[0] == it[1]).map(|it| it[0]).collect()
+    all.windows(2)
+        .filter(|it| it[0] == it[1])
+        .map(|it| it[0])
+        .collect()
 }
 
 /// Each pepper's links, and those with defaults, have limits of their own, so that none displace others.
@@ -156,11 +174,18 @@ fn newest_links(identifier: &Identifier) -> impl Iterator<Item = Range> {
 }
 
 fn extended(range: &Range) -> Range {
-    Range { limit: LINKS_READ[1], ..range.clone() }
+    Range {
+        limit: LINKS_READ[1],
+        ..range.clone()
+    }
 }
 
 pub(crate) fn link_ranges(identifier: &Identifier, limit: usize) -> Vec<Range> {
-    identifier.pseudonyms.iter().map(|it| index::links(it, limit)).collect()
+    identifier
+        .pseudonyms
+        .iter()
+        .map(|it| index::links(it, limit))
+        .collect()
 }
 
 #[cfg(test)]
@@ -173,16 +198,34 @@ mod tests {
     const DEVICE: [u8; 32] = [7; 32];
 
     fn link(age: u64, person: u64) -> (Vec<u8>, Vec<u8>) {
-        let row = LinkRow { member: "acme".into(), documents: vec![person], ..LinkRow::default() };
-        let key = [&index::links(&DEVICE, 0).prefix[..], &age.to_be_bytes(), &[0; 32]].concat();
+        let row = LinkRow {
+            member: "acme".into(),
+            documents: vec![person],
+            ..LinkRow::default()
+        };
+        let key = [
+            &index::links(&DEVICE, 0).prefix[..],
+            &age.to_be_bytes(),
+            &[0; 32],
+        ]
+        .concat();
         (key, [vec![0; 32], row.encode_to_vec()].concat())
     }
 
     fn count_users(read: &ReadRanges, links: &Links, applicant: u64) -> usize {
-        let search =
-            UserSearch { read, links, applicant: vec![applicant], is_trusted: |_: &MemberId| true };
-        let device = Identifier { pseudonyms: vec![DEVICE.into()], ..Identifier::default() };
-        search.across_lenders(search.by_lender(&search.ranges(&device))).len()
+        let search = UserSearch {
+            read,
+            links,
+            applicant: vec![applicant],
+            is_trusted: |_: &MemberId| true,
+        };
+        let device = Identifier {
+            pseudonyms: vec![DEVICE.into()],
+            ..Identifier::default()
+        };
+        search
+            .across_lenders(search.by_lender(&search.ranges(&device)))
+            .len()
     }
 
     #[test]
@@ -196,7 +239,10 @@ mod tests {
             };
             let (mut read, mut links) = (ReadRanges::default(), Links::default());
             for limit in LINKS_READ {
-                let rows: Vec<_> = (0..133).take(limit).map(|age| link(age, person(age))).collect();
+                let rows: Vec<_> = (0..133)
+                    .take(limit)
+                    .map(|age| link(age, person(age)))
+                    .collect();
                 links.load(&index::links(&DEVICE, limit), &rows);
                 read.0.insert(index::links(&DEVICE, limit), rows);
             }

@@ -70,37 +70,59 @@ pub fn operation(operation: &Operation, member: &str) -> Checked {
 }
 
 /// With `accept_unproven`, nothing else examines a copy.
-fn copies(Copies { entries, tombstones }: &Copies, member: &str) -> Checked {
+fn copies(
+    Copies {
+        entries,
+        tombstones,
+    }: &Copies,
+    member: &str,
+) -> Checked {
     require(tombstones.len() <= MAX_TOMBSTONES, "fewer tombstones")?;
-    let are_valid = tombstones.iter().all(|it| it.id.len() == HASH_BYTES && it.at >= 0);
+    let are_valid = tombstones
+        .iter()
+        .all(|it| it.id.len() == HASH_BYTES && it.at >= 0);
     require(are_valid, "tombstones with an id and a time")?;
-    let are_valid = tombstones.iter().all(|it| [0, HASH_BYTES].contains(&it.moved_to.len()));
+    let are_valid = tombstones
+        .iter()
+        .all(|it| [0, HASH_BYTES].contains(&it.moved_to.len()));
     require(are_valid, "an id in moved_to")?;
     let are_own = entries.iter().all(|copy| {
         copy.subject.len() == HASH_BYTES
-            && copy.read().is_some_and(|it| it.member == member && is_well_formed(&it))
+            && copy
+                .read()
+                .is_some_and(|it| it.member == member && is_well_formed(&it))
     });
     require(are_own, "copies of the caller's entries")
 }
 
 fn is_well_formed(entry: &Entry) -> bool {
-    let mut hashes = entry.documents.iter().chain(&entry.joined).chain([&entry.id]);
-    let mut times = [entry.observed_at, entry.changed_at].into_iter().chain(entry.defaulted_at);
+    let mut hashes = entry
+        .documents
+        .iter()
+        .chain(&entry.joined)
+        .chain([&entry.id]);
+    let mut times = [entry.observed_at, entry.changed_at]
+        .into_iter()
+        .chain(entry.defaulted_at);
     hashes.all(|it| it.len() == HASH_BYTES)
         && entry.is_link() == (entry.linked.len() == HASH_BYTES)
         && times.all(|it| Time::from_micros(it).is_some())
 }
 
 fn person(identifiers: &[Identifier], shared: &[u32]) -> Checked {
-    require((1..=MAX_IDENTIFIERS).contains(&identifiers.len()), "1 to 128 identifiers")?;
+    require(
+        (1..=MAX_IDENTIFIERS).contains(&identifiers.len()),
+        "1 to 128 identifiers",
+    )?;
     for Identifier { pseudonyms, .. } in identifiers {
         require(!pseudonyms.is_empty(), "a pseudonym for each identifier")?;
         hashes(pseudonyms, MAX_PEPPERS)?;
     }
     let is_shared =
         |it: &Identifier| IdType::try_from(it.id_type()).is_ok_and(|it| !it.is_document());
-    let are_shared =
-        shared.iter().all(|index| identifiers.get(*index as usize).is_some_and(is_shared));
+    let are_shared = shared
+        .iter()
+        .all(|index| identifiers.get(*index as usize).is_some_and(is_shared));
     require(
         are_shared && shared.is_sorted_by(|a, b| a < b),
         "ascending indexes of phones, cards and devices",
@@ -118,7 +140,10 @@ pub fn update(update: &Update) -> Checked {
             hashes(&loan.former_ids, MAX_IDS)?;
             if let Some(recorded) = &loan.recorded {
                 draft(recorded)?;
-                let is_named = loan.draft.iter().any(|it| it.ids.contains(&recorded.ids[0]));
+                let is_named = loan
+                    .draft
+                    .iter()
+                    .any(|it| it.ids.contains(&recorded.ids[0]));
                 let is_loan = recorded.kind() == ActivityKind::Granted;
                 require(is_named && is_loan, "a loan with one of the report's ids")?;
             }
@@ -138,13 +163,19 @@ pub fn update(update: &Update) -> Checked {
         }
         None => false,
     };
-    require(is_valid && update.id.len() == HASH_BYTES, "a known action, and an id of 32 bytes")
+    require(
+        is_valid && update.id.len() == HASH_BYTES,
+        "a known action, and an id of 32 bytes",
+    )
 }
 
 fn draft(draft: &Draft) -> Checked {
     hashes(&draft.ids, MAX_IDS)?;
     hashes(&draft.documents, MAX_IDENTIFIERS)?;
-    require(!draft.ids.is_empty() && draft.subject.len() == HASH_BYTES, "an id and a pseudonym")?;
+    require(
+        !draft.ids.is_empty() && draft.subject.len() == HASH_BYTES,
+        "an id and a pseudonym",
+    )?;
     require(
         draft.kind() != ActivityKind::Unspecified && draft.id_type() != v1::IdType::Unspecified,
         "a kind and a type",
@@ -159,14 +190,19 @@ fn draft(draft: &Draft) -> Checked {
 
 fn hashes(hashes: &[Vec<u8>], most: usize) -> Checked {
     require(hashes.len() <= most, "fewer ids or pseudonyms")?;
-    require(hashes.iter().all(|it| it.len() == HASH_BYTES), "ids and pseudonyms of 32 bytes")
+    require(
+        hashes.iter().all(|it| it.len() == HASH_BYTES),
+        "ids and pseudonyms of 32 bytes",
+    )
 }
 
 fn require(is_valid: bool, expected: &str) -> Checked {
     if is_valid {
         Ok(())
     } else {
-        Err(Status::invalid_argument(format!("the counter expected {expected}")))
+        Err(Status::invalid_argument(format!(
+            "the counter expected {expected}"
+        )))
     }
 }
 
@@ -179,7 +215,10 @@ mod tests {
 
     /// Both operations that take copies must agree.
     fn is_accepted(held: Copies) -> bool {
-        let put = Operation::Put(Put { held: Some(held.clone()), ..Put::default() });
+        let put = Operation::Put(Put {
+            held: Some(held.clone()),
+            ..Put::default()
+        });
         let [put, resend] = [put, Operation::Resend(held)].map(|it| operation(&it, "acme").is_ok());
         assert_eq!(put, resend);
         put
@@ -193,17 +232,36 @@ mod tests {
             (1, HASH_BYTES - 1, 0, false),
             (1, HASH_BYTES, -1, false),
         ] {
-            let tombstones =
-                vec![Tombstone { id: vec![1; id_bytes], at, ..Tombstone::default() }; count];
-            assert_eq!(is_accepted(Copies { entries: Vec::new(), tombstones }), expected);
+            let tombstones = vec![
+                Tombstone {
+                    id: vec![1; id_bytes],
+                    at,
+                    ..Tombstone::default()
+                };
+                count
+            ];
+            assert_eq!(
+                is_accepted(Copies {
+                    entries: Vec::new(),
+                    tombstones
+                }),
+                expected
+            );
         }
     }
 
     #[test]
     fn a_copy_without_a_proof_must_be_well_formed() {
         let accepts = |subject_bytes: usize, entry: Vec<u8>| {
-            let copy = EntryCopy { subject: vec![1; subject_bytes], entry, proof: Vec::new() };
-            is_accepted(Copies { entries: vec![copy], tombstones: Vec::new() })
+            let copy = EntryCopy {
+                subject: vec![1; subject_bytes],
+                entry,
+                proof: Vec::new(),
+            };
+            is_accepted(Copies {
+                entries: vec![copy],
+                tombstones: Vec::new(),
+            })
         };
         let valid = || Entry {
             id: vec![2; HASH_BYTES],
@@ -214,15 +272,39 @@ mod tests {
         assert!(accepts(HASH_BYTES, valid().encode_to_vec()));
         assert!(!accepts(1, valid().encode_to_vec()) && !accepts(HASH_BYTES, vec![0xff]));
         for entry in [
-            Entry { member: "bolt".into(), ..valid() },
-            Entry { id: vec![2], ..valid() },
-            Entry { documents: vec![vec![3]], ..valid() },
-            Entry { joined: vec![vec![3]], ..valid() },
+            Entry {
+                member: "bolt".into(),
+                ..valid()
+            },
+            Entry {
+                id: vec![2],
+                ..valid()
+            },
+            Entry {
+                documents: vec![vec![3]],
+                ..valid()
+            },
+            Entry {
+                joined: vec![vec![3]],
+                ..valid()
+            },
             Entry { kind: 0, ..valid() },
-            Entry { linked: vec![3; HASH_BYTES], ..valid() },
-            Entry { observed_at: i64::MAX, ..valid() },
-            Entry { changed_at: i64::MAX, ..valid() },
-            Entry { defaulted_at: Some(i64::MAX), ..valid() },
+            Entry {
+                linked: vec![3; HASH_BYTES],
+                ..valid()
+            },
+            Entry {
+                observed_at: i64::MAX,
+                ..valid()
+            },
+            Entry {
+                changed_at: i64::MAX,
+                ..valid()
+            },
+            Entry {
+                defaulted_at: Some(i64::MAX),
+                ..valid()
+            },
         ] {
             assert!(!accepts(HASH_BYTES, entry.encode_to_vec()), "{entry:?}");
         }

@@ -61,8 +61,18 @@ impl Config {
     pub fn load(path: &Path) -> anyhow::Result<Self> {
         let environment = Environment::of_process();
         let mut config: Self = environment.load(path)?;
-        let Self { charter, signing_key, password_file, ca_file, .. } = &mut config;
-        for file in [charter, signing_key].into_iter().chain(password_file).chain(ca_file) {
+        let Self {
+            charter,
+            signing_key,
+            password_file,
+            ca_file,
+            ..
+        } = &mut config;
+        for file in [charter, signing_key]
+            .into_iter()
+            .chain(password_file)
+            .chain(ca_file)
+        {
             *file = path.parent().unwrap_or(Path::new(".")).join(&*file);
         }
         config.check().with_context(|| environment.describe(path))?;
@@ -107,7 +117,11 @@ impl Config {
             "key_check: required, because the charter file names no counter. Use a newer `interlock charter export`, or set what `interlock counter key` printed",
         )?;
         let signer = SigningKey::from_seed(*seed);
-        let mut feeds = charters.newest().members.values().flat_map(|it| it.feeds.values());
+        let mut feeds = charters
+            .newest()
+            .members
+            .values()
+            .flat_map(|it| it.feeds.values());
         ensure!(
             feeds.all(|it| it.key != signer.public()) && CounterKey::new(seed).check() != key_check,
             "signing_key: expected a key of the counter's own: its operator must have neither a feed key nor the lenders' counter key"
@@ -140,7 +154,11 @@ impl Config {
     }
 
     const fn access(&self) -> SecretAccess {
-        if self.allow_group_secrets { SecretAccess::Group } else { SecretAccess::Owner }
+        if self.allow_group_secrets {
+            SecretAccess::Group
+        } else {
+            SecretAccess::Owner
+        }
     }
 
     fn check(&self) -> anyhow::Result<()> {
@@ -149,7 +167,8 @@ impl Config {
             "log_retention: expected at least {MIN_LOG_RETENTION}"
         );
         ensure!(
-            self.recovery_window.is_none_or(|it| it <= MAX_RECOVERY_WINDOW),
+            self.recovery_window
+                .is_none_or(|it| it <= MAX_RECOVERY_WINDOW),
             "recovery_window: expected at most {MAX_RECOVERY_WINDOW}"
         );
         self.metrics.as_ref().map_or(Ok(()), MetricsConfig::check)

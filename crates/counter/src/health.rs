@@ -51,18 +51,28 @@ impl Options {
 
 async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, StoreError> {
     let (revision, mut rows) = (consortium.revision, Transaction::new(consortium));
-    let query = Query { revision, ..Query::default() };
+    let query = Query {
+        revision,
+        ..Query::default()
+    };
     let snapshot = store.read(&query).await?;
     rows.load(query, snapshot)?;
     // A primary that has lost its synchronous standby still answers reads.
-    store.commit(Commit { revision, ..Commit::default() }).await?;
+    store
+        .commit(Commit {
+            revision,
+            ..Commit::default()
+        })
+        .await?;
     let charters = &rows.consortium.charters;
     let members = charters.member_ids().iter();
     Ok(Health {
         database: store.checks().await?,
         has_supported_policy: charters.policy_at(time(rows.now)).has_case_disputes(),
         groups: rows.reporting_groups(),
-        used: members.map(|it| (*it, rows.used(it.as_str()).unsigned_abs())).collect(),
+        used: members
+            .map(|it| (*it, rows.used(it.as_str()).unsigned_abs()))
+            .collect(),
         schema: rows.consortium.schema,
         recovering_until: rows.recovering_until().map(time),
         awaited: rows.recovery.awaited.clone(),
@@ -79,7 +89,10 @@ pub struct Monitor {
 
 impl Monitor {
     pub(crate) async fn new(shared: Arc<InstanceState>) -> Self {
-        Self { latest: watch::Sender::new(shared.options.health().await), shared }
+        Self {
+            latest: watch::Sender::new(shared.options.health().await),
+            shared,
+        }
     }
 
     /// The result of the latest examination.
@@ -87,7 +100,11 @@ impl Monitor {
     /// # Errors
     /// Why the instance cannot answer checks.
     pub fn health(&self) -> Result<Health, String> {
-        let health = self.latest.borrow().clone().map_err(|error| error.to_string())?;
+        let health = self
+            .latest
+            .borrow()
+            .clone()
+            .map_err(|error| error.to_string())?;
         self.shared.problem.borrow().clone().map_or(Ok(health), Err)
     }
 

@@ -63,7 +63,13 @@ impl Meters {
             Operation::Resend(_) => "Resend",
             Operation::CopyFrom(_) => "CopyFrom",
         });
-        MeteredCall { meters: self, member, operation, started_at: Instant::now(), result: None }
+        MeteredCall {
+            meters: self,
+            member,
+            operation,
+            started_at: Instant::now(),
+            result: None,
+        }
     }
 
     pub(crate) fn count_loss(&self) {
@@ -79,7 +85,9 @@ impl Meters {
     }
 
     pub(crate) fn refuse_connection(&self, reason: &'static str) {
-        self.refused_connections.get_or_create(&[("reason", reason)]).inc();
+        self.refused_connections
+            .get_or_create(&[("reason", reason)])
+            .inc();
     }
 }
 
@@ -92,9 +100,9 @@ impl MeteredCall<'_> {
         self.result = Some(match answer {
             Ok(response) if response.needs_charters => "NEEDS_CHARTER".to_owned(),
             Ok(_) => "OK".to_owned(),
-            Err(error) => {
-                error.get_details_error_info().map_or_else(|| "INVALID".to_owned(), |it| it.reason)
-            }
+            Err(error) => error
+                .get_details_error_info()
+                .map_or_else(|| "INVALID".to_owned(), |it| it.reason),
         });
     }
 }
@@ -104,11 +112,17 @@ impl Drop for MeteredCall<'_> {
         let labels = vec![
             ("member", self.member.to_string()),
             ("operation", self.operation.to_owned()),
-            ("result", self.result.take().unwrap_or_else(|| "CANCELLED".to_owned())),
+            (
+                "result",
+                self.result.take().unwrap_or_else(|| "CANCELLED".to_owned()),
+            ),
         ];
         self.meters.calls.get_or_create(&labels).inc();
         let seconds = self.started_at.elapsed().as_secs_f64();
-        self.meters.durations.get_or_create(&[("operation", self.operation)]).observe(seconds);
+        self.meters
+            .durations
+            .get_or_create(&[("operation", self.operation)])
+            .observe(seconds);
     }
 }
 
@@ -122,17 +136,41 @@ impl Endpoint for Monitor {
     async fn text(&self) -> anyhow::Result<String> {
         let (mut to, health) = (MetricsBuilder::default(), self.health());
         let meters = &self.shared.meters;
-        let Meters { calls, durations, refused_connections, losses, restored, rejected } = meters;
+        let Meters {
+            calls,
+            durations,
+            refused_connections,
+            losses,
+            restored,
+            rejected,
+        } = meters;
         // Prometheus misses the first increase of a series that did not start at zero.
         for member in health.iter().flat_map(|it| it.used.keys()) {
             meters.count_restored(*member, 0);
             meters.count_rejected(*member, 0);
         }
-        to.registry.register("counter_losses", "Detected losses of commits", losses.clone());
-        to.registry.register("counter_restored_entries", "Entries from copies", restored.clone());
-        to.registry.register("counter_rejected_copies", "Unproven copies", rejected.clone());
-        to.registry.register("counter_calls", "Finished calls", calls.clone());
-        to.registry.register("counter_call_seconds", "Time to answer a call", durations.clone());
+        to.registry.register(
+            "counter_losses",
+            "Detected losses of commits",
+            losses.clone(),
+        );
+        to.registry.register(
+            "counter_restored_entries",
+            "Entries from copies",
+            restored.clone(),
+        );
+        to.registry.register(
+            "counter_rejected_copies",
+            "Unproven copies",
+            rejected.clone(),
+        );
+        to.registry
+            .register("counter_calls", "Finished calls", calls.clone());
+        to.registry.register(
+            "counter_call_seconds",
+            "Time to answer a call",
+            durations.clone(),
+        );
         to.registry.register(
             "counter_refused_connections",
             "Refused connections",
@@ -149,16 +187,42 @@ impl Endpoint for Monitor {
             to.gauge("counter_database_synchronous", help, is_synchronous.into());
             let help = "Groups that have asked a question in the last 30 days";
             to.gauge("counter_groups", help, health.groups.into());
-            to.gauge("counter_schema", "The database's schema", health.schema.into());
+            to.gauge(
+                "counter_schema",
+                "The database's schema",
+                health.schema.into(),
+            );
             let help = "1 while answers are incomplete after a loss";
-            to.gauge("counter_recovering", help, health.recovering_until.is_some().into());
+            to.gauge(
+                "counter_recovering",
+                help,
+                health.recovering_until.is_some().into(),
+            );
             let help = "Members that have not confirmed their entries since a loss";
-            let gaps = health.gaps.iter().filter(|it| !health.awaited.contains(it)).count();
-            to.gauge("counter_awaited_members", help, (health.awaited.len() + gaps) as u64);
+            let gaps = health
+                .gaps
+                .iter()
+                .filter(|it| !health.awaited.contains(it))
+                .count();
+            to.gauge(
+                "counter_awaited_members",
+                help,
+                (health.awaited.len() + gaps) as u64,
+            );
             let limits = &self.shared.options.limits;
-            let budgets = health.used.keys().map(|it| (label(*it), limits.budget_of(*it)));
-            to.gauges("counter_member_budget", "Identifiers allowed per day", budgets);
-            let used = health.used.iter().map(|(member, used)| (label(*member), *used));
+            let budgets = health
+                .used
+                .keys()
+                .map(|it| (label(*it), limits.budget_of(*it)));
+            to.gauges(
+                "counter_member_budget",
+                "Identifiers allowed per day",
+                budgets,
+            );
+            let used = health
+                .used
+                .iter()
+                .map(|(member, used)| (label(*member), *used));
             to.gauges(
                 "counter_member_budget_used",
                 "Identifiers asked about since midnight UTC",

@@ -40,7 +40,8 @@ impl Options {
     /// When the charter is invalid, the store fails, or it holds another counter.
     pub async fn initialise(&self) -> anyhow::Result<()> {
         if !self.is_initialised().await? {
-            self.create_tables(&self.charter, self.clock.now().micros(), None).await?;
+            self.create_tables(&self.charter, self.clock.now().micros(), None)
+                .await?;
         }
         Ok(self.stored().await.map(drop)?)
     }
@@ -51,11 +52,15 @@ impl Options {
     /// # Errors
     /// As [`Self::initialise`].
     pub async fn initialise_after_loss(&self) -> anyhow::Result<()> {
-        let (now, window) =
-            (self.store.stamps().next(self.clock.now().micros()), self.limits.recovery_window);
+        let (now, window) = (
+            self.store.stamps().next(self.clock.now().micros()),
+            self.limits.recovery_window,
+        );
         if !self.is_initialised().await? {
             let recovery = recovery::begin(&read_charters(&self.charter)?, now, window);
-            return Ok(self.create_tables(&self.charter, now, Some(&recovery)).await?);
+            return Ok(self
+                .create_tables(&self.charter, now, Some(&recovery))
+                .await?);
         }
         read_charters(&self.stored().await?.file).map_err(unusable)?;
         self.store.add_history().await?;
@@ -63,7 +68,9 @@ impl Options {
             let mut rows = Transaction::new(Arc::new(self.stored().await?));
             rows.now = now;
             rows.begin_recovery(now, window);
-            let commit = rows.finish(random_token).context("the recovery has not changed")?;
+            let commit = rows
+                .finish(random_token)
+                .context("the recovery has not changed")?;
             if self.store.commit(commit).await?.is_some() {
                 return Ok(());
             }
@@ -81,7 +88,9 @@ impl Options {
             rows.now = self.clock.now().micros();
             rows.recovery.awaited.retain(|it| it != member.as_str());
             rows.recovery.gaps.retain(|it| it != member.as_str());
-            let Some(commit) = rows.finish(random_token) else { return Ok(false) };
+            let Some(commit) = rows.finish(random_token) else {
+                return Ok(false);
+            };
             if self.store.commit(commit).await?.is_some() {
                 return Ok(true);
             }
@@ -95,8 +104,11 @@ impl Options {
         recovery: Option<&Recovery>,
     ) -> Result<(), StoreError> {
         let charters = read_charters(file).map_err(unusable)?;
-        let schema =
-            if recovery.is_some() || self.wants_history(&charters) { HISTORY_SCHEMA } else { 1 };
+        let schema = if recovery.is_some() || self.wants_history(&charters) {
+            HISTORY_SCHEMA
+        } else {
+            1
+        };
         let settings = Settings {
             revision: 1,
             created_at,
@@ -150,14 +162,24 @@ impl Options {
         settings: Settings,
         cached: Option<&Charters>,
     ) -> Result<Consortium, StoreError> {
-        let Settings { revision, created_at, identity, charters: file, recovery } = settings;
+        let Settings {
+            revision,
+            created_at,
+            identity,
+            charters: file,
+            recovery,
+        } = settings;
         let Some(schema @ 1..=HISTORY_SCHEMA) = identity.first().copied() else {
             return Err(unusable("its schema needs a newer version of Interlock"));
         };
         let (first, _) = file::read("the charter", &self.charter).map_err(unusable)?;
         for (part, expected, why) in [
             (1..33, first.id().0, "it belongs to another consortium"),
-            (33..65, self.key_check.0, "it was set up with another key_check"),
+            (
+                33..65,
+                self.key_check.0,
+                "it was set up with another key_check",
+            ),
         ] {
             if identity.get(part) != Some(&expected[..]) {
                 return Err(unusable(why));
@@ -165,7 +187,14 @@ impl Options {
         }
         let charters = read_unverified(&file, cached).map_err(unusable)?;
         let recovery = Recovery::decode(&recovery.unwrap_or_default()[..]).map_err(unusable)?;
-        Ok(Consortium { schema, revision, created_at, charters, file, recovery })
+        Ok(Consortium {
+            schema,
+            revision,
+            created_at,
+            charters,
+            file,
+            recovery,
+        })
     }
 }
 

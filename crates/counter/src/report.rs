@@ -150,7 +150,12 @@ impl Options {
     /// See [`ReportError`].
     pub async fn report(&self, borrower: &Borrower) -> Result<Report, ReportError> {
         let links = |it: &Digest| index::links(&it.0, 1);
-        let own: BTreeSet<_> = borrower.documents.iter().chain(&borrower.shared).copied().collect();
+        let own: BTreeSet<_> = borrower
+            .documents
+            .iter()
+            .chain(&borrower.shared)
+            .copied()
+            .collect();
         let query = Query {
             subjects: own.iter().map(|it| it.0.to_vec()).collect(),
             ranges: borrower.documents.iter().map(links).collect(),
@@ -161,7 +166,13 @@ impl Options {
         rows.load(query, snapshot).map_err(StoreError::from)?;
 
         let (entries, defaults, disputes, questions) = Default::default();
-        let mut report = Report { at: time(rows.now), entries, defaults, disputes, questions };
+        let mut report = Report {
+            at: time(rows.now),
+            entries,
+            defaults,
+            disputes,
+            questions,
+        };
         // A call is logged once for each pseudonym, and the calls of a batch have the same time.
         let mut calls = BTreeMap::<Question, usize>::new();
         for subject in &own {
@@ -190,10 +201,16 @@ impl Options {
                 }
             }
             for (question, count) in counts {
-                calls.entry(question).and_modify(|most| *most = count.max(*most)).or_insert(count);
+                calls
+                    .entry(question)
+                    .and_modify(|most| *most = count.max(*most))
+                    .or_insert(count);
             }
         }
-        report.questions = calls.into_iter().flat_map(|(it, count)| vec![it; count]).collect();
+        report.questions = calls
+            .into_iter()
+            .flat_map(|(it, count)| vec![it; count])
+            .collect();
         report.entries.sort_by_key(|it| (it.observed_at, it.kind));
         report.disputes.sort_by_key(|it| it.since);
         Ok(report)
@@ -205,7 +222,10 @@ impl Report {
         for it in &row.entries {
             let mut entry = entry(it, rows);
             // A link ends with the last of its applications.
-            let uses = row.entries.iter().filter(|other| it.applications.contains(&other.id));
+            let uses = row
+                .entries
+                .iter()
+                .filter(|other| it.applications.contains(&other.id));
             let ended = uses
                 .map(|it| {
                     it.closed_at
@@ -214,14 +234,18 @@ impl Report {
                         .unwrap_or(i64::MAX)
                 })
                 .max();
-            entry.disproved_at =
-                entry.disproved_at.or(ended.filter(|at| *at <= rows.now).map(time));
+            entry.disproved_at = entry
+                .disproved_at
+                .or(ended.filter(|at| *at <= rows.now).map(time));
             // Any user of a phone, card or device can dispute all links to it.
             let is_own = |dispute: &EntryDispute| {
                 !it.is_link() || own.iter().any(|own| dispute.subject == own.0)
             };
             for it in it.dispute_results().filter(is_own) {
-                self.disputes.push(Dispute { entry: Some(entry.id.clone()), ..dispute(&it, rows) });
+                self.disputes.push(Dispute {
+                    entry: Some(entry.id.clone()),
+                    ..dispute(&it, rows)
+                });
             }
             self.entries.push(entry);
         }
@@ -231,17 +255,22 @@ impl Report {
                 ..dispute(it.dispute.as_ref()?, rows)
             })
         }));
-        self.defaults.extend(row.defaults.iter().map(|it| LoanDefault {
-            at: time(it.at),
-            lender: lender(&it.member, rows),
-            entry: hex(&it.id),
-        }));
+        self.defaults
+            .extend(row.defaults.iter().map(|it| LoanDefault {
+                at: time(it.at),
+                lender: lender(&it.member, rows),
+                entry: hex(&it.id),
+            }));
     }
 }
 
 fn has_no_document(row: &SubjectRow) -> bool {
     let mut activities = row.entries.iter().filter(|it| !it.is_link());
-    activities.any(|it| it.id_type().try_into().is_ok_and(|it: IdType| !it.is_document()))
+    activities.any(|it| {
+        it.id_type()
+            .try_into()
+            .is_ok_and(|it: IdType| !it.is_document())
+    })
 }
 
 /// Whether a member's call at this time has created, checked or disputed an entry of the row.
@@ -249,7 +278,9 @@ fn has_trace_of(row: &SubjectRow, member: &str, at: i64) -> bool {
     row.entries.iter().any(|it| {
         let is_check = it.recorded_at == at || it.answer.iter().any(|it| it.at == at);
         (is_check && it.member == member)
-            || it.dispute_results().any(|it| it.since == at && it.member == member)
+            || it
+                .dispute_results()
+                .any(|it| it.since == at && it.member == member)
     })
 }
 
@@ -267,7 +298,11 @@ fn entry(it: &counter::Entry, rows: &Transaction) -> Entry {
         defaulted_at: it.defaulted_at.map(time),
         answer: it.answer.as_ref().and_then(|it| {
             let counts = it.counts?;
-            Some(Answer { at: time(it.at), lenders: counts.lenders, loans: counts.loans })
+            Some(Answer {
+                at: time(it.at),
+                lenders: counts.lenders,
+                loans: counts.loans,
+            })
         }),
     }
 }
@@ -287,6 +322,12 @@ fn dispute(it: &EntryDispute, rows: &Transaction) -> Dispute {
 
 fn lender(member: &str, rows: &Transaction) -> Lender {
     let members = &rows.consortium.charters.newest().members;
-    let named = member.parse::<MemberId>().ok().and_then(|id| members.get(&id));
-    Lender { member: member.to_owned(), name: named.map_or(member, |it| &it.name).to_owned() }
+    let named = member
+        .parse::<MemberId>()
+        .ok()
+        .and_then(|id| members.get(&id));
+    Lender {
+        member: member.to_owned(),
+        name: named.map_or(member, |it| &it.name).to_owned(),
+    }
 }

@@ -89,7 +89,9 @@ impl InstanceState {
 
     /// The marks of this instance's commits that the sweeper has yet to look for, with their members.
     pub(crate) fn unverified_marks(&self) -> MutexGuard<'_, Vec<(String, Mark)>> {
-        self.unverified_marks.lock().unwrap_or_else(PoisonError::into_inner)
+        self.unverified_marks
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn note_loss(&self) {
@@ -99,7 +101,10 @@ impl InstanceState {
 
     pub(crate) fn note_database(&self, error: Option<&StoreError>) {
         let problem = error.map(ToString::to_string);
-        match (self.problem.send_replace(problem.clone()) == problem, problem) {
+        match (
+            self.problem.send_replace(problem.clone()) == problem,
+            problem,
+        ) {
             (true, _) => {}
             (false, Some(error)) => tracing::error!(error, "cannot use the database"),
             (false, None) => tracing::info!("the database works again"),
@@ -114,7 +119,11 @@ impl Roster for InstanceState {
 
     /// A feed that has ended may connect, so that its calls are refused with the reason.
     fn key(&self, feed: FeedId) -> Option<PublicKey> {
-        self.consortium.borrow().charters.feed(feed).map(|it| it.key)
+        self.consortium
+            .borrow()
+            .charters
+            .feed(feed)
+            .map(|it| it.key)
     }
 }
 
@@ -147,7 +156,12 @@ impl Counter {
         address: &str,
     ) -> anyhow::Result<Self> {
         let consortium = watch::Sender::new(Arc::new(options.stored().await?));
-        let Options { signer, clock, charter, .. } = options.clone();
+        let Options {
+            signer,
+            clock,
+            charter,
+            ..
+        } = options.clone();
         let (problem, meters) = (watch::Sender::new(None), Meters::new());
         let shared = Arc::new(InstanceState {
             options,
@@ -159,8 +173,9 @@ impl Counter {
         });
         let sweeper = Worker::new(&shared);
         loop {
-            if let Some((offered, _)) =
-                sweeper.attempt(|_, _| (), |rows| offer(&charter, rows)).await?
+            if let Some((offered, _)) = sweeper
+                .attempt(|_, _| (), |rows| offer(&charter, rows))
+                .await?
             {
                 break offered?;
             }
@@ -174,11 +189,17 @@ impl Counter {
             clock: clock.clone(),
         };
         let credentials = Arc::new(Credentials::new(keys.fresh()?));
-        let transport =
-            Transport { network, credentials: credentials.clone(), roster: shared.clone(), clock };
+        let transport = Transport {
+            network,
+            credentials: credentials.clone(),
+            roster: shared.clone(),
+            clock,
+        };
         let ((trigger, shutdown), (refused, refusals)) =
             (Shutdown::channel(), mpsc::channel(MAX_WAITING_REFUSALS));
-        let listening = transport.listen(address, Refusals::new(refused), shutdown.begun()).await;
+        let listening = transport
+            .listen(address, Refusals::new(refused), shutdown.begun())
+            .await;
         let (addresses, incoming) =
             listening.with_context(|| format!("cannot listen at {address}"))?;
 
@@ -191,8 +212,12 @@ impl Counter {
         tasks.spawn(sweeper.sweep_forever());
         tasks.spawn(keys.keep_valid(credentials, shutdown.clone()));
         tasks.spawn(shared.clone().log_refusals(refusals));
-        let service =
-            CounterServer::new(Service { shared: shared.clone(), proofs, checks, others });
+        let service = CounterServer::new(Service {
+            shared: shared.clone(),
+            proofs,
+            checks,
+            others,
+        });
         let serving = with_limits(Server::builder())
             .max_concurrent_streams(API_MAX_STREAMS)
             .initial_connection_window_size(API_CONNECTION_WINDOW)
@@ -205,7 +230,13 @@ impl Counter {
                 shutdown.begun(),
             );
         server.spawn(async move { _ = serving.await });
-        Ok(Self { addresses, shared, shutdown: trigger, server, tasks })
+        Ok(Self {
+            addresses,
+            shared,
+            shutdown: trigger,
+            server,
+            tasks,
+        })
     }
 
     /// Starts examining the database, and serves metrics and probes if they are configured.
@@ -259,7 +290,9 @@ struct Service {
 #[tonic::async_trait]
 impl counter_server::Counter for Service {
     async fn call(&self, request: Request<CallRequest>) -> Result<Response<CallResponse>, Status> {
-        self.answer_metered(caller(&request)?, request.into_inner()).await.map(Response::new)
+        self.answer_metered(caller(&request)?, request.into_inner())
+            .await
+            .map(Response::new)
     }
 
     async fn check_batch(
@@ -283,7 +316,9 @@ impl counter_server::Counter for Service {
 
 fn caller<T>(request: &Request<T>) -> Result<FeedId, Status> {
     let peer = request.extensions().get::<PeerIdentity>();
-    Ok(peer.ok_or_else(|| Status::unauthenticated("the connection has no member"))?.feed())
+    Ok(peer
+        .ok_or_else(|| Status::unauthenticated("the connection has no member"))?
+        .feed())
 }
 
 impl Service {
@@ -292,15 +327,26 @@ impl Service {
         feed: FeedId,
         request: CallRequest,
     ) -> Result<CallResponse, Status> {
-        let call = self.shared.meters.begin(feed.member, request.operation.as_ref());
+        let call = self
+            .shared
+            .meters
+            .begin(feed.member, request.operation.as_ref());
         let answer = self.answer(feed, request).await;
         call.end(&answer);
         answer
     }
 
     async fn answer(&self, feed: FeedId, request: CallRequest) -> Result<CallResponse, Status> {
-        let (CallRequest { key_check, charter, charters, operation, keeps_copies }, options) =
-            (request, &self.shared.options);
+        let (
+            CallRequest {
+                key_check,
+                charter,
+                charters,
+                operation,
+                keeps_copies,
+            },
+            options,
+        ) = (request, &self.shared.options);
         if key_check != options.key_check.0 {
             return Err(refusal(
                 ErrorReason::CounterWrongKey,
@@ -312,7 +358,13 @@ impl Service {
         let (member, limits) = (feed.member.as_str(), &options.limits);
         validate::operation(&operation, member)?;
         // Nodes judge an instance by this call, which only reads.
-        let is_poll = matches!(operation, Operation::List(List { of: Some(Of::Disputed(_)), .. }));
+        let is_poll = matches!(
+            operation,
+            Operation::List(List {
+                of: Some(Of::Disputed(_)),
+                ..
+            })
+        );
         if is_poll && self.shared.commits_fail.load(Relaxed) {
             return Err(refusal(
                 ErrorReason::CounterUnavailable,
@@ -326,29 +378,50 @@ impl Service {
             self.proofs.reject_copies(member, &mut operation)
         };
         if rejected > 0 {
-            self.shared.meters.count_rejected(feed.member, rejected.into());
+            self.shared
+                .meters
+                .count_rejected(feed.member, rejected.into());
             tracing::warn!(member, rejected, "skipped copies with a wrong proof");
         }
-        let call =
-            Call::new(feed, limits, options.key_check, (charter, charters as usize), operation);
+        let call = Call::new(
+            feed,
+            limits,
+            options.key_check,
+            (charter, charters as usize),
+            operation,
+        );
         let is_check = call.operation.is_check();
         let mut response =
             Self::run(if is_check { &self.checks } else { &self.others }, call).await?;
         if keeps_copies {
             self.proofs.prove(member, &mut response);
-            Ok(CallResponse { rejected, ..response })
+            Ok(CallResponse {
+                rejected,
+                ..response
+            })
         } else if is_check && response.answer.as_ref().is_some_and(|it| it.is_recovering) {
             // A node of 0.3.0 would pass these counts on as complete.
-            Err(refusal(ErrorReason::CounterUnavailable, "the counter is recovering lost entries"))
+            Err(refusal(
+                ErrorReason::CounterUnavailable,
+                "the counter is recovering lost entries",
+            ))
         } else {
-            Ok(CallResponse { copies: None, mark: None, ..response })
+            Ok(CallResponse {
+                copies: None,
+                mark: None,
+                ..response
+            })
         }
     }
 
     async fn run(queue: &mpsc::Sender<Queued>, call: Call) -> Result<CallResponse, Status> {
         let (caller, answer) = oneshot::channel();
-        let unavailable =
-            || refusal(ErrorReason::CounterUnavailable, "the counter is overloaded or stopping");
+        let unavailable = || {
+            refusal(
+                ErrorReason::CounterUnavailable,
+                "the counter is overloaded or stopping",
+            )
+        };
         queue.try_send((call, caller)).map_err(|_| unavailable())?;
         answer.await.map_err(|_| unavailable())?
     }

@@ -41,7 +41,11 @@ impl Worker {
     async fn sweep(&self) -> Result<usize, StoreError> {
         self.verify_own_marks().await?;
         let want = |rows: &Transaction, query: &mut Query| {
-            query.due = if rows.subjects().is_empty() { MAX_SWEPT } else { 0 };
+            query.due = if rows.subjects().is_empty() {
+                MAX_SWEPT
+            } else {
+                0
+            };
             rows.want_expired_tombstones(query);
         };
         let expire = |rows: &mut Transaction| {
@@ -55,11 +59,19 @@ impl Worker {
         let Some(((count, now, consortium), _)) = self.attempt(want, expire).await? else {
             return Ok(0);
         };
-        self.store.trim_log(now - self.shared.options.limits.log_retention.micros()).await?;
+        self.store
+            .trim_log(now - self.shared.options.limits.log_retention.micros())
+            .await?;
         if consortium.keeps_history() {
-            let members: Vec<_> =
-                consortium.charters.member_ids().iter().map(ToString::to_string).collect();
-            self.store.trim_changes(&members, now - CHANGES_KEPT).await?;
+            let members: Vec<_> = consortium
+                .charters
+                .member_ids()
+                .iter()
+                .map(ToString::to_string)
+                .collect();
+            self.store
+                .trim_changes(&members, now - CHANGES_KEPT)
+                .await?;
         }
         Ok(count)
     }
@@ -75,7 +87,14 @@ impl Worker {
         let mut queries = BTreeMap::new();
         for (member, marks) in by_member {
             let numbers = marks.iter().map(|it| it.number).collect();
-            queries.insert(HistoryQuery { member, numbers, after: None }, marks);
+            queries.insert(
+                HistoryQuery {
+                    member,
+                    numbers,
+                    after: None,
+                },
+                marks,
+            );
         }
         let window = self.shared.options.limits.recovery_window;
         let want = |rows: &Transaction, query: &mut Query| {
@@ -92,19 +111,26 @@ impl Worker {
         };
         while self.attempt(want, verify).await?.is_none() {}
         // The last one stays, to show a restore while the instance is idle.
-        self.shared.unverified_marks().drain(..count.saturating_sub(1));
+        self.shared
+            .unverified_marks()
+            .drain(..count.saturating_sub(1));
         Ok(())
     }
 
     /// Tables without settings are left alone, because a restore may be filling them.
     async fn create_tables(&self) -> Result<(), StoreError> {
-        let (options, known) = (&self.shared.options, self.shared.consortium.borrow().clone());
+        let (options, known) = (
+            &self.shared.options,
+            self.shared.consortium.borrow().clone(),
+        );
         if !known.keeps_history() || self.store.has_tables().await? {
             return Err(StoreError::NotInitialised);
         }
         let now = self.store.stamps().next(options.clock.now().micros());
         let recovery = recovery::begin(&known.charters, now, options.limits.recovery_window);
-        options.create_tables(&known.file, known.created_at, Some(&recovery)).await?;
+        options
+            .create_tables(&known.file, known.created_at, Some(&recovery))
+            .await?;
         self.shared.note_loss();
         Ok(())
     }

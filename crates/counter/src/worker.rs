@@ -24,7 +24,10 @@ pub(crate) struct Worker {
 
 impl Worker {
     pub(crate) fn new(shared: &Arc<InstanceState>) -> Self {
-        Self { shared: shared.clone(), store: shared.options.store.reconnected() }
+        Self {
+            shared: shared.clone(),
+            store: shared.options.store.reconnected(),
+        }
     }
 
     /// Whatever has queued up during one commit goes into the next, up to `most` calls.
@@ -41,7 +44,10 @@ impl Worker {
                 };
                 match self
                     .attempt(want, |rows| {
-                        batch.iter().map(|(call, _)| call.run(rows)).collect::<Vec<_>>()
+                        batch
+                            .iter()
+                            .map(|(call, _)| call.run(rows))
+                            .collect::<Vec<_>>()
                     })
                     .await
                 {
@@ -69,12 +75,20 @@ impl Worker {
         want: impl Fn(&Transaction, &mut Query),
         run: impl FnOnce(&mut Transaction) -> T,
     ) -> Result<Option<(T, Marks)>, StoreError> {
-        let InstanceState { options, consortium, .. } = &*self.shared;
+        let InstanceState {
+            options,
+            consortium,
+            ..
+        } = &*self.shared;
         let mut rows = Transaction::new(consortium.borrow().clone());
         rows.stamps = self.store.stamps().clone();
         for round in 0.. {
             let now = options.clock.stepped().map(|_| options.clock.now());
-            let mut query = Query { revision: rows.consortium.revision, now, ..Query::default() };
+            let mut query = Query {
+                revision: rows.consortium.revision,
+                now,
+                ..Query::default()
+            };
             want(&rows, &mut query);
             rows.skip_loaded(&mut query);
             if round > 0
@@ -106,8 +120,12 @@ impl Worker {
         let is_loss = after.detected_at != before.detected_at;
         let has_recovered = after.awaited.is_empty() && !before.awaited.is_empty();
         let restored = std::mem::take(&mut rows.restored);
-        let Some(commit) = rows.finish(random_token) else { return Ok(Some(Marks::new())) };
-        let Some(marks) = self.store.commit(commit).await? else { return Ok(None) };
+        let Some(commit) = rows.finish(random_token) else {
+            return Ok(Some(Marks::new()));
+        };
+        let Some(marks) = self.store.commit(commit).await? else {
+            return Ok(None);
+        };
         if is_loss {
             self.shared.note_loss();
         } else if has_recovered {
@@ -119,8 +137,11 @@ impl Worker {
         // One member's mark stands for the whole commit.
         let mut unverified = self.shared.unverified_marks();
         if unverified.len() < MAX_MARKS {
-            unverified
-                .extend(marks.first_key_value().map(|(member, it)| (member.clone(), it.clone())));
+            unverified.extend(
+                marks
+                    .first_key_value()
+                    .map(|(member, it)| (member.clone(), it.clone())),
+            );
         }
         Ok(Some(marks))
     }

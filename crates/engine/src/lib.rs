@@ -1,6 +1,10 @@
 //! One replica of the consortium as a pure state machine, which applies [`interlock_rules`].
 //! No clock, no I/O, no floating point, no unordered iteration.
-#![deny(clippy::float_arithmetic, clippy::disallowed_methods, clippy::disallowed_types)]
+#![deny(
+    clippy::float_arithmetic,
+    clippy::disallowed_methods,
+    clippy::disallowed_types
+)]
 
 pub use interlock_rules::{breaker, charter, evidence, finality, limits, policy, timeline};
 pub use interlock_text as text;

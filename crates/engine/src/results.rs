@@ -116,18 +116,27 @@ impl LenderResults {
         from: &[u8],
     ) -> Result<Option<Vec<u8>>, LedgerError> {
         let page = CheckPage::read(ledger, from)?;
-        for check in page.tags.into_values().flat_map(|it| CheckRow::current(it, self.now)) {
+        for check in page
+            .tags
+            .into_values()
+            .flat_map(|it| CheckRow::current(it, self.now))
+        {
             if !check.is_drawdown() {
                 self.applications.add(check);
             }
         }
-        Ok(page.next.or_else(|| self.count_applications().then(Vec::new)))
+        Ok(page
+            .next
+            .or_else(|| self.count_applications().then(Vec::new)))
     }
 
     /// Starts the period after the last loan whose early states are gone, because of such old grants only the
     /// loans that ended early have outcomes. If it returns true, add the loans again, and only then the checks.
     pub fn exclude_truncated(&mut self) -> bool {
-        let Some(start) = self.last_truncated.take().and_then(|at| Time::from_micros(at + 1))
+        let Some(start) = self
+            .last_truncated
+            .take()
+            .and_then(|at| Time::from_micros(at + 1))
         else {
             return false;
         };
@@ -182,7 +191,10 @@ impl LenderResults {
             LoanCheckRow::of_loan(ledger, key, loan)?.filter(|it| it.fits(loan)),
             LoanCheckRow::of_best_check(ledger, key, loan, self.now)?,
         ];
-        let matched = candidates.into_iter().flatten().min_by_key(LoanCheckRow::rank);
+        let matched = candidates
+            .into_iter()
+            .flatten()
+            .min_by_key(LoanCheckRow::rank);
         let (outcome, balance) = judge(self.criteria, loan, granted_at, self.now);
         if outcome == LoanOutcome::Unknown && is_truncated(self.criteria, loan, granted_at) {
             self.last_truncated = self.last_truncated.max(Some(granted_at));
@@ -207,7 +219,10 @@ fn judge(
     granted_at: i64,
     now: Time,
 ) -> (LoanOutcome, Option<u64>) {
-    let (end, balance) = (granted_at + days(criteria.window_days.into()), loan.shown().balance);
+    let (end, balance) = (
+        granted_at + days(criteria.window_days.into()),
+        loan.shown().balance,
+    );
     if now.micros() < end {
         return (LoanOutcome::Immature, balance);
     }
@@ -220,8 +235,9 @@ fn judge(
         .history
         .iter()
         .filter(|it| !it.state.is_caught_up() && it.state.status() != LoanStatus::ReportedInError);
-    let bad =
-        unpaid.flat_map(|it| it.run_from(granted_at)).find(|it| is_bad(criteria, &it.state, end));
+    let bad = unpaid
+        .flat_map(|it| it.run_from(granted_at))
+        .find(|it| is_bad(criteria, &it.state, end));
     match bad {
         Some(first) => (LoanOutcome::Bad, first.state.balance),
         None if is_observed(criteria, loan, granted_at, end) => (LoanOutcome::Good, balance),
@@ -248,8 +264,11 @@ fn is_observed(criteria: BadLoanCriteria, loan: &LoanRow, granted_at: i64, end: 
     if next.is_some_and(|it| is_on_books(&it) && it.as_of <= end + MAX_REPORT_DELAY.micros()) {
         return true;
     }
-    let last =
-        loan.states_from(granted_at).map(|it| it.state).take_while(|it| it.as_of < end).last();
+    let last = loan
+        .states_from(granted_at)
+        .map(|it| it.state)
+        .take_while(|it| it.as_of < end)
+        .last();
     last.is_some_and(|it| {
         it.status() == LoanStatus::Settled
             || (is_on_books(&it) && end < turns_bad_at(criteria, &it))

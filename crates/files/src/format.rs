@@ -17,7 +17,10 @@ pub struct TextFormat {
 
 impl TextFormat {
     /// A TOML document.
-    pub const TOML: Self = Self { name: "TOML", may_start: may_start_toml };
+    pub const TOML: Self = Self {
+        name: "TOML",
+        may_start: may_start_toml,
+    };
 
     /// TOML, JSON, an encrypted key, PEM or a secret on one line.
     pub const DOCUMENT_OR_KEY: Self = Self {
@@ -38,12 +41,17 @@ impl TextFormat {
     pub fn check(self, start: &str) -> io::Result<()> {
         let mut text = start.trim_start_matches('\u{feff}').trim_start();
         while text.starts_with('#') {
-            text = text.split_once('\n').map_or("", |(_, rest)| rest.trim_start());
+            text = text
+                .split_once('\n')
+                .map_or("", |(_, rest)| rest.trim_start());
         }
         if text.len() < MIN_JUDGED_BYTES || (self.may_start)(text) {
             return Ok(());
         }
-        let message = format!("expected {}, got a large file that starts differently", self.name);
+        let message = format!(
+            "expected {}, got a large file that starts differently",
+            self.name
+        );
         Err(io::Error::new(ErrorKind::InvalidData, message))
     }
 }
@@ -93,7 +101,9 @@ mod tests {
     use super::*;
 
     fn accepts(format: TextFormat, start: &str) -> bool {
-        format.check(&[start, &" ".repeat(MIN_JUDGED_BYTES)].concat()).is_ok()
+        format
+            .check(&[start, &" ".repeat(MIN_JUDGED_BYTES)].concat())
+            .is_ok()
     }
 
     #[test]
@@ -112,12 +122,22 @@ mod tests {
 
     #[test]
     fn tables_dumps_and_logs_are_refused() {
-        for text in ["a,b\n1,2", "\"a\",\"b\"\n1,2", "# a\n-- dump\nSET a = 1;", "PK\u{3}\u{4}\0"] {
+        for text in [
+            "a,b\n1,2",
+            "\"a\",\"b\"\n1,2",
+            "# a\n-- dump\nSET a = 1;",
+            "PK\u{3}\u{4}\0",
+        ] {
             assert!(!accepts(TextFormat::TOML, text), "{text}");
             assert!(!accepts(TextFormat::DOCUMENT_OR_KEY, text), "{text}");
         }
         assert!(!accepts(TextFormat::TOML, "[2026-01-05] started\n"));
-        for text in ["{\n\"a\": 1", "\n5ec2e7\n", "interlock key\na = 1", "Root:\n-----BEGIN X"] {
+        for text in [
+            "{\n\"a\": 1",
+            "\n5ec2e7\n",
+            "interlock key\na = 1",
+            "Root:\n-----BEGIN X",
+        ] {
             assert!(!accepts(TextFormat::TOML, text), "{text}");
             assert!(accepts(TextFormat::DOCUMENT_OR_KEY, text), "{text}");
         }

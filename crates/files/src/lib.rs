@@ -26,7 +26,11 @@ pub fn replace(
     write: impl FnOnce(&mut File) -> io::Result<()>,
 ) -> io::Result<File> {
     replace_with(path, |draft| {
-        let mut file = File::options().write(true).create_new(true).mode(mode).open(draft)?;
+        let mut file = File::options()
+            .write(true)
+            .create_new(true)
+            .mode(mode)
+            .open(draft)?;
         write(&mut file).map(|()| file)
     })
 }
@@ -68,7 +72,9 @@ pub fn sync_parent(path: &Path) -> io::Result<()> {
 
 /// The directory that a file is in.
 pub fn directory_of(path: &Path) -> &Path {
-    path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
+    path.parent()
+        .filter(|parent| !parent.as_os_str().is_empty())
+        .unwrap_or(Path::new("."))
 }
 
 #[cfg(test)]
@@ -83,7 +89,10 @@ mod tests {
         let directory = tempfile::tempdir()?;
         let path = directory.path().join("state");
         fs::write(&path, "old")?;
-        let fail = |file: &mut File| file.write_all(b"partial").and(Err(io::Error::other("full")));
+        let fail = |file: &mut File| {
+            file.write_all(b"partial")
+                .and(Err(io::Error::other("full")))
+        };
         assert!(replace(&path, 0o644, fail).is_err());
         assert_eq!(fs::read_to_string(&path)?, "old");
 

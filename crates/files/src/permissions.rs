@@ -60,7 +60,8 @@ mod tests {
             ([0o644, 0o602, 0o661], [Some(false), Some(false)]),
         ] {
             for mode in modes {
-                file.as_file().set_permissions(std::fs::Permissions::from_mode(mode))?;
+                file.as_file()
+                    .set_permissions(std::fs::Permissions::from_mode(mode))?;
                 let got = [SecretAccess::Owner, SecretAccess::Group].map(|access| {
                     let refusal = access.check(file.path()).err();
                     refusal.map(|it| it.to_string().contains("allow_group_secrets"))

@@ -37,7 +37,9 @@ pub fn read_to_string(path: &Path) -> io::Result<String> {
 /// # Errors
 /// As [`read_checked`], and if it is not UTF-8.
 pub fn read_as(path: &Path, format: TextFormat) -> io::Result<String> {
-    into_text(read_file(path, u64::MAX, |start| format.check(&String::from_utf8_lossy(start)))?)
+    into_text(read_file(path, u64::MAX, |start| {
+        format.check(&String::from_utf8_lossy(start))
+    })?)
 }
 
 /// Reads a text of at most `limit` bytes.
@@ -88,7 +90,11 @@ fn into_text(bytes: Vec<u8>) -> io::Result<String> {
 
 fn read_stream(mut stream: impl Read, expected: u64, limit: u64) -> io::Result<Vec<u8>> {
     let (mut chunks, mut total) = (Vec::new(), 0);
-    let mut wanted = if expected == 0 { CHUNK_BYTES } else { expected + 1 };
+    let mut wanted = if expected == 0 {
+        CHUNK_BYTES
+    } else {
+        expected + 1
+    };
     while expected.max(total) <= limit {
         let mut chunk = buffer(wanted)?;
         let count = stream.by_ref().take(wanted).read_to_end(&mut chunk)? as u64;
@@ -99,7 +105,10 @@ fn read_stream(mut stream: impl Read, expected: u64, limit: u64) -> io::Result<V
         }
         wanted = CHUNK_BYTES;
     }
-    Err(io::Error::new(ErrorKind::FileTooLarge, format!("expected at most {limit} bytes")))
+    Err(io::Error::new(
+        ErrorKind::FileTooLarge,
+        format!("expected at most {limit} bytes"),
+    ))
 }
 
 fn join(mut chunks: Vec<Vec<u8>>, total: u64) -> io::Result<Vec<u8>> {
@@ -128,7 +137,10 @@ mod tests {
         let file = tempfile::NamedTempFile::new()?;
         let mut bytes = b"Issuer: a root\n".repeat(100_000);
         std::fs::write(&file, &bytes)?;
-        assert_eq!(read(file.path()).err().map(|it| it.kind()), Some(ErrorKind::InvalidData));
+        assert_eq!(
+            read(file.path()).err().map(|it| it.kind()),
+            Some(ErrorKind::InvalidData)
+        );
         bytes.extend(b"-----BEGIN CERTIFICATE-----\n");
         std::fs::write(&file, &bytes)?;
         assert_eq!(read(file.path())?.len(), bytes.len());

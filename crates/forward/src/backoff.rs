@@ -14,7 +14,10 @@ pub(crate) struct Backoff {
 
 impl Backoff {
     pub(crate) const fn up_to(max: Duration) -> Self {
-        Self { next: FIRST_BACKOFF, max }
+        Self {
+            next: FIRST_BACKOFF,
+            max,
+        }
     }
 
     /// The wait after one more failure.

@@ -78,8 +78,13 @@ impl Config {
     }
 
     fn parse(text: &str, directory: Directory<'_>) -> Result<(Self, Target)> {
-        let Document { source, node, kafka, webhook, metrics } =
-            toml::from_str(text).map_err(|error| without_excerpt(&error, text))?;
+        let Document {
+            source,
+            node,
+            kafka,
+            webhook,
+            metrics,
+        } = toml::from_str(text).map_err(|error| without_excerpt(&error, text))?;
         let is_uri_byte = |it: u8| it.is_ascii_alphanumeric() || b"-._~:/".contains(&it);
         ensure!(
             !source.is_empty() && source.bytes().all(is_uri_byte),
@@ -90,8 +95,14 @@ impl Config {
             (None, Some(webhook)) => Target::Webhook(webhook.validate(&source, directory)?),
             _ => bail!("expected either [kafka] or [webhook]: run one forwarder per destination"),
         };
-        let resync_interval = node.resync_interval.as_deref().unwrap_or(DEFAULT_RESYNC_INTERVAL);
-        let forget = node.forget_unknown_after.as_deref().unwrap_or(DEFAULT_FORGET_UNKNOWN_AFTER);
+        let resync_interval = node
+            .resync_interval
+            .as_deref()
+            .unwrap_or(DEFAULT_RESYNC_INTERVAL);
+        let forget = node
+            .forget_unknown_after
+            .as_deref()
+            .unwrap_or(DEFAULT_FORGET_UNKNOWN_AFTER);
         let config = Self {
             source,
             client: node.client(directory)?,
@@ -99,7 +110,10 @@ impl Config {
             forget_unknown_after: duration(forget).context("node.forget_unknown_after")?,
             metrics: metrics.map(|section| section.listen),
         };
-        ensure!(!config.resync_interval.is_zero(), "node.resync_interval: expected more than 0s");
+        ensure!(
+            !config.resync_interval.is_zero(),
+            "node.resync_interval: expected more than 0s"
+        );
         Ok((config, target))
     }
 }
@@ -111,7 +125,10 @@ impl NodeSection {
         let ca_pem = self.ca_file.as_ref().map(|file| directory.read(file));
         let options = Options {
             token: token.transpose().context("node.token_file")?,
-            ca_pem: ca_pem.transpose().context("node.ca_file")?.map(String::into_bytes),
+            ca_pem: ca_pem
+                .transpose()
+                .context("node.ca_file")?
+                .map(String::into_bytes),
             ..Options::default()
         };
         Client::connect_lazy(&address, options).context("[node]")
@@ -131,7 +148,9 @@ impl Directory<'_> {
     /// Reads a file that other users must not be able to access, without its final line break.
     pub(crate) fn secret(self, path: &Path) -> Result<String> {
         let file = self.resolve(path);
-        SecretAccess::Group.check(&file).with_context(|| cannot_read(&file))?;
+        SecretAccess::Group
+            .check(&file)
+            .with_context(|| cannot_read(&file))?;
         let text = self.read(path)?;
         ensure!(!text.trim().is_empty(), "{} is empty", file.display());
         Ok(text.trim_end_matches(['\r', '\n']).to_owned())
@@ -144,7 +163,11 @@ fn cannot_read(path: &Path) -> impl fmt::Display + use<> {
 
 /// The parser's own message quotes the line, which may hold a misplaced secret.
 fn without_excerpt(error: &toml::de::Error, text: &str) -> anyhow::Error {
-    match error.span().filter(|span| span.end > 0).and_then(|span| text.get(..span.start)) {
+    match error
+        .span()
+        .filter(|span| span.end > 0)
+        .and_then(|span| text.get(..span.start))
+    {
         Some(before) => anyhow!("line {}: {}", before.split('\n').count(), error.message()),
         None => anyhow!("{}", error.message()),
     }

@@ -49,11 +49,20 @@ struct Envelope<'a> {
 
 impl Change {
     pub(crate) const fn new(reference: String, group: String, measure: Measure) -> Self {
-        Self { reference, group, measure, removed: false, ended_because: None }
+        Self {
+            reference,
+            group,
+            measure,
+            removed: false,
+            ended_because: None,
+        }
     }
 
     pub(crate) fn removal(reference: String) -> Self {
-        Self { removed: true, ..Self::new(reference, String::new(), Measure::None) }
+        Self {
+            removed: true,
+            ..Self::new(reference, String::new(), Measure::None)
+        }
     }
 
     /// Reads the body of a measure event, with its sequence number.
@@ -78,7 +87,9 @@ impl TryFrom<v1::CustomerDecision> for Change {
             return Ok(Self::removal(customer.reference));
         }
         // Reading a newer node's measure as NONE would lift it.
-        let measure = u32::try_from(customer.apply).ok().and_then(Measure::from_number);
+        let measure = u32::try_from(customer.apply)
+            .ok()
+            .and_then(Measure::from_number);
         let unknown = || format!("unknown measure {}: upgrade the forwarder", customer.apply);
         let measure = measure.ok_or_else(|| Error::InvalidResponse(unknown()))?;
         Ok(Self::new(customer.reference, customer.group, measure))
@@ -98,7 +109,10 @@ impl Event {
     fn encode(source: &str, r#type: &str, sequence: u64, data: Option<&Change>) -> Self {
         // Forwarders with the same source can pick the same number for different events.
         let content = serde_json::to_vec(&(sequence, data)).expect("the data is valid JSON");
-        let id = format!("evt_{}", URL_SAFE_NO_PAD.encode(&Sha256::digest(content)[..18]));
+        let id = format!(
+            "evt_{}",
+            URL_SAFE_NO_PAD.encode(&Sha256::digest(content)[..18])
+        );
         let envelope = Envelope {
             specversion: "1.0",
             id: &id,
@@ -111,7 +125,9 @@ impl Event {
             datacontenttype: data.map(|_| "application/json"),
             data,
         };
-        let body = serde_json::to_vec(&envelope).expect("the envelope is valid JSON").into();
+        let body = serde_json::to_vec(&envelope)
+            .expect("the envelope is valid JSON")
+            .into();
         Self { id, body }
     }
 }

@@ -38,7 +38,11 @@ fn main() -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("interlock-forward: {error:#}");
-            ExitCode::from(if error.is::<config::Misconfigured>() { 3 } else { 1 })
+            ExitCode::from(if error.is::<config::Misconfigured>() {
+                3
+            } else {
+                1
+            })
         }
     }
 }

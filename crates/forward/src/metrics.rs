@@ -44,9 +44,13 @@ pub(crate) struct Metrics {
 impl Metrics {
     /// Clears the gauges that describe an open destination.
     pub(crate) fn deactivate(&self) {
-        for gauge in
-            [&self.active, &self.node_connected, &self.node_ready, &self.pending, &self.held]
-        {
+        for gauge in [
+            &self.active,
+            &self.node_connected,
+            &self.node_ready,
+            &self.pending,
+            &self.held,
+        ] {
             gauge.set(0);
         }
     }
@@ -54,19 +58,55 @@ impl Metrics {
     fn registry(&self) -> Registry {
         let mut registry = Registry::with_prefix("interlock_forward");
         for (name, help, counter) in [
-            ("delivered", "Events that the destination acknowledged", &self.delivered),
-            ("failures", "Failed attempts to open or write to the destination", &self.failures),
-            ("resyncs", "Comparisons of the destination with a snapshot", &self.resyncs),
+            (
+                "delivered",
+                "Events that the destination acknowledged",
+                &self.delivered,
+            ),
+            (
+                "failures",
+                "Failed attempts to open or write to the destination",
+                &self.failures,
+            ),
+            (
+                "resyncs",
+                "Comparisons of the destination with a snapshot",
+                &self.resyncs,
+            ),
         ] {
             registry.register(name, help, counter.clone());
         }
         for (name, help, gauge) in [
-            ("active", "1 if the destination is open, 0 on a standby", &self.active),
-            ("node_connected", "1 while the node's stream is open", &self.node_connected),
-            ("node_ready", "1 if the node is connected and not degraded", &self.node_ready),
-            ("pending_events", "Events that await acknowledgement", &self.pending),
-            ("held_customers", "Customers whose measure is not eased yet", &self.held),
-            ("outdated_customers", "Customers who predate the current pepper", &self.outdated),
+            (
+                "active",
+                "1 if the destination is open, 0 on a standby",
+                &self.active,
+            ),
+            (
+                "node_connected",
+                "1 while the node's stream is open",
+                &self.node_connected,
+            ),
+            (
+                "node_ready",
+                "1 if the node is connected and not degraded",
+                &self.node_ready,
+            ),
+            (
+                "pending_events",
+                "Events that await acknowledgement",
+                &self.pending,
+            ),
+            (
+                "held_customers",
+                "Customers whose measure is not eased yet",
+                &self.held,
+            ),
+            (
+                "outdated_customers",
+                "Customers who predate the current pepper",
+                &self.outdated,
+            ),
             (
                 "checkpoint_timestamp_seconds",
                 "Everything read from the node until then has been delivered",
@@ -108,14 +148,17 @@ async fn answer(stream: TcpStream, registry: &Registry) {
             let mut text = String::new();
             encode(&mut text, registry).expect("writing to a string cannot fail");
             *response.body_mut() = text.into();
-            response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(OPEN_METRICS));
+            response
+                .headers_mut()
+                .insert(CONTENT_TYPE, HeaderValue::from_static(OPEN_METRICS));
         } else {
             *response.status_mut() = StatusCode::NOT_FOUND;
         }
         std::future::ready(Ok::<_, Infallible>(response))
     });
-    let connection =
-        http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
+    let connection = http1::Builder::new()
+        .keep_alive(false)
+        .serve_connection(TokioIo::new(stream), service);
     // A scraper that fails reports that itself.
     let _ = timeout(SCRAPE_TIMEOUT, connection).await;
 }
@@ -129,7 +172,10 @@ mod tests {
         let reference = include_str!("../../../docs/reference/forward.md");
         let mut text = String::new();
         encode(&mut text, &Metrics::default().registry()).expect("it encodes");
-        for line in text.lines().filter_map(|line| line.strip_prefix("interlock_forward_")) {
+        for line in text
+            .lines()
+            .filter_map(|line| line.strip_prefix("interlock_forward_"))
+        {
             let (name, _) = line.split_once(' ').expect("a name and a value");
             assert!(reference.contains(&format!("`{name}`")), "{name}");
         }

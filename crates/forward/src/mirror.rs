@@ -74,7 +74,8 @@ impl Mirror {
         if !is_repeat && self.must_withhold(&change, trust) {
             self.hold(&change.reference);
             let change = self.with_withheld_cause(change);
-            self.withheld_events.insert(change.reference.clone(), change);
+            self.withheld_events
+                .insert(change.reference.clone(), change);
             return None;
         }
         let change = self.record(change);
@@ -88,12 +89,18 @@ impl Mirror {
         trust: Trust,
     ) -> Vec<Change> {
         self.held.clear();
-        self.entries.retain(|_, entry| entry.status != Status::Removed);
+        self.entries
+            .retain(|_, entry| entry.status != Status::Removed);
         let references = self.entries.keys().chain(self.withheld_events.keys());
-        let unknown: BTreeSet<String> =
-            references.filter(|reference| !customers.contains_key(*reference)).cloned().collect();
+        let unknown: BTreeSet<String> = references
+            .filter(|reference| !customers.contains_key(*reference))
+            .cloned()
+            .collect();
         let mut changes = Vec::new();
-        for change in customers.into_values().chain(unknown.into_iter().map(Change::removal)) {
+        for change in customers
+            .into_values()
+            .chain(unknown.into_iter().map(Change::removal))
+        {
             let entry = self.entries.get(&change.reference);
             let event = self.withheld_events.get(&change.reference);
             if event.is_none() && entry.is_some_and(|entry| entry.matches(&change)) {
@@ -118,7 +125,9 @@ impl Mirror {
     fn must_withhold(&self, change: &Change, trust: Trust) -> bool {
         // NONE is never urgent, and would lift a measure that an old copy of the state lacks.
         let may_ease = change.measure == Measure::None
-            || self.known_measure(&change.reference).is_none_or(|known| change.measure < known);
+            || self
+                .known_measure(&change.reference)
+                .is_none_or(|known| change.measure < known);
         may_ease && trust == Trust::Degraded
     }
 
@@ -138,24 +147,38 @@ impl Mirror {
     /// Adds why the previous measure ended, if a withheld event with the same result said so.
     fn with_withheld_cause(&self, change: Change) -> Change {
         let event = self.withheld_events.get(&change.reference);
-        let cause = event.filter(|it| it.measure == change.measure).and_then(|it| it.ended_because);
-        Change { ended_because: cause.or(change.ended_because), ..change }
+        let cause = event
+            .filter(|it| it.measure == change.measure)
+            .and_then(|it| it.ended_because);
+        Change {
+            ended_because: cause.or(change.ended_because),
+            ..change
+        }
     }
 
     /// Records that the destination gets this change, and returns what to send.
     fn record(&mut self, change: Change) -> Change {
         let change = self.with_withheld_cause(change);
-        let status = if change.removed { Status::Removed } else { Status::Sent };
+        let status = if change.removed {
+            Status::Removed
+        } else {
+            Status::Sent
+        };
         self.held.remove(&change.reference);
         self.withheld_events.remove(&change.reference);
-        self.entries.insert(change.reference.clone(), Entry::new(&change, status));
+        self.entries
+            .insert(change.reference.clone(), Entry::new(&change, status));
         change
     }
 }
 
 impl Entry {
     pub(crate) fn new(change: &Change, status: Status) -> Self {
-        Self { group: change.group.clone(), measure: change.measure, status }
+        Self {
+            group: change.group.clone(),
+            measure: change.measure,
+            status,
+        }
     }
 
     fn matches(&self, change: &Change) -> bool {

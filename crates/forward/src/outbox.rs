@@ -31,7 +31,10 @@ const WARNING_PAUSE: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub(crate) enum Item {
     Change(Change),
-    Checkpoint { cursor: String, read_at: jiff::Timestamp },
+    Checkpoint {
+        cursor: String,
+        read_at: jiff::Timestamp,
+    },
 }
 
 /// The unacknowledged events of one destination.
@@ -106,9 +109,16 @@ impl<'a, D: Destination> Outbox<'a, D> {
     async fn step(&mut self, items: &mut mpsc::Receiver<Item>, metrics: &Metrics) -> Result<()> {
         self.start_deliveries();
         self.start_save();
-        metrics.pending.set(self.unacknowledged.len().try_into().unwrap_or(i64::MAX));
+        metrics
+            .pending
+            .set(self.unacknowledged.len().try_into().unwrap_or(i64::MAX));
         let has_room = self.unacknowledged.len() < MAX_PENDING;
-        let next_retry = self.retries.keys().next().filter(|_| self.has_slot()).map(|(at, _)| *at);
+        let next_retry = self
+            .retries
+            .keys()
+            .next()
+            .filter(|_| self.has_slot())
+            .map(|(at, _)| *at);
         let mut batch = Vec::new();
         tokio::select! {
             1.. = items.recv_many(&mut batch, MAX_BATCH), if has_room => self.enqueue(batch)?,
@@ -144,7 +154,11 @@ impl<'a, D: Destination> Outbox<'a, D> {
                 Item::Checkpoint { cursor, read_at } => {
                     self.checkpoints.truncate(1);
                     let after = self.sequence;
-                    self.checkpoints.push_back(Checkpoint { after, cursor, read_at });
+                    self.checkpoints.push_back(Checkpoint {
+                        after,
+                        cursor,
+                        read_at,
+                    });
                 }
             }
         }
@@ -156,12 +170,22 @@ impl<'a, D: Destination> Outbox<'a, D> {
 
     fn push(&mut self, change: Change) {
         let sequence = self.sequence;
-        let queue = self.queues.entry(change.reference.clone()).or_insert_with(|| {
-            self.fresh.push_back(change.reference.clone());
-            Queue { events: VecDeque::new(), backoff: Backoff::up_to(MAX_RETRY_BACKOFF) }
-        });
+        let queue = self
+            .queues
+            .entry(change.reference.clone())
+            .or_insert_with(|| {
+                self.fresh.push_back(change.reference.clone());
+                Queue {
+                    events: VecDeque::new(),
+                    backoff: Backoff::up_to(MAX_RETRY_BACKOFF),
+                }
+            });
         let event = Event::measure(self.source, sequence, &change);
-        queue.events.push_back(Arc::new(Pending { sequence, change, event }));
+        queue.events.push_back(Arc::new(Pending {
+            sequence,
+            change,
+            event,
+        }));
         self.unacknowledged.insert(sequence);
     }
 
@@ -173,7 +197,10 @@ impl<'a, D: Destination> Outbox<'a, D> {
         while self.has_slot() {
             // First attempts come first, so that rejected events cannot crowd them out.
             let next = self.fresh.pop_front().or_else(|| {
-                let due = self.retries.first_entry().filter(|it| it.key().0 <= Instant::now());
+                let due = self
+                    .retries
+                    .first_entry()
+                    .filter(|it| it.key().0 <= Instant::now());
                 Some(due?.remove())
             });
             let Some(reference) = next else { return };
@@ -192,11 +219,18 @@ impl<'a, D: Destination> Outbox<'a, D> {
 
     fn finish(&mut self, pending: &Pending, result: Result<()>, metrics: &Metrics) -> Result<()> {
         let reference = &pending.change.reference;
-        let queue = self.queues.get_mut(reference).expect("an event in flight heads its queue");
+        let queue = self
+            .queues
+            .get_mut(reference)
+            .expect("an event in flight heads its queue");
         if let Err(error) = result {
             let at = Instant::now() + queue.backoff.failed().saturating_sub(FIRST_BACKOFF);
-            self.retries.insert((at, pending.sequence), reference.clone());
-            self.report(&error.context(format!("cannot deliver customer {reference:?}")), metrics);
+            self.retries
+                .insert((at, pending.sequence), reference.clone());
+            self.report(
+                &error.context(format!("cannot deliver customer {reference:?}")),
+                metrics,
+            );
             return Ok(());
         }
         metrics.delivered.inc();
@@ -214,7 +248,9 @@ impl<'a, D: Destination> Outbox<'a, D> {
     fn start_save(&mut self) {
         let oldest = self.unacknowledged.first();
         let is_due = |checkpoint: &&Checkpoint| oldest.is_none_or(|it| *it > checkpoint.after);
-        let Some(next) = self.checkpoints.front().filter(is_due) else { return };
+        let Some(next) = self.checkpoints.front().filter(is_due) else {
+            return;
+        };
         if self.saving.is_empty() {
             let (destination, at) = (self.destination.clone(), self.next_save);
             let (cursor, read_at) = (next.cursor.clone(), next.read_at);

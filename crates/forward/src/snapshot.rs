@@ -49,11 +49,17 @@ impl Snapshot {
         // The stream omits unrestricted customers. They are listed first: a locked customer who is
         // registered between the two reads must not appear as unrestricted.
         let mut customers = HashMap::new();
-        let list = v1::ListCustomersRequest { page_size: CUSTOMERS_PER_PAGE, ..Default::default() };
+        let list = v1::ListCustomersRequest {
+            page_size: CUSTOMERS_PER_PAGE,
+            ..Default::default()
+        };
         let mut pages = client.pages(list);
         while let Some(page) = pages.next().await? {
             customers.extend(page.customers.into_iter().map(|it| {
-                (it.reference.clone(), Change::new(it.reference, it.group, Measure::None))
+                (
+                    it.reference.clone(),
+                    Change::new(it.reference, it.group, Measure::None),
+                )
             }));
         }
         let mut stream = Stream::open(client, Start::State).await?;
@@ -70,8 +76,15 @@ impl Snapshot {
         };
         drop(stream);
         // If the store was replaced in between, the list and the measures do not belong together.
-        Stream::open(client, Start::After(earlier_cursor)).await?.next().await?;
-        Ok(Self { customers, health: Health::read(client, end)?, cursor })
+        Stream::open(client, Start::After(earlier_cursor))
+            .await?
+            .next()
+            .await?;
+        Ok(Self {
+            customers,
+            health: Health::read(client, end)?,
+            cursor,
+        })
     }
 }
 
@@ -104,16 +117,27 @@ impl Health {
 
     /// Whether the node may lack flags. A lost pepper may never return, so it is not waited for.
     pub(crate) fn is_degraded(&self) -> bool {
-        self.readiness.reasons.iter().any(|reason| *reason != DegradedReason::MissingPepper)
+        self.readiness
+            .reasons
+            .iter()
+            .any(|reason| *reason != DegradedReason::MissingPepper)
     }
 }
 
 impl<'a> Stream<'a> {
     pub(crate) async fn open(client: &'a Client, start: Start) -> Result<Self, Error> {
-        let max_silence = if start == Start::State { MAX_SNAPSHOT_SILENCE } else { MAX_SILENCE };
+        let max_silence = if start == Start::State {
+            MAX_SNAPSHOT_SILENCE
+        } else {
+            MAX_SILENCE
+        };
         let opening = Box::pin(client.follow(watch_request(start)));
         let follower = within(client, MAX_SILENCE, opening).await?;
-        Ok(Self { client, follower, max_silence })
+        Ok(Self {
+            client,
+            follower,
+            max_silence,
+        })
     }
 
     /// Whether the last message ended the backlog.
@@ -124,10 +148,17 @@ impl<'a> Stream<'a> {
     /// The next message and its cursor.
     pub(crate) async fn next(&mut self) -> Result<(Kind, String), Error> {
         loop {
-            let next = within(self.client, self.max_silence, Box::pin(self.follower.next()));
+            let next = within(
+                self.client,
+                self.max_silence,
+                Box::pin(self.follower.next()),
+            );
             let Followed::Message(message) = next.await? else {
                 let address = self.follower.address().clone();
-                return Err(Error::Disconnected { address, cause: "the stream ended".to_owned() });
+                return Err(Error::Disconnected {
+                    address,
+                    cause: "the stream ended".to_owned(),
+                });
             };
             // Kinds that a newer node adds are skipped.
             if let Some(kind) = message.kind {
@@ -152,7 +183,10 @@ async fn within<T>(
     limit: Duration,
     call: impl Future<Output = Result<T, Error>>,
 ) -> Result<T, Error> {
-    let timed_out = |_| Error::TimedOut { address: client.address().clone(), timeout: limit };
+    let timed_out = |_| Error::TimedOut {
+        address: client.address().clone(),
+        timeout: limit,
+    };
     timeout(limit, call).await.map_err(timed_out)?
 }
 

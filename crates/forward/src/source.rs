@@ -74,7 +74,9 @@ impl<'a> Source<'a> {
 
     pub(crate) async fn run(mut self) -> Infallible {
         loop {
-            let Err(error) = self.follow_then_resync().await else { continue };
+            let Err(error) = self.follow_then_resync().await else {
+                continue;
+            };
             self.resync_due = Instant::now();
             self.health = None;
             self.metrics.node_connected.set(0);
@@ -121,7 +123,9 @@ impl<'a> Source<'a> {
                     has_caught_up |= stream.is_caught_up();
                 }
                 Kind::Event(event) => {
-                    has_caught_up |= event.recorded_at.is_some_and(|at| at.seconds > connected_at);
+                    has_caught_up |= event
+                        .recorded_at
+                        .is_some_and(|at| at.seconds > connected_at);
                     self.forward(event).await?;
                 }
             }
@@ -142,7 +146,10 @@ impl<'a> Source<'a> {
         for customer in event.customers {
             // `apply` is the customer's measure now, which need not be the result of this event.
             let ended_because = ended_because.filter(|_| customer.apply == event.to);
-            let change = Change { ended_because, ..customer.try_into()? };
+            let change = Change {
+                ended_because,
+                ..customer.try_into()?
+            };
             if let Some(change) = self.mirror.on_event(change, self.trust()) {
                 self.send(Item::Change(change)).await;
             }
@@ -155,13 +162,21 @@ impl<'a> Source<'a> {
 
     async fn resync(&mut self, earlier_cursor: String) -> Result<(), Error> {
         let started = Instant::now();
-        let Snapshot { customers, health, cursor } =
-            Snapshot::take(&self.config.client, earlier_cursor).await?;
+        let Snapshot {
+            customers,
+            health,
+            cursor,
+        } = Snapshot::take(&self.config.client, earlier_cursor).await?;
         self.set_health(health);
         let (trust, count) = (self.trust(), customers.len());
         let changes = self.mirror.on_snapshot(customers, trust);
         let (now, took) = (Instant::now(), started.elapsed());
-        info!(customers = count, changes = changes.len(), ?took, "resynchronised");
+        info!(
+            customers = count,
+            changes = changes.len(),
+            ?took,
+            "resynchronised"
+        );
         self.metrics.resyncs.inc();
         self.report_held(trust);
         self.resync_due = now + self.config.resync_interval;
@@ -185,16 +200,21 @@ impl<'a> Source<'a> {
         if self.health.as_ref().is_none_or(Health::is_degraded) {
             return Trust::Degraded;
         }
-        self.recovery.trust(self.config.forget_unknown_after, Instant::now())
+        self.recovery
+            .trust(self.config.forget_unknown_after, Instant::now())
     }
 
     fn has_lost_data(&self) -> bool {
-        self.health.as_ref().is_some_and(|health| health.has_lost_data)
+        self.health
+            .as_ref()
+            .is_some_and(|health| health.has_lost_data)
     }
 
     async fn advance(&mut self, cursor: String) {
         self.cursor = Some(cursor.clone());
-        self.metrics.held.set(self.mirror.held().len().try_into().unwrap_or(i64::MAX));
+        self.metrics
+            .held
+            .set(self.mirror.held().len().try_into().unwrap_or(i64::MAX));
         // With the old cursor, a restart withholds the same changes. Also, a webhook's first checkpoint
         // lifts the measures of all customers that were not sent.
         if !self.mirror.needs_snapshot() {
@@ -217,12 +237,15 @@ impl<'a> Source<'a> {
             && self.loss_acknowledged_at.replace(at) != Some(at)
         {
             let age_seconds = jiff::Timestamp::now().as_second().saturating_sub(at);
-            self.recovery.on_acknowledgement(age_seconds, Instant::now());
+            self.recovery
+                .on_acknowledgement(age_seconds, Instant::now());
         }
         self.recovery.on_health(&health, Instant::now());
         self.metrics.node_connected.set(1);
         self.metrics.node_ready.set(health.readiness.ready.into());
-        self.metrics.outdated.set(health.outdated_customers.try_into().unwrap_or(i64::MAX));
+        self.metrics
+            .outdated
+            .set(health.outdated_customers.try_into().unwrap_or(i64::MAX));
         if self.health.as_ref() == Some(&health) {
             return;
         }
@@ -252,11 +275,18 @@ impl<'a> Source<'a> {
         } else {
             "the node does not know them: import them again, or wait for forget_unknown_after"
         };
-        warn!(customers = held.len(), ?example, "not easing measures, because {why}");
+        warn!(
+            customers = held.len(),
+            ?example,
+            "not easing measures, because {why}"
+        );
     }
 }
 
 fn is_lost_cursor(error: &Error) -> bool {
     use ErrorReason::{BadCursor, CursorInFuture, CursorOfOtherStore};
-    matches!(error.reason(), Some(BadCursor | CursorInFuture | CursorOfOtherStore))
+    matches!(
+        error.reason(),
+        Some(BadCursor | CursorInFuture | CursorOfOtherStore)
+    )
 }

@@ -75,7 +75,10 @@ mod tests {
     const HOUR: Duration = Duration::from_secs(3_600);
 
     fn health(reasons: &[DegradedReason]) -> Health {
-        let readiness = ReadinessView { ready: reasons.is_empty(), reasons: reasons.to_vec() };
+        let readiness = ReadinessView {
+            ready: reasons.is_empty(),
+            reasons: reasons.to_vec(),
+        };
         Health {
             readiness,
             has_lost_data: false,
@@ -97,14 +100,20 @@ mod tests {
         ] {
             recovery.on_acknowledgement(age_seconds, now);
             recovery.on_health(&health(&[]), now);
-            assert_eq!(recovery.trust(HOUR, now + rest * 9 / 10) == Trust::Full, rest.is_zero());
+            assert_eq!(
+                recovery.trust(HOUR, now + rest * 9 / 10) == Trust::Full,
+                rest.is_zero()
+            );
             assert_eq!(recovery.trust(HOUR, now + rest), Trust::Full);
         }
     }
 
     #[test]
     fn the_wait_for_unknown_customers_starts_when_the_node_has_recovered() {
-        let lost = Health { has_lost_data: true, ..health(&[]) };
+        let lost = Health {
+            has_lost_data: true,
+            ..health(&[])
+        };
         let behind = health(&[DegradedReason::Behind]);
         for (mut recovery, before) in [(Recovery::Complete, lost), (Recovery::Pending, behind)] {
             let start = Instant::now();

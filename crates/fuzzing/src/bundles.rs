@@ -25,7 +25,11 @@ pub fn bundle(bytes: &[u8]) {
     let message = bytes.strip_prefix(MAGIC.as_slice()).unwrap_or(bytes);
     let end = message.len().saturating_sub(DIGEST_BYTES);
     // Of what does not begin as a file does, all is taken for the message.
-    let message = if message.len() == bytes.len() { bytes } else { &message[..end] };
+    let message = if message.len() == bytes.len() {
+        bytes
+    } else {
+        &message[..end]
+    };
     judge(&file_of(message));
     if let Some(again) = signed_again(bytes) {
         judge(&again);
@@ -42,9 +46,18 @@ pub fn signed_again(file: &[u8]) -> Option<Vec<u8>> {
     let ids = sign(&mut bundle);
     rename_seen(&mut bundle, &ids.records);
     let later = sign(&mut bundle);
-    let records = ids.records.into_iter().map(|(old, id)| (old, later.record(id)));
-    let statements = ids.statements.into_iter().map(|(old, id)| (old, later.statement(id)));
-    let ids = Ids { records: records.collect(), statements: statements.collect() };
+    let records = ids
+        .records
+        .into_iter()
+        .map(|(old, id)| (old, later.record(id)));
+    let statements = ids
+        .statements
+        .into_iter()
+        .map(|(old, id)| (old, later.statement(id)));
+    let ids = Ids {
+        records: records.collect(),
+        statements: statements.collect(),
+    };
     rename_moment_and_claim(&mut bundle, &ids);
     Some(file_of(&bundle.encode_to_vec()))
 }
@@ -78,7 +91,10 @@ fn decided(verdict: &Verdict) {
     let decided = &verdict.decided;
     for pair in decided.transitions.windows(2) {
         let ((first, _, to, _), (second, from, _, _)) = (&pair[0], &pair[1]);
-        assert!(first < second && to == from, "each change goes on from the last one");
+        assert!(
+            first < second && to == from,
+            "each change goes on from the last one"
+        );
     }
     let meant = |flag: &StatementId| {
         verdict.statements.iter().any(|said| {
@@ -87,11 +103,24 @@ fn decided(verdict: &Verdict) {
                 && matches!(said.statement, Statement::Flag(_))
         })
     };
-    let because = decided.transitions.iter().flat_map(|(_, _, _, because)| because);
+    let because = decided
+        .transitions
+        .iter()
+        .flat_map(|(_, _, _, because)| because);
     because.for_each(|flag| assert!(meant(flag), "a change is because of flags that are here"));
-    let now = decided.transitions.iter().rev().find(|(at, ..)| *at <= verdict.taken.at);
-    assert_eq!(decided.announced_now, now.map_or(Measure::None, |(_, _, to, _)| *to));
-    assert!(decided.effective_now <= decided.announced_now, "nothing is in force unannounced");
+    let now = decided
+        .transitions
+        .iter()
+        .rev()
+        .find(|(at, ..)| *at <= verdict.taken.at);
+    assert_eq!(
+        decided.announced_now,
+        now.map_or(Measure::None, |(_, _, to, _)| *to)
+    );
+    assert!(
+        decided.effective_now <= decided.announced_now,
+        "nothing is in force unannounced"
+    );
     for said in &verdict.statements {
         assert!(said.seen_by.groups <= said.seen_by.of);
         assert!(verdict.signatures > 0, "what is said is signed");
@@ -123,15 +152,22 @@ impl Ids {
 fn sign(bundle: &mut Bundle) -> Ids {
     let mut ids = Ids::default();
     for feed in &mut bundle.feeds {
-        let Ok(member) = feed.member.parse() else { continue };
-        let id = FeedId { member, number: FeedNumber(feed.number) };
+        let Ok(member) = feed.member.parse() else {
+            continue;
+        };
+        let id = FeedId {
+            member,
+            number: FeedNumber(feed.number),
+        };
         if CONSORTIUM.charter.feed(id).is_none() {
             continue;
         }
         let changed = sign_feed(feed, id, &mut ids);
         if changed {
             // They lead to a root that is another's.
-            feed.records.iter_mut().for_each(|record| record.feed_path.clear());
+            feed.records
+                .iter_mut()
+                .for_each(|record| record.feed_path.clear());
         }
     }
     ids
@@ -143,7 +179,9 @@ fn sign_feed(feed: &mut Feed, id: FeedId, ids: &mut Ids) -> bool {
     let mut changed = false;
     let mut before: Option<(u64, RecordId)> = None;
     for record in &mut feed.records {
-        let Ok(mut header) = Header::decode(&record.header) else { continue };
+        let Ok(mut header) = Header::decode(&record.header) else {
+            continue;
+        };
         header.consortium = CONSORTIUM.id();
         header.feed = id;
         if let Some((_, previous)) = before.filter(|(last, _)| last + 1 == header.sequence) {
@@ -158,7 +196,8 @@ fn sign_feed(feed: &mut Feed, id: FeedId, ids: &mut Ids) -> bool {
         ids.records.insert(old, new);
         for statement in &record.statements {
             let at = statement.index;
-            ids.statements.insert(statement_id(&old, at), statement_id(&new, at));
+            ids.statements
+                .insert(statement_id(&old, at), statement_id(&new, at));
         }
         before = Some((header.sequence, new));
     }
@@ -169,11 +208,18 @@ fn sign_feed(feed: &mut Feed, id: FeedId, ids: &mut Ids) -> bool {
 fn show_whole_body(record: &mut Record, header: &mut Header) {
     let leaf = |statement: &BundleStatement| {
         let salt = statement.salt.as_slice().try_into().unwrap_or_default();
-        Entry::Kept { salt, statement: statement.statement.clone() }.leaf()
+        Entry::Kept {
+            salt,
+            statement: statement.statement.clone(),
+        }
+        .leaf()
     };
     let shown = record.statements.iter().all(|statement| {
-        let path: Option<Vec<Digest>> =
-            statement.path.iter().map(|hash| Digest::from_slice(hash)).collect();
+        let path: Option<Vec<Digest>> = statement
+            .path
+            .iter()
+            .map(|hash| Digest::from_slice(hash))
+            .collect();
         let (index, size) = (u64::from(statement.index), u64::from(header.statements));
         path.is_some_and(|path| {
             let leaf = leaf(statement);
@@ -201,7 +247,9 @@ fn rename_seen(bundle: &mut Bundle, records: &BTreeMap<RecordId, RecordId>) {
     let said = bundle.feeds.iter_mut().flat_map(|feed| &mut feed.records);
     for statement in said.flat_map(|record| &mut record.statements) {
         let decoded = Statement::decode(&statement.statement, NEWEST_RULES, Time::MAX);
-        let Ok(Statement::Seen(mut seen)) = decoded else { continue };
+        let Ok(Statement::Seen(mut seen)) = decoded else {
+            continue;
+        };
         for head in &mut seen.heads {
             head.id = records.get(&head.id).copied().unwrap_or(head.id);
         }
@@ -215,18 +263,29 @@ fn rename_moment_and_claim(bundle: &mut Bundle, ids: &Ids) {
     if let Some(moment) = &mut bundle.moment {
         let mut heads = Vec::new();
         for head in &mut moment.heads {
-            let Some(id) = RecordId::from_slice(&head.id) else { continue };
+            let Some(id) = RecordId::from_slice(&head.id) else {
+                continue;
+            };
             let id = ids.record(id);
             head.id = id.0.to_vec();
             if let Ok(member) = head.member.parse() {
-                let feed = FeedId { member, number: FeedNumber(head.feed) };
+                let feed = FeedId {
+                    member,
+                    number: FeedNumber(head.feed),
+                };
                 heads.push((feed, head.sequence, Some(id)));
             }
         }
         moment.frontier = frontier_digest(heads.into_iter()).0.to_vec();
     }
-    let Some(claim) = &mut bundle.claim else { return };
-    for flag in claim.transitions.iter_mut().flat_map(|step| &mut step.because) {
+    let Some(claim) = &mut bundle.claim else {
+        return;
+    };
+    for flag in claim
+        .transitions
+        .iter_mut()
+        .flat_map(|step| &mut step.because)
+    {
         if let Some(id) = StatementId::from_slice(flag) {
             *flag = ids.statement(id).0.to_vec();
         }

@@ -20,7 +20,10 @@ const MAX_FRAME_BYTES: usize = 256 * 1024;
 /// The message, if the bytes are one; then it is the same when it is sent on.
 fn message<M: Message + Default + PartialEq + Debug>(bytes: &[u8], most: usize) -> Option<M> {
     let message = M::decode(bytes.get(..most.min(bytes.len()))?).ok()?;
-    assert_eq!(M::decode(message.encode_to_vec().as_slice()).as_ref(), Ok(&message));
+    assert_eq!(
+        M::decode(message.encode_to_vec().as_slice()).as_ref(),
+        Ok(&message)
+    );
     Some(message)
 }
 
@@ -30,7 +33,9 @@ where
     M: PartialEq + Debug + for<'d> From<&'d D>,
     D: TryFrom<&'a M, Error = BadFrame>,
 {
-    let understood = D::try_from(said).map_err(|error| assert!(!error.0.is_empty())).ok()?;
+    let understood = D::try_from(said)
+        .map_err(|error| assert!(!error.0.is_empty()))
+        .ok()?;
     assert_eq!(&M::from(&understood), said);
     Some(understood)
 }
@@ -49,12 +54,18 @@ fn compared(times: Option<&peer::FrameTimes>) {
 /// What is understood is said again in the same words; what is inside goes through the
 /// targets of records.
 pub fn push_frame(bytes: &[u8]) {
-    let Some(frame) = message::<peer::PushFrame>(bytes, MAX_FRAME_BYTES) else { return };
+    let Some(frame) = message::<peer::PushFrame>(bytes, MAX_FRAME_BYTES) else {
+        return;
+    };
     match frame.kind {
         Some(Kind::Frontier(frontier)) => {
             compared(frontier.times.as_ref());
             for head in &frontier.heads {
-                let claim = Head { header: Vec::new(), signature: Vec::new(), ..head.clone() };
+                let claim = Head {
+                    header: Vec::new(),
+                    signature: Vec::new(),
+                    ..head.clone()
+                };
                 if let Some(claim) = same_words::<_, HeadClaim>(&claim) {
                     assert!(claim.sequence >= 1);
                     signed_head(head, claim);
@@ -76,7 +87,10 @@ pub fn push_frame(bytes: &[u8]) {
 fn signed_head(head: &Head, claim: HeadClaim) {
     if let Ok(Some(signed)) = signed_header(head) {
         let signed = BTreeMap::from([(claim.feed, signed)]);
-        assert_eq!(frontier_heads(&[claim], &signed), std::slice::from_ref(head));
+        assert_eq!(
+            frontier_heads(&[claim], &signed),
+            std::slice::from_ref(head)
+        );
     }
 }
 
@@ -91,7 +105,9 @@ pub fn reply_frame(bytes: &[u8]) {
 ///
 /// See [`push_frame`].
 pub fn pull_request(bytes: &[u8]) {
-    let Some(asked) = message::<peer::PullRequest>(bytes, MAX_FRAME_BYTES) else { return };
+    let Some(asked) = message::<peer::PullRequest>(bytes, MAX_FRAME_BYTES) else {
+        return;
+    };
     for range in &asked.ranges {
         if let Some(RequestedRange { range, missing }) = same_words(range) {
             assert!(1 <= range.first && range.first <= range.last);
@@ -106,7 +122,9 @@ pub fn pull_request(bytes: &[u8]) {
 ///
 /// See [`push_frame`].
 pub fn pull_response(bytes: &[u8]) {
-    let Some(answer) = message::<peer::PullResponse>(bytes, MAX_FRAME_BYTES) else { return };
+    let Some(answer) = message::<peer::PullResponse>(bytes, MAX_FRAME_BYTES) else {
+        return;
+    };
     answer.records.iter().for_each(|bytes| record(bytes));
 }
 
@@ -115,8 +133,12 @@ pub fn pull_response(bytes: &[u8]) {
 /// Signed by everybody it is taken in once, or refused by name.
 pub fn fetched_charter(bytes: &[u8]) {
     let most = 2 * interlock_engine::charter::MAX_CHARTER_BYTES;
-    let Some(answer) = message::<peer::FetchChartersResponse>(bytes, most) else { return };
-    let Ok(mut signed) = SignedCharter::try_from(answer.clone()) else { return };
+    let Some(answer) = message::<peer::FetchChartersResponse>(bytes, most) else {
+        return;
+    };
+    let Ok(mut signed) = SignedCharter::try_from(answer.clone()) else {
+        return;
+    };
     assert_eq!(peer::FetchChartersResponse::from(&signed), answer);
     taken_in(&signed);
     // A fuzzer cannot sign: everybody does it for whatever it wrote.
@@ -137,7 +159,10 @@ fn taken_in(signed: &SignedCharter) {
             assert_eq!(more.consortium(), charters.consortium());
             assert_eq!((more.known().count(), more.chain().len()), (2, 2));
             assert_eq!(more.newest().text, signed.document);
-            assert!(matches!(more.with("it", signed), Ok(None)), "it is known already");
+            assert!(
+                matches!(more.with("it", signed), Ok(None)),
+                "it is known already"
+            );
         }
         Ok(None) => assert_eq!(signed.document, CONSORTIUM.charter.text),
         Err(error) => assert!(!error.code().is_empty() && !error.to_string().is_empty()),
@@ -148,7 +173,9 @@ fn taken_in(signed: &SignedCharter) {
 ///
 /// Written and read again it is the same.
 pub fn timestamp(bytes: &[u8]) {
-    let Some(said) = message::<prost_types::Timestamp>(bytes, MAX_FRAME_BYTES) else { return };
+    let Some(said) = message::<prost_types::Timestamp>(bytes, MAX_FRAME_BYTES) else {
+        return;
+    };
     if let Ok(at) = time(&said) {
         assert_eq!(interlock_wire::timestamp(at), said);
     }

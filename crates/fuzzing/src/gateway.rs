@@ -23,10 +23,15 @@ static POOL: LazyLock<DescriptorPool> =
 /// - Anything else is one whole gRPC message, which is the same after another trip through JSON.
 pub fn json_request(bytes: &[u8]) {
     let (method, text) = first_line(bytes);
-    let Some(request) = convert(method, text) else { return };
+    let Some(request) = convert(method, text) else {
+        return;
+    };
     let written = serde_json::to_vec(&request).expect("what was read can be written");
     let again = convert(method, &written).expect("what was written can be read");
-    assert_eq!(serde_json::to_value(again).ok(), serde_json::to_value(request).ok());
+    assert_eq!(
+        serde_json::to_value(again).ok(),
+        serde_json::to_value(request).ok()
+    );
 }
 
 fn convert(method: &[u8], text: &[u8]) -> Option<DynamicMessage> {
@@ -62,7 +67,9 @@ pub fn http2_headers(bytes: &[u8]) {
     let (mut expected, mut at) = (sent.clone(), PREFACE.len());
     while let Some(&[high, middle, low, kind, ..]) = sent.get(at..at + 9) {
         let start = at + 9;
-        at = sent.len().min(start + u32::from_be_bytes([0, high, middle, low]) as usize);
+        at = sent
+            .len()
+            .min(start + u32::from_be_bytes([0, high, middle, low]) as usize);
         if matches!(kind, HEADERS | CONTINUATION) {
             expected[start..at].copy_from_slice(&result[start..at]);
         }

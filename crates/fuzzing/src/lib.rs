@@ -9,7 +9,10 @@
 //! - the files of a node's own operator: the configuration, which serde's reader of TOML reads; key
 //!   files and backups, each with a test that changes every byte;
 //! - what stands below: HTTP/2, gRPC and gzip (h2, tonic, flate2).
-#![allow(clippy::missing_panics_doc, reason = "panicking is how a target says that it failed")]
+#![allow(
+    clippy::missing_panics_doc,
+    reason = "panicking is how a target says that it failed"
+)]
 
 mod bundles;
 mod frames;
@@ -68,5 +71,8 @@ pub const TARGETS: [(&str, Target); 24] = [
 /// Splits an input of two parts at its first line feed.
 fn first_line(bytes: &[u8]) -> (&[u8], &[u8]) {
     let mut parts = bytes.splitn(2, |byte| *byte == b'\n');
-    (parts.next().unwrap_or_default(), parts.next().unwrap_or_default())
+    (
+        parts.next().unwrap_or_default(),
+        parts.next().unwrap_or_default(),
+    )
 }

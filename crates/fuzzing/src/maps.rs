@@ -8,21 +8,37 @@ use interlock_import::{Error, Map};
 /// - A map that is saved, to a new file or over its own, is read again with the same columns, sheets
 ///   and time zone. It is confirmed only if it was before.
 pub fn import_map(bytes: &[u8]) {
-    let Ok(text) = std::str::from_utf8(bytes) else { return };
+    let Ok(text) = std::str::from_utf8(bytes) else {
+        return;
+    };
     let map = match Map::parse("map", text) {
         Ok(map) => map,
         Err(Error::File(errors)) => {
             let lines = 1..=text.split('\n').count();
-            assert!(errors.listed.iter().all(|it| lines.contains(&(it.line as usize))), "{errors}");
+            assert!(
+                errors
+                    .listed
+                    .iter()
+                    .all(|it| lines.contains(&(it.line as usize))),
+                "{errors}"
+            );
             return;
         }
         Err(error) => panic!("an error without a line: {error}"),
     };
     for file in ["", text] {
-        let saved = map.save("map", file, &[]).expect("what was read can be saved").text;
+        let saved = map
+            .save("map", file, &[])
+            .expect("what was read can be saved")
+            .text;
         let again = Map::parse("map", &saved).unwrap_or_else(|error| panic!("{error}:\n{saved}"));
         assert_eq!(
-            (&again.columns, &again.sheets, again.offset(), again.is_confirmed()),
+            (
+                &again.columns,
+                &again.sheets,
+                again.offset(),
+                again.is_confirmed()
+            ),
             (&map.columns, &map.sheets, map.offset(), map.is_confirmed()),
             "{text}\nwas saved as\n{saved}"
         );

@@ -33,7 +33,13 @@ pub struct Seed {
 pub fn seeds() -> Vec<Seed> {
     let mut seeds = Vec::new();
     for (target, name, bytes) in whole() {
-        let mut add = |name: String, bytes: Vec<u8>| seeds.push(Seed { target, name, bytes });
+        let mut add = |name: String, bytes: Vec<u8>| {
+            seeds.push(Seed {
+                target,
+                name,
+                bytes,
+            })
+        };
         let mut turned = bytes.clone();
         if let Some(byte) = turned.get_mut(bytes.len() * 2 / 3) {
             *byte ^= 4;
@@ -93,7 +99,11 @@ fn statements() -> impl Iterator<Item = (&'static str, Vec<u8>)> {
         reason: Some(Reason::Overdue),
         cause: WithdrawCause::SystemFault,
     };
-    let receipt = Receipt { subject, measure: Measure::Freeze, caused_by: vec![id] };
+    let receipt = Receipt {
+        subject,
+        measure: Measure::Freeze,
+        caused_by: vec![id],
+    };
     let activity = Activity {
         subject,
         id_type: IdType::Passport,
@@ -102,27 +112,74 @@ fn statements() -> impl Iterator<Item = (&'static str, Vec<u8>)> {
         case_ref: Some("case 1".to_owned()),
         journey: Some("journey 1".to_owned()),
     };
-    let cure_of_case =
-        Cure { subject, kind: CureKind::Repaid, case_ref: Some("case 1".to_owned()) };
-    let head = SeenHead { feed: own_feed(), sequence: 3, id: RecordId([4; 32]) };
+    let cure_of_case = Cure {
+        subject,
+        kind: CureKind::Repaid,
+        case_ref: Some("case 1".to_owned()),
+    };
+    let head = SeenHead {
+        feed: own_feed(),
+        sequence: 3,
+        id: RecordId([4; 32]),
+    };
     [
         ("flag", Statement::Flag(flag)),
         ("flag-full", Statement::Flag(full)),
-        ("withdraw", Statement::Withdraw(Withdraw { statement: id, cause: WithdrawCause::Error })),
+        (
+            "withdraw",
+            Statement::Withdraw(Withdraw {
+                statement: id,
+                cause: WithdrawCause::Error,
+            }),
+        ),
         ("recall", Statement::Recall(recall)),
-        ("dispute", Statement::Dispute(Dispute { flag: id, ground: None })),
-        ("resolve", Statement::Resolve(Resolve { flag: id, outcome: Outcome::Upheld })),
+        (
+            "dispute",
+            Statement::Dispute(Dispute {
+                flag: id,
+                ground: None,
+            }),
+        ),
+        (
+            "resolve",
+            Statement::Resolve(Resolve {
+                flag: id,
+                outcome: Outcome::Upheld,
+            }),
+        ),
         (
             "resolve-corrected",
-            Statement::Resolve(Resolve { flag: id, outcome: Outcome::Corrected }),
+            Statement::Resolve(Resolve {
+                flag: id,
+                outcome: Outcome::Corrected,
+            }),
         ),
-        ("cure", Statement::Cure(Cure { subject, kind: CureKind::Repaid, case_ref: None })),
+        (
+            "cure",
+            Statement::Cure(Cure {
+                subject,
+                kind: CureKind::Repaid,
+                case_ref: None,
+            }),
+        ),
         ("cure-of-case", Statement::Cure(cure_of_case)),
         ("activity", Statement::Activity(activity)),
         ("receipt", Statement::Receipt(receipt)),
         ("seen", Statement::Seen(Seen { heads: vec![head] })),
-        ("release", Statement::Release(Release { feed: own_feed(), sequence: 1 })),
-        ("erase", Statement::Erase(Erase { statement: id, ground: EraseGround::Law })),
+        (
+            "release",
+            Statement::Release(Release {
+                feed: own_feed(),
+                sequence: 1,
+            }),
+        ),
+        (
+            "erase",
+            Statement::Erase(Erase {
+                statement: id,
+                ground: EraseGround::Law,
+            }),
+        ),
     ]
     .into_iter()
     .map(|(name, statement)| (name, statement.encode().expect("in range")))
@@ -140,7 +197,10 @@ fn sealed(feed: FeedId, head: &FeedHead, count: usize) -> VerifiedRecord {
         tag_scheme: 1,
         pepper_epoch: 1,
     };
-    let bodies = statements().take(count).map(|(_, bytes)| ([7; 16], bytes)).collect();
+    let bodies = statements()
+        .take(count)
+        .map(|(_, bytes)| ([7; 16], bytes))
+        .collect();
     seal(&CONSORTIUM.key(feed), head, context, bodies).expect("all is in range")
 }
 
@@ -154,7 +214,10 @@ fn feed() -> (VerifiedRecord, VerifiedRecord, FeedHead, ForkProof) {
         let signed = record.signed();
         (signed.header.clone(), signed.signature)
     };
-    let fork = ForkProof { a: part(&second), b: part(&other) };
+    let fork = ForkProof {
+        a: part(&second),
+        b: part(&other),
+    };
     let head = head.next(&second).expect("the second");
     (first, second, head, fork)
 }
@@ -188,22 +251,37 @@ fn texts() -> Vec<Whole> {
     let first: &Charter = &CONSORTIUM.charter;
     let policy = POLICY.replace("[policy]\n", "").replace("policy.", "");
     let text = |text: &str| text.as_bytes().to_vec();
-    let unsigned = SignedCharter { document: first.text.clone(), signatures: Vec::new() };
+    let unsigned = SignedCharter {
+        document: first.text.clone(),
+        signatures: Vec::new(),
+    };
     let chain = ChainFile::of(&[unsigned, amended()]);
     let chain = serde_json::to_string_pretty(&chain).expect("it can be written");
     let empty = "{\"kind\": \"interlock charter chain 1\", \"charters\": [{\"document\": \"\"}]}";
     vec![
         ("charter", "first", text(&first.text)),
         ("charter", "amended", text(&amended().document)),
-        ("charter", "small", text("format = 1\nname = \"x\"\nversion = 0\n")),
+        (
+            "charter",
+            "small",
+            text("format = 1\nname = \"x\"\nversion = 0\n"),
+        ),
         ("charter_file", "chain", text(&chain)),
         ("charter_file", "document", text(&first.text)),
         ("charter_file", "empty", text(empty)),
         ("policy", "made-up", text(&policy)),
         ("policy", "activity", text(ACTIVITY_POLICY)),
-        ("policy", "small", text("version = 1\n[[measure.LOCK.rule]]\npoints = 1\n")),
+        (
+            "policy",
+            "small",
+            text("version = 1\n[[measure.LOCK.rule]]\npoints = 1\n"),
+        ),
         ("evidence", "every-kind", text(EVIDENCE)),
-        ("evidence", "first-lines", text(&EVIDENCE[..EVIDENCE.len() / 4])),
+        (
+            "evidence",
+            "first-lines",
+            text(&EVIDENCE[..EVIDENCE.len() / 4]),
+        ),
         ("instant", "time", text("2026-01-01T00:00:00.5Z")),
         ("instant", "last", text("9999-12-31T23:59:59.999999Z")),
         ("instant", "span", text("1500ms")),
@@ -242,22 +320,41 @@ fn lines() -> Vec<Whole> {
     let looked_at = "batch,subject,op,issuer,time,severity,confidence\n\
         7,s1,add,acme,2026-01-01T00:00:00Z,LOW,\n\
         \"7\",\"s 1\",del,bolt,2026-01-01T00:00:01Z,,55\r\n";
-    let (key, refused) = (own_key().public(), |code: &str| (code.to_owned(), "why".to_owned()));
+    let (key, refused) = (own_key().public(), |code: &str| {
+        (code.to_owned(), "why".to_owned())
+    });
     let ((code, text), (other, more)) = (refused("ALREADY_SIGNED"), refused("DISK_FAILED"));
     let spoken = format!(
         "{}\n{}\n{}\n{}\n{}\n",
         SignerRequest::Public,
-        SignerRequest::Sign { domain: Domain::Record, payload: vec![1, 2, 3] },
+        SignerRequest::Sign {
+            domain: Domain::Record,
+            payload: vec![1, 2, 3]
+        },
         SignerResponse::Ok(key.as_bytes().to_vec()),
         SignerResponse::Refused { code, text },
-        SignerResponse::Failed { code: other, text: more },
+        SignerResponse::Failed {
+            code: other,
+            text: more
+        },
     );
-    let question = SignerRequest::Sign { domain: Domain::Transport, payload: vec![0, 255] };
+    let question = SignerRequest::Sign {
+        domain: Domain::Transport,
+        payload: vec![0, 255],
+    };
     vec![
         ("played_events", "as-written", played.into_bytes()),
-        ("played_events", "other-columns", looked_at.as_bytes().to_vec()),
+        (
+            "played_events",
+            "other-columns",
+            looked_at.as_bytes().to_vec(),
+        ),
         ("signer_lines", "every-kind", spoken.into_bytes()),
-        ("signer_lines", "question", format!("{question}\n").into_bytes()),
+        (
+            "signer_lines",
+            "question",
+            format!("{question}\n").into_bytes(),
+        ),
     ]
 }
 
@@ -285,8 +382,16 @@ fn frames() -> Vec<Whole> {
         ..peer::Range::default()
     };
     let (last_id, missing) = (second.id().0.to_vec(), vec![0, 1, 256]);
-    let content = peer::Range { head: Vec::new(), last_id, missing, ..range.clone() };
-    let content = peer::PullRequest { consortium: Vec::new(), ranges: vec![content] };
+    let content = peer::Range {
+        head: Vec::new(),
+        last_id,
+        missing,
+        ..range.clone()
+    };
+    let content = peer::PullRequest {
+        consortium: Vec::new(),
+        ranges: vec![content],
+    };
     let micros = time().micros();
     let times = peer::FrameTimes {
         sent: micros,
@@ -308,31 +413,65 @@ fn frames() -> Vec<Whole> {
         charters: vec![5; 32],
         times: Some(times),
     };
-    let refused = peer::Refused { reason: "GAP".to_owned(), detail: "a gap".to_owned() };
+    let refused = peer::Refused {
+        reason: "GAP".to_owned(),
+        detail: "a gap".to_owned(),
+    };
     let push = |kind| peer::PushFrame { kind: Some(kind) }.encode_to_vec();
     let reply = |kind| peer::ReplyFrame { kind: Some(kind) }.encode_to_vec();
-    let forks = peer::Forks { proofs: vec![fork.encode()] };
-    let asked = peer::PullRequest { consortium: CONSORTIUM.id().0.to_vec(), ranges: vec![range] };
+    let forks = peer::Forks {
+        proofs: vec![fork.encode()],
+    };
+    let asked = peer::PullRequest {
+        consortium: CONSORTIUM.id().0.to_vec(),
+        ranges: vec![range],
+    };
     let instant = interlock_wire::timestamp(time());
     let charter = peer::FetchChartersResponse::from(&amended());
     vec![
-        ("push_frame", "hello", push(push_frame::Kind::Hello(hello.clone()))),
-        ("push_frame", "frontier", push(push_frame::Kind::Frontier(frontier(head)))),
-        ("push_frame", "frontier-signed", push(push_frame::Kind::Frontier(frontier(shown)))),
+        (
+            "push_frame",
+            "hello",
+            push(push_frame::Kind::Hello(hello.clone())),
+        ),
+        (
+            "push_frame",
+            "frontier",
+            push(push_frame::Kind::Frontier(frontier(head))),
+        ),
+        (
+            "push_frame",
+            "frontier-signed",
+            push(push_frame::Kind::Frontier(frontier(shown))),
+        ),
         (
             "push_frame",
             "records",
-            push(push_frame::Kind::Records(peer::Records { records: records.clone() })),
+            push(push_frame::Kind::Records(peer::Records {
+                records: records.clone(),
+            })),
         ),
         ("push_frame", "forks", push(push_frame::Kind::Forks(forks))),
-        ("reply_frame", "hello", reply(reply_frame::Kind::Hello(hello))),
-        ("reply_frame", "refused", reply(reply_frame::Kind::Refused(refused))),
+        (
+            "reply_frame",
+            "hello",
+            reply(reply_frame::Kind::Hello(hello)),
+        ),
+        (
+            "reply_frame",
+            "refused",
+            reply(reply_frame::Kind::Refused(refused)),
+        ),
         ("pull_request", "range", asked.encode_to_vec()),
         ("pull_request", "content", content.encode_to_vec()),
         (
             "pull_response",
             "records",
-            peer::PullResponse { records, confirmed: Vec::new() }.encode_to_vec(),
+            peer::PullResponse {
+                records,
+                confirmed: Vec::new(),
+            }
+            .encode_to_vec(),
         ),
         ("fetched_charter", "amended", charter.encode_to_vec()),
         ("timestamp", "instant", instant.encode_to_vec()),

@@ -29,14 +29,19 @@ fn names_its_place(error: &FileError, text: &str) {
     let line = usize::try_from(error.line).unwrap_or(usize::MAX);
     assert!((1..=last).contains(&line), "line {line} of {last}: {error}");
     assert!(error.file == "it" && !error.message.is_empty());
-    assert!(!error.message.contains('\n'), "an error is one line: {error}");
+    assert!(
+        !error.message.contains('\n'),
+        "an error is one line: {error}"
+    );
 }
 
 /// A charter's document.
 ///
 /// An error is one line and names a line that is there; read again it is the same.
 pub fn charter(bytes: &[u8]) {
-    let Ok(text) = str::from_utf8(bytes) else { return };
+    let Ok(text) = str::from_utf8(bytes) else {
+        return;
+    };
     let charter = match Charter::parse("it", text) {
         Ok(charter) => charter,
         Err(error) => return names_its_place(&error, text),
@@ -48,11 +53,17 @@ pub fn charter(bytes: &[u8]) {
     if text.len() + COMMENT.len() <= MAX_CHARTER_BYTES {
         let other = Charter::parse("it", &format!("{text}{COMMENT}")).expect("a comment");
         assert_ne!(other.id(), charter.id(), "another text is another charter");
-        assert_eq!((&other.members, &other.policy), (&charter.members, &charter.policy));
+        assert_eq!(
+            (&other.members, &other.policy),
+            (&charter.members, &charter.policy)
+        );
     }
     assert!(charter.quorum >= 1 && charter.version >= 1);
     assert_eq!(charter.previous.is_none(), charter.version == 1);
-    assert!(charter.may_follow(&charter).is_err(), "nothing follows itself");
+    assert!(
+        charter.may_follow(&charter).is_err(),
+        "nothing follows itself"
+    );
     decide_by(&charter.policy);
     let id = charter.id();
     let alone = Charters::first(charter);
@@ -64,7 +75,9 @@ pub fn charter(bytes: &[u8]) {
 /// An error names a line that is there; written and read again it is the same; the chain takes
 /// each version in, or refuses it by name.
 pub fn charter_file(bytes: &[u8]) {
-    let Ok(text) = str::from_utf8(bytes) else { return };
+    let Ok(text) = str::from_utf8(bytes) else {
+        return;
+    };
     let (first, later) = match file::read("it", text) {
         Ok(read) => read,
         Err(error) => return names_its_place(&error, text),
@@ -75,11 +88,17 @@ pub fn charter_file(bytes: &[u8]) {
         return;
     }
     assert_eq!(first.version, 1);
-    let signed = SignedCharter { document: first.text, signatures: Vec::new() };
+    let signed = SignedCharter {
+        document: first.text,
+        signatures: Vec::new(),
+    };
     let all: Vec<SignedCharter> = std::iter::once(signed).chain(later).collect();
     let written = serde_json::to_string_pretty(&ChainFile::of(&all)).expect("it can be written");
     let (again, after) = file::read("it", &written).expect("what was written is read again");
-    assert_eq!((again.id(), after.as_slice()), (charters.newest().id(), &all[1..]));
+    assert_eq!(
+        (again.id(), after.as_slice()),
+        (charters.newest().id(), &all[1..])
+    );
     for signed in &all[1..] {
         match charters.with("it", signed) {
             Ok(more) => charters = more.unwrap_or(charters),
@@ -92,17 +111,25 @@ pub fn charter_file(bytes: &[u8]) {
 ///
 /// An error is one line and names a line that is there; read again it is the same.
 pub fn policy(bytes: &[u8]) {
-    let Ok(text) = str::from_utf8(bytes) else { return };
+    let Ok(text) = str::from_utf8(bytes) else {
+        return;
+    };
     let policy = match Policy::from_toml("it", text) {
         Ok(policy) => policy,
         Err(error) => return names_its_place(&error, text),
     };
     assert!(text.len() <= MAX_POLICY_BYTES);
     if text.len() + COMMENT.len() <= MAX_POLICY_BYTES {
-        assert_eq!(Policy::from_toml("it", &format!("{text}{COMMENT}")).as_ref(), Ok(&policy));
+        assert_eq!(
+            Policy::from_toml("it", &format!("{text}{COMMENT}")).as_ref(),
+            Ok(&policy)
+        );
     }
     for rule in policy.measures.values().flat_map(|measure| &measure.rules) {
-        assert!(rule.exit_points(policy.exit_percent) <= rule.points, "leaving is no harder");
+        assert!(
+            rule.exit_points(policy.exit_percent) <= rule.points,
+            "leaving is no harder"
+        );
     }
     decide_by(&policy);
 }
@@ -111,7 +138,9 @@ pub fn policy(bytes: &[u8]) {
 ///
 /// Errors as for [`policy`]; deciding by it gives a timeline whose changes go on from each other.
 pub fn evidence(bytes: &[u8]) {
-    let Ok(text) = str::from_utf8(bytes) else { return };
+    let Ok(text) = str::from_utf8(bytes) else {
+        return;
+    };
     let file = match EvidenceFile::parse("it", text) {
         Ok(file) => file,
         Err(error) => return names_its_place(&error, text),
@@ -121,14 +150,28 @@ pub fn evidence(bytes: &[u8]) {
     let again = EvidenceFile::parse("it", &format!("{text}\n\n")).expect("empty lines are none");
     assert_eq!(again.subjects(&everybody), subjects);
     let strangers = file.subjects(&BTreeSet::new());
-    assert!(strangers.keys().eq(subjects.keys()), "who is named does not hang on who says it");
-    assert!(strangers.values().all(|subject| *subject == SubjectEvidence::default()));
+    assert!(
+        strangers.keys().eq(subjects.keys()),
+        "who is named does not hang on who says it"
+    );
+    assert!(
+        strangers
+            .values()
+            .all(|subject| *subject == SubjectEvidence::default())
+    );
     let policies = Schedule::constant(CONSORTIUM.charter.policy.clone());
     for subject in subjects.values().take(MAX_DECIDED) {
         let flags = &subject.evidence.flags;
         assert_eq!(subject.ids.flags.len(), flags.len());
-        assert!(flags.is_sorted_by_key(|flag| flag.position), "flags stand in order");
-        assert!(flags.iter().all(|flag| flag.observed_at <= flag.position.time));
+        assert!(
+            flags.is_sorted_by_key(|flag| flag.position),
+            "flags stand in order"
+        );
+        assert!(
+            flags
+                .iter()
+                .all(|flag| flag.observed_at <= flag.position.time)
+        );
         decide(&policies, &everybody, &subject.evidence);
     }
 }
@@ -151,7 +194,11 @@ pub fn played_events(bytes: &[u8]) {
         countries: &[Country::CHINA],
     });
     for purpose in purposes.into_iter().chain([Purpose::LookingAt]) {
-        let reading = Reading { said, offset: UtcOffset::default(), purpose };
+        let reading = Reading {
+            said,
+            offset: UtcOffset::default(),
+            purpose,
+        };
         let events = match events::read("it", bytes.to_vec(), &reading) {
             Ok(file) => file.events,
             Err(errors) => {
@@ -161,7 +208,10 @@ pub fn played_events(bytes: &[u8]) {
                 assert!(!errors.listed.is_empty());
                 for error in errors.listed {
                     let line = usize::try_from(error.line).unwrap_or(usize::MAX);
-                    assert!((1..=last + 1).contains(&line), "line {line} of {last}: {error}");
+                    assert!(
+                        (1..=last + 1).contains(&line),
+                        "line {line} of {last}: {error}"
+                    );
                     assert!(error.file == "it" && !error.cause.is_empty());
                 }
                 continue;
@@ -170,7 +220,11 @@ pub fn played_events(bytes: &[u8]) {
         assert!(!events.is_empty());
         for of_issuer in events.values() {
             assert!(!of_issuer.is_empty() && of_issuer.is_sorted_by_key(|event| event.at));
-            assert!(of_issuer.iter().all(|event| (1..=100).contains(&event.said.confidence)));
+            assert!(
+                of_issuer
+                    .iter()
+                    .all(|event| (1..=100).contains(&event.said.confidence))
+            );
         }
         if let Some(text) = written(&events) {
             let again = events::read("it", text.into_bytes(), &reading);
@@ -178,7 +232,11 @@ pub fn played_events(bytes: &[u8]) {
             let told = |(issuer, events): (&String, &Vec<Event>)| {
                 let told = |event: &Event| {
                     // Only a flag says something, so only a flag's is written.
-                    let said = if event.op == Op::Add { event.said } else { said };
+                    let said = if event.op == Op::Add {
+                        event.said
+                    } else {
+                        said
+                    };
                     (event.at, event.op, event.subject.clone(), said)
                 };
                 (issuer.clone(), events.iter().map(told).collect::<Vec<_>>())
@@ -199,7 +257,13 @@ fn written(events: &Events) -> Option<String> {
                 return None;
             }
             let flag = (event.op == Op::Add).then_some(event.said);
-            played.push(PlayedEvent { time: event.at, issuer, op: event.op, subject, flag });
+            played.push(PlayedEvent {
+                time: event.at,
+                issuer,
+                op: event.op,
+                subject,
+                flag,
+            });
         }
     }
     Some(events::to_csv(played))
@@ -215,7 +279,10 @@ pub fn signer_lines(bytes: &[u8]) {
         match SignerRequest::parse(&line) {
             Ok(question) => {
                 let again = question.to_string();
-                assert!(again.eq_ignore_ascii_case(&line), "a question has one spelling");
+                assert!(
+                    again.eq_ignore_ascii_case(&line),
+                    "a question has one spelling"
+                );
                 assert_eq!(SignerRequest::parse(&again), Ok(question));
             }
             Err(error) => assert!(!error.0.is_empty()),
@@ -235,11 +302,16 @@ pub fn signer_lines(bytes: &[u8]) {
 ///
 /// Written and read again it is the same.
 pub fn instant(bytes: &[u8]) {
-    let Ok(text) = str::from_utf8(bytes) else { return };
+    let Ok(text) = str::from_utf8(bytes) else {
+        return;
+    };
     if let Ok(time) = text.parse::<Time>() {
         assert!((Time::MIN..=Time::MAX).contains(&time));
         assert_eq!(time.to_string().parse(), Ok(time));
-        assert!(time.to_string().len() <= text.len(), "it is written as short as can be");
+        assert!(
+            time.to_string().len() <= text.len(),
+            "it is written as short as can be"
+        );
     }
     if let Ok(span) = text.parse::<Span>() {
         assert!((Span::ZERO..=Span::MAX).contains(&span));
@@ -252,7 +324,9 @@ pub fn instant(bytes: &[u8]) {
 ///
 /// Its one spelling is valid; no error quotes it.
 pub fn identifier(bytes: &[u8]) {
-    let Ok(text) = str::from_utf8(bytes) else { return };
+    let Ok(text) = str::from_utf8(bytes) else {
+        return;
+    };
     let _ = find_identifier(text);
     let pepper = Pepper::from_bytes([7; 32]);
     let under_rules = |rules| IdType::ALL.iter().map(move |id_type| (*id_type, rules));
@@ -271,7 +345,10 @@ pub fn identifier(bytes: &[u8]) {
             }
             Err(error) => {
                 let said = format!("{error} {error:?}");
-                assert!(!is_long_number(text) || !said.contains(text), "no error quotes it");
+                assert!(
+                    !is_long_number(text) || !said.contains(text),
+                    "no error quotes it"
+                );
             }
         }
     }

@@ -27,7 +27,10 @@ static PROVIDER: LazyLock<(EcdsaKeyPair, KeySet)> = LazyLock::new(|| {
     let (x, y) = key.public_key().as_ref()[1..].split_at(32);
     let [x, y] = [x, y].map(|coordinate| BASE64.encode(coordinate));
     let keys = json!({ "keys": [{ "kty": "EC", "crv": "P-256", "kid": "k", "x": x, "y": y }] });
-    (key, KeySet::parse(keys.to_string().as_bytes()).expect("a key set"))
+    (
+        key,
+        KeySet::parse(keys.to_string().as_bytes()).expect("a key set"),
+    )
 });
 
 /// A token's header on one line, and then its claims. The input is also tried as a whole token, and as a
@@ -40,7 +43,9 @@ pub fn id_token(bytes: &[u8]) {
     if let Ok(keys) = KeySet::parse(bytes) {
         assert!(verify(&sign(VALID), &keys).is_none());
     }
-    let Some(identity) = verify(&sign(bytes), &PROVIDER.1) else { return };
+    let Some(identity) = verify(&sign(bytes), &PROVIDER.1) else {
+        return;
+    };
     let claims: Value = serde_json::from_slice(first_line(bytes).1).expect("JSON");
     assert_eq!(claims["iss"], ISSUER);
     assert_eq!(claims["sub"], identity.subject);
@@ -51,18 +56,28 @@ pub fn id_token(bytes: &[u8]) {
     assert!((1..=MAX_VALIDITY_SECS).contains(&(identity.valid_until - NOW)));
     // The subject doubles as an arbitrary claim path.
     let path = &identity.subject;
-    assert!(identity.text(path).is_none_or(|text| identity.texts(path) == [text]));
+    assert!(
+        identity
+            .text(path)
+            .is_none_or(|text| identity.texts(path) == [text])
+    );
 }
 
 fn sign(input: &[u8]) -> String {
     let (header, claims) = first_line(input);
     let signed = format!("{}.{}", BASE64.encode(header), BASE64.encode(claims));
-    let signature = PROVIDER.0.sign(&SystemRandom::new(), signed.as_bytes()).expect("randomness");
+    let signature = PROVIDER
+        .0
+        .sign(&SystemRandom::new(), signed.as_bytes())
+        .expect("randomness");
     format!("{signed}.{}", BASE64.encode(signature))
 }
 
 fn verify(token: &str, keys: &KeySet) -> Option<Identity> {
-    IdToken::parse(token).ok()?.verify(keys, ISSUER, CLIENT, BACKDATING_SECS, NOW).ok()
+    IdToken::parse(token)
+        .ok()?
+        .verify(keys, ISSUER, CLIENT, BACKDATING_SECS, NOW)
+        .ok()
 }
 
 #[cfg(test)]

@@ -20,7 +20,10 @@ pub(crate) static CONSORTIUM: LazyLock<Consortium> =
 static SUBJECTS: LazyLock<Vec<Evidence>> = LazyLock::new(|| {
     let file = EvidenceFile::parse("evidence.jsonl", EVIDENCE).expect("it is good evidence");
     let members = CONSORTIUM.charter.member_ids();
-    file.subjects(&members).into_values().map(|subject| subject.evidence).collect()
+    file.subjects(&members)
+        .into_values()
+        .map(|subject| subject.evidence)
+        .collect()
 });
 
 /// The feed that the targets sign in.
@@ -49,18 +52,33 @@ pub(crate) fn decide_by(policy: &Policy) {
 
 /// Decides, and checks that the answer is one: each change goes on from the one before it.
 pub(crate) fn decide(policies: &Schedule, members: &BTreeSet<MemberId>, evidence: &Evidence) {
-    let setting = EvaluationContext { policies, members, view: Perspective::Consortium };
+    let setting = EvaluationContext {
+        policies,
+        members,
+        view: Perspective::Consortium,
+    };
     let timeline = timeline(&setting, evidence);
     for pair in timeline.transitions.windows(2) {
         assert!(pair[0].at < pair[1].at, "changes come in order of time");
-        assert_eq!(pair[0].to, pair[1].from, "each change goes on from the last one");
+        assert_eq!(
+            pair[0].to, pair[1].from,
+            "each change goes on from the last one"
+        );
     }
     for change in &timeline.transitions {
         assert_ne!(change.from, change.to, "a change changes something");
         assert_eq!(timeline.announced(change.at), change.to);
-        assert!(change.because.iter().all(|flag| *flag < evidence.flags.len()));
+        assert!(
+            change
+                .because
+                .iter()
+                .all(|flag| *flag < evidence.flags.len())
+        );
     }
     for (at, measure) in timeline.effective_changes(policies) {
-        assert!(measure <= timeline.announced(at), "nothing is in force that is not announced");
+        assert!(
+            measure <= timeline.announced(at),
+            "nothing is in force that is not announced"
+        );
     }
 }

@@ -25,7 +25,9 @@ fn corpus() -> PathBuf {
 /// The files of a directory, by name.
 fn files(dir: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(dir).unwrap_or_else(|error| panic!("{}: {error}", dir.display()));
-    let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("it is read").path()).collect();
+    let mut files: Vec<PathBuf> = entries
+        .map(|entry| entry.expect("it is read").path())
+        .collect();
     files.sort();
     files
 }
@@ -35,21 +37,35 @@ fn the_corpus_is_small_and_holds_every_seed() {
     let names: BTreeSet<&str> = TARGETS.iter().map(|(name, _)| *name).collect();
     assert_eq!(names.len(), TARGETS.len());
     let dirs = files(&corpus());
-    let found: BTreeSet<&str> =
-        dirs.iter().map(|dir| dir.file_name().and_then(|it| it.to_str()).expect("text")).collect();
+    let found: BTreeSet<&str> = dirs
+        .iter()
+        .map(|dir| dir.file_name().and_then(|it| it.to_str()).expect("text"))
+        .collect();
     assert_eq!(found, names, "a directory for each target and no other");
     let mut bytes = 0;
     for dir in &dirs {
         let files = files(dir);
-        assert!((1..=MAX_FILES).contains(&files.len()), "{}: {}", dir.display(), files.len());
-        bytes += files.iter().map(|file| fs::read(file).expect("it is read").len()).sum::<usize>();
+        assert!(
+            (1..=MAX_FILES).contains(&files.len()),
+            "{}: {}",
+            dir.display(),
+            files.len()
+        );
+        bytes += files
+            .iter()
+            .map(|file| fs::read(file).expect("it is read").len())
+            .sum::<usize>();
     }
     assert!(bytes <= MAX_CORPUS_BYTES, "{bytes} bytes");
     for seed in seeds() {
         let path = corpus().join(seed.target).join(&seed.name);
         let kept = fs::read(&path).unwrap_or_default();
         let again = "scripts/cargo run --example seeds";
-        assert!(kept == seed.bytes, "{} is not the seed any more: {again}", path.display());
+        assert!(
+            kept == seed.bytes,
+            "{} is not the seed any more: {again}",
+            path.display()
+        );
     }
 }
 
@@ -59,16 +75,25 @@ fn every_target_has_its_fuzzer() {
     let manifest = fs::read_to_string(fuzz.join("Cargo.toml")).expect("it is read");
     assert_eq!(files(&fuzz.join("fuzz_targets")).len(), TARGETS.len());
     for (name, _) in TARGETS {
-        assert!(manifest.contains(&format!("name = \"{name}\"\n")), "{name} is no program");
+        assert!(
+            manifest.contains(&format!("name = \"{name}\"\n")),
+            "{name} is no program"
+        );
         let text = fs::read_to_string(fuzz.join(format!("fuzz_targets/{name}.rs")));
         let call = format!("interlock_fuzzing::{name}(bytes)");
-        assert!(text.expect("it is read").contains(&call), "{name} calls another target");
+        assert!(
+            text.expect("it is read").contains(&call),
+            "{name} calls another target"
+        );
     }
 }
 
 /// Tries every value of every byte only in files of up to `every_value_bytes`.
 fn replay(name: &str, every_value_bytes: usize) {
-    let (_, target) = TARGETS.iter().find(|(it, _)| *it == name).expect("a target");
+    let (_, target) = TARGETS
+        .iter()
+        .find(|(it, _)| *it == name)
+        .expect("a target");
     for file in files(&corpus().join(name)) {
         let bytes = fs::read(&file).expect("it is read");
         println!("{}", file.display());
@@ -86,7 +111,11 @@ fn sweep(target: Target, bytes: &[u8], every_value: bool) {
     for (place, byte) in bytes.iter().copied().enumerate() {
         let every = (0..=u8::MAX).filter(|value| *value != byte);
         let some = [byte ^ 1, byte ^ 0x80, 0].into_iter();
-        let values: Vec<u8> = if every_value { every.collect() } else { some.collect() };
+        let values: Vec<u8> = if every_value {
+            every.collect()
+        } else {
+            some.collect()
+        };
         for value in values {
             other[place] = value;
             target(&other);
@@ -154,7 +183,9 @@ mod full {
 fn a_bundle_that_is_signed_again_proves_the_same() {
     let mut tried = 0;
     for seed in seeds().into_iter().filter(|seed| seed.target == "bundle") {
-        let Ok(verdict) = verify(&seed.bytes, None) else { continue };
+        let Ok(verdict) = verify(&seed.bytes, None) else {
+            continue;
+        };
         let again = signed_again(&seed.bytes).expect("a bundle");
         let again = verify(&again, None).unwrap_or_else(|error| panic!("{}: {error}", seed.name));
         assert_eq!(again.decided, verdict.decided, "{}", seed.name);

@@ -10,14 +10,23 @@ type Version = (u64, u64, u64);
 /// The lowest versions that may be used.
 const FLOORS: [(&str, Version); 2] = [("h2", (0, 4, 19)), ("rustls-webpki", (0, 103, 13))];
 /// What must not be used: unkept formats, and a second TLS beside rustls with ring.
-const ABSENT: [&str; 5] = ["bincode", "openssl", "native-tls", "aws-lc-rs", "aws-lc-sys"];
+const ABSENT: [&str; 5] = [
+    "bincode",
+    "openssl",
+    "native-tls",
+    "aws-lc-rs",
+    "aws-lc-sys",
+];
 /// Where everything that is not ours comes from.
 const SOURCE: &str = "registry+https://github.com/rust-lang/crates.io-index";
 
 fn file(name: &str) -> toml::Table {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../..")
+        .join(name);
     let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{name}: {error}"));
-    text.parse().unwrap_or_else(|error| panic!("{name}: {error}"))
+    text.parse()
+        .unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
 /// Name, version and source of every package that is locked.
@@ -25,7 +34,10 @@ fn locked() -> Vec<(String, Version, Option<String>)> {
     let lock = file("Cargo.lock");
     let packages = lock["package"].as_array().expect("a list");
     let text = |package: &toml::Value, key| {
-        package.get(key).and_then(toml::Value::as_str).map(str::to_owned)
+        package
+            .get(key)
+            .and_then(toml::Value::as_str)
+            .map(str::to_owned)
     };
     let read = |package| {
         let name = text(package, "name").expect("a name");
@@ -38,21 +50,40 @@ fn locked() -> Vec<(String, Version, Option<String>)> {
 /// A version's numbers. A pre-release counts as the version before it.
 fn version(text: &str) -> Version {
     let text = text.split_once('+').map_or(text, |(version, _)| version);
-    let (release, is_pre) = text.split_once('-').map_or((text, false), |(it, _)| (it, true));
-    let numbers: Vec<u64> =
-        release.split('.').map(|part| part.parse().expect("a number")).collect();
-    let [major, minor, patch] = numbers[..] else { panic!("{text}: three numbers") };
-    if is_pre { (major, minor, patch.saturating_sub(1)) } else { (major, minor, patch) }
+    let (release, is_pre) = text
+        .split_once('-')
+        .map_or((text, false), |(it, _)| (it, true));
+    let numbers: Vec<u64> = release
+        .split('.')
+        .map(|part| part.parse().expect("a number"))
+        .collect();
+    let [major, minor, patch] = numbers[..] else {
+        panic!("{text}: three numbers")
+    };
+    if is_pre {
+        (major, minor, patch.saturating_sub(1))
+    } else {
+        (major, minor, patch)
+    }
 }
 
 #[test]
 fn what_parses_strangers_bytes_is_at_or_above_its_floor() {
     let locked = locked();
     for (name, floor) in FLOORS {
-        let versions: Vec<Version> =
-            locked.iter().filter(|(it, ..)| it == name).map(|(_, version, _)| *version).collect();
-        assert!(!versions.is_empty(), "{name} is not used any more: drop its floor");
-        assert!(versions.iter().all(|version| *version >= floor), "{name}: {versions:?}");
+        let versions: Vec<Version> = locked
+            .iter()
+            .filter(|(it, ..)| it == name)
+            .map(|(_, version, _)| *version)
+            .collect();
+        assert!(
+            !versions.is_empty(),
+            "{name} is not used any more: drop its floor"
+        );
+        assert!(
+            versions.iter().all(|version| *version >= floor),
+            "{name}: {versions:?}"
+        );
     }
 }
 
@@ -62,7 +93,10 @@ fn what_must_be_absent_is_absent_and_the_rest_comes_from_one_place() {
         assert!(!ABSENT.contains(&name.as_str()), "{name} must not be used");
         match source {
             Some(source) => assert_eq!(source, SOURCE, "{name}"),
-            None => assert!(name.starts_with("interlock-"), "{name} is ours, or has a source"),
+            None => assert!(
+                name.starts_with("interlock-"),
+                "{name} is ours, or has a source"
+            ),
         }
     }
 }
@@ -74,10 +108,17 @@ fn only_the_forwarder_links_openssl() {
     let users = |name: &str| -> Vec<&str> {
         let uses = |package: &&toml::Value| {
             let entries = package.get("dependencies").and_then(toml::Value::as_array);
-            let mut names = entries.into_iter().flatten().filter_map(toml::Value::as_str);
+            let mut names = entries
+                .into_iter()
+                .flatten()
+                .filter_map(toml::Value::as_str);
             names.any(|entry| entry.split(' ').next() == Some(name))
         };
-        packages.iter().filter(uses).filter_map(|package| package["name"].as_str()).collect()
+        packages
+            .iter()
+            .filter(uses)
+            .filter_map(|package| package["name"].as_str())
+            .collect()
     };
     assert_eq!(users("openssl-sys"), ["rdkafka-sys"]);
     assert_eq!(users("rdkafka-sys"), ["rdkafka"]);
@@ -93,15 +134,30 @@ fn the_client_needs_neither_a_store_nor_a_terminal() {
     let mut pending = vec!["interlock-client"];
     while let Some(name) = pending.pop() {
         if reached.insert(name) {
-            let versions = packages.iter().filter(|package| package["name"].as_str() == Some(name));
+            let versions = packages
+                .iter()
+                .filter(|package| package["name"].as_str() == Some(name));
             let entries = versions.filter_map(|package| package.get("dependencies")?.as_array());
             // An entry is a name, followed by a version if several are locked.
-            pending.extend(entries.flatten().filter_map(|entry| entry.as_str()?.split(' ').next()));
+            pending.extend(
+                entries
+                    .flatten()
+                    .filter_map(|entry| entry.as_str()?.split(' ').next()),
+            );
         }
     }
     assert!(reached.contains("h2"), "indirect dependencies are followed");
-    for name in ["interlock-node", "interlock-store", "rocksdb", "clap", "indicatif"] {
-        assert!(!reached.contains(name), "the client must not depend on {name}");
+    for name in [
+        "interlock-node",
+        "interlock-store",
+        "rocksdb",
+        "clap",
+        "indicatif",
+    ] {
+        assert!(
+            !reached.contains(name),
+            "the client must not depend on {name}"
+        );
     }
 }
 
@@ -121,15 +177,23 @@ fn own_dependencies(name: &str) -> BTreeSet<String> {
 
 #[test]
 fn protocols_and_clients_do_not_depend_on_the_engine() {
-    assert!(own_dependencies("counter").contains("engine"), "indirect dependencies are followed");
-    for name in ["wire", "client", "tables", "import", "report", "console", "gateway", "forward"] {
+    assert!(
+        own_dependencies("counter").contains("engine"),
+        "indirect dependencies are followed"
+    );
+    for name in [
+        "wire", "client", "tables", "import", "report", "console", "gateway", "forward",
+    ] {
         assert!(!own_dependencies(name).contains("engine"), "{name}");
     }
 }
 
 #[test]
 fn the_rules_and_the_counters_logic_can_be_read_alone() {
-    assert_eq!(Vec::from_iter(own_dependencies("rules")), ["record", "text"]);
+    assert_eq!(
+        Vec::from_iter(own_dependencies("rules")),
+        ["record", "text"]
+    );
     let expected = ["record", "rules", "text", "types", "wire"];
     assert_eq!(Vec::from_iter(own_dependencies("counter-core")), expected);
 }

@@ -77,13 +77,23 @@ impl AuthorityRewriter {
                 Part::Preface(left) => (1, Part::Preface(left - 1)),
                 Part::FrameHead(left) => {
                     self.head[FRAME_HEAD - left] = next[0];
-                    (1, if left == 1 { self.payload() } else { Part::FrameHead(left - 1) })
+                    (
+                        1,
+                        if left == 1 {
+                            self.payload()
+                        } else {
+                            Part::FrameHead(left - 1)
+                        },
+                    )
                 }
                 Part::PaddingLength => {
                     self.padding = next[0].into();
                     let fields = self.fields.checked_sub(self.padding);
                     self.fields = fields.unwrap_or_default();
-                    (1, fields.map_or(Part::Unchanged, |_| Part::Priority(self.priority)))
+                    (
+                        1,
+                        fields.map_or(Part::Unchanged, |_| Part::Priority(self.priority)),
+                    )
                 }
                 Part::Priority(left) => {
                     let taken = left.min(next.len());
@@ -116,9 +126,15 @@ impl AuthorityRewriter {
         self.priority = if has(PRIORITY) { PRIORITY_BYTES } else { 0 };
         self.padding = 0;
         let before = usize::from(has(PADDED)) + self.priority;
-        let Some(fields) = length.checked_sub(before) else { return Part::Unchanged };
+        let Some(fields) = length.checked_sub(before) else {
+            return Part::Unchanged;
+        };
         self.fields = fields;
-        if has(PADDED) { Part::PaddingLength } else { Part::Priority(self.priority) }
+        if has(PADDED) {
+            Part::PaddingLength
+        } else {
+            Part::Priority(self.priority)
+        }
     }
 
     /// Goes on to the next part that has any bytes.

@@ -18,7 +18,9 @@ pub fn json_to_grpc(message: MessageDescriptor, text: &[u8]) -> Result<Vec<u8>, 
     let mut frame = Vec::with_capacity(5 + length);
     frame.push(0);
     frame.extend(u32::try_from(length).unwrap_or(u32::MAX).to_be_bytes());
-    message.encode(&mut frame).map_err(|error| Status::internal(error.to_string()))?;
+    message
+        .encode(&mut frame)
+        .map_err(|error| Status::internal(error.to_string()))?;
     Ok(frame)
 }
 
@@ -31,7 +33,11 @@ fn has_more_entries(text: &[u8], limit: usize) -> bool {
     // For each open bracket, whether it began a batch.
     let mut brackets = Vec::new();
     let (mut entries, mut previous, mut last_string) = (0, b' ', &text[..0]);
-    let mut bytes = text.iter().copied().enumerate().filter(|it| !it.1.is_ascii_whitespace());
+    let mut bytes = text
+        .iter()
+        .copied()
+        .enumerate()
+        .filter(|it| !it.1.is_ascii_whitespace());
     while let Some((start, byte)) = bytes.next() {
         let is_in_batch = brackets.last() == Some(&true);
         entries += usize::from(is_in_batch && matches!(previous, b'[' | b',') && byte != b']');
@@ -67,7 +73,12 @@ fn read_json(message: MessageDescriptor, text: &[u8]) -> Result<DynamicMessage, 
     let message = DynamicMessage::deserialize(message, &mut json);
     let message = message.and_then(|message| json.end().map(|()| message));
     let mut violations = Violations::default();
-    let wrong = |error| format!("{} (GET /openapi.json has the names)", without_values(&error));
+    let wrong = |error| {
+        format!(
+            "{} (GET /openapi.json has the names)",
+            without_values(&error)
+        )
+    };
     let message = violations.check("body", message.map_err(wrong));
     violations.finish(message)
 }
@@ -101,9 +112,15 @@ mod tests {
     fn only_the_entries_of_batches_count() {
         for (text, entries) in [
             (r#"{"kinds": [0, 0], "lo\u0061ns" : [0,0,0]}"#, 3),
-            (r#"{"add": [ ], "close": [{"c": 1, "d": 2}, {"e": [true, null]}], "f": 3}"#, 2),
+            (
+                r#"{"add": [ ], "close": [{"c": 1, "d": 2}, {"e": [true, null]}], "f": 3}"#,
+                2,
+            ),
             (r#"{"remove": ["[1,2,3]", "\",1,", "\\", "}"]}"#, 4),
-            (r#"{"reportLoans": {"loans": [[], [[1, 2]]], "backfill": [1]}}"#, 3),
+            (
+                r#"{"reportLoans": {"loans": [[], [[1, 2]]], "backfill": [1]}}"#,
+                3,
+            ),
             (r#"{"flags":[{},{},{"#, 3),
         ] {
             assert!(!has_more_entries(text.as_bytes(), entries), "{text}");

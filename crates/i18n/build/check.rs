@@ -35,7 +35,9 @@ pub(crate) fn signatures(catalogues: &[(String, String)]) -> Result<Signatures<'
     for (file, source) in others {
         let mut other = parse(source).map_err(|error| format!("{file}: {error}"))?;
         for (key, signature) in &mut merged {
-            let translated = other.remove(key).ok_or_else(|| format!("{file} lacks {key}"))?;
+            let translated = other
+                .remove(key)
+                .ok_or_else(|| format!("{file} lacks {key}"))?;
             merge(signature, translated)
                 .map_err(|error| format!("{key} differs between {first} and {file}: {error}"))?;
         }
@@ -48,7 +50,9 @@ pub(crate) fn signatures(catalogues: &[(String, String)]) -> Result<Signatures<'
 
 fn merge<'a>(signature: &mut Signature<'a>, mut other: Signature<'a>) -> Result<(), String> {
     for (name, usage) in signature {
-        let other = other.remove(name).ok_or_else(|| format!("only one uses ${name}"))?;
+        let other = other
+            .remove(name)
+            .ok_or_else(|| format!("only one uses ${name}"))?;
         if (usage.kind == Kind::Optional) != (other.kind == Kind::Optional) {
             return Err(format!("only one tests KNOWN(${name})"));
         }
@@ -62,22 +66,30 @@ fn merge<'a>(signature: &mut Signature<'a>, mut other: Signature<'a>) -> Result<
             return Err(format!("only one has [{code}]"));
         }
     }
-    other.keys().next().map_or(Ok(()), |name| Err(format!("only one uses ${name}")))
+    other
+        .keys()
+        .next()
+        .map_or(Ok(()), |name| Err(format!("only one uses ${name}")))
 }
 
 fn parse(source: &str) -> Result<Signatures<'_>, String> {
     let resource = fluent_syntax::parser::parse_runtime(source).map_err(|(_, errors)| {
         let before = source.bytes().take(errors[0].pos.start);
-        format!("line {}: {}", before.filter(|byte| *byte == b'\n').count() + 1, errors[0])
+        format!(
+            "line {}: {}",
+            before.filter(|byte| *byte == b'\n').count() + 1,
+            errors[0]
+        )
     })?;
     let mut signatures = Signatures::new();
     for entry in resource.body {
         let (key, pattern) = match entry {
-            Entry::Message(Message { id, value: Some(pattern), attributes, .. })
-                if attributes.is_empty() =>
-            {
-                (id.name, pattern)
-            }
+            Entry::Message(Message {
+                id,
+                value: Some(pattern),
+                attributes,
+                ..
+            }) if attributes.is_empty() => (id.name, pattern),
             other => return Err(format!("terms and attributes are not supported: {other:?}")),
         };
         let mut signature = Signature::new();
@@ -92,7 +104,9 @@ fn parse(source: &str) -> Result<Signatures<'_>, String> {
 /// Adds a pattern's arguments. Accepts only expressions that cannot fail at run time.
 fn collect<'a>(pattern: &Pattern<&'a str>, signature: &mut Signature<'a>) -> Result<(), String> {
     for element in &pattern.elements {
-        let PatternElement::Placeable { expression } = element else { continue };
+        let PatternElement::Placeable { expression } = element else {
+            continue;
+        };
         match expression {
             Expression::Inline(InlineExpression::StringLiteral { .. }) => {}
             Expression::Inline(inline) => {
@@ -131,7 +145,11 @@ fn collect_variant<'a>(
         code if code.starts_with(|first: char| first.is_ascii_uppercase()) => {
             usage.codes.insert(code);
         }
-        _ => return Err(format!("expected a plural category or an API name, got [{key}]")),
+        _ => {
+            return Err(format!(
+                "expected a plural category or an API name, got [{key}]"
+            ));
+        }
     }
     Ok(())
 }

@@ -16,13 +16,17 @@ fn main() -> Result<(), Box<dyn Error>> {
     for entry in fs::read_dir("catalogue")?.chain(fs::read_dir("catalogue/console")?) {
         let path = entry?.path();
         let name = path.display().to_string();
-        if let Some(language) =
-            name.strip_suffix(".ftl").and_then(|it| it.rsplit(['.', '/']).next())
+        if let Some(language) = name
+            .strip_suffix(".ftl")
+            .and_then(|it| it.rsplit(['.', '/']).next())
         {
             let text = fs::read_to_string(&path)?;
             // Checked alone first, so that a syntax error names its file and line.
             check::signatures(&[(name.clone(), text.clone())])?;
-            writeln!(languages.entry(format!("{language}.ftl")).or_default(), "{text}")?;
+            writeln!(
+                languages.entry(format!("{language}.ftl")).or_default(),
+                "{text}"
+            )?;
         }
     }
     let catalogues = Vec::from_iter(languages);
@@ -39,7 +43,10 @@ fn main() -> Result<(), Box<dyn Error>> {
         }
         writeln!(code, "pub struct {key} {{ {fields} }}")?;
         let body = format!("Message::entry({key:?}, vec![{values}])");
-        writeln!(code, "impl {key} {{ pub fn message(self) -> Message {{ {body} }} }}")?;
+        writeln!(
+            code,
+            "impl {key} {{ pub fn message(self) -> Message {{ {body} }} }}"
+        )?;
     }
     Ok(fs::write(out.join("keys.rs"), code)?)
 }

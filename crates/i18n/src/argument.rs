@@ -51,7 +51,11 @@ impl<T: Copy + Display + TryInto<u32>> From<&T> for Count {
     fn from(count: &T) -> Self {
         // Fluent's numbers are f64. A huge count is passed as text, which keeps every digit and
         // selects the default plural form.
-        Self((*count).try_into().map_or_else(|_| Text::from(count).0, Value::Number))
+        Self(
+            (*count)
+                .try_into()
+                .map_or_else(|_| Text::from(count).0, Value::Number),
+        )
     }
 }
 
@@ -60,6 +64,10 @@ where
     Text: From<&'a T>,
 {
     fn from(value: &'a Option<T>) -> Self {
-        Self(value.as_ref().map_or(Value::Absent, |value| Text::from(value).0))
+        Self(
+            value
+                .as_ref()
+                .map_or(Value::Absent, |value| Text::from(value).0),
+        )
     }
 }

@@ -49,18 +49,28 @@ impl Language {
     }
 
     fn load(self, source: &str) -> Bundle {
-        let locale = self.code().parse().expect("the code is a language identifier");
+        let locale = self
+            .code()
+            .parse()
+            .expect("the code is a language identifier");
         let mut bundle = Bundle::new_concurrent(vec![locale]);
         // Bidirectional isolation marks would end up in letters and in commands that people paste.
         bundle.set_use_isolating(false);
         bundle
             .add_function("KNOWN", |values, _| {
-                if matches!(values, [FluentValue::None]) { "no" } else { "yes" }.into()
+                if matches!(values, [FluentValue::None]) {
+                    "no"
+                } else {
+                    "yes"
+                }
+                .into()
             })
             .expect("the bundle is empty");
         let resource = FluentResource::try_new(source.to_owned());
         let resource = resource.expect("the build script checked the syntax");
-        bundle.add_resource(resource).expect("the build script rejects duplicate keys");
+        bundle
+            .add_resource(resource)
+            .expect("the build script rejects duplicate keys");
         bundle
     }
 }
@@ -69,6 +79,9 @@ impl FromStr for Language {
     type Err = UnknownLanguage;
 
     fn from_str(code: &str) -> Result<Self, UnknownLanguage> {
-        Self::ALL.into_iter().find(|language| language.code() == code).ok_or(UnknownLanguage)
+        Self::ALL
+            .into_iter()
+            .find(|language| language.code() == code)
+            .ok_or(UnknownLanguage)
     }
 }

@@ -28,7 +28,10 @@ pub use message::Message;
 
 /// One generated struct per message, for [`msg!`].
 #[doc(hidden)]
-#[allow(non_camel_case_types, reason = "a key is spelled the same in code and in the catalogue")]
+#[allow(
+    non_camel_case_types,
+    reason = "a key is spelled the same in code and in the catalogue"
+)]
 pub mod keys {
     use crate::Message;
 

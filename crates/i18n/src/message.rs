@@ -24,9 +24,15 @@ pub struct Message(Content);
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Content {
-    Entry { key: &'static str, arguments: Vec<(&'static str, Value)> },
+    Entry {
+        key: &'static str,
+        arguments: Vec<(&'static str, Value)>,
+    },
     Verbatim(String),
-    List { items: Vec<Message>, separator: Box<Message> },
+    List {
+        items: Vec<Message>,
+        separator: Box<Message>,
+    },
 }
 
 impl Message {
@@ -38,7 +44,12 @@ impl Message {
     /// The items with a separator between them, or `None` if there are no items.
     pub fn list(items: impl IntoIterator<Item = Self>, separator: Self) -> Option<Self> {
         let items: Vec<Self> = items.into_iter().collect();
-        (!items.is_empty()).then(|| Self(Content::List { items, separator: Box::new(separator) }))
+        (!items.is_empty()).then(|| {
+            Self(Content::List {
+                items,
+                separator: Box::new(separator),
+            })
+        })
     }
 
     /// Renders plain text. Arguments are inserted unchanged: escaping for a terminal or for HTML
@@ -69,10 +80,15 @@ fn render(key: &str, arguments: &[(&'static str, Value)], language: Language) ->
     let bundle = language.bundle();
     let pattern = bundle.get_message(key).and_then(|message| message.value());
     let pattern = pattern.expect("the build script found the key in every language");
-    let arguments: FluentArgs<'_> =
-        arguments.iter().map(|(name, value)| (*name, value.resolve(language))).collect();
+    let arguments: FluentArgs<'_> = arguments
+        .iter()
+        .map(|(name, value)| (*name, value.resolve(language)))
+        .collect();
     let mut errors = Vec::new();
     let text = bundle.format_pattern(pattern, Some(&arguments), &mut errors);
-    assert!(errors.is_empty(), "the build script accepted {key}, which fails: {errors:?}");
+    assert!(
+        errors.is_empty(),
+        "the build script accepted {key}, which fails: {errors:?}"
+    );
     text.into_owned()
 }

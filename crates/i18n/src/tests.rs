@@ -62,11 +62,23 @@ fn the_build_rejects_inconsistent_catalogues() {
         ("a = x", "a = x\nb = }", "zh: line 2"),
         ("a = { n }", "a = x", "expected a $variable"),
         ("a = x\n .b = y", "a = x", "not supported"),
-        (&select("NUMBER($n)", "one"), "a = x", "expected a $variable"),
-        (&select("$n", "LOCK"), &select("$n", "LOKC"), "only one has [LOCK]"),
+        (
+            &select("NUMBER($n)", "one"),
+            "a = x",
+            "expected a $variable",
+        ),
+        (
+            &select("$n", "LOCK"),
+            &select("$n", "LOKC"),
+            "only one has [LOCK]",
+        ),
         (&select("$n", "once"), "a = { $n }", "got [once]"),
         (&select("KNOWN($n)", "true"), "a = { $n }", "got [true]"),
-        (&select("KNOWN($n)", "yes"), "a = { $n }", "only one tests KNOWN($n)"),
+        (
+            &select("KNOWN($n)", "yes"),
+            "a = { $n }",
+            "only one tests KNOWN($n)",
+        ),
     ];
     for (english, chinese, expected) in cases {
         let error = check::signatures(&catalogues(english, chinese)).expect_err(expected);
@@ -76,7 +88,9 @@ fn the_build_rejects_inconsistent_catalogues() {
 
 /// The workspace's Rust files and templates, without tests and comment lines.
 fn sources() -> Vec<(PathBuf, String)> {
-    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crates directory");
+    let crates = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .parent()
+        .expect("the crates directory");
     let (mut pending, mut sources) = (vec![crates.to_owned()], Vec::new());
     while let Some(path) = pending.pop() {
         if path.file_stem().is_some_and(|stem| stem == "tests") {
@@ -85,10 +99,15 @@ fn sources() -> Vec<(PathBuf, String)> {
         if path.is_dir() {
             let entries = fs::read_dir(path).expect("a readable directory");
             pending.extend(entries.map(|entry| entry.expect("a readable entry").path()));
-        } else if path.extension().is_some_and(|extension| extension == "rs" || extension == "html")
+        } else if path
+            .extension()
+            .is_some_and(|extension| extension == "rs" || extension == "html")
         {
             let text = fs::read_to_string(&path).expect("a readable file");
-            let lines = text.lines().map(str::trim).take_while(|line| *line != "mod tests {");
+            let lines = text
+                .lines()
+                .map(str::trim)
+                .take_while(|line| *line != "mod tests {");
             sources.push((path, lines.filter(|line| !line.starts_with("//")).collect()));
         }
     }
@@ -98,13 +117,19 @@ fn sources() -> Vec<(PathBuf, String)> {
 #[test]
 fn every_key_is_used() {
     let sources = sources();
-    let calls = sources.iter().flat_map(|(_, code)| code.split("msg!(").skip(1));
-    let used: BTreeSet<&str> = calls.filter_map(|call| call.split([',', ')']).next()).collect();
+    let calls = sources
+        .iter()
+        .flat_map(|(_, code)| code.split("msg!(").skip(1));
+    let used: BTreeSet<&str> = calls
+        .filter_map(|call| call.split([',', ')']).next())
+        .collect();
     let files = catalogues(
         include_str!(concat!(env!("OUT_DIR"), "/en.ftl")),
         include_str!(concat!(env!("OUT_DIR"), "/zh.ftl")),
     );
-    let keys = check::signatures(&files).expect("the build script accepted them").into_keys();
+    let keys = check::signatures(&files)
+        .expect("the build script accepted them")
+        .into_keys();
     let unused: Vec<&str> = keys.filter(|key| !used.contains(key)).collect();
     assert!(unused.is_empty(), "remove from the catalogue: {unused:?}");
 }
@@ -123,8 +148,13 @@ fn only_input_synonyms_are_chinese_outside_the_catalogue() {
     let mut found = sources();
     found.retain(|(_, code)| code.contains(|c| ('\u{4e00}'..='\u{9fff}').contains(&c)));
     found.retain(|(path, _)| {
-        !path.ancestors().any(|path| synonyms.iter().any(|it| path.ends_with(it)))
+        !path
+            .ancestors()
+            .any(|path| synonyms.iter().any(|it| path.ends_with(it)))
     });
     let paths: Vec<_> = found.iter().map(|(path, _)| path).collect();
-    assert!(paths.is_empty(), "move the text to the catalogue: {paths:?}");
+    assert!(
+        paths.is_empty(),
+        "move the text to the catalogue: {paths:?}"
+    );
 }

@@ -36,24 +36,36 @@ pub(crate) fn identifiers(
 ) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
     let cells: Vec<IdentifierCell> = row.identifier_cells().collect();
     let is_valid = |cell: &IdentifierCell| {
-        cell.value.as_ref().is_ok_and(|value| is_valid(cell.id_type, value))
+        cell.value
+            .as_ref()
+            .is_ok_and(|value| is_valid(cell.id_type, value))
     };
     let may_choose = usage == IdentifierUse::Relief && cells.len() > 1;
     let preferred = cells.iter().min_by_key(|cell| {
-        (preference(cell.id_type), may_choose && !cell.id_type.is_document() && !is_valid(cell))
+        (
+            preference(cell.id_type),
+            may_choose && !cell.id_type.is_document() && !is_valid(cell),
+        )
     });
     let are_others_optional = cells.len() > 1
         && preferred.is_some_and(|it| (may_choose || it.id_type.is_document()) && is_valid(it));
     let (mut identifiers, mut warnings) = (Vec::new(), Vec::new());
-    if let Some(IdentifierCell { id_type: IdType::Phone, value: Ok(_), place }) = preferred {
+    if let Some(IdentifierCell {
+        id_type: IdType::Phone,
+        value: Ok(_),
+        place,
+    }) = preferred
+    {
         let written = clean(row.cells().nth(*place).unwrap_or_default());
         warnings.extend(check_country(row, &plain_number(written.into_owned()))?);
     }
     for cell in cells {
         if are_others_optional && !is_valid(&cell) {
             let title = &row.titles()[cell.place];
-            let cause =
-                cause!(LeftOut, "this cell is left out, because it is not one valid identifier");
+            let cause = cause!(
+                LeftOut,
+                "this cell is left out, because it is not one valid identifier"
+            );
             warnings.push(cause.under(title.as_str()));
             continue;
         }
@@ -75,8 +87,13 @@ pub(crate) fn identifiers(
 /// In a file with rounded identity numbers, a valid one that ends in zeros may be a stranger's.
 /// That refuses the row, but is only a warning for a relief.
 pub(crate) fn check_rounding(row: &Row<'_>, usage: IdentifierUse) -> Result<Option<Cause>, Cause> {
-    let cell = row.identifier_cells().find(|it| it.id_type == IdType::IdNumber);
-    let number = clean(cell.and_then(|it| row.cells().nth(it.place)).unwrap_or_default());
+    let cell = row
+        .identifier_cells()
+        .find(|it| it.id_type == IdType::IdNumber);
+    let number = clean(
+        cell.and_then(|it| row.cells().nth(it.place))
+            .unwrap_or_default(),
+    );
     if !ends_in_zeros(&number) {
         return Ok(None);
     }
@@ -96,7 +113,9 @@ pub(crate) fn check_rounding(row: &Row<'_>, usage: IdentifierUse) -> Result<Opti
 fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
     const ADVICE: &str = "set `country` on the node, or write + and the calling code";
     let read_in = |country| normalise_in(country, IdType::Phone, phone, NEWEST_RULES);
-    let Ok(read) = read_in(row.country) else { return Ok(None) };
+    let Ok(read) = read_in(row.country) else {
+        return Ok(None);
+    };
     let is_other = |it: &Country| it.has_mobile(phone) && read_in(*it).is_ok_and(|it| it != read);
     for country in Country::with_schemes().filter(is_other) {
         let is_id_number = |cell: &str| {
@@ -124,13 +143,15 @@ fn check_country(row: &Row<'_>, phone: &str) -> Result<Option<Cause>, Cause> {
             .in_field("phone"));
         }
     }
-    Ok((row.country == Country::CHINA && may_be_foreign_mobile(phone)).then(|| {
-        cause!(
+    Ok(
+        (row.country == Country::CHINA && may_be_foreign_mobile(phone)).then(|| {
+            cause!(
             ForeignPhone,
             "PHONE: this is read as a landline in China. If it is from another country, {ADVICE}"
         )
         .in_field("phone")
-    }))
+        }),
+    )
 }
 
 /// Whether an identity number that only its length validates looks like another column's value.

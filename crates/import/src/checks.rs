@@ -16,9 +16,14 @@ impl<'a> Fields<'a> {
     /// Skips or refuses a row that is not the borrower's.
     pub(crate) fn check_role(&self) -> Result<(), Unusable> {
         self.get(Field::Role)?;
-        let is_borrower = |field| self.all(field).any(|it| it.reading.role == Some(Role::Borrower));
-        let relationship =
-            self.all(Field::Relationship).next().filter(|_| !is_borrower(Field::Role));
+        let is_borrower = |field| {
+            self.all(field)
+                .any(|it| it.reading.role == Some(Role::Borrower))
+        };
+        let relationship = self
+            .all(Field::Relationship)
+            .next()
+            .filter(|_| !is_borrower(Field::Role));
         let skipped = |cell: &Cell<'_>| {
             let cause = cause!(OtherRole, "{cell}: the row is not about the borrower");
             Unusable::Skipped(cause.quoting(cell.title()))
@@ -68,7 +73,9 @@ impl<'a> Fields<'a> {
                 let has_happened = match field {
                     Field::Buyer => Some(self.is_sold_to(cell, until)?),
                     Field::Settled => cell.has_happened(until),
-                    _ => cell.has_happened(until).or(cell.says(Fact::Pending).then_some(false)),
+                    _ => cell
+                        .has_happened(until)
+                        .or(cell.says(Fact::Pending).then_some(false)),
                 };
                 match has_happened {
                     Some(true) => status = Some(after(status, event, cell)?),
@@ -102,9 +109,11 @@ impl<'a> Fields<'a> {
             .all(Field::Sold)
             .find(|it| it.amount().is_none() && it.reading.mark == Some(false))
         {
-            Some(denial) => {
-                Err(contradiction(denial, buyer, "they disagree on whether the loan has been sold"))
-            }
+            Some(denial) => Err(contradiction(
+                denial,
+                buyer,
+                "they disagree on whether the loan has been sold",
+            )),
             None => Ok(true),
         }
     }
@@ -112,27 +121,37 @@ impl<'a> Fields<'a> {
     /// Checks that the other cells agree on whether the loan is repaid. `basis` is the cell that says so.
     pub(crate) fn check_end(&self, status: Option<Status>, basis: &Cell<'_>) -> Result<(), Cause> {
         if let Some(cell) = self.marked(Field::NotGranted)
-            && !matches!(status, Some(Status::Skip | Status::ReportedInError | Status::Settled))
+            && !matches!(
+                status,
+                Some(Status::Skip | Status::ReportedInError | Status::Settled)
+            )
         {
             return Err(contradiction(basis, cell, "the loan was not paid out"));
         }
         let is_settled = status == Some(Status::Settled);
-        let denial =
-            self.all(Field::Settled).find(|it| is_settled && it.reading.mark == Some(false));
-        let other = self.all(Field::Classification).find(|cell| match cell.reading.status {
-            Some(Status::Settled | Status::Skip | Status::ReportedInError) => {
-                matches!(
-                    status,
-                    None | Some(Status::Running | Status::Overdue | Status::WrittenOff)
-                )
-            }
-            Some(Status::Running | Status::Overdue | Status::WrittenOff | Status::Sold) => {
-                is_settled
-            }
-            Some(Status::Current) | None => false,
-        });
+        let denial = self
+            .all(Field::Settled)
+            .find(|it| is_settled && it.reading.mark == Some(false));
+        let other = self
+            .all(Field::Classification)
+            .find(|cell| match cell.reading.status {
+                Some(Status::Settled | Status::Skip | Status::ReportedInError) => {
+                    matches!(
+                        status,
+                        None | Some(Status::Running | Status::Overdue | Status::WrittenOff)
+                    )
+                }
+                Some(Status::Running | Status::Overdue | Status::WrittenOff | Status::Sold) => {
+                    is_settled
+                }
+                Some(Status::Current) | None => false,
+            });
         denial.or(other).map_or(Ok(()), |cell| {
-            Err(contradiction(basis, cell, "they disagree on whether the loan has been repaid"))
+            Err(contradiction(
+                basis,
+                cell,
+                "they disagree on whether the loan has been repaid",
+            ))
         })
     }
 }
@@ -155,7 +174,11 @@ fn after<'a>(
         (Some(Sold), _) => return Ok(status.unwrap_or((event, *cell))),
         _ => return Ok((event, *cell)),
     };
-    Err(contradiction(status.as_ref().map_or(cell, |it| &it.1), cell, why))
+    Err(contradiction(
+        status.as_ref().map_or(cell, |it| &it.1),
+        cell,
+        why,
+    ))
 }
 
 /// Checks that the status does not claim an event that a cell denies. A sum of zero denies nothing.
@@ -168,7 +191,11 @@ fn check_denial(
         Some((claimed, basis))
             if *claimed == event && cell.amount().is_none() && cell.reading.mark.is_some() =>
         {
-            Err(contradiction(basis, cell, "they disagree on how the loan has ended"))
+            Err(contradiction(
+                basis,
+                cell,
+                "they disagree on how the loan has ended",
+            ))
         }
         _ => Ok(()),
     }

@@ -14,8 +14,11 @@ use crate::field::Field;
 pub const BLANK: &str = "(blank)";
 /// The meaning of a value whose rows are refused.
 pub(crate) const REFUSE: &str = "REFUSE";
-const ROLES: [(Role, &str); 3] =
-    [(Role::Borrower, "BORROWER"), (Role::Other, "OTHER_PERSON"), (Role::Company, "COMPANY")];
+const ROLES: [(Role, &str); 3] = [
+    (Role::Borrower, "BORROWER"),
+    (Role::Other, "OTHER_PERSON"),
+    (Role::Company, "COMPANY"),
+];
 const GRADES: [(Grade, &str); 4] = [
     (Grade::Normal, "NORMAL"),
     (Grade::Neutral, "NEUTRAL"),
@@ -119,13 +122,20 @@ impl Field {
             Self::Role => names(&ROLES),
             Self::Measure => Measure::ALL.iter().map(|it| it.name()).collect(),
             Self::Kind => ActivityKind::ALL.iter().map(|it| it.name()).collect(),
-            Self::DocumentType => {
-                IdType::ALL.iter().filter(|it| it.is_document()).map(|it| it.name()).collect()
-            }
+            Self::DocumentType => IdType::ALL
+                .iter()
+                .filter(|it| it.is_document())
+                .map(|it| it.name())
+                .collect(),
             Self::Sold | Self::WrittenOff => [names(&MARKS), vec![PENDING]].concat(),
-            Self::Remark => [Status::Settled, Status::Overdue, Status::WrittenOff, Status::Sold]
-                .map(Status::name)
-                .to_vec(),
+            Self::Remark => [
+                Status::Settled,
+                Status::Overdue,
+                Status::WrittenOff,
+                Status::Sold,
+            ]
+            .map(Status::name)
+            .to_vec(),
             Self::Settled
             | Self::Buyer
             | Self::Arrears
@@ -177,18 +187,28 @@ impl CellReading {
     /// A remark or a heading that gives its loans this status.
     pub(crate) fn of_remark(code: &'static str) -> Self {
         let status = by_name(&Status::ALL, code);
-        Self { meaning: Some(CodeMeaning::of(code)), ..Self::default() }.with([
+        Self {
+            meaning: Some(CodeMeaning::of(code)),
+            ..Self::default()
+        }
+        .with([
             (Fact::Repaid, status == Some(Status::Settled)),
             (Fact::StillOwed, status == Some(Status::Overdue)),
             (Fact::StillOverdue, status == Some(Status::Overdue)),
-            (Fact::Disposed, matches!(status, Some(Status::WrittenOff | Status::Sold))),
+            (
+                Fact::Disposed,
+                matches!(status, Some(Status::WrittenOff | Status::Sold)),
+            ),
         ])
     }
 
     /// Adds the facts that hold.
     pub(crate) fn with<const N: usize>(self, facts: [(Fact, bool); N]) -> Self {
         let add = |all, (fact, holds)| all | (u16::from(holds) << fact as u16);
-        Self { facts: facts.into_iter().fold(self.facts, add), ..self }
+        Self {
+            facts: facts.into_iter().fold(self.facts, add),
+            ..self
+        }
     }
 
     pub(crate) const fn says(&self, fact: Fact) -> bool {
@@ -252,7 +272,10 @@ impl Grade {
 pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<CodeMeaning> {
     codes.get(text).copied().or_else(|| {
         let key = plain(text);
-        let mut alike = codes.iter().filter(|(it, _)| plain(it) == key).map(|(_, it)| *it);
+        let mut alike = codes
+            .iter()
+            .filter(|(it, _)| plain(it) == key)
+            .map(|(_, it)| *it);
         alike.next().filter(|first| alike.all(|it| it == *first))
     })
 }
@@ -277,15 +300,23 @@ pub(crate) fn look_up_phrases(codes: &Codes, remark: &str) -> Option<CellReading
             has(&remark, phrase)
         }
     };
-    let found: Vec<_> =
-        codes.iter().map(|it| (it.0.to_lowercase(), it.1.code)).filter(is_found).collect();
-    let whole = found
+    let found: Vec<_> = codes
         .iter()
-        .filter(|it| !found.iter().any(|other| other.0 != it.0 && has(&other.0, &it.0)));
-    let facts = whole.clone().fold(0, |all, it| all | CellReading::of_remark(it.1).facts);
-    whole
-        .max_by_key(|it| it.1 == REFUSE)
-        .map(|it| CellReading { facts, ..CellReading::of_remark(it.1) })
+        .map(|it| (it.0.to_lowercase(), it.1.code))
+        .filter(is_found)
+        .collect();
+    let whole = found.iter().filter(|it| {
+        !found
+            .iter()
+            .any(|other| other.0 != it.0 && has(&other.0, &it.0))
+    });
+    let facts = whole
+        .clone()
+        .fold(0, |all, it| all | CellReading::of_remark(it.1).facts);
+    whole.max_by_key(|it| it.1 == REFUSE).map(|it| CellReading {
+        facts,
+        ..CellReading::of_remark(it.1)
+    })
 }
 
 /// A code without case, spaces, hyphens between words, and the zeros that spreadsheets add and
@@ -296,15 +327,23 @@ fn plain(code: &str) -> String {
     if code.bytes().all(|it| it == b'-') {
         return String::new();
     }
-    let whole = [".0", ".00", ",0", ",00"].iter().find_map(|it| code.strip_suffix(it));
+    let whole = [".0", ".00", ",0", ",00"]
+        .iter()
+        .find_map(|it| code.strip_suffix(it));
     if let Ok(number) = whole.unwrap_or(&code).parse::<i64>() {
         return number.to_string();
     }
     let joins_words = |at: usize| {
-        let sides = code[..at].chars().next_back().zip(code[at + 1..].chars().next());
+        let sides = code[..at]
+            .chars()
+            .next_back()
+            .zip(code[at + 1..].chars().next());
         sides.is_some_and(|(left, right)| !(left.is_numeric() && right.is_numeric()))
     };
-    code.char_indices().filter(|(at, it)| *it != '-' || !joins_words(*at)).map(|it| it.1).collect()
+    code.char_indices()
+        .filter(|(at, it)| *it != '-' || !joins_words(*at))
+        .map(|it| it.1)
+        .collect()
 }
 
 fn names<T>(table: &[(T, &'static str)]) -> Vec<&'static str> {

@@ -92,7 +92,10 @@ impl Error {
             Self::MapOutdated(errors) => (errors, &[WhichSheet]),
             _ => return false,
         };
-        errors.listed.iter().any(|it| kinds.contains(&it.cause.kind()))
+        errors
+            .listed
+            .iter()
+            .any(|it| kinds.contains(&it.cause.kind()))
     }
 }
 

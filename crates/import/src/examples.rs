@@ -54,7 +54,10 @@ pub(crate) fn pick<T>(
     for row in (0..u32::MAX).take_while(|it| rows.line(*it).is_some()) {
         // The rest of a cause quotes the row's cells.
         let cause = rows.cause(row).unwrap_or_default();
-        let reason = cause.rsplit(": ").next().and_then(|it| it.split(", got").next());
+        let reason = cause
+            .rsplit(": ")
+            .next()
+            .and_then(|it| it.split(", got").next());
         let is_shown = match rows.fate(row) {
             RowOutcome::Refused => reasons.len() < MAX_REFUSALS,
             RowOutcome::Skipped => rows.is(row, CauseKind::OtherRole),
@@ -69,9 +72,14 @@ pub(crate) fn pick<T>(
         let (item, (state, effect)) = (items.get(id), state_and_effect(id));
         let fate = rows.fate(item.row);
         let (state, effect) = (Some(state), effect.filter(|_| fate == RowOutcome::Applied));
-        let is_new =
-            examples.iter().all(|it| (it.state, it.effect, it.fate) != (state, effect, fate));
-        let is_shown = if coded.contains(&item.row) { fate != RowOutcome::Skipped } else { is_new };
+        let is_new = examples
+            .iter()
+            .all(|it| (it.state, it.effect, it.fate) != (state, effect, fate));
+        let is_shown = if coded.contains(&item.row) {
+            fate != RowOutcome::Skipped
+        } else {
+            is_new
+        };
         if is_shown && fate != RowOutcome::Refused {
             let mut example = Example {
                 key: Some(mask_identifiers(items.key(id))),
@@ -89,7 +97,11 @@ pub(crate) fn pick<T>(
 
 impl fmt::Display for Example {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { line, days_overdue: days, .. } = self;
+        let Self {
+            line,
+            days_overdue: days,
+            ..
+        } = self;
         let key = self.key.as_deref().unwrap_or_default();
         let cause = self.cause.as_deref().unwrap_or_default();
         match (self.fate, self.state.unwrap_or_default()) {
@@ -100,7 +112,11 @@ impl fmt::Display for Example {
             (_, "OVERDUE") if *days == 1 => write!(f, "Loan {key} is 1 day overdue"),
             (_, "OVERDUE") => write!(f, "Loan {key} is {days} days overdue"),
             (_, "SETTLED") => write!(f, "Loan {key} is repaid"),
-            (_, state) => write!(f, "Loan {key} is {}", state.to_lowercase().replace('_', " ")),
+            (_, state) => write!(
+                f,
+                "Loan {key} is {}",
+                state.to_lowercase().replace('_', " ")
+            ),
         }?;
         if self.state == Some("CURRENT") || (*days > 0 && self.state != Some("OVERDUE")) {
             write!(f, " (days overdue: {days})")?;

@@ -166,7 +166,10 @@ impl Field {
 
     /// Whether it says that something has happened, as a mark, a date or a sum.
     pub(crate) const fn is_event(self) -> bool {
-        matches!(self, Self::Settled | Self::Sold | Self::WrittenOff | Self::Extended)
+        matches!(
+            self,
+            Self::Settled | Self::Sold | Self::WrittenOff | Self::Extended
+        )
     }
 
     /// Whether it holds money, and not days or instalments.
@@ -203,15 +206,22 @@ impl FromStr for Qualifiers {
     type Err = String;
 
     fn from_str(entry: &str) -> Result<Self, String> {
-        entry.split(',').skip(1).map(str::trim).filter(|it| !it.is_empty()).try_fold(
-            Self::default(),
-            |all, name| {
-                Qualifier::named(name).map(|it| all.with(it)).ok_or_else(|| {
-                    let names: Vec<_> = Qualifier::ALL.iter().map(|it| it.name()).collect();
-                    format!("unknown qualifier {name:?}: expected one of {}", names.join(", "))
-                })
-            },
-        )
+        entry
+            .split(',')
+            .skip(1)
+            .map(str::trim)
+            .filter(|it| !it.is_empty())
+            .try_fold(Self::default(), |all, name| {
+                Qualifier::named(name)
+                    .map(|it| all.with(it))
+                    .ok_or_else(|| {
+                        let names: Vec<_> = Qualifier::ALL.iter().map(|it| it.name()).collect();
+                        format!(
+                            "unknown qualifier {name:?}: expected one of {}",
+                            names.join(", ")
+                        )
+                    })
+            })
     }
 }
 

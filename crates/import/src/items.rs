@@ -80,7 +80,11 @@ pub(crate) fn preference(id_type: IdType) -> Option<usize> {
 
 impl<T> Items<T> {
     pub(crate) const fn new() -> Self {
-        Self { all: Vec::new(), chunks: Vec::new(), by_key: Vec::new() }
+        Self {
+            all: Vec::new(),
+            chunks: Vec::new(),
+            by_key: Vec::new(),
+        }
     }
 
     /// Adds a row, or says why it cannot be stored.
@@ -96,14 +100,23 @@ impl<T> Items<T> {
             put(&mut bytes, packed.as_deref().unwrap_or(value.as_bytes()))?;
         }
         bytes.push(END);
-        if self.chunks.last().is_none_or(|chunk| chunk.len() + bytes.len() > CHUNK_BYTES) {
+        if self
+            .chunks
+            .last()
+            .is_none_or(|chunk| chunk.len() + bytes.len() > CHUNK_BYTES)
+        {
             self.chunks.push(Vec::with_capacity(CHUNK_BYTES));
         }
         let last = self.chunks.len() - 1;
         let start = u32::try_from(last * CHUNK_BYTES + self.chunks[last].len())
             .map_err(|_| cause!(TooLarge, "the file has more than 4 GiB of values: split it"))?;
         self.chunks[last].extend(bytes);
-        self.all.push(Item { row, data, key_hash: short_hash(text.key.as_bytes()), start });
+        self.all.push(Item {
+            row,
+            data,
+            key_hash: short_hash(text.key.as_bytes()),
+            start,
+        });
         Ok(())
     }
 
@@ -149,10 +162,20 @@ impl<T> Items<T> {
         {
             bytes = rest;
             let value = take(&mut bytes);
-            let value = if tag & PACKED == 0 { as_text(value).to_owned() } else { unpack(value) };
+            let value = if tag & PACKED == 0 {
+                as_text(value).to_owned()
+            } else {
+                unpack(value)
+            };
             identifiers.push((id_type, value));
         }
-        Text { key, note, buyer, application, identifiers }
+        Text {
+            key,
+            note,
+            buyer,
+            application,
+            identifiers,
+        }
     }
 
     /// The items, grouped by key.
@@ -167,8 +190,12 @@ impl<T> Items<T> {
     pub(crate) fn find(&self, key: &str) -> &[ItemId] {
         let hash = short_hash(key.as_bytes());
         // Reading a key is a cache miss, so it happens only if the hashes are equal.
-        let order =
-            |id: &ItemId| self.get(*id).key_hash.cmp(&hash).then_with(|| self.key(*id).cmp(key));
+        let order = |id: &ItemId| {
+            self.get(*id)
+                .key_hash
+                .cmp(&hash)
+                .then_with(|| self.key(*id).cmp(key))
+        };
         let rest = &self.by_key[self.by_key.partition_point(|id| order(id).is_lt())..];
         &rest[..rest.iter().take_while(|id| order(id).is_eq()).count()]
     }
@@ -178,12 +205,14 @@ impl<T> Items<T> {
         &self,
         ids: impl Iterator<Item = ItemId>,
     ) -> Vec<Vec<ItemId>> {
-        let mut hashed: Vec<_> =
-            ids.map(|id| (short_hash(&self.text(id).borrower()), id)).collect();
+        let mut hashed: Vec<_> = ids
+            .map(|id| (short_hash(&self.text(id).borrower()), id))
+            .collect();
         hashed.sort_unstable();
         let mut batches: Vec<Vec<ItemId>> = Vec::new();
-        for same in
-            hashed.chunk_by(|one, other| one.0 == other.0).flat_map(|it| it.chunks(MAX_BATCH))
+        for same in hashed
+            .chunk_by(|one, other| one.0 == other.0)
+            .flat_map(|it| it.chunks(MAX_BATCH))
         {
             let ids = same.iter().map(|(_, id)| *id);
             match batches.last_mut() {
@@ -211,11 +240,15 @@ impl Text {
 }
 
 pub(crate) fn subjects(identifiers: Vec<Identifier>) -> impl Iterator<Item = v1::Subject> {
-    identifiers.into_iter().map(|(id_type, value)| identifier(id_type, value))
+    identifiers
+        .into_iter()
+        .map(|(id_type, value)| identifier(id_type, value))
 }
 
 fn put(bytes: &mut Vec<u8>, field: &[u8]) -> Result<(), Cause> {
-    let length = u16::try_from(field.len()).ok().filter(|_| field.len() <= MAX_FIELD_BYTES);
+    let length = u16::try_from(field.len())
+        .ok()
+        .filter(|_| field.len() <= MAX_FIELD_BYTES);
     let length =
         length.ok_or_else(|| cause!(TooLong, "a cell of {} bytes is too long", field.len()))?;
     bytes.extend(length.to_le_bytes());

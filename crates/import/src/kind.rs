@@ -66,13 +66,20 @@ impl Kind {
             Self::Customers => &columns::OF_CUSTOMERS,
             Self::Activity => &columns::OF_ACTIVITY,
         };
-        own.iter().copied().chain(interlock_tables::identifier_columns()).collect()
+        own.iter()
+            .copied()
+            .chain(interlock_tables::identifier_columns())
+            .collect()
     }
 
     /// The names that a map can assign: those of [`Self::columns`], then those that rows are checked against.
     pub fn column_names(self) -> Vec<&'static str> {
         let checks = self.checks().map(|it| it.names).unwrap_or_default();
-        self.columns().iter().map(|it| it.name).chain(checks.iter().copied()).collect()
+        self.columns()
+            .iter()
+            .map(|it| it.name)
+            .chain(checks.iter().copied())
+            .collect()
     }
 
     pub(crate) fn checks(self) -> Option<Checks> {
@@ -81,7 +88,10 @@ impl Kind {
             Self::Customers => return None,
             Self::Activity => ACTIVITY_CHECKS,
         };
-        Some(Checks { names, recognise: |title| titles::recognise(title).map(Field::name) })
+        Some(Checks {
+            names,
+            recognise: |title| titles::recognise(title).map(Field::name),
+        })
     }
 
     /// The columns without which no row is usable, each with its alternatives.
@@ -92,8 +102,13 @@ impl Kind {
             .any(|it| reads(it.name()));
         let is_there = |name: &&str| reads(name) || (*name == "days_overdue" && has_state);
         let essential = self.essential().iter().copied();
-        let mut missing: Vec<_> = essential.filter(|names| !names.iter().any(is_there)).collect();
-        if !IdType::ALL.iter().any(|id_type| reads(identifier_column(*id_type).name)) {
+        let mut missing: Vec<_> = essential
+            .filter(|names| !names.iter().any(is_there))
+            .collect();
+        if !IdType::ALL
+            .iter()
+            .any(|id_type| reads(identifier_column(*id_type).name))
+        {
             missing.push(&["id_number", "phone"]);
         }
         missing
@@ -110,7 +125,10 @@ impl Kind {
     /// Besides an identifier, the columns that every row needs, each with its alternatives.
     const fn essential(self) -> &'static [&'static [&'static str]] {
         match self {
-            Self::Loans => &[&["loan", "contract_no"], &["days_overdue", "status", "closed_at"]],
+            Self::Loans => &[
+                &["loan", "contract_no"],
+                &["days_overdue", "status", "closed_at"],
+            ],
             Self::Customers => &[&["reference"]],
             Self::Activity => &[&["case_ref", "contract_no", "application_no"]],
         }

@@ -22,7 +22,11 @@ struct Move {
 impl Measures {
     /// How many borrowers get a more severe measure.
     pub fn rise(&self) -> u64 {
-        self.0.iter().filter(|((from, to), _)| from < to).map(|(_, count)| count).sum()
+        self.0
+            .iter()
+            .filter(|((from, to), _)| from < to)
+            .map(|(_, count)| count)
+            .sum()
     }
 
     /// How many borrowers get a milder measure.
@@ -32,7 +36,9 @@ impl Measures {
 
     /// Each move as the measure before, the measure after and the number of borrowers.
     pub fn moves(&self) -> impl Iterator<Item = (Term<Measure>, Term<Measure>, u64)> {
-        self.0.iter().map(|((from, to), n)| (Term::from_wire(*from), Term::from_wire(*to), *n))
+        self.0
+            .iter()
+            .map(|((from, to), n)| (Term::from_wire(*from), Term::from_wire(*to), *n))
     }
 
     pub(crate) fn to_wire(&self) -> Vec<v1::MeasureChange> {
@@ -70,7 +76,11 @@ impl Measures {
 
 impl Serialize for Measures {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let moves = self.moves().map(|(from, to, borrowers)| Move { from, to, borrowers });
+        let moves = self.moves().map(|(from, to, borrowers)| Move {
+            from,
+            to,
+            borrowers,
+        });
         let mut fields = serializer.serialize_struct("Measures", 3)?;
         fields.serialize_field("rise", &self.rise())?;
         fields.serialize_field("fall", &self.fall())?;

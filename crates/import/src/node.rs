@@ -26,7 +26,10 @@ pub(crate) fn one_each<T>(items: Vec<T>, sent: usize) -> Result<Vec<T>, Error> {
     if items.len() == sent {
         return Ok(items);
     }
-    Err(Error::InvalidResponse(format!("the node answered {} of {sent} items", items.len())))
+    Err(Error::InvalidResponse(format!(
+        "the node answered {} of {sent} items",
+        items.len()
+    )))
 }
 
 /// A node's remark on a row.
@@ -53,8 +56,14 @@ impl<'a> Violation<'a> {
 
     /// The fallback for older nodes, which send no code.
     fn from_sentence(why: &'a str) -> Option<Self> {
-        let (field, what) = why.split_once(": ").filter(|(field, _)| !field.contains(' '))?;
-        Some(Self { field, what, is_sensitive: what.starts_with("expected no identifier") })
+        let (field, what) = why
+            .split_once(": ")
+            .filter(|(field, _)| !field.contains(' '))?;
+        Some(Self {
+            field,
+            what,
+            is_sensitive: what.starts_with("expected no identifier"),
+        })
     }
 }
 
@@ -67,10 +76,17 @@ pub(crate) fn refused_cell(
 ) -> Cause {
     let cause = |text| Cause::of_node(text, diagnostic.map_or(0, |it| it.code.into()));
     let violation = diagnostic.map_or_else(|| Violation::from_sentence(why), Violation::from_code);
-    let Some(Violation { field, what, is_sensitive }) = violation else {
+    let Some(Violation {
+        field,
+        what,
+        is_sensitive,
+    }) = violation
+    else {
         return cause(why.to_owned());
     };
-    let Some((_, below)) = field.split_once("].") else { return cause(what.to_owned()) };
+    let Some((_, below)) = field.split_once("].") else {
+        return cause(what.to_owned());
+    };
     cause(match cell(below).filter(|_| !is_sensitive) {
         Some(value) => format!("{below}: {what}, got {value:?}"),
         // Of an identifier the reason says which kind it is.
@@ -86,23 +102,40 @@ mod tests {
     #[test]
     fn the_code_decides_whatever_the_sentence_says() {
         for (code, expected) in [
-            (DiagnosticCode::InvalidField, "group: invalid, got \"value\""),
+            (
+                DiagnosticCode::InvalidField,
+                "group: invalid, got \"value\"",
+            ),
             (DiagnosticCode::ContainsIdentifier, "group: invalid"),
         ] {
-            let sent = code.with("field", "customers[3].group").with("description", "invalid");
+            let sent = code
+                .with("field", "customers[3].group")
+                .with("description", "invalid");
             let diagnostic = DiagnosticView::from_wire(Some(sent));
             let cell = |_: &str| Some("value".to_owned());
-            assert_eq!(&*refused_cell("reworded", diagnostic.as_ref(), cell), expected);
+            assert_eq!(
+                &*refused_cell("reworded", diagnostic.as_ref(), cell),
+                expected
+            );
         }
     }
 
     #[test]
     fn column_and_value_are_named_but_no_identifier() {
-        let cell =
-            |column: &str| ["group", "reference"].contains(&column).then(|| "王小明".to_owned());
+        let cell = |column: &str| {
+            ["group", "reference"]
+                .contains(&column)
+                .then(|| "王小明".to_owned())
+        };
         for (why, expected) in [
-            ("customers[3].group: expected digits", "group: expected digits, got \"王小明\""),
-            ("activities[0].observed_at: expected a time", "observed_at: expected a time"),
+            (
+                "customers[3].group: expected digits",
+                "group: expected digits, got \"王小明\"",
+            ),
+            (
+                "activities[0].observed_at: expected a time",
+                "observed_at: expected a time",
+            ),
             (
                 "customers[3].reference: expected no identifier of a borrower",
                 "reference: expected no identifier of a borrower",

@@ -104,7 +104,9 @@ impl Notation {
     pub(crate) fn with_numeric_months(&self, text: &str) -> String {
         let mut rewritten = text.to_owned();
         for date in written_dates(text).into_iter().rev() {
-            let Some(month) = self.month(&date) else { continue };
+            let Some(month) = self.month(&date) else {
+                continue;
+            };
             let day = date.day.map(|it| format!("-{it:02}")).unwrap_or_default();
             rewritten.replace_range(date.range, &format!("{}-{month:02}{day}", date.year));
         }
@@ -114,10 +116,21 @@ impl Notation {
     /// A number without its symbol, unless that may change its value.
     pub(crate) fn without_symbol<'a>(&self, text: &'a str) -> Cow<'a, str> {
         let is_plain = |it: &Symbol<'_>| {
-            self.symbols.get(&it.key).map_or(it.is_currency, |it| *it == SAME_UNIT)
+            self.symbols
+                .get(&it.key)
+                .map_or(it.is_currency, |it| *it == SAME_UNIT)
         };
-        match self.is_confirmed.then(|| Symbol::of(text)).flatten().filter(is_plain) {
-            Some(Symbol { digits, is_negative: true, .. }) => format!("-{digits}").into(),
+        match self
+            .is_confirmed
+            .then(|| Symbol::of(text))
+            .flatten()
+            .filter(is_plain)
+        {
+            Some(Symbol {
+                digits,
+                is_negative: true,
+                ..
+            }) => format!("-{digits}").into(),
             Some(Symbol { digits, .. }) => digits.into(),
             None => text.into(),
         }
@@ -126,17 +139,25 @@ impl Notation {
     /// A number such as `1.25E+03` written out. A larger one than any amount is a rounded identifier.
     pub(crate) fn without_exponent(&self, text: &str) -> Option<String> {
         const MAX_AMOUNT: f64 = 1e10;
-        let number: f64 =
-            text.contains(['E', 'e']).then(|| text.trim().replace(',', "."))?.parse().ok()?;
+        let number: f64 = text
+            .contains(['E', 'e'])
+            .then(|| text.trim().replace(',', "."))?
+            .parse()
+            .ok()?;
         let mark = self.decimal_mark.unwrap_or('.');
         (number.abs() < MAX_AMOUNT).then(|| number.to_string().replace('.', &mark.to_string()))
     }
 
     /// A number with a decimal point and without groups. One that fits only the other mark is read too.
     pub(crate) fn number<'a>(&self, text: &'a str) -> Cow<'a, str> {
-        let mark = self.decimal_mark.filter(|_| !text.bytes().all(|it| it.is_ascii_digit()));
-        let plain =
-            mark.and_then(|mark| [mark, '.', ','].into_iter().find_map(|it| with_point(text, it)));
+        let mark = self
+            .decimal_mark
+            .filter(|_| !text.bytes().all(|it| it.is_ascii_digit()));
+        let plain = mark.and_then(|mark| {
+            [mark, '.', ',']
+                .into_iter()
+                .find_map(|it| with_point(text, it))
+        });
         plain.map_or(text.into(), Cow::Owned)
     }
 }
@@ -149,23 +170,31 @@ impl<'a> Symbol<'a> {
         let start = text.find(|it: char| it.is_ascii_digit())?;
         let end = text.rfind(|it: char| it.is_ascii_digit())? + 1;
         let (before, after) = (&text[..start], &text[end..]);
-        let is_fraction =
-            before.strip_suffix(['.', ',']).is_some_and(|it| !it.ends_with(char::is_alphabetic));
+        let is_fraction = before
+            .strip_suffix(['.', ','])
+            .is_some_and(|it| !it.ends_with(char::is_alphabetic));
         if (before.is_empty() && after.is_empty()) || is_fraction || bucket(text).is_some() {
             return None;
         }
         let [prefix, suffix] = [before, after].map(|it| it.replace([' ', '.', '-', '(', ')'], ""));
-        let (key, digits) = (TermKind::Symbol.key(&format!("{prefix}{suffix}")), &text[start..end]);
+        let (key, digits) = (
+            TermKind::Symbol.key(&format!("{prefix}{suffix}")),
+            &text[start..end],
+        );
         // These are read without a map.
         let is_yuan = key.contains(['元', '万']);
         let is_symbol = !key.is_empty()
-            && key.chars().all(|it| it.is_alphabetic() || is_currency_sign(it))
+            && key
+                .chars()
+                .all(|it| it.is_alphabetic() || is_currency_sign(it))
             && !is_yuan
             && [&prefix, &suffix]
                 .iter()
                 .zip(MAX_LETTERS)
                 .all(|(it, most)| it.chars().count() <= most)
-            && digits.bytes().all(|it| it.is_ascii_digit() || b".,' ".contains(&it));
+            && digits
+                .bytes()
+                .all(|it| it.is_ascii_digit() || b".,' ".contains(&it));
         is_symbol.then(|| Self {
             key,
             is_currency: suffix.chars().all(is_currency_sign),
@@ -189,19 +218,28 @@ pub(crate) fn has_foreign_month(text: &str) -> bool {
 
 /// Whether a cell is a date that only a map makes readable.
 pub(crate) fn is_foreign_date(text: &str) -> bool {
-    DateOrder::ALL.iter().any(|it| it.rewrite(&punctuated(text)).is_some())
+    DateOrder::ALL
+        .iter()
+        .any(|it| it.rewrite(&punctuated(text)).is_some())
         || has_foreign_month(text)
 }
 
 fn has_short_year(date: &str) -> bool {
-    date.split(|it: char| !it.is_ascii_digit()).all(|it| it.len() < 4)
+    date.split(|it: char| !it.is_ascii_digit())
+        .all(|it| it.len() < 4)
 }
 
 /// `21122026` as `21/12/2026`, also if it has lost a leading zero. With the year first, its month would be 19 or 20.
 fn punctuated(text: &str) -> Cow<'_, str> {
     match text.parse::<u32>() {
         Ok(date) if matches!(text.len(), 7 | 8) && (1900..2100).contains(&(date % 10_000)) => {
-            format!("{}/{}/{}", date / 1_000_000, date / 10_000 % 100, date % 10_000).into()
+            format!(
+                "{}/{}/{}",
+                date / 1_000_000,
+                date / 10_000 % 100,
+                date % 10_000
+            )
+            .into()
         }
         _ => text.into(),
     }
@@ -209,16 +247,24 @@ fn punctuated(text: &str) -> Cow<'_, str> {
 
 /// Rewrites a time such as `, 14.30` or `2:30 p. m.` after a date with its year first.
 fn with_plain_time(date: String) -> String {
-    let Some((day, time)) = date.split_once(' ') else { return date };
+    let Some((day, time)) = date.split_once(' ') else {
+        return date;
+    };
     let time = time.to_lowercase().replace(' ', "").replace(".m.", "m");
-    let time = if time.contains(':') { time } else { time.replacen('.', ":", 2) };
+    let time = if time.contains(':') {
+        time
+    } else {
+        time.replacen('.', ":", 2)
+    };
     format!("{} {time}", day.trim_end_matches(','))
 }
 
 /// Whether a text is only a number whose thousands are grouped.
 pub(crate) fn is_grouped_number(text: &str) -> bool {
     let digits = Symbol::of(text).map_or(text, |it| it.digits);
-    digits.bytes().all(|it| it.is_ascii_digit() || b".,".contains(&it))
+    digits
+        .bytes()
+        .all(|it| it.is_ascii_digit() || b".,".contains(&it))
         && ['.', ',']
             .into_iter()
             .filter_map(|it| with_point(digits, it))
@@ -236,7 +282,11 @@ impl DateOrder {
         let mut parts = text.splitn(3, mark);
         let mut number = || parts.next()?.parse::<u8>().ok();
         let (first, second) = (number()?, number()?);
-        let (day, month) = if self == Self::DayFirst { (first, second) } else { (second, first) };
+        let (day, month) = if self == Self::DayFirst {
+            (first, second)
+        } else {
+            (second, first)
+        };
         let rest = parts.next()?;
         let (year, time) = rest.split_at(rest.bytes().take_while(u8::is_ascii_digit).count());
         let century = match year.len() {
@@ -254,8 +304,12 @@ impl DateOrder {
 fn with_point(text: &str, mark: char) -> Option<String> {
     let start = text.find(|it: char| it.is_ascii_digit())?;
     let end = text.rfind(|it: char| it.is_ascii_digit())? + 1;
-    let (whole, fraction) = text[start..end].split_once(mark).unwrap_or((&text[start..end], ""));
-    let groups: Vec<_> = whole.split(['.', ',', ' ', '\'', '\u{a0}', '\u{202f}']).collect();
+    let (whole, fraction) = text[start..end]
+        .split_once(mark)
+        .unwrap_or((&text[start..end], ""));
+    let groups: Vec<_> = whole
+        .split(['.', ',', ' ', '\'', '\u{a0}', '\u{202f}'])
+        .collect();
     let is_grouped = match groups[..] {
         [first, ref middle @ .., last] => {
             first.len() <= 3
@@ -266,8 +320,12 @@ fn with_point(text: &str, mark: char) -> Option<String> {
         _ => true,
     };
     let (whole, point) = (groups.concat(), if fraction.is_empty() { "" } else { "." });
-    (is_grouped && whole.bytes().chain(fraction.bytes()).all(|it| it.is_ascii_digit()))
-        .then(|| [&text[..start], &whole, point, fraction, &text[end..]].concat())
+    (is_grouped
+        && whole
+            .bytes()
+            .chain(fraction.bytes())
+            .all(|it| it.is_ascii_digit()))
+    .then(|| [&text[..start], &whole, point, fraction, &text[end..]].concat())
 }
 
 impl NotationSamples {
@@ -286,7 +344,11 @@ impl NotationSamples {
                 && (self.only[0].is_none() || digits.bytes().nth_back(3) == Some(b'.')))
         {
             self.is_certain = true;
-            self.add(text, place, ['.', ','].map(|it| with_point(digits, it).is_some()));
+            self.add(
+                text,
+                place,
+                ['.', ','].map(|it| with_point(digits, it).is_some()),
+            );
         }
     }
 
@@ -315,7 +377,9 @@ impl NotationSamples {
 
     /// A cell that does not fit the notation with this index, unless another cell needs that one.
     pub(crate) fn misfit(&self, index: usize) -> Option<&Sample> {
-        self.only[1 - index].as_ref().filter(|_| self.only[index].is_none())
+        self.only[1 - index]
+            .as_ref()
+            .filter(|_| self.only[index].is_none())
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = &Sample> {
@@ -345,17 +409,29 @@ impl fmt::Display for Unit {
 
 /// The months in arrears of a value such as `M2` or `M3+`.
 pub(crate) fn bucket(text: &str) -> Option<u16> {
-    text.strip_prefix(['M', 'm'])?.trim_end_matches('+').parse::<u8>().ok().map(u16::from)
+    text.strip_prefix(['M', 'm'])?
+        .trim_end_matches('+')
+        .parse::<u8>()
+        .ok()
+        .map(u16::from)
 }
 
 /// The first day of a band of days overdue, such as `31-60天` or `90+`.
 pub(crate) fn band_start(text: &str) -> Option<u16> {
     let is_month_end = |days: u16| days >= 29 && (days + 1) % 30 <= 2;
     let band = text.trim_end_matches(|it: char| it.is_ascii_alphabetic() || " 天".contains(it));
-    let days = |it: &str| it.trim().parse::<u16>().ok().filter(|it| (1..10_000).contains(it));
+    let days = |it: &str| {
+        it.trim()
+            .parse::<u16>()
+            .ok()
+            .filter(|it| (1..10_000).contains(it))
+    };
     match band.split_once(['-', '~']) {
         Some((first, last)) => days(first).filter(|_| days(last).is_some_and(is_month_end)),
-        None => days(band.strip_suffix('+').or_else(|| band.strip_suffix("天以上"))?)
-            .filter(|it| is_month_end(*it)),
+        None => days(
+            band.strip_suffix('+')
+                .or_else(|| band.strip_suffix("天以上"))?,
+        )
+        .filter(|it| is_month_end(*it)),
     }
 }

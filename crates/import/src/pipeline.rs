@@ -50,7 +50,10 @@ pub(crate) async fn send_together<B: Copy, T, F: Future<Output = Result<T, Error
             if has_failed.load(Ordering::Relaxed) {
                 return None;
             }
-            Some(call.await.inspect_err(|_| has_failed.store(true, Ordering::Relaxed)))
+            Some(
+                call.await
+                    .inspect_err(|_| has_failed.store(true, Ordering::Relaxed)),
+            )
         });
     }
     let results: Vec<_> = stream::iter(calls).buffered(MAX_IN_FLIGHT).collect().await;
@@ -88,7 +91,10 @@ mod tests {
     #[test]
     fn a_batch_gets_the_time_of_all_batches_in_flight() {
         let seconds = |items| batch_timeout(Duration::from_secs(10), items).as_secs();
-        assert_eq!([0, MAX_BATCH, MAX_BATCH + 1, 100 * MAX_BATCH].map(seconds), [10, 10, 20, 80]);
+        assert_eq!(
+            [0, MAX_BATCH, MAX_BATCH + 1, 100 * MAX_BATCH].map(seconds),
+            [10, 10, 20, 80]
+        );
     }
 
     #[test]
@@ -97,19 +103,27 @@ mod tests {
         let batches: Vec<_> = items.chunks(2).collect();
         let groups = concurrent_groups(&batches, &[5..=6, 141..=141]);
         assert_eq!(groups.concat(), batches);
-        assert_eq!(groups.iter().map(|it| it.len()).collect::<Vec<_>>(), [2, 1, 1, 64, 2, 1]);
+        assert_eq!(
+            groups.iter().map(|it| it.len()).collect::<Vec<_>>(),
+            [2, 1, 1, 64, 2, 1]
+        );
     }
 
     #[tokio::test]
     async fn crowded_batches_are_repeated_until_one_fails_and_later_answers_are_kept() {
-        let (sent, address) = (RefCell::new(Vec::new()), "unix:test".parse().expect("an address"));
+        let (sent, address) = (
+            RefCell::new(Vec::new()),
+            "unix:test".parse().expect("an address"),
+        );
         let (answers, failure) = send_together(&[0, 1, 2, 3, 4], |batch| {
             let is_repeat = sent.borrow().contains(&batch);
             sent.borrow_mut().push(batch);
             let result = match batch {
-                1 | 3 if !is_repeat => {
-                    Err(refusal_for_now(ErrorReason::Overloaded, "busy", Duration::from_secs(1)))
-                }
+                1 | 3 if !is_repeat => Err(refusal_for_now(
+                    ErrorReason::Overloaded,
+                    "busy",
+                    Duration::from_secs(1),
+                )),
                 2 => Err(Status::internal("failed")),
                 _ => Ok(10 * batch),
             };
@@ -129,7 +143,10 @@ mod tests {
     async fn batches_beyond_the_window_are_sent_after_an_overload_but_not_after_a_failure() {
         let address = &"unix:test".parse().expect("an address");
         let busy = refusal_for_now(ErrorReason::Overloaded, "busy", Duration::from_secs(1));
-        for (status, expected) in [(busy, 0..20), (Status::internal("failed"), 1..MAX_IN_FLIGHT)] {
+        for (status, expected) in [
+            (busy, 0..20),
+            (Status::internal("failed"), 1..MAX_IN_FLIGHT),
+        ] {
             let first = &RefCell::new(Some(status));
             let batches: Vec<_> = (0..20).collect();
             let (answers, _) = send_together(&batches, |_| async move {

@@ -33,7 +33,11 @@ pub(crate) struct Meter<'a> {
 
 impl<'a> Meter<'a> {
     pub(crate) fn start(stage: Stage, total: usize, report: OnProgress<'a>) -> Self {
-        let progress = Progress { stage, done: 0, total: total as u64 };
+        let progress = Progress {
+            stage,
+            done: 0,
+            total: total as u64,
+        };
         report(progress);
         Self { progress, report }
     }

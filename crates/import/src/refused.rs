@@ -34,20 +34,29 @@ impl Input {
         reword: impl Fn(&Cause) -> String,
     ) -> Result<(), Error> {
         out.write_all(BYTE_ORDER_MARK.as_bytes())?;
-        let mut csv =
-            WriterBuilder::new().flexible(true).terminator(Terminator::CRLF).from_writer(out);
+        let mut csv = WriterBuilder::new()
+            .flexible(true)
+            .terminator(Terminator::CRLF)
+            .from_writer(out);
         let mut write = |cells: &[&str]| {
             csv.write_record(cells.iter().map(|cell| as_text(cell).into_owned()))
                 .map_err(io::Error::from)
         };
         // Sheets may order their columns differently.
         let mut titles = Vec::new();
-        let places: Vec<_> = self.headers.iter().map(|it| places(it, &mut titles)).collect();
+        let places: Vec<_> = self
+            .headers
+            .iter()
+            .map(|it| places(it, &mut titles))
+            .collect();
         // A header of two rows stays one, since its groups say whose the columns are.
-        let split = titles.iter().chain(&ADDED_TITLES).map(|&title| match self.groups.get(title) {
-            Some(group) => (group.as_str(), title.strip_prefix(group).unwrap_or(title)),
-            None => (title, title),
-        });
+        let split = titles
+            .iter()
+            .chain(&ADDED_TITLES)
+            .map(|&title| match self.groups.get(title) {
+                Some(group) => (group.as_str(), title.strip_prefix(group).unwrap_or(title)),
+                None => (title, title),
+            });
         let (upper, lower): (Vec<_>, Vec<_>) = split.unzip();
         if let Some(note) = &self.mapping.captions.unit_note {
             write(&[note.as_str()])?;
@@ -61,7 +70,11 @@ impl Input {
         let (mut table, mut id) = (self.source.open(self.kind, &columns, self.map())?, 0);
         while left > 0 {
             let changed = || {
-                Error::at(self.name(), 1, cause!(FileChanged, "the file changed during the import"))
+                Error::at(
+                    self.name(),
+                    1,
+                    cause!(FileChanged, "the file changed during the import"),
+                )
             };
             let entry = table.next_entry()?.ok_or_else(changed)?;
             if entry.outcome == Outcome::Skipped(Skip::Header) {

@@ -82,7 +82,10 @@ struct Entry {
 impl Rows {
     /// The number of rows with each fate.
     pub fn counts(&self) -> Counts {
-        let mut counts = Counts { total: self.entries.len() as u64, ..Counts::default() };
+        let mut counts = Counts {
+            total: self.entries.len() as u64,
+            ..Counts::default()
+        };
         for entry in &self.entries {
             *match entry.fate {
                 RowOutcome::Applied => &mut counts.applied,
@@ -104,10 +107,18 @@ impl Rows {
             let is_used = matches!(fate, RowOutcome::Applied | RowOutcome::Unchanged);
             let own = std::iter::from_fn(|| warnings.next_if(|it| it.0 == row));
             for number in own.filter(|_| is_used).map(|it| it.1).chain([cause]) {
-                let Some((cause, class)) = self.stored(number) else { continue };
+                let Some((cause, class)) = self.stored(number) else {
+                    continue;
+                };
                 let sheet = self.sheet(row);
                 let place = *places.entry((number, fate, sheet)).or_insert_with(|| {
-                    remarks.push(Remark { fate, cause, class, sheet, lines: Vec::new() });
+                    remarks.push(Remark {
+                        fate,
+                        cause,
+                        class,
+                        sheet,
+                        lines: Vec::new(),
+                    });
                     remarks.len() - 1
                 });
                 remarks[place].lines.push(line);
@@ -119,11 +130,19 @@ impl Rows {
     /// Adds a row as applied.
     pub(crate) fn push(&mut self, sheet: Option<&str>, line: u64) -> RowId {
         let row = RowId::try_from(self.entries.len()).expect("a table has fewer rows");
-        if self.sheets.last().is_none_or(|(_, name)| name.as_deref() != sheet) {
+        if self
+            .sheets
+            .last()
+            .is_none_or(|(_, name)| name.as_deref() != sheet)
+        {
             self.sheets.push((row, sheet.map(str::to_owned)));
         }
         let line = u32::try_from(line).unwrap_or(u32::MAX);
-        self.entries.push(Entry { line, cause: 0, fate: RowOutcome::Applied });
+        self.entries.push(Entry {
+            line,
+            cause: 0,
+            fate: RowOutcome::Applied,
+        });
         row
     }
 
@@ -193,11 +212,16 @@ impl Rows {
 
     pub(crate) fn typed_cause(&self, row: RowId) -> Option<Cause> {
         let (sentence, class) = self.stored(self.entries[row as usize].cause)?;
-        Some(Cause { sentence: sentence.to_owned().into(), class: class.clone() })
+        Some(Cause {
+            sentence: sentence.to_owned().into(),
+            class: class.clone(),
+        })
     }
 
     pub(crate) fn line(&self, row: RowId) -> Option<u64> {
-        self.entries.get(row as usize).map(|entry| entry.line.into())
+        self.entries
+            .get(row as usize)
+            .map(|entry| entry.line.into())
     }
 
     /// Names rows for a message, such as `lines 2, 3`.

@@ -78,7 +78,11 @@ pub(crate) async fn find_pending(
 ) -> Result<PendingImport, Error> {
     let pending = async |items_root| {
         let listed = if_supported(
-            node.call(&v1::ListImportsRequest { items_root, ..Default::default() }).await,
+            node.call(&v1::ListImportsRequest {
+                items_root,
+                ..Default::default()
+            })
+            .await,
         )?;
         Ok::<_, Error>(
             listed
@@ -92,12 +96,16 @@ pub(crate) async fn find_pending(
     if pending(Vec::new()).await?.is_none() {
         return Ok(PendingImport::None);
     }
-    Ok(pending(items().root().to_vec()).await?.map_or(PendingImport::Other, PendingImport::Same))
+    Ok(pending(items().root().to_vec())
+        .await?
+        .map_or(PendingImport::Other, PendingImport::Same))
 }
 
 /// Whether a recent import of exactly these items has finished and is not undone.
 pub(crate) async fn is_imported(node: &Client, items: &ItemTree) -> Result<bool, Error> {
-    Ok(import_states(node, items).await?.contains(&ImportState::Finished))
+    Ok(import_states(node, items)
+        .await?
+        .contains(&ImportState::Finished))
 }
 
 /// The states of the recent imports of exactly these items.
@@ -105,9 +113,13 @@ pub(crate) async fn import_states(
     node: &Client,
     items: &ItemTree,
 ) -> Result<Vec<ImportState>, Error> {
-    let request =
-        v1::ListImportsRequest { items_root: items.root().to_vec(), ..Default::default() };
-    let imports = if_supported(node.call(&request).await)?.unwrap_or_default().imports;
+    let request = v1::ListImportsRequest {
+        items_root: items.root().to_vec(),
+        ..Default::default()
+    };
+    let imports = if_supported(node.call(&request).await)?
+        .unwrap_or_default()
+        .imports;
     Ok(imports.iter().map(v1::Import::state).collect())
 }
 
@@ -128,20 +140,28 @@ impl Input {
         if self.guesses().is_none() {
             return Ok(());
         }
-        match node.call(&v1::ListImportsRequest { limit: 1, ..Default::default() }).await {
+        match node
+            .call(&v1::ListImportsRequest {
+                limit: 1,
+                ..Default::default()
+            })
+            .await
+        {
             Ok(answer) if answer.require_map => Err(Error::MapRequired),
             // A caller who may not list imports can still plan one. Starting it is checked again.
-            Err(error) if error.refusal().is_none() => {
-                if_supported::<()>(Err(error)).map(drop).map_err(Error::from)
-            }
+            Err(error) if error.refusal().is_none() => if_supported::<()>(Err(error))
+                .map(drop)
+                .map_err(Error::from),
             _ => Ok(()),
         }
     }
 
     /// The node's imports of this file, newest first.
     pub(crate) async fn earlier_imports(&self, node: &Client) -> Result<Vec<v1::Import>, Error> {
-        let request =
-            v1::ListImportsRequest { file_digest: self.source.digest()?, ..Default::default() };
+        let request = v1::ListImportsRequest {
+            file_digest: self.source.digest()?,
+            ..Default::default()
+        };
         self.list_imports(node, request).await
     }
 
@@ -155,7 +175,11 @@ impl Input {
         while let Some(page) = if_supported(pages.next().await)?.flatten() {
             imports.extend(page.imports);
         }
-        imports.retain(|it| it.file.as_ref().is_some_and(|it| it.kind() == self.wire_kind()));
+        imports.retain(|it| {
+            it.file
+                .as_ref()
+                .is_some_and(|it| it.kind() == self.wire_kind())
+        });
         Ok(imports)
     }
 
@@ -168,8 +192,12 @@ impl Input {
     /// Adds a warning of the importer's own for the approver.
     pub(crate) fn warn_approver(&mut self, code: v1::DiagnosticCode, why: &str, count: u32) {
         if count > 0 {
-            v1::EffectWarning { why: why.to_owned(), why_diagnostic: Some(code.into()), count }
-                .add_to(&mut self.effect_warnings);
+            v1::EffectWarning {
+                why: why.to_owned(),
+                why_diagnostic: Some(code.into()),
+                count,
+            }
+            .add_to(&mut self.effect_warnings);
         }
     }
 
@@ -205,12 +233,17 @@ impl Input {
             warnings: self.effect_warnings.clone(),
             map_confirmed: self.guesses().is_none(),
         };
-        let Some(import) = if_supported(node.call(&request).await)? else { return Ok(()) };
+        let Some(import) = if_supported(node.call(&request).await)? else {
+            return Ok(());
+        };
         if import.state() == ImportState::Pending {
             return Err(if import.answered.is_some() || import.applied > 0 {
                 effect_exceeded(import)
             } else {
-                Error::ApprovalPending { import: import.id, approval: import.approval }
+                Error::ApprovalPending {
+                    import: import.id,
+                    approval: import.approval,
+                }
             });
         }
         self.session = Some(Session {
@@ -230,8 +263,9 @@ impl Input {
             return node.call(&request).await;
         };
         let batch = request.into_batch();
-        let proofs =
-            items.as_ref().map(|tree| batch.leaves().iter().map(|leaf| tree.proof(leaf)).collect());
+        let proofs = items
+            .as_ref()
+            .map(|tree| batch.leaves().iter().map(|leaf| tree.proof(leaf)).collect());
         let request = v1::SendImportBatchRequest {
             id: *id,
             proofs: proofs.unwrap_or_default(),
@@ -248,8 +282,12 @@ impl Input {
     /// Converts the failure of [`Self::send`]. Call it when no other batch is in flight.
     pub(crate) async fn send_error(&self, node: &Client, error: interlock_client::Error) -> Error {
         if let Some(id) = error.pending_approval().and(self.import_id())
-            && let Ok(mut listed) =
-                node.call(&v1::ListImportsRequest { id, ..Default::default() }).await
+            && let Ok(mut listed) = node
+                .call(&v1::ListImportsRequest {
+                    id,
+                    ..Default::default()
+                })
+                .await
             && let Some(import) = listed.imports.pop()
         {
             return effect_exceeded(import);
@@ -286,13 +324,28 @@ impl Source {
 
 fn effect_exceeded(import: v1::Import) -> Error {
     let approval = import.approval;
-    let ImportView { id, applied, file, .. } = import.into();
-    Error::EffectExceeded { import: id, approval, applied, measures: file.measures }
+    let ImportView {
+        id, applied, file, ..
+    } = import.into();
+    Error::EffectExceeded {
+        import: id,
+        approval,
+        applied,
+        measures: file.measures,
+    }
 }
 
 /// A file's name without its directory, and without anything that the node would take for an identifier.
 fn stored_name(path: &str) -> String {
     let name = mask_identifiers(path.rsplit('/').next().unwrap_or(path));
-    let name: String = name.chars().filter(|it| !it.is_control()).take(MAX_NAME_CHARS).collect();
-    if identifier_in(&name).is_some() { name.replace(char::is_numeric, "*") } else { name }
+    let name: String = name
+        .chars()
+        .filter(|it| !it.is_control())
+        .take(MAX_NAME_CHARS)
+        .collect();
+    if identifier_in(&name).is_some() {
+        name.replace(char::is_numeric, "*")
+    } else {
+        name
+    }
 }

@@ -72,7 +72,12 @@ impl Source {
         columns: &'a [Column],
         map: &Map,
     ) -> Result<Table<'a>, Error> {
-        let opened = Table::open(&self.name, self.stream()?, columns, &self.options(kind, map));
+        let opened = Table::open(
+            &self.name,
+            self.stream()?,
+            columns,
+            &self.options(kind, map),
+        );
         opened.map_err(|mut problem| {
             let advice = match problem.remedy {
                 Some(Remedy::ChooseSheet) => "; a map file chooses sheets with sheets = [\"NAME\"]",
@@ -95,8 +100,13 @@ impl Source {
         columns: &'a [Column],
         map: &Map,
     ) -> Result<Outline<'a>, Error> {
-        Outline::open(&self.name, self.stream()?, columns, &self.options(kind, map))
-            .map_err(|problem| problem.error.into())
+        Outline::open(
+            &self.name,
+            self.stream()?,
+            columns,
+            &self.options(kind, map),
+        )
+        .map_err(|problem| problem.error.into())
     }
 
     fn options(&self, kind: Kind, map: &Map) -> Options {
@@ -134,6 +144,8 @@ impl AsRef<[u8]> for SharedBytes {
 /// Omits the content, which has identifiers.
 impl fmt::Debug for Source {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Source").field("name", &self.name).finish_non_exhaustive()
+        f.debug_struct("Source")
+            .field("name", &self.name)
+            .finish_non_exhaustive()
     }
 }

@@ -55,14 +55,19 @@ impl Status {
     ];
 
     pub(crate) fn name(self) -> &'static str {
-        Self::ALL.iter().find(|it| it.0 == self).map_or("", |it| it.1)
+        Self::ALL
+            .iter()
+            .find(|it| it.0 == self)
+            .map_or("", |it| it.1)
     }
 }
 
 impl<'a> Fields<'a> {
     /// What the status column says.
     pub(crate) fn stated_status(&self) -> Result<Stated<'a, Status>, Cause> {
-        let Some(cell) = self.get(Field::Status)? else { return Ok(None) };
+        let Some(cell) = self.get(Field::Status)? else {
+            return Ok(None);
+        };
         let unknown = || {
             cause!(
                 BadStatus,
@@ -86,10 +91,14 @@ impl<'a> Fields<'a> {
 impl<'a> Ending<'a> {
     /// The status that the cells agree on. Repayments after `until` have not happened yet.
     pub(crate) fn status(&self, until: Time) -> Result<Stated<'a, Status>, Cause> {
-        let Some((closed_at, closed)) = &self.closed_at else { return Ok(self.status) };
+        let Some((closed_at, closed)) = &self.closed_at else {
+            return Ok(self.status);
+        };
         // A date without a time stands for its whole day.
-        if let Some((_, granted)) =
-            self.granted_at.as_ref().filter(|it| closed_at.plus(DAY) <= it.0)
+        if let Some((_, granted)) = self
+            .granted_at
+            .as_ref()
+            .filter(|it| closed_at.plus(DAY) <= it.0)
         {
             return Err(contradiction(
                 closed,
@@ -99,9 +108,10 @@ impl<'a> Ending<'a> {
         }
         let (cell, why) = match (&self.status, *closed_at <= until) {
             (None, true) => return Ok(Some((Status::Settled, *closed))),
-            (Some((Status::Running | Status::Current | Status::Overdue, cell)), true) => {
-                (cell, "the status says that the loan runs, but it has a repayment date")
-            }
+            (Some((Status::Running | Status::Current | Status::Overdue, cell)), true) => (
+                cell,
+                "the status says that the loan runs, but it has a repayment date",
+            ),
             (Some((Status::Settled, cell)), false) => (
                 cell,
                 "the status says that the loan is repaid, but its repayment date has not been reached",
@@ -119,7 +129,11 @@ pub(crate) fn is_harmless(text: &str) -> bool {
 
 /// A cell for a message.
 pub(crate) fn quoted(text: &str) -> String {
-    if is_harmless(text) { in_quotes(text) } else { "the value".to_owned() }
+    if is_harmless(text) {
+        in_quotes(text)
+    } else {
+        "the value".to_owned()
+    }
 }
 
 /// A text in quotation marks. `{:?}` would escape the vowel signs of Indian scripts.

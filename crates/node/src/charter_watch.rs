@@ -27,7 +27,9 @@ impl CharterWatch {
     pub(crate) fn address_of(&self, member: MemberId) -> String {
         let charters = self.0.borrow();
         let member = charters.newest().members.get(&member);
-        member.map(|member| member.address.clone()).unwrap_or_default()
+        member
+            .map(|member| member.address.clone())
+            .unwrap_or_default()
     }
 
     /// Waits until a member's address is not `from`.
@@ -54,6 +56,9 @@ impl Roster for CharterWatch {
     /// None for a feed that has ended: its node may no longer connect.
     fn key(&self, feed: FeedId) -> Option<PublicKey> {
         let charters = self.0.borrow();
-        charters.feed(feed).filter(|feed| feed.last.is_none()).map(|feed| feed.key)
+        charters
+            .feed(feed)
+            .filter(|feed| feed.last.is_none())
+            .map(|feed| feed.key)
     }
 }

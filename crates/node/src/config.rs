@@ -53,7 +53,10 @@ pub use retention::RetentionConfig;
 /// What a node needs to know. Paths are relative to the file.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[expect(clippy::struct_excessive_bools, reason = "independent settings of the file")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent settings of the file"
+)]
 pub struct Config {
     /// The consortium's charter.
     pub charter: PathBuf,
@@ -220,20 +223,34 @@ impl Config {
                 1 => LAST_SIGNED.to_owned(),
                 feed => format!("{LAST_SIGNED}.{feed}"),
             };
-            self.last_signed =
-                self.feed_key.as_deref().unwrap_or(Path::new("")).with_file_name(name);
+            self.last_signed = self
+                .feed_key
+                .as_deref()
+                .unwrap_or(Path::new(""))
+                .with_file_name(name);
         }
         let default_keys = self.last_signed.with_file_name("cluster.keys");
         let mut required = vec![&mut self.charter, &mut self.data, &mut self.last_signed];
-        if let Some(ClusterConfig { keys, password_file, ca_file, .. }) = &mut self.cluster {
+        if let Some(ClusterConfig {
+            keys,
+            password_file,
+            ca_file,
+            ..
+        }) = &mut self.cluster
+        {
             if keys.as_os_str().is_empty() {
                 *keys = default_keys;
             }
             required.extend(
-                [Some(keys), password_file.as_mut(), ca_file.as_mut()].into_iter().flatten(),
+                [Some(keys), password_file.as_mut(), ca_file.as_mut()]
+                    .into_iter()
+                    .flatten(),
             );
         }
-        if let Some(SsoConfig { keys_file, ca_file, .. }) = &mut self.sso {
+        if let Some(SsoConfig {
+            keys_file, ca_file, ..
+        }) = &mut self.sso
+        {
             required.extend(keys_file.iter_mut().chain(ca_file));
         }
         match &mut self.pepper {
@@ -243,7 +260,9 @@ impl Config {
         let optional = [
             self.feed_key.as_mut(),
             self.passphrase.file.as_mut(),
-            self.signer.as_mut().and_then(|signer| signer.socket.as_mut()),
+            self.signer
+                .as_mut()
+                .and_then(|signer| signer.socket.as_mut()),
             self.api.socket.as_mut(),
             self.api.tokens.as_mut(),
             self.api.certificate.as_mut(),
@@ -265,7 +284,9 @@ impl Config {
     /// # Errors
     /// When there is none of that name.
     pub(crate) fn time_zone(&self) -> anyhow::Result<TimeZone> {
-        let Some(name) = &self.time_zone else { return Ok(TimeZone::system()) };
+        let Some(name) = &self.time_zone else {
+            return Ok(TimeZone::system());
+        };
         TimeZone::get(name).with_context(|| {
             format!(
                 "time_zone: expected the name of a time zone such as Asia/Shanghai, got {name:?}"
@@ -285,12 +306,18 @@ impl Config {
     /// Opens the store, or creates it.
     pub(crate) fn open_store(&self) -> anyhow::Result<Store> {
         let cache_bytes = self.cache_mib.map_or(DEFAULT_CACHE_BYTES, |mib| mib << 20);
-        Ok(Store::open_with_cache(&self.data, crate::system::clock::random()?, cache_bytes)?)
+        Ok(Store::open_with_cache(
+            &self.data,
+            crate::system::clock::random()?,
+            cache_bytes,
+        )?)
     }
 
     /// Where the content keys are.
     pub fn content_keys(&self) -> PathBuf {
-        self.content_keys.clone().unwrap_or_else(|| content_keys_beside(&self.data))
+        self.content_keys
+            .clone()
+            .unwrap_or_else(|| content_keys_beside(&self.data))
     }
 
     /// The file that names the store's last commit: beside what was signed last.
@@ -304,17 +331,25 @@ impl Config {
         self.keyholder()?;
         PassphraseSource::try_from(self.passphrase.clone())?;
         self.api.check()?;
-        self.sso.as_ref().map_or(Ok(()), |sso| sso.check(self.api.tokens.as_deref()))?;
+        self.sso
+            .as_ref()
+            .map_or(Ok(()), |sso| sso.check(self.api.tokens.as_deref()))?;
         self.retention.check()?;
         self.counter.as_ref().map_or(Ok(()), CounterConfig::check)?;
-        self.cluster.as_ref().map_or(Ok(()), |cluster| cluster.check(self))?;
+        self.cluster
+            .as_ref()
+            .map_or(Ok(()), |cluster| cluster.check(self))?;
         ensure!(
             !self.local.four_eyes || self.api.tokens.is_some(),
             "local.four_eyes: expected api.tokens as well: without tokens, the node cannot tell two people apart"
         );
         self.time_zone()?;
         if let Some(mib) = self.cache_mib.filter(|mib| !CACHE_MIB.contains(mib)) {
-            bail!("cache_mib: expected {} to {}, got {mib}", CACHE_MIB.start(), CACHE_MIB.end());
+            bail!(
+                "cache_mib: expected {} to {}, got {mib}",
+                CACHE_MIB.start(),
+                CACHE_MIB.end()
+            );
         }
         let is_line =
             |text: &str| (1..=256).contains(&text.trim().len()) && !text.contains(char::is_control);
@@ -328,7 +363,9 @@ impl Config {
             "content_keys: expected a directory outside of data, got {}: copies of data would hold the keys",
             keys.display()
         );
-        self.lookups.as_ref().map_or(Ok(()), |lookups| lookups.check(data))?;
+        self.lookups
+            .as_ref()
+            .map_or(Ok(()), |lookups| lookups.check(data))?;
         self.metrics.as_ref().map_or(Ok(()), MetricsConfig::check)
     }
 }
@@ -339,7 +376,10 @@ impl MetricsConfig {
     /// # Errors
     /// When the address is open to the network without `allow_remote`.
     pub fn check(&self) -> anyhow::Result<()> {
-        if let Self { listen, allow_remote: false } = self
+        if let Self {
+            listen,
+            allow_remote: false,
+        } = self
             && !listen.ip().is_loopback()
         {
             bail!(
@@ -363,7 +403,12 @@ fn locate(error: &toml::de::Error, path: &Path, text: &str) -> anyhow::Error {
 /// The setting whose value begins behind this text, such as `api.listen`; none: no value begins there.
 fn setting_before(text: &str) -> Option<String> {
     let (above, line) = text.rsplit_once('\n').unwrap_or(("", text));
-    let key = line.trim_end().strip_suffix('=')?.rsplit(['{', ',']).next()?.trim();
+    let key = line
+        .trim_end()
+        .strip_suffix('=')?
+        .rsplit(['{', ','])
+        .next()?
+        .trim();
     let header = |line: &str| {
         let (table, _) = line.trim_start().strip_prefix('[')?.split_once(']')?;
         Some(table.to_owned())
@@ -400,12 +445,18 @@ mod tests {
                 "listen = \"a:70000\"\n[api]\nsocket = \"s\"\n",
                 "node.toml:6: listen: expected host:port",
             ),
-            ("[api]\nlisten = \"127.0.0.1\"\n", "node.toml:7: api.listen: expected an IP address"),
+            (
+                "[api]\nlisten = \"127.0.0.1\"\n",
+                "node.toml:7: api.listen: expected an IP address",
+            ),
             (
                 "[api]\nsocket = \"s\"\n[metrics]\nlisten = \"localhost:9100\"\n",
                 "node.toml:9: metrics.listen: expected an IP",
             ),
-            ("seen_every = 60\n[api]\nsocket = \"s\"\n", "node.toml:6: seen_every: "),
+            (
+                "seen_every = 60\n[api]\nsocket = \"s\"\n",
+                "node.toml:6: seen_every: ",
+            ),
             (
                 "[api]\nsocket = \"s\"\n[retention]\njournal = \"179d\"\n",
                 "retention.journal: expected at least 180d, got 179d",
@@ -422,7 +473,10 @@ mod tests {
         for listen in ["0.0.0.0:7100", "[::]:7100", "node.acme.example:7100"] {
             let text = format!("{start}listen = \"{listen}\"\n[api]\nlisten = \"[::1]:7200\"\n");
             std::fs::write(&file, text).expect("it is ours");
-            assert_eq!(Config::load(&file).expect("it is right").listen.as_deref(), Some(listen));
+            assert_eq!(
+                Config::load(&file).expect("it is right").listen.as_deref(),
+                Some(listen)
+            );
         }
     }
 }

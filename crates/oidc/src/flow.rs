@@ -160,7 +160,11 @@ impl RelyingParty {
         let (url, state) = request.url();
         Ok((
             url.into(),
-            Attempt { state: state.into_secret(), nonce, verifier: verifier.into_secret() },
+            Attempt {
+                state: state.into_secret(),
+                nonce,
+                verifier: verifier.into_secret(),
+            },
         ))
     }
 
@@ -179,15 +183,19 @@ impl RelyingParty {
         let request = client
             .exchange_code(AuthorizationCode::new(code))
             .set_pkce_verifier(PkceCodeVerifier::new(attempt.verifier));
-        let tokens = request.request_async(&self.provider).await.map_err(failure)?;
+        let tokens = request
+            .request_async(&self.provider)
+            .await
+            .map_err(failure)?;
         let (id_token, claims) = id_token(&tokens)?
             .ok_or_else(|| Error::Unusable("the provider issued no ID token".to_owned()))?;
         if claims.nonce != Some(attempt.nonce) {
             return Err(Error::invalid_token("its nonce belongs to another sign-in"));
         }
         // Whoever is at the browser could have removed the prompt from the URL.
-        let is_recent =
-            claims.auth_time.is_some_and(|at| claims.iat.saturating_sub(at) <= MAX_LOGIN_AGE_SECS);
+        let is_recent = claims
+            .auth_time
+            .is_some_and(|at| claims.iat.saturating_sub(at) <= MAX_LOGIN_AGE_SECS);
         let refresh_token = tokens.refresh_token().cloned().ok_or_else(|| {
             let why = "the provider issued no refresh token: allow that grant, and check whether it needs the scope offline_access";
             Error::Unusable(why.to_owned())
@@ -203,7 +211,9 @@ impl RelyingParty {
         if self.requires_login() && !is_recent {
             // The reason for the refusal matters more than a failure to clean up.
             let _ = grant.revoke().await;
-            return Err(Error::invalid_token("the prompt `login` requires a recent auth_time"));
+            return Err(Error::invalid_token(
+                "the prompt `login` requires a recent auth_time",
+            ));
         }
         Ok(grant)
     }
@@ -226,7 +236,9 @@ impl RelyingParty {
 
     fn client(&self, metadata: &Metadata, callback: &str) -> Result<Client, Error> {
         let client = Client::<EndpointNotSet>::new(ClientId::new(self.client_id.clone()))
-            .set_auth_uri(AuthUrl::from_url(secure_url(&metadata.authorization_endpoint)?))
+            .set_auth_uri(AuthUrl::from_url(secure_url(
+                &metadata.authorization_endpoint,
+            )?))
             .set_token_uri(TokenUrl::from_url(secure_url(&metadata.token_endpoint)?))
             .set_redirect_uri(RedirectUrl::from_url(secure_url(callback)?));
         Ok(match self.client_secret.clone() {
@@ -239,7 +251,9 @@ impl RelyingParty {
 /// Omits the secret.
 impl std::fmt::Debug for RelyingParty {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("RelyingParty").field("client_id", &self.client_id).finish_non_exhaustive()
+        f.debug_struct("RelyingParty")
+            .field("client_id", &self.client_id)
+            .finish_non_exhaustive()
     }
 }
 
@@ -260,7 +274,11 @@ impl Grant {
     /// for it cancel out.
     pub fn lifetime(&self) -> Duration {
         Duration::from_secs(
-            self.claims.valid_until(0).saturating_sub(self.claims.iat).max(0).unsigned_abs(),
+            self.claims
+                .valid_until(0)
+                .saturating_sub(self.claims.iat)
+                .max(0)
+                .unsigned_abs(),
         )
     }
 
@@ -271,12 +289,17 @@ impl Grant {
     /// After [`Error::Refused`] or [`Error::InvalidToken`], the grant is useless.
     pub async fn renew(&mut self) -> Result<Option<&str>, Error> {
         let request = self.client.exchange_refresh_token(&self.refresh_token);
-        let tokens = request.request_async(&self.provider).await.map_err(failure)?;
+        let tokens = request
+            .request_async(&self.provider)
+            .await
+            .map_err(failure)?;
         if let Some(rotated) = tokens.refresh_token() {
             self.refresh_token = rotated.clone();
         }
         let renewed = id_token(&tokens)?.filter(|(text, _)| *text != self.id_token);
-        let Some((id_token, claims)) = renewed else { return Ok(None) };
+        let Some((id_token, claims)) = renewed else {
+            return Ok(None);
+        };
         if claims.sub != self.claims.sub {
             return Err(Error::invalid_token("it was renewed for another account"));
         }
@@ -289,23 +312,32 @@ impl Grant {
     /// # Errors
     /// [`Error::Unusable`] unless the endpoint uses HTTPS, or the failure of the request.
     pub async fn revoke(self) -> Result<(), Error> {
-        let Some(endpoint) = self.revocation_endpoint else { return Ok(()) };
-        let client =
-            self.client.set_revocation_url(RevocationUrl::from_url(secure_url(&endpoint)?));
+        let Some(endpoint) = self.revocation_endpoint else {
+            return Ok(());
+        };
+        let client = self
+            .client
+            .set_revocation_url(RevocationUrl::from_url(secure_url(&endpoint)?));
         let request = client
             .revoke_token(StandardRevocableToken::RefreshToken(self.refresh_token))
             .map_err(|error| Error::Unusable(error.to_string()))?;
-        request.request_async(&self.provider).await.map_err(|error| match error {
-            RequestTokenError::Request(error) => error,
-            other => Error::Refused(other.to_string()),
-        })
+        request
+            .request_async(&self.provider)
+            .await
+            .map_err(|error| match error {
+                RequestTokenError::Request(error) => error,
+                other => Error::Refused(other.to_string()),
+            })
     }
 }
 
 fn id_token(tokens: &Tokens) -> Result<Option<(String, Claims)>, Error> {
     let text = tokens.id_token.as_ref().filter(|text| !text.is_empty());
     let Some(text) = text else { return Ok(None) };
-    Ok(Some((text.clone(), IdToken::parse(text)?.unverified_claims()?)))
+    Ok(Some((
+        text.clone(),
+        IdToken::parse(text)?.unverified_claims()?,
+    )))
 }
 
 /// [`Provider`] reports transport errors and the HTTP statuses of an outage. Every other error code is

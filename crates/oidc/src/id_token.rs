@@ -29,8 +29,10 @@ pub const TOO_MANY_GROUPS: &str = "has too many groups";
 
 /// How far this issuer is known to date its tokens back.
 pub fn known_backdating_secs(issuer: &str) -> u32 {
-    let is_entra = secure_url(issuer)
-        .is_ok_and(|url| url.host_str().is_some_and(|host| ENTRA_HOSTS.contains(&host)));
+    let is_entra = secure_url(issuer).is_ok_and(|url| {
+        url.host_str()
+            .is_some_and(|host| ENTRA_HOSTS.contains(&host))
+    });
     if is_entra { ENTRA_BACKDATING_SECS } else { 0 }
 }
 
@@ -83,14 +85,26 @@ impl<'a> IdToken<'a> {
         let (header, payload) = signed.split_once('.').ok_or_else(malformed)?;
         let header: Header = decode_object(header).map_err(|_| malformed())?;
         if !matches!(&*header.alg, "RS256" | "ES256") {
-            return Err(Error::invalid_token("expected the algorithm RS256 or ES256"));
+            return Err(Error::invalid_token(
+                "expected the algorithm RS256 or ES256",
+            ));
         }
         // Access and logout tokens may have the same key, issuer and audience.
-        let is_plain = header.typ.as_ref().is_none_or(|it| it.eq_ignore_ascii_case("JWT"));
+        let is_plain = header
+            .typ
+            .as_ref()
+            .is_none_or(|it| it.eq_ignore_ascii_case("JWT"));
         if !is_plain || header.crit.is_some() {
-            return Err(Error::invalid_token("expected the type JWT, without critical extensions"));
+            return Err(Error::invalid_token(
+                "expected the type JWT, without critical extensions",
+            ));
         }
-        Ok(Self { header, payload, signed, signature: decode(signature)? })
+        Ok(Self {
+            header,
+            payload,
+            signed,
+            signature: decode(signature)?,
+        })
     }
 
     /// Whether the key that it names is in the set. If not, the provider may have a new key.
@@ -116,7 +130,9 @@ impl<'a> IdToken<'a> {
                 && key.has_signed(self.signed.as_bytes(), &self.signature)
         });
         if !is_signed {
-            return Err(Error::invalid_token("it is not signed by a known key of the provider"));
+            return Err(Error::invalid_token(
+                "it is not signed by a known key of the provider",
+            ));
         }
         let claims: Claims = self.unverified_claims()?;
         let valid_until = claims.valid_until(backdating_secs);
@@ -163,14 +179,20 @@ impl Identity {
 
 impl Claims {
     pub(crate) fn valid_until(&self, backdating_secs: u32) -> i64 {
-        self.exp.min(self.iat.saturating_add(MAX_AGE_SECS + i64::from(backdating_secs)))
+        self.exp.min(
+            self.iat
+                .saturating_add(MAX_AGE_SECS + i64::from(backdating_secs)),
+        )
     }
 
     /// A token with several audiences must also have been issued to this client.
     fn is_for(&self, client_id: &str) -> bool {
         let audiences = texts(&self.aud);
         audiences.contains(&client_id)
-            && self.azp.as_ref().map_or(audiences.len() == 1, |party| party == client_id)
+            && self
+                .azp
+                .as_ref()
+                .map_or(audiences.len() == 1, |party| party == client_id)
     }
 }
 
@@ -178,12 +200,15 @@ impl Claims {
 /// and the longest one wins.
 fn find<'a>(claims: &'a Value, path: &str) -> Option<&'a Value> {
     claims.get(path).or_else(|| {
-        path.rmatch_indices('.').find_map(|(at, _)| find(claims.get(&path[..at])?, &path[at + 1..]))
+        path.rmatch_indices('.')
+            .find_map(|(at, _)| find(claims.get(&path[..at])?, &path[at + 1..]))
     })
 }
 
 fn texts(value: &Value) -> Vec<&str> {
-    let values = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+    let values = value
+        .as_array()
+        .map_or(std::slice::from_ref(value), Vec::as_slice);
     values.iter().filter_map(Value::as_str).collect()
 }
 

@@ -45,21 +45,34 @@ impl KeySet {
 
     /// The keys with this id, or all keys for a token that names none.
     pub(crate) fn matching(&self, id: Option<&str>) -> impl Iterator<Item = &Key> {
-        self.0.iter().filter(move |(own, _)| id.is_none() || own.as_deref() == id).map(|it| &it.1)
+        self.0
+            .iter()
+            .filter(move |(own, _)| id.is_none() || own.as_deref() == id)
+            .map(|it| &it.1)
     }
 }
 
 impl Key {
     fn new(jwk: &Value) -> Option<Self> {
         let bytes = |name: &str| {
-            BASE64_URL_SAFE_NO_PAD.decode(jwk[name].as_str()?.trim_end_matches('=')).ok()
+            BASE64_URL_SAFE_NO_PAD
+                .decode(jwk[name].as_str()?.trim_end_matches('='))
+                .ok()
         };
         // Some providers publish a sign byte, which ring refuses.
-        let integer = |name| Some(bytes(name)?.into_iter().skip_while(|byte| *byte == 0).collect());
+        let integer = |name| {
+            Some(
+                bytes(name)?
+                    .into_iter()
+                    .skip_while(|byte| *byte == 0)
+                    .collect(),
+            )
+        };
         let key = match (jwk["kty"].as_str()?, jwk["crv"].as_str()) {
-            ("RSA", _) => {
-                Self::Rs256(RsaPublicKeyComponents { n: integer("n")?, e: integer("e")? })
-            }
+            ("RSA", _) => Self::Rs256(RsaPublicKeyComponents {
+                n: integer("n")?,
+                e: integer("e")?,
+            }),
             ("EC", Some("P-256")) => Self::Es256([vec![4], bytes("x")?, bytes("y")?].concat()),
             _ => return None,
         };

@@ -72,7 +72,10 @@ impl Provider {
             // Requests are rare, and a firewall may drop an idle connection silently.
             max_connection_age: Duration::ZERO,
         });
-        Ok(Self { issuer: issuer.to_owned(), client })
+        Ok(Self {
+            issuer: issuer.to_owned(),
+            client,
+        })
     }
 
     /// Fetches the signing keys from `url`, or else from the URL in the discovery document.
@@ -87,7 +90,10 @@ impl Provider {
     }
 
     pub(crate) async fn discover(&self) -> Result<Metadata, Error> {
-        let url = format!("{}/.well-known/openid-configuration", self.issuer.trim_end_matches('/'));
+        let url = format!(
+            "{}/.well-known/openid-configuration",
+            self.issuer.trim_end_matches('/')
+        );
         let metadata: Metadata = serde_json::from_slice(&self.get(&url).await?)
             .map_err(|error| unavailable(&url, &error))?;
         if metadata.issuer != self.issuer {
@@ -101,7 +107,9 @@ impl Provider {
 
     async fn get(&self, url: &str) -> Result<Vec<u8>, Error> {
         let request = hyper::Request::get(secure_url(url)?.as_str()).body(Vec::new());
-        let response = self.call(request.map_err(|error| unavailable(url, &error))?).await?;
+        let response = self
+            .call(request.map_err(|error| unavailable(url, &error))?)
+            .await?;
         if !response.status().is_success() {
             return Err(unavailable(url, &response.status()));
         }
@@ -109,7 +117,11 @@ impl Provider {
     }
 
     async fn send(&self, request: HttpRequest) -> Result<HttpResponse, interlock_outbound::Error> {
-        let (head, body) = self.client.send(request.map(Bytes::from)).await?.into_parts();
+        let (head, body) = self
+            .client
+            .send(request.map(Bytes::from))
+            .await?
+            .into_parts();
         let body = read_body(body, MAX_RESPONSE_BYTES).await?;
         Ok(HttpResponse::from_parts(head, body.into()))
     }

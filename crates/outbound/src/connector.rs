@@ -43,14 +43,24 @@ impl Service<Uri> for Connector {
     fn call(&mut self, uri: Uri) -> Connecting {
         let address_check = self.address_check.clone();
         // A proxy could read and change an unencrypted request.
-        let proxy = self.proxy.clone().filter(|_| uri.scheme_str() == Some("https"));
+        let proxy = self
+            .proxy
+            .clone()
+            .filter(|_| uri.scheme_str() == Some("https"));
         let Some(Proxy(proxy)) = proxy else {
             return Box::pin(async move {
                 let addresses = resolve(&uri, address_check).await?;
                 connect(uri, addresses).await
             });
         };
-        let tunnel = Tunnel::new(proxy.clone(), Self { proxy: None, address_check }).call(uri);
+        let tunnel = Tunnel::new(
+            proxy.clone(),
+            Self {
+                proxy: None,
+                address_check,
+            },
+        )
+        .call(uri);
         Box::pin(async move {
             tunnel.await.map_err(|error| {
                 io::Error::other(format!("proxy {proxy}: {}", Error::request(&error)))

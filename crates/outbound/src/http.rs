@@ -48,10 +48,27 @@ pub struct Client {
 impl Client {
     /// Makes no connection yet.
     pub fn new(options: Options) -> Self {
-        let Options { verifier, proxy, address_check, user_agent, max_connection_age } = options;
+        let Options {
+            verifier,
+            proxy,
+            address_check,
+            user_agent,
+            max_connection_age,
+        } = options;
         let tls = client_config(Arc::new(verifier));
-        let connector = HttpsConnector::from((Connector { proxy, address_check }, tls));
-        Self { connector, user_agent, max_connection_age, pool: Arc::default() }
+        let connector = HttpsConnector::from((
+            Connector {
+                proxy,
+                address_check,
+            },
+            tls,
+        ));
+        Self {
+            connector,
+            user_agent,
+            max_connection_age,
+            pool: Arc::default(),
+        }
     }
 
     /// Connects and verifies the server, but sends no request.
@@ -60,7 +77,10 @@ impl Client {
     /// [`Error::Request`].
     pub async fn check(&self, uri: Uri) -> Result<(), Error> {
         let connecting = self.connector.clone().call(uri);
-        connecting.await.map(drop).map_err(|error| Error::request(&*error))
+        connecting
+            .await
+            .map(drop)
+            .map_err(|error| Error::request(&*error))
     }
 
     /// Returns once the response's headers have arrived, whatever its status.
@@ -68,10 +88,14 @@ impl Client {
     /// # Errors
     /// [`Error::Request`].
     pub async fn send(&self, mut request: Request<Bytes>) -> Result<Response<Incoming>, Error> {
-        request.headers_mut().insert(USER_AGENT, self.user_agent.clone());
+        request
+            .headers_mut()
+            .insert(USER_AGENT, self.user_agent.clone());
         let response = self.pool().request(request.map(Full::new));
         // The outermost message says only "client error".
-        response.await.map_err(|error| Error::request(error.source().unwrap_or(&error)))
+        response
+            .await
+            .map_err(|error| Error::request(error.source().unwrap_or(&error)))
     }
 
     /// The pool limits only a connection's idle time, so it is replaced to limit the age.
@@ -84,7 +108,10 @@ impl Client {
         }
         let mut current = self.pool.lock().unwrap_or_else(PoisonError::into_inner);
         current.take_if(|(_, created)| created.elapsed() >= self.max_connection_age);
-        current.get_or_insert_with(|| (create(), Instant::now())).0.clone()
+        current
+            .get_or_insert_with(|| (create(), Instant::now()))
+            .0
+            .clone()
     }
 }
 
@@ -94,7 +121,9 @@ impl Client {
 /// [`Error::Request`], also as soon as it exceeds `max_bytes`.
 pub async fn read_body(body: Incoming, max_bytes: usize) -> Result<Bytes, Error> {
     let collected = Limited::new(body, max_bytes).collect().await;
-    Ok(collected.map_err(|error| Error::request(&*error))?.to_bytes())
+    Ok(collected
+        .map_err(|error| Error::request(&*error))?
+        .to_bytes())
 }
 
 /// Abandons `call` after `limit`.
@@ -105,7 +134,9 @@ pub async fn within<T>(
     limit: Duration,
     call: impl Future<Output = Result<T, Error>>,
 ) -> Result<T, Error> {
-    timeout(limit, call).await.map_err(|_| Error::Request(format!("no answer within {limit:?}")))?
+    timeout(limit, call)
+        .await
+        .map_err(|_| Error::Request(format!("no answer within {limit:?}")))?
 }
 
 #[cfg(test)]
@@ -150,7 +181,10 @@ mod tests {
     async fn get(client: &Client, url: &str) -> String {
         let request = Request::get(url).body(Bytes::new()).expect("a valid URL");
         let body = async { read_body(client.send(request).await?.into_body(), 16).await };
-        body.await.map_or_else(|it| it.to_string(), |it| String::from_utf8_lossy(&it).into_owned())
+        body.await.map_or_else(
+            |it| it.to_string(),
+            |it| String::from_utf8_lossy(&it).into_owned(),
+        )
     }
 
     #[tokio::test]
@@ -161,7 +195,10 @@ mod tests {
             (Duration::ZERO, "2 /?a"),
         ] {
             let url = format!("http://127.0.0.1:{}?a", serve().await);
-            let client = Client::new(Options { max_connection_age, ..options() });
+            let client = Client::new(Options {
+                max_connection_age,
+                ..options()
+            });
             assert_eq!(get(&client, &url).await, "1 /?a");
             assert_eq!(get(&client, &url).await, second);
         }
@@ -170,7 +207,10 @@ mod tests {
     #[tokio::test]
     async fn a_long_body_is_an_error() {
         let url = format!("http://localhost:{}/a-path-of-over-16-bytes", serve().await);
-        assert_eq!(get(&Client::new(options()), &url).await, "length limit exceeded");
+        assert_eq!(
+            get(&Client::new(options()), &url).await,
+            "length limit exceeded"
+        );
     }
 
     #[tokio::test]
@@ -179,7 +219,11 @@ mod tests {
         let url = format!("http://127.0.0.1:{port}");
         let refuse: AddressCheck = Arc::new(|_: IpAddr| Err("not allowed".to_owned()));
         let (proxy, address_check) = (url.parse().ok(), Some(refuse));
-        let client = Client::new(Options { proxy, address_check, ..options() });
+        let client = Client::new(Options {
+            proxy,
+            address_check,
+            ..options()
+        });
         for server in ["http://127.0.0.1", "http://localhost", "https://localhost"] {
             let error = get(&client, &format!("{server}:{port}")).await;
             assert!(error.ends_with("not allowed"), "{error}");
@@ -189,10 +233,19 @@ mod tests {
 
     #[tokio::test]
     async fn only_https_uses_the_proxy_and_its_refusal_is_final() {
-        let (proxy, port) = (format!("http://127.0.0.1:{}/", serve().await), serve().await);
-        let client = Client::new(Options { proxy: proxy.parse().ok(), ..options() });
+        let (proxy, port) = (
+            format!("http://127.0.0.1:{}/", serve().await),
+            serve().await,
+        );
+        let client = Client::new(Options {
+            proxy: proxy.parse().ok(),
+            ..options()
+        });
         let error = get(&client, &format!("https://127.0.0.1:{port}")).await;
         assert_eq!(error, format!("proxy {proxy}: tunnel error: unsuccessful"));
-        assert_eq!(get(&client, &format!("http://127.0.0.1:{port}")).await, "1 /");
+        assert_eq!(
+            get(&client, &format!("http://127.0.0.1:{port}")).await,
+            "1 /"
+        );
     }
 }

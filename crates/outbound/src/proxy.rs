@@ -16,7 +16,9 @@ impl FromStr for Proxy {
     fn from_str(text: &str) -> Result<Self, Error> {
         let uri: Uri = text.parse().map_err(|_| Error::InvalidProxy)?;
         let host = uri.host().filter(|host| !host.is_empty());
-        let plain = host.zip(uri.port_u16()).map(|(host, port)| format!("http://{host}:{port}"));
+        let plain = host
+            .zip(uri.port_u16())
+            .map(|(host, port)| format!("http://{host}:{port}"));
         if plain.as_deref() != Some(text.trim_end_matches('/')) {
             return Err(Error::InvalidProxy);
         }

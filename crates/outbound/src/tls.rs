@@ -36,11 +36,21 @@ impl Verifier {
         let (verifier, if_empty) = if let Some(pem) = ca_pem {
             let listed = CertificateDer::pem_slice_iter(pem).collect::<Result<Vec<_>, _>>();
             let listed = listed.map_err(|error| Error::InvalidPem(error.to_string()))?;
-            (Self { listed: listed.clone(), ..Self::with_roots(listed) }, Error::NoCertificates)
+            (
+                Self {
+                    listed: listed.clone(),
+                    ..Self::with_roots(listed)
+                },
+                Error::NoCertificates,
+            )
         } else {
             (Self::system(), Error::NoSystemCertificates)
         };
-        if verifier.roots.is_empty() { Err(if_empty) } else { Ok(verifier) }
+        if verifier.roots.is_empty() {
+            Err(if_empty)
+        } else {
+            Ok(verifier)
+        }
     }
 
     /// Trusts the system's authorities. If there are none, it refuses every server.
@@ -89,7 +99,11 @@ impl Verifier {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates);
         let algorithms = ring::default_provider().signature_verification_algorithms;
-        Self { roots, listed: Vec::new(), algorithms }
+        Self {
+            roots,
+            listed: Vec::new(),
+            algorithms,
+        }
     }
 }
 
@@ -131,7 +145,10 @@ impl ServerCertVerifier for Verifier {
 }
 
 /// TLS 1.2 and 1.3, without a client certificate.
-#[allow(clippy::missing_panics_doc, reason = "the provider and the versions are constants")]
+#[allow(
+    clippy::missing_panics_doc,
+    reason = "the provider and the versions are constants"
+)]
 pub fn client_config(verifier: Arc<dyn ServerCertVerifier>) -> ClientConfig {
     ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
         .with_safe_default_protocol_versions()
@@ -147,12 +164,16 @@ pub fn client_config(verifier: Arc<dyn ServerCertVerifier>) -> ClientConfig {
 /// When it is malformed.
 pub fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, rustls::Error> {
     let parsed = x509_parser::parse_x509_certificate(der);
-    parsed.map(|(_, certificate)| certificate).map_err(|_| CertificateError::BadEncoding.into())
+    parsed
+        .map(|(_, certificate)| certificate)
+        .map_err(|_| CertificateError::BadEncoding.into())
 }
 
 /// Whether its extended key usage, if it has one, includes servers.
 pub fn is_for_servers(certificate: &X509Certificate<'_>) -> bool {
-    certificate.extended_key_usage().is_ok_and(|it| it.is_none_or(|it| it.value.server_auth))
+    certificate
+        .extended_key_usage()
+        .is_ok_and(|it| it.is_none_or(|it| it.value.server_auth))
 }
 
 /// Checks a certificate's dates.
@@ -163,7 +184,10 @@ pub fn check_validity(
     certificate: &X509Certificate<'_>,
     now: UnixTime,
 ) -> Result<(), rustls::Error> {
-    let (validity, now) = (certificate.validity(), now.as_secs().try_into().unwrap_or(i64::MAX));
+    let (validity, now) = (
+        certificate.validity(),
+        now.as_secs().try_into().unwrap_or(i64::MAX),
+    );
     if now < validity.not_before.timestamp() {
         Err(CertificateError::NotValidYet.into())
     } else if now > validity.not_after.timestamp() {
@@ -188,7 +212,9 @@ mod tests {
     /// Marked as an authority, with `localhost` as its common and its alternative name.
     fn self_signed(change: fn(&mut CertificateParams)) -> (Certificate, KeyPair) {
         let mut parameters = CertificateParams::new(vec!["localhost".to_owned()]).expect("a name");
-        parameters.distinguished_name.push(DnType::CommonName, "localhost");
+        parameters
+            .distinguished_name
+            .push(DnType::CommonName, "localhost");
         parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         change(&mut parameters);
         let key = KeyPair::generate().expect("a key");
@@ -214,27 +240,42 @@ mod tests {
             deliver(&mut client, &mut server).expect("a valid hello");
             let got = deliver(&mut server, &mut client).err();
             let got = got.map(|it| format!("{it:?}")).unwrap_or_default();
-            assert!(got.contains(error) && got.is_empty() == error.is_empty(), "{error}: {got}");
+            assert!(
+                got.contains(error) && got.is_empty() == error.is_empty(),
+                "{error}: {got}"
+            );
         }
     }
 
     fn deliver(from: &mut Connection, to: &mut Connection) -> Result<(), rustls::Error> {
         let mut bytes = Vec::<u8>::new();
         from.write_tls(&mut bytes).expect("writing to memory");
-        to.read_tls(&mut bytes.as_slice()).expect("reading from memory");
+        to.read_tls(&mut bytes.as_slice())
+            .expect("reading from memory");
         to.process_new_packets().map(drop)
     }
 
     #[test]
     fn a_pinned_certificate_needs_its_alternative_name_dates_and_purpose() {
-        let for_clients =
-            self_signed(|it| it.extended_key_usages.push(ExtendedKeyUsagePurpose::ClientAuth));
+        let for_clients = self_signed(|it| {
+            it.extended_key_usages
+                .push(ExtendedKeyUsagePurpose::ClientAuth)
+        });
         for ((certificate, key), error) in [
             (self_signed(|_| ()), ""),
             (self_signed(|it| it.is_ca = IsCa::ExplicitNoCa), ""),
-            (self_signed(|it| it.subject_alt_names.clear()), "NotValidForName"),
-            (self_signed(|it| it.not_after = date_time_ymd(2001, 1, 1)), "Expired"),
-            (self_signed(|it| it.not_before = date_time_ymd(2201, 1, 1)), "NotValidYet"),
+            (
+                self_signed(|it| it.subject_alt_names.clear()),
+                "NotValidForName",
+            ),
+            (
+                self_signed(|it| it.not_after = date_time_ymd(2001, 1, 1)),
+                "Expired",
+            ),
+            (
+                self_signed(|it| it.not_before = date_time_ymd(2201, 1, 1)),
+                "NotValidYet",
+            ),
             (for_clients, "InvalidPurpose"),
         ] {
             check(&certificate, &certificate, &key, error);
@@ -252,6 +293,9 @@ mod tests {
     fn an_unusable_file_does_not_fall_back_to_the_system() {
         let read = |text: &str| Verifier::new(Some(text.as_bytes()));
         assert!(matches!(read("text"), Err(Error::NoCertificates)));
-        assert!(matches!(read("-----BEGIN CERTIFICATE-----\n"), Err(Error::InvalidPem(_))));
+        assert!(matches!(
+            read("-----BEGIN CERTIFICATE-----\n"),
+            Err(Error::InvalidPem(_))
+        ));
     }
 }

@@ -78,11 +78,16 @@ impl FeedHead {
     pub fn next(&self, record: &VerifiedRecord) -> Result<Self, ChainError> {
         let header = record.header();
         if header.sequence <= self.sequence {
-            return Err(ChainError::Known { sequence: header.sequence });
+            return Err(ChainError::Known {
+                sequence: header.sequence,
+            });
         }
         let expected = self.sequence + 1;
         if header.sequence != expected {
-            return Err(ChainError::Gap { expected, got: header.sequence });
+            return Err(ChainError::Gap {
+                expected,
+                got: header.sequence,
+            });
         }
         if header.previous != self.id {
             return Err(ChainError::WrongPrevious);
@@ -114,7 +119,12 @@ impl FeedHead {
             id: self.id.map(|id| id.0.to_vec()).unwrap_or_default(),
             time: self.time.map(Time::micros),
             charter_version: self.charter_version,
-            subtrees: self.tree.subtrees().iter().map(|root| root.0.to_vec()).collect(),
+            subtrees: self
+                .tree
+                .subtrees()
+                .iter()
+                .map(|root| root.0.to_vec())
+                .collect(),
         }
         .encode_to_vec()
     }
@@ -134,8 +144,11 @@ impl FeedHead {
             None => None,
             Some(micros) => Some(Time::from_micros(micros).ok_or(WHAT)?),
         };
-        let roots: Option<Vec<Digest>> =
-            message.subtrees.iter().map(|root| Digest::from_slice(root)).collect();
+        let roots: Option<Vec<Digest>> = message
+            .subtrees
+            .iter()
+            .map(|root| Digest::from_slice(root))
+            .collect();
         let tree = roots.and_then(|roots| CompactTree::from_parts(message.sequence, roots));
         let started = message.sequence > 0;
         let consistent = id.is_some() == started

@@ -86,7 +86,11 @@ impl ForkProof {
         if !same_place || record_id(&self.a.0) == record_id(&self.b.0) {
             return Err(BadFork::NoConflict);
         }
-        Ok(VerifiedFork { feed: a.feed, sequence: a.sequence, proof: self })
+        Ok(VerifiedFork {
+            feed: a.feed,
+            sequence: a.sequence,
+            proof: self,
+        })
     }
 }
 

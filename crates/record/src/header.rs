@@ -57,7 +57,9 @@ impl Header {
         let message = proto::Header::decode(bytes)
             .map_err(|_| RecordError::Undecodable { what: "header" })?;
         if message.version != HEADER_VERSION {
-            return Err(RecordError::UnknownVersion { version: message.version });
+            return Err(RecordError::UnknownVersion {
+                version: message.version,
+            });
         }
         if message.encode_to_vec() != bytes {
             return Err(RecordError::NotCanonical);
@@ -95,7 +97,10 @@ impl Header {
             consortium: ConsortiumId::from_slice(&message.consortium)
                 .ok_or(out_of_range("consortium"))?,
             feed: FeedId {
-                member: message.member.parse::<MemberId>().map_err(|_| out_of_range("member"))?,
+                member: message
+                    .member
+                    .parse::<MemberId>()
+                    .map_err(|_| out_of_range("member"))?,
                 number: FeedNumber(message.feed),
             },
             sequence: message.sequence,

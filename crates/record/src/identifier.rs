@@ -67,7 +67,9 @@ impl Normalised {
         if self.id_type != IdType::IdNumber || self.foreign_number().is_some() {
             return false;
         }
-        self.text[6..14].parse().is_ok_and(|born: i32| born > now.plus(DAY).date_number())
+        self.text[6..14]
+            .parse()
+            .is_ok_and(|born: i32| born > now.plus(DAY).date_number())
     }
 }
 
@@ -114,7 +116,10 @@ pub fn normalise_in(
             if has_length_of_id_number(raw) =>
         {
             let text = id_number(id_type, raw)?;
-            return Ok(Normalised { id_type: IdType::IdNumber, text });
+            return Ok(Normalised {
+                id_type: IdType::IdNumber,
+                text,
+            });
         }
         IdType::Passport => passport::passport(raw),
         IdType::TravelPermit => permits::travel_permit(raw),
@@ -178,7 +183,10 @@ fn id_number(id_type: IdType, raw: &str) -> Result<Zeroizing<String>, Identifier
 
 /// ISO 7064 MOD 11-2 over the first 17 digits.
 fn id_check_digit(digits: &str) -> char {
-    let remainder = digits.bytes().fold(0, |sum, digit| (sum + u32::from(digit - b'0')) * 2) % 11;
+    let remainder = digits
+        .bytes()
+        .fold(0, |sum, digit| (sum + u32::from(digit - b'0')) * 2)
+        % 11;
     match (12 - remainder) % 11 {
         10 => 'X',
         digit => char::from_digit(digit, 10).expect("a remainder of 11 other than 10 is a digit"),
@@ -200,7 +208,9 @@ fn is_date(digits: &str) -> bool {
 /// and punctuation.
 fn typed(raw: &str, punctuation: &[char]) -> impl Iterator<Item = (usize, char)> {
     let visible = (1..).zip(raw.chars()).filter(|(_, c)| !is_invisible(*c));
-    visible.map(|(place, c)| (place, ascii_form(c))).filter(|(_, c)| !punctuation.contains(c))
+    visible
+        .map(|(place, c)| (place, ascii_form(c)))
+        .filter(|(_, c)| !punctuation.contains(c))
 }
 
 /// The same as text, if every character is a part of such a number; `is_part` is given its index in the result.
@@ -233,7 +243,10 @@ fn phone(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
     let dialled = dialled(raw)?;
     let mut text = room_for(dialled.len() + 3);
     text.push('+');
-    if let Some(digits) = dialled.strip_prefix('+').or_else(|| dialled.strip_prefix("00")) {
+    if let Some(digits) = dialled
+        .strip_prefix('+')
+        .or_else(|| dialled.strip_prefix("00"))
+    {
         match digits.strip_prefix("860") {
             Some(national) => text.extend(["86", national]),
             None => text.push_str(digits),
@@ -247,11 +260,17 @@ fn phone(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
     } else if matches!(dialled.len(), 11 | 13) {
         return Err(IdentifierError::Impossible { id_type });
     } else {
-        return Err(IdentifierError::Length { id_type, length: dialled.len() });
+        return Err(IdentifierError::Length {
+            id_type,
+            length: dialled.len(),
+        });
     }
     let number = &text[1..];
     if !(8..=15).contains(&number.len()) {
-        return Err(IdentifierError::Length { id_type, length: number.len() });
+        return Err(IdentifierError::Length {
+            id_type,
+            length: number.len(),
+        });
     }
     // No country code begins with 0.
     let possible = match number.strip_prefix("86") {
@@ -261,7 +280,11 @@ fn phone(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
         Some(national) => !national.starts_with('0'),
         None => !number.starts_with('0'),
     };
-    if possible { Ok(text) } else { Err(IdentifierError::Impossible { id_type }) }
+    if possible {
+        Ok(text)
+    } else {
+        Err(IdentifierError::Impossible { id_type })
+    }
 }
 
 /// Whether these digits are a mobile number of mainland China.
@@ -287,7 +310,10 @@ fn bank_card(raw: &str) -> Result<Zeroizing<String>, IdentifierError> {
     let id_type = IdType::BankCard;
     let digits = only(id_type, raw, &[' ', '-'], |_, c| c.is_ascii_digit())?;
     if !(12..=19).contains(&digits.len()) {
-        return Err(IdentifierError::Length { id_type, length: digits.len() });
+        return Err(IdentifierError::Length {
+            id_type,
+            length: digits.len(),
+        });
     }
     // All zeros satisfy the formula and are a placeholder.
     if digits.bytes().all(|digit| digit == b'0') {
@@ -305,7 +331,13 @@ pub fn has_card_check_digit(digits: &str) -> bool {
         (0, digit) => digit,
         (_, digit) => digit * 2 / 10 + digit * 2 % 10,
     };
-    digits.bytes().rev().enumerate().map(luhn).sum::<u32>().is_multiple_of(10)
+    digits
+        .bytes()
+        .rev()
+        .enumerate()
+        .map(luhn)
+        .sum::<u32>()
+        .is_multiple_of(10)
 }
 
 /// Whatever a member's own software calls a device. Programs write a UUID, a MAC address or another hexadecimal number in
@@ -313,14 +345,22 @@ pub fn has_card_check_digit(digits: &str) -> bool {
 fn device(raw: &str, rules: u32) -> Result<Zeroizing<String>, IdentifierError> {
     let id_type = IdType::Device;
     if raw.is_empty() || raw.len() > MAX_DEVICE_BYTES {
-        return Err(IdentifierError::Length { id_type, length: raw.len() });
+        return Err(IdentifierError::Length {
+            id_type,
+            length: raw.len(),
+        });
     }
     if let Some(at) = raw.chars().position(char::is_control) {
-        return Err(IdentifierError::Character { id_type, position: at + 1 });
+        return Err(IdentifierError::Character {
+            id_type,
+            position: at + 1,
+        });
     }
     let mut text = room_for(raw.len());
     text.push_str(raw);
-    let is_hexadecimal = raw.chars().all(|c| c.is_ascii_hexdigit() || "-:{}".contains(c));
+    let is_hexadecimal = raw
+        .chars()
+        .all(|c| c.is_ascii_hexdigit() || "-:{}".contains(c));
     if is_hexadecimal && rules >= HEXADECIMAL_DEVICES_SINCE {
         text.make_ascii_lowercase();
     }

@@ -164,7 +164,11 @@ impl MemberId {
     /// # Panics
     /// Never: only ASCII gets into a member id.
     pub fn as_str(&self) -> &str {
-        let len = self.0.iter().position(|byte| *byte == 0).unwrap_or(Self::MAX_LEN);
+        let len = self
+            .0
+            .iter()
+            .position(|byte| *byte == 0)
+            .unwrap_or(Self::MAX_LEN);
         std::str::from_utf8(&self.0[..len]).expect("only ASCII letters, digits and . _ - get in")
     }
 }
@@ -246,7 +250,13 @@ pub struct Position {
 impl Position {
     /// The position after all of a member's statements up to `time`.
     pub const fn last(member: MemberId, time: crate::Time) -> Self {
-        Self { time, member, feed: FeedNumber(u32::MAX), sequence: u64::MAX, index: 0 }
+        Self {
+            time,
+            member,
+            feed: FeedNumber(u32::MAX),
+            sequence: u64::MAX,
+            index: 0,
+        }
     }
 }
 
@@ -261,15 +271,20 @@ mod tests {
         assert!("a".repeat(32).parse::<MemberId>().is_ok());
         assert!("a".repeat(33).parse::<MemberId>().is_err());
         for text in ["a b", "a/b", "é", "a\0b", "甲"] {
-            assert!(text.parse::<MemberId>().is_err(), "{text:?} must be refused");
+            assert!(
+                text.parse::<MemberId>().is_err(),
+                "{text:?} must be refused"
+            );
         }
     }
 
     #[test]
     fn member_ids_order_as_their_text() {
         let mut names = ["b", "a", "a-1", "aa", "A", "a.b", "a0"];
-        let mut ids: Vec<MemberId> =
-            names.iter().map(|name| name.parse().expect("valid")).collect();
+        let mut ids: Vec<MemberId> = names
+            .iter()
+            .map(|name| name.parse().expect("valid"))
+            .collect();
         names.sort_unstable();
         ids.sort_unstable();
         assert_eq!(ids.iter().map(MemberId::as_str).collect::<Vec<_>>(), names);

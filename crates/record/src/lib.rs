@@ -6,7 +6,11 @@
 //! Borrowers appear only as *tags*. Everything here is a pure function of its arguments: no clock,
 //! I/O, randomness, floating point or hash maps, so that every node gets the same result from the
 //! same bytes.
-#![deny(clippy::float_arithmetic, clippy::disallowed_methods, clippy::disallowed_types)]
+#![deny(
+    clippy::float_arithmetic,
+    clippy::disallowed_methods,
+    clippy::disallowed_types
+)]
 
 pub mod characters;
 pub mod limits;

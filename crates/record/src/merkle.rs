@@ -54,7 +54,9 @@ pub fn root_of_leaves(leaves: &[Digest]) -> Digest {
 /// The hashes that lead from leaf `index` (from 0) to the root, the lowest first; nothing when
 /// there is no such leaf.
 pub fn inclusion_proof(leaves: &[Digest], index: u64) -> Option<Vec<Digest>> {
-    let mut index = usize::try_from(index).ok().filter(|index| *index < leaves.len())?;
+    let mut index = usize::try_from(index)
+        .ok()
+        .filter(|index| *index < leaves.len())?;
     let mut rest = leaves;
     let mut path = Vec::new();
     while rest.len() > 1 {
@@ -77,7 +79,9 @@ pub fn inclusion_proof(leaves: &[Digest], index: u64) -> Option<Vec<Digest>> {
 pub fn inclusion_proofs(leaves: &[Digest], indices: &[u64]) -> Option<Vec<Vec<Digest>>> {
     let mut wanted = Vec::with_capacity(indices.len());
     for index in indices {
-        let index = usize::try_from(*index).ok().filter(|index| *index < leaves.len())?;
+        let index = usize::try_from(*index)
+            .ok()
+            .filter(|index| *index < leaves.len())?;
         if wanted.last().is_some_and(|(last, _)| *last >= index) {
             return None;
         }
@@ -176,11 +180,17 @@ impl CompactTree {
         let mut node = leaf;
         // Every bit that the addition carries over merges two subtrees of equal size.
         for _ in 0..self.size.trailing_ones() {
-            let left = self.subtrees.pop().expect("there is one subtree for each bit of the size");
+            let left = self
+                .subtrees
+                .pop()
+                .expect("there is one subtree for each bit of the size");
             node = node_hash(left, node);
         }
         self.subtrees.push(node);
-        self.size = self.size.checked_add(1).expect("nobody writes 2^64 records");
+        self.size = self
+            .size
+            .checked_add(1)
+            .expect("nobody writes 2^64 records");
     }
 
     /// The tree's root.
@@ -217,17 +227,48 @@ mod tests {
         ];
         let leaves: Vec<Digest> = data.iter().map(|data| leaf_hash(data)).collect();
         for (size, root) in [
-            (0, "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"),
-            (1, "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d"),
-            (2, "fac54203e7cc696cf0dfcb42c92a1d9dbaf70ad9e621f4bd8d98662f00e3c125"),
-            (3, "aeb6bcfe274b70a14fb067a5e5578264db0fa9b51af5e0ba159158f329e06e77"),
-            (4, "d37ee418976dd95753c1c73862b9398fa2a2cf9b4ff0fdfe8b30cd95209614b7"),
-            (5, "4e3bbb1f7b478dcfe71fb631631519a3bca12c9aefca1612bfce4c13a86264d4"),
-            (6, "76e67dadbcdf1e10e1b74ddc608abd2f98dfb16fbce75277b5232a127f2087ef"),
-            (7, "ddb89be403809e325750d3d263cd78929c2942b7942a34b77e122c9594a74c8c"),
-            (8, "5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328"),
+            (
+                0,
+                "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
+            ),
+            (
+                1,
+                "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d",
+            ),
+            (
+                2,
+                "fac54203e7cc696cf0dfcb42c92a1d9dbaf70ad9e621f4bd8d98662f00e3c125",
+            ),
+            (
+                3,
+                "aeb6bcfe274b70a14fb067a5e5578264db0fa9b51af5e0ba159158f329e06e77",
+            ),
+            (
+                4,
+                "d37ee418976dd95753c1c73862b9398fa2a2cf9b4ff0fdfe8b30cd95209614b7",
+            ),
+            (
+                5,
+                "4e3bbb1f7b478dcfe71fb631631519a3bca12c9aefca1612bfce4c13a86264d4",
+            ),
+            (
+                6,
+                "76e67dadbcdf1e10e1b74ddc608abd2f98dfb16fbce75277b5232a127f2087ef",
+            ),
+            (
+                7,
+                "ddb89be403809e325750d3d263cd78929c2942b7942a34b77e122c9594a74c8c",
+            ),
+            (
+                8,
+                "5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328",
+            ),
         ] {
-            assert_eq!(root_of_leaves(&leaves[..size]).to_string(), root, "{size} leaves");
+            assert_eq!(
+                root_of_leaves(&leaves[..size]).to_string(),
+                root,
+                "{size} leaves"
+            );
         }
     }
 
@@ -236,7 +277,11 @@ mod tests {
         let leaves = leaves(70);
         let mut tree = CompactTree::default();
         for size in 0..=leaves.len() {
-            assert_eq!(tree.root(), root_of_leaves(&leaves[..size]), "{size} leaves");
+            assert_eq!(
+                tree.root(),
+                root_of_leaves(&leaves[..size]),
+                "{size} leaves"
+            );
             if let Some(leaf) = leaves.get(size) {
                 tree.append(*leaf);
             }
@@ -257,7 +302,13 @@ mod tests {
                 for other in (0..size).filter(|other| *other != index) {
                     assert!(!verify_inclusion(&root, leaf, other, size, &proof));
                 }
-                assert!(!verify_inclusion(&root, &Digest([7; 32]), index, size, &proof));
+                assert!(!verify_inclusion(
+                    &root,
+                    &Digest([7; 32]),
+                    index,
+                    size,
+                    &proof
+                ));
                 proof.push(*leaf);
                 assert!(!verify_inclusion(&root, leaf, index, size, &proof));
                 proof.pop();
@@ -273,9 +324,17 @@ mod tests {
     #[test]
     fn several_paths_at_once_are_those_of_each() {
         let leaves = leaves(21);
-        for wanted in [vec![], vec![0], vec![20], vec![0, 1, 7, 8, 15, 16, 19], (0..21).collect()] {
-            let each: Option<Vec<_>> =
-                wanted.iter().map(|index| inclusion_proof(&leaves, *index)).collect();
+        for wanted in [
+            vec![],
+            vec![0],
+            vec![20],
+            vec![0, 1, 7, 8, 15, 16, 19],
+            (0..21).collect(),
+        ] {
+            let each: Option<Vec<_>> = wanted
+                .iter()
+                .map(|index| inclusion_proof(&leaves, *index))
+                .collect();
             assert_eq!(inclusion_proofs(&leaves, &wanted), each, "{wanted:?}");
         }
         for wrong in [vec![21], vec![1, 1], vec![2, 1]] {

@@ -114,7 +114,10 @@ pub fn in_order<T>(set: BTreeSet<T>) -> impl Iterator<Item = T> {
 #[allow(clippy::disallowed_types, reason = "it is the mistake")]
 pub fn in_order<T: std::hash::Hash + Eq>(set: BTreeSet<T>) -> impl Iterator<Item = T> {
     let members: Vec<T> = if mutated(Mutant::OrderOfHashing) {
-        set.into_iter().collect::<std::collections::HashSet<T>>().into_iter().collect()
+        set.into_iter()
+            .collect::<std::collections::HashSet<T>>()
+            .into_iter()
+            .collect()
     } else {
         set.into_iter().collect()
     };

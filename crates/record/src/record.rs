@@ -200,11 +200,16 @@ impl SignedRecord {
             .map_err(|_| RecordError::Undecodable { what: "record" })?;
         let signature = Signature::from_slice(&message.signature)
             .ok_or(RecordError::Undecodable { what: "signature" })?;
-        let body =
-            message.entries.into_iter().enumerate().map(|(index, entry)| {
-                entry_from_proto(entry).ok_or(RecordError::BadEntry { index })
-            });
-        Ok(Self { header: message.header, signature, body: body.collect::<Result<_, _>>()? })
+        let body = message
+            .entries
+            .into_iter()
+            .enumerate()
+            .map(|(index, entry)| entry_from_proto(entry).ok_or(RecordError::BadEntry { index }));
+        Ok(Self {
+            header: message.header,
+            signature,
+            body: body.collect::<Result<_, _>>()?,
+        })
     }
 
     /// As [`Self::decode`], but the body has only the entry at `index`, if there is one.
@@ -226,13 +231,19 @@ impl SignedRecord {
 
     /// The sum of salt and statement over the entries that were not erased, in bytes.
     pub fn body_bytes(&self) -> usize {
-        self.body.iter().filter_map(Entry::statement).map(|bytes| SALT_BYTES + bytes.len()).sum()
+        self.body
+            .iter()
+            .filter_map(Entry::statement)
+            .map(|bytes| SALT_BYTES + bytes.len())
+            .sum()
     }
 
     /// Checks that there are neither too many entries nor too many bytes in them.
     pub(crate) fn check_body_limits(&self) -> Result<(), RecordError> {
         if !(1..=MAX_STATEMENTS).contains(&self.body.len()) {
-            return Err(RecordError::OutOfRange { field: "statements" });
+            return Err(RecordError::OutOfRange {
+                field: "statements",
+            });
         }
         match self.body_bytes() {
             0..=MAX_BODY_BYTES => Ok(()),
@@ -243,7 +254,11 @@ impl SignedRecord {
 
 /// How long a field of so many bytes is with its name and length; empty ones are left out.
 fn field_len(bytes: usize) -> usize {
-    if bytes == 0 { 0 } else { 1 + encoded_len_varint(bytes as u64) + bytes }
+    if bytes == 0 {
+        0
+    } else {
+        1 + encoded_len_varint(bytes as u64) + bytes
+    }
 }
 
 /// The name and length of a field with a length of its own.
@@ -261,10 +276,13 @@ fn put_bytes(name: u32, bytes: &[u8], out: &mut Vec<u8>) {
 
 fn entry_from_proto(entry: proto::Entry) -> Option<Entry> {
     Some(match entry.content? {
-        Content::Kept(kept) => {
-            Entry::Kept { salt: kept.salt.try_into().ok()?, statement: kept.statement }
-        }
-        Content::ErasedLeaf(leaf) => Entry::Erased { leaf: Digest::from_slice(&leaf)? },
+        Content::Kept(kept) => Entry::Kept {
+            salt: kept.salt.try_into().ok()?,
+            statement: kept.statement,
+        },
+        Content::ErasedLeaf(leaf) => Entry::Erased {
+            leaf: Digest::from_slice(&leaf)?,
+        },
     })
 }
 

@@ -107,9 +107,14 @@ impl UnsignedRecord {
             return Err(SealError::TimeNotLater { last });
         }
         if context.charter_version < head.charter_version {
-            return Err(SealError::CharterVersionLower { last: head.charter_version });
+            return Err(SealError::CharterVersionLower {
+                last: head.charter_version,
+            });
         }
-        let flags = statements.iter().filter(|(_, bytes)| Statement::is_flag_bytes(bytes)).count();
+        let flags = statements
+            .iter()
+            .filter(|(_, bytes)| Statement::is_flag_bytes(bytes))
+            .count();
         let body: Vec<Entry> = statements
             .into_iter()
             .map(|(salt, statement)| Entry::Kept { salt, statement })
@@ -140,7 +145,11 @@ impl UnsignedRecord {
             _ => SealError::OutOfRange { field: "header" },
         })?;
         let bytes = header.encode();
-        Ok(Self { header, bytes, body })
+        Ok(Self {
+            header,
+            bytes,
+            body,
+        })
     }
 
     /// The record of these bytes of a header and this body, as [`UnsignedRecord::parts`] gave them.
@@ -152,7 +161,11 @@ impl UnsignedRecord {
         if header.body_root != body_root(&body) {
             return Err(RecordError::WrongBodyRoot);
         }
-        Ok(Self { header, bytes, body })
+        Ok(Self {
+            header,
+            bytes,
+            body,
+        })
     }
 
     /// The bytes that will be signed, and the body.
@@ -172,10 +185,17 @@ impl UnsignedRecord {
     pub fn sign(self, signer: &dyn Signer) -> Result<VerifiedRecord, NotSigned> {
         match sign_checked(signer, Domain::Record, &self.bytes) {
             Ok(signature) => {
-                let signed = SignedRecord { header: self.bytes, signature, body: self.body };
+                let signed = SignedRecord {
+                    header: self.bytes,
+                    signature,
+                    body: self.body,
+                };
                 Ok(VerifiedRecord::sealed(self.header, signed))
             }
-            Err(why) => Err(NotSigned { record: Box::new(self), why }),
+            Err(why) => Err(NotSigned {
+                record: Box::new(self),
+                why,
+            }),
         }
     }
 }
@@ -191,19 +211,30 @@ pub fn seal(
     statements: Vec<([u8; SALT_BYTES], Vec<u8>)>,
 ) -> Result<VerifiedRecord, SealError> {
     let record = UnsignedRecord::new(head, context, statements)?;
-    record.sign(signer).map_err(|not_signed| SealError::Signer(not_signed.why))
+    record
+        .sign(signer)
+        .map_err(|not_signed| SealError::Signer(not_signed.why))
 }
 
 fn check_statements(statements: &[([u8; SALT_BYTES], Vec<u8>)]) -> Result<(), SealError> {
     if !(1..=MAX_STATEMENTS).contains(&statements.len()) {
-        return Err(SealError::StatementCount { got: statements.len() });
+        return Err(SealError::StatementCount {
+            got: statements.len(),
+        });
     }
     for (index, (_, statement)) in statements.iter().enumerate() {
         if statement.len() > MAX_STATEMENT_BYTES {
-            return Err(SealError::OversizedStatement { index, bytes: statement.len() });
+            return Err(SealError::OversizedStatement {
+                index,
+                bytes: statement.len(),
+            });
         }
     }
-    match statements.iter().map(|(salt, statement)| salt.len() + statement.len()).sum() {
+    match statements
+        .iter()
+        .map(|(salt, statement)| salt.len() + statement.len())
+        .sum()
+    {
         0..=MAX_BODY_BYTES => Ok(()),
         bytes => Err(SealError::OversizedBody { bytes }),
     }

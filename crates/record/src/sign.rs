@@ -190,7 +190,9 @@ impl PublicKey {
         signature: &Signature,
     ) -> Result<(), BadSignature> {
         let signature = ed25519_dalek::Signature::from_bytes(&signature.0);
-        self.0.verify_strict(&domain.message(payload), &signature).map_err(|_| BadSignature)
+        self.0
+            .verify_strict(&domain.message(payload), &signature)
+            .map_err(|_| BadSignature)
     }
 }
 
@@ -278,7 +280,10 @@ impl FromStr for Signature {
     fn from_str(text: &str) -> Result<Self, BadId> {
         unhex(text)
             .and_then(|bytes| Self::from_slice(&bytes))
-            .ok_or_else(|| BadId { expected: "128 hexadecimal digits", got: text.to_owned() })
+            .ok_or_else(|| BadId {
+                expected: "128 hexadecimal digits",
+                got: text.to_owned(),
+            })
     }
 }
 

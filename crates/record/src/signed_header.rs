@@ -42,7 +42,11 @@ impl SignedHeader {
         key: &PublicKey,
     ) -> Result<VerifiedHeader, RecordError> {
         let header = verify_header(&self.header, &self.signature, consortium, key)?;
-        Ok(VerifiedHeader { id: record_id(&self.header), header, signed: self })
+        Ok(VerifiedHeader {
+            id: record_id(&self.header),
+            header,
+            signed: self,
+        })
     }
 }
 
@@ -66,7 +70,14 @@ impl VerifiedHeader {
 impl From<&VerifiedRecord> for VerifiedHeader {
     fn from(record: &VerifiedRecord) -> Self {
         let signed = record.signed();
-        let signed = SignedHeader { header: signed.header.clone(), signature: signed.signature };
-        Self { id: record.id(), header: record.header().clone(), signed }
+        let signed = SignedHeader {
+            header: signed.header.clone(),
+            signature: signed.signature,
+        };
+        Self {
+            id: record.id(),
+            header: record.header().clone(),
+            signed,
+        }
     }
 }

@@ -93,7 +93,9 @@ pub fn sign_checked(
     let expected = signer.public();
     match expected.verify(domain, payload, &signature) {
         Ok(()) => Ok(signature),
-        Err(_) => Err(SigningFailed::WrongSignature { expected: Box::new(expected) }),
+        Err(_) => Err(SigningFailed::WrongSignature {
+            expected: Box::new(expected),
+        }),
     }
 }
 
@@ -117,13 +119,21 @@ mod tests {
 
     #[test]
     fn only_a_signature_of_the_right_key_is_believed() {
-        let (right, wrong) = (SigningKey::from_seed([1; 32]), SigningKey::from_seed([2; 32]));
+        let (right, wrong) = (
+            SigningKey::from_seed([1; 32]),
+            SigningKey::from_seed([2; 32]),
+        );
         let signed = sign_checked(&right, Domain::Record, b"message").expect("it signs");
-        assert_eq!(right.public().verify(Domain::Record, b"message", &signed), Ok(()));
+        assert_eq!(
+            right.public().verify(Domain::Record, b"message", &signed),
+            Ok(())
+        );
         let expected = right.public();
         assert_eq!(
             sign_checked(&Mistaken(right, wrong), Domain::Record, b"message"),
-            Err(SigningFailed::WrongSignature { expected: Box::new(expected) })
+            Err(SigningFailed::WrongSignature {
+                expected: Box::new(expected)
+            })
         );
     }
 

@@ -254,11 +254,21 @@ impl Statement {
     pub fn since_rules(&self) -> u32 {
         match self {
             Self::Flag(flag) => flag.id_type.since_rules().max(flag.reason.since_rules()),
-            Self::Recall(Recall { reason: Some(reason), .. }) => reason.since_rules(),
-            Self::Dispute(Dispute { ground: Some(_), .. }) => DisputeGround::SINCE_RULES,
+            Self::Recall(Recall {
+                reason: Some(reason),
+                ..
+            }) => reason.since_rules(),
+            Self::Dispute(Dispute {
+                ground: Some(_), ..
+            }) => DisputeGround::SINCE_RULES,
             Self::Activity(_) => Activity::SINCE_RULES,
-            Self::Cure(Cure { case_ref: Some(_), .. })
-            | Self::Resolve(Resolve { outcome: Outcome::Corrected, .. }) => 2,
+            Self::Cure(Cure {
+                case_ref: Some(_), ..
+            })
+            | Self::Resolve(Resolve {
+                outcome: Outcome::Corrected,
+                ..
+            }) => 2,
             _ => 1,
         }
     }
@@ -321,7 +331,9 @@ impl Statement {
             _ => None,
         };
         if observed_at.is_some_and(|at| at > record_time) {
-            return Err(Inert::OutOfRange { field: "observed_at" });
+            return Err(Inert::OutOfRange {
+                field: "observed_at",
+            });
         }
         Ok(statement)
     }
@@ -362,7 +374,9 @@ impl Statement {
             Self::Seen(seen) => {
                 check_list("heads", seen.heads.len())?;
                 require(!seen.heads.is_empty(), "heads", "at least one head")?;
-                seen.heads.iter().try_for_each(|head| check_place(head.feed, head.sequence))
+                seen.heads
+                    .iter()
+                    .try_for_each(|head| check_place(head.feed, head.sequence))
             }
             Self::Release(release) => check_place(release.feed, release.sequence),
             Self::Cure(cure) => check_case_ref(cure.case_ref.as_deref()),
@@ -385,7 +399,11 @@ const fn require(
     field: &'static str,
     expected: &'static str,
 ) -> Result<(), StatementError> {
-    if holds { Ok(()) } else { Err(StatementError::OutOfRange { field, expected }) }
+    if holds {
+        Ok(())
+    } else {
+        Err(StatementError::OutOfRange { field, expected })
+    }
 }
 
 fn check_list(field: &'static str, len: usize) -> Result<(), StatementError> {

@@ -28,7 +28,10 @@ impl Pepper {
     /// The pepper of 32 random bytes.
     #[expect(clippy::missing_panics_doc, reason = "HMAC takes keys of any length")]
     pub fn from_bytes(secret: [u8; 32]) -> Self {
-        Self { secret, keyed: Box::new(Hmac::new_from_slice(&secret).expect("any length will do")) }
+        Self {
+            secret,
+            keyed: Box::new(Hmac::new_from_slice(&secret).expect("any length will do")),
+        }
     }
 
     /// The secret itself, for a member that the charter names.
@@ -39,7 +42,10 @@ impl Pepper {
     /// The form in which a node stores an idempotency key: HMAC-SHA-256 under the pepper of
     /// "interlock/idempotency-key/v1" || 0x00 || key. It protects an identifier in the key as a tag would.
     pub fn key_digest(&self, key: &str) -> Digest {
-        let mac = self.mac().chain_update(b"interlock/idempotency-key/v1\0").chain_update(key);
+        let mac = self
+            .mac()
+            .chain_update(b"interlock/idempotency-key/v1\0")
+            .chain_update(key);
         Digest(mac.finalize().into_bytes().into())
     }
 
@@ -95,6 +101,9 @@ mod tests {
 
     #[test]
     fn a_pepper_is_never_shown() {
-        assert_eq!(format!("{:?}", Pepper::from_bytes([7; 32])), "Pepper(redacted)");
+        assert_eq!(
+            format!("{:?}", Pepper::from_bytes([7; 32])),
+            "Pepper(redacted)"
+        );
     }
 }

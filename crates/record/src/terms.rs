@@ -281,12 +281,20 @@ mod tests {
     fn terms_read_what_they_write() {
         for measure in Measure::ALL {
             assert_eq!(measure.name().parse(), Ok(*measure));
-            assert_eq!(Measure::from_number(u32::from(measure.number())), Some(*measure));
+            assert_eq!(
+                Measure::from_number(u32::from(measure.number())),
+                Some(*measure)
+            );
         }
         assert_eq!(Reason::from_number(0), None);
         assert_eq!(Reason::from_number(11), None);
-        let error = "lock".parse::<Measure>().expect_err("spelt in capitals only");
-        assert!(error.to_string().contains("REDUCE_LIMIT, ZERO_LIMIT"), "{error}");
+        let error = "lock"
+            .parse::<Measure>()
+            .expect_err("spelt in capitals only");
+        assert!(
+            error.to_string().contains("REDUCE_LIMIT, ZERO_LIMIT"),
+            "{error}"
+        );
     }
 
     #[test]

@@ -34,7 +34,11 @@ impl Time {
 
     /// The instant `micros` microseconds after the epoch, if it can be written.
     pub const fn from_micros(micros: i64) -> Option<Self> {
-        if micros < Self::MIN.0 || micros > Self::MAX.0 { None } else { Some(Self(micros)) }
+        if micros < Self::MIN.0 || micros > Self::MAX.0 {
+            None
+        } else {
+            Some(Self(micros))
+        }
     }
 
     /// Microseconds since the epoch.
@@ -46,14 +50,22 @@ impl Time {
     #[must_use]
     pub const fn plus(self, span: Span) -> Self {
         let micros = self.0.saturating_add(span.0);
-        if micros > Self::MAX.0 { Self::MAX } else { Self(micros) }
+        if micros > Self::MAX.0 {
+            Self::MAX
+        } else {
+            Self(micros)
+        }
     }
 
     /// The instant `span` earlier, or [`Time::MIN`].
     #[must_use]
     pub const fn minus(self, span: Span) -> Self {
         let micros = self.0.saturating_sub(span.0);
-        if micros < Self::MIN.0 { Self::MIN } else { Self(micros) }
+        if micros < Self::MIN.0 {
+            Self::MIN
+        } else {
+            Self(micros)
+        }
     }
 
     /// How long after `earlier` this is; zero when it is not after.
@@ -77,7 +89,11 @@ impl Span {
 
     /// A span of so many microseconds, if it is neither negative nor longer than [`Span::MAX`].
     pub const fn from_micros(micros: i64) -> Option<Self> {
-        if micros < 0 || micros > Self::MAX.0 { None } else { Some(Self(micros)) }
+        if micros < 0 || micros > Self::MAX.0 {
+            None
+        } else {
+            Some(Self(micros))
+        }
     }
 
     /// A span of so many milliseconds.
@@ -89,13 +105,21 @@ impl Span {
     /// cut).
     pub const fn from_secs(secs: u32) -> Self {
         let micros = secs as i64 * 1_000_000;
-        if micros > Self::MAX.0 { Self::MAX } else { Self(micros) }
+        if micros > Self::MAX.0 {
+            Self::MAX
+        } else {
+            Self(micros)
+        }
     }
 
     /// A span of so many days of 24 hours.
     pub const fn from_days(days: u16) -> Self {
         let micros = days as i64 * 86_400_000_000;
-        if micros > Self::MAX.0 { Self::MAX } else { Self(micros) }
+        if micros > Self::MAX.0 {
+            Self::MAX
+        } else {
+            Self(micros)
+        }
     }
 
     /// Microseconds.
@@ -126,7 +150,10 @@ impl Time {
 impl fmt::Display for Time {
     /// RFC 3339 in UTC with `Z`, with as many decimals as needed.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = self.date_time().format(&Rfc3339).expect("RFC 3339 covers the years 1 to 9999");
+        let text = self
+            .date_time()
+            .format(&Rfc3339)
+            .expect("RFC 3339 covers the years 1 to 9999");
         f.pad(&text)
     }
 }
@@ -185,7 +212,10 @@ impl FromStr for Span {
         let bad = || BadSpan(text.to_owned());
         let split = text.find(|c: char| !c.is_ascii_digit()).ok_or_else(bad)?;
         let (number, unit) = text.split_at(split);
-        let (_, size) = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(bad)?;
+        let (_, size) = UNITS
+            .iter()
+            .find(|(name, _)| *name == unit)
+            .ok_or_else(bad)?;
         number
             .parse::<i64>()
             .ok()
@@ -232,7 +262,9 @@ mod tests {
             assert_eq!(at.to_string(), text);
         }
         assert_eq!(
-            "2026-01-01T00:00:00.500Z".parse::<Time>().map(|t| t.to_string()),
+            "2026-01-01T00:00:00.500Z"
+                .parse::<Time>()
+                .map(|t| t.to_string()),
             Ok("2026-01-01T00:00:00.5Z".to_owned())
         );
     }

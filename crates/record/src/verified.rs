@@ -35,7 +35,11 @@ pub fn verify(
     if body_root(&record.body) != header.body_root {
         return Err(RecordError::WrongBodyRoot);
     }
-    Ok(VerifiedRecord { id: id_of(&record), header, signed: record })
+    Ok(VerifiedRecord {
+        id: id_of(&record),
+        header,
+        signed: record,
+    })
 }
 
 /// Checks a header alone: its form, its consortium and its signature.
@@ -52,7 +56,8 @@ pub fn verify_header(
     if read.consortium != *consortium {
         return Err(RecordError::WrongConsortium);
     }
-    key.verify(Domain::Record, header, signature).map_err(|_| RecordError::BadSignature)?;
+    key.verify(Domain::Record, header, signature)
+        .map_err(|_| RecordError::BadSignature)?;
     Ok(read)
 }
 
@@ -74,13 +79,27 @@ fn check_statement_count(header: &Header, record: &SignedRecord) -> Result<(), R
     if u32::try_from(got) == Ok(header.statements) {
         Ok(())
     } else {
-        Err(RecordError::WrongStatementCount { expected: header.statements, got })
+        Err(RecordError::WrongStatementCount {
+            expected: header.statements,
+            got,
+        })
     }
 }
 
 const fn position(header: &Header, index: u32) -> Position {
-    let Header { time, feed, sequence, .. } = *header;
-    Position { time, member: feed.member, feed: feed.number, sequence, index }
+    let Header {
+        time,
+        feed,
+        sequence,
+        ..
+    } = *header;
+    Position {
+        time,
+        member: feed.member,
+        feed: feed.number,
+        sequence,
+        index,
+    }
 }
 
 /// One entry of a stored record.
@@ -102,16 +121,26 @@ impl StoredEntry {
     /// When the bytes are damaged.
     pub fn from_trusted_store(bytes: &[u8], index: u32) -> Result<Option<Self>, RecordError> {
         let mut record = SignedRecord::decode_one(bytes, index)?;
-        let (id, position) =
-            (statement_id(&id_of(&record), index), position(&peek_header(&record)?, index));
-        Ok(record.body.pop().map(|entry| Self { id, position, entry }))
+        let (id, position) = (
+            statement_id(&id_of(&record), index),
+            position(&peek_header(&record)?, index),
+        );
+        Ok(record.body.pop().map(|entry| Self {
+            id,
+            position,
+            entry,
+        }))
     }
 }
 
 impl VerifiedRecord {
     /// A record that `seal` has just signed.
     pub(crate) fn sealed(header: Header, signed: SignedRecord) -> Self {
-        Self { id: id_of(&signed), header, signed }
+        Self {
+            id: id_of(&signed),
+            header,
+            signed,
+        }
     }
 
     /// A record read back from the node's own store, without checking signature and body again.
@@ -122,7 +151,11 @@ impl VerifiedRecord {
     pub fn from_trusted_store(record: SignedRecord) -> Result<Self, RecordError> {
         let header = peek_header(&record)?;
         check_statement_count(&header, &record)?;
-        Ok(Self { id: id_of(&record), header, signed: record })
+        Ok(Self {
+            id: id_of(&record),
+            header,
+            signed: record,
+        })
     }
 
     /// The record's id.
@@ -185,7 +218,11 @@ impl VerifiedRecord {
         // Any erased statement may have been a flag.
         let count_is_right = (flags..=flags + erased).contains(&self.header.flags);
         (0..).zip(statements).map(move |(index, statement)| {
-            let statement = if count_is_right { statement } else { Err(Inert::WrongFlagCount) };
+            let statement = if count_is_right {
+                statement
+            } else {
+                Err(Inert::WrongFlagCount)
+            };
             (index, statement_id(&self.id, index), statement)
         })
     }

@@ -10,7 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Domain, PublicKey, Signature, unhex};
 
-const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/vectors/signatures-v1.txt");
+const PATH: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../docs/vectors/signatures-v1.txt"
+);
 
 fn frozen() -> String {
     std::fs::read_to_string(PATH).expect("the vectors are in the repository")
@@ -21,10 +24,17 @@ fn blocks(text: &str) -> Vec<BTreeMap<&str, &str>> {
     text.split("\n\n")
         .map(|block| {
             let lines = block.lines().filter(|line| !line.starts_with('#'));
-            lines.map(|line| line.split_once(" =").expect("name = value")).collect()
+            lines
+                .map(|line| line.split_once(" =").expect("name = value"))
+                .collect()
         })
         .filter(|block: &BTreeMap<&str, &str>| !block.is_empty())
-        .map(|block| block.into_iter().map(|(name, value)| (name, value.trim_start())).collect())
+        .map(|block| {
+            block
+                .into_iter()
+                .map(|(name, value)| (name, value.trim_start()))
+                .collect()
+        })
         .collect()
 }
 
@@ -48,19 +58,39 @@ fn every_frozen_signature_gets_its_verdict() {
     let blocks = blocks(&text);
     let mut refused_by = BTreeSet::new();
     for block in &blocks {
-        let expected = (block["expect.key"].to_owned(), block["expect.signature"].to_owned());
+        let expected = (
+            block["expect.key"].to_owned(),
+            block["expect.signature"].to_owned(),
+        );
         assert_eq!(verdict(block), expected, "{}", block["about"]);
         refused_by.insert(block["refused_by"]);
     }
     assert!(blocks.len() >= 80, "only {} vectors", blocks.len());
-    let all = ["-", "KEY_ENCODING", "KEY_ORDER", "S_RANGE", "R_ENCODING", "R_ORDER", "EQUATION"];
-    assert_eq!(refused_by, BTreeSet::from(all), "every check refuses something");
+    let all = [
+        "-",
+        "KEY_ENCODING",
+        "KEY_ORDER",
+        "S_RANGE",
+        "R_ENCODING",
+        "R_ORDER",
+        "EQUATION",
+    ];
+    assert_eq!(
+        refused_by,
+        BTreeSet::from(all),
+        "every check refuses something"
+    );
     // What a laxer verifier would take, this one refuses.
     let lax = |rule: &str| {
-        let taken = blocks.iter().filter(|block| block[rule] == "OK" && block["refused_by"] != "-");
+        let taken = blocks
+            .iter()
+            .filter(|block| block[rule] == "OK" && block["refused_by"] != "-");
         taken.count()
     };
-    assert!(lax("cofactored") >= 20 && lax("cofactorless") >= 10, "nothing here would split nodes");
+    assert!(
+        lax("cofactored") >= 20 && lax("cofactorless") >= 10,
+        "nothing here would split nodes"
+    );
 }
 
 #[test]

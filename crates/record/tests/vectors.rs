@@ -7,7 +7,10 @@ mod compute;
 
 use std::fmt::Write as _;
 
-const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/vectors/record-v1.txt");
+const PATH: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../docs/vectors/record-v1.txt"
+);
 
 /// What marks a line as a result.
 const EXPECT: &str = "expect.";
@@ -25,26 +28,38 @@ pub(crate) struct Block {
 impl Block {
     /// The only value of this name.
     fn get<'a>(&'a self, name: &'a str) -> &'a str {
-        self.find(name).unwrap_or_else(|| panic!("block at line {}: no {name}", self.line))
+        self.find(name)
+            .unwrap_or_else(|| panic!("block at line {}: no {name}", self.line))
     }
 
     /// The value of this name, if it is given.
     fn find<'a>(&'a self, name: &'a str) -> Option<&'a str> {
         let mut values = self.all(name);
         let value = values.next();
-        assert!(values.next().is_none(), "block at line {}: {name} twice", self.line);
+        assert!(
+            values.next().is_none(),
+            "block at line {}: {name} twice",
+            self.line
+        );
         value
     }
 
     /// All values of this name in order.
     fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
-        self.given.iter().filter(move |(given, _)| given == name).map(|(_, value)| value.as_str())
+        self.given
+            .iter()
+            .filter(move |(given, _)| given == name)
+            .map(|(_, value)| value.as_str())
     }
 }
 
 /// The lines of a block, with the comments in it.
 fn parse(line: usize, text: &str) -> Block {
-    let mut block = Block { line, given: Vec::new(), expected: Vec::new() };
+    let mut block = Block {
+        line,
+        given: Vec::new(),
+        expected: Vec::new(),
+    };
     for text in text.lines().filter(|text| !text.starts_with('#')) {
         let (name, value) = text
             .split_once(" =")
@@ -90,7 +105,11 @@ fn the_published_vectors_hold() {
             continue;
         }
         let results = compute::results(&block, &mut chain);
-        assert!(!results.is_empty(), "block at line {}: nothing to expect", block.line);
+        assert!(
+            !results.is_empty(),
+            "block at line {}: nothing to expect",
+            block.line
+        );
         if !bless {
             assert_eq!(results, block.expected, "block at line {}", block.line);
         }

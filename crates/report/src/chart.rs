@@ -54,12 +54,18 @@ pub struct Figures {
 impl Axis {
     /// An axis from 0 to 100%.
     pub fn percent(label: String) -> Self {
-        Self { label, ticks: ["50%", "100%"].map(str::to_owned) }
+        Self {
+            label,
+            ticks: ["50%", "100%"].map(str::to_owned),
+        }
     }
 }
 
 impl Series {
     fn pixels<'a>(points: impl IntoIterator<Item = &'a (f64, f64)>) -> Vec<(f64, f64)> {
-        points.into_iter().map(|(x, y)| ((x * SIDE).round(), ((1.0 - y) * SIDE).round())).collect()
+        points
+            .into_iter()
+            .map(|(x, y)| ((x * SIDE).round(), ((1.0 - y) * SIDE).round()))
+            .collect()
     }
 }

@@ -51,7 +51,9 @@ impl Document {
         let facts = source_facts(source).into_iter();
         Self {
             language,
-            facts: facts.map(|(label, value)| (label, Cell::words(value))).collect(),
+            facts: facts
+                .map(|(label, value)| (label, Cell::words(value)))
+                .collect(),
             warnings: source_warnings(source),
             tiles: Vec::new(),
             sections: Vec::new(),
@@ -69,15 +71,27 @@ impl Document {
 
 impl Section {
     const fn new(title: Message) -> Self {
-        Self { title, notes: Vec::new(), facts: Vec::new(), items: Vec::new(), table: None }
+        Self {
+            title,
+            notes: Vec::new(),
+            facts: Vec::new(),
+            items: Vec::new(),
+            table: None,
+        }
     }
 
     pub(crate) fn facts(title: Message, facts: Vec<(Message, Cell)>) -> Self {
-        Self { facts, ..Self::new(title) }
+        Self {
+            facts,
+            ..Self::new(title)
+        }
     }
 
     pub(crate) fn list(title: Message, items: Vec<Message>) -> Self {
-        Self { items, ..Self::new(title) }
+        Self {
+            items,
+            ..Self::new(title)
+        }
     }
 
     /// A table, or the word "none" if there are no rows.
@@ -86,9 +100,18 @@ impl Section {
         let rows: Vec<Vec<Cell>> = rows.iter().map(cells).collect();
         let first = rows.first().into_iter().flatten();
         let titles = columns.iter().zip(first).map(|((title, _), cell)| {
-            (title.clone(), if cell.class == "number" { "figure" } else { "" })
+            (
+                title.clone(),
+                if cell.class == "number" { "figure" } else { "" },
+            )
         });
-        Self { table: Some(Table { titles: titles.collect(), rows }), ..Self::new(title) }
+        Self {
+            table: Some(Table {
+                titles: titles.collect(),
+                rows,
+            }),
+            ..Self::new(title)
+        }
     }
 
     #[must_use]
@@ -104,45 +127,81 @@ impl Section {
 
 impl Cell {
     pub(crate) const fn words(text: Message) -> Self {
-        Self { text, class: "", badge: None, notes: Vec::new() }
+        Self {
+            text,
+            class: "",
+            badge: None,
+            notes: Vec::new(),
+        }
     }
 
     /// Text that a user wrote, or a dash.
     pub(crate) fn text(text: &str) -> Self {
         let text = Message::verbatim(if text.is_empty() { "–" } else { text });
-        Self { class: "text", ..Self::words(text) }
+        Self {
+            class: "text",
+            ..Self::words(text)
+        }
     }
 
     pub(crate) fn number(number: u64) -> Self {
-        Self { class: "number", ..Self::words(Message::verbatim(number.to_string())) }
+        Self {
+            class: "number",
+            ..Self::words(Message::verbatim(number.to_string()))
+        }
     }
 
     pub(crate) fn time(source: &Source, at: Option<Time>) -> Self {
-        let text = at.map(|at| source.local(at, "%Y-%m-%d %H:%M")).unwrap_or_default();
-        Self { class: "time", ..Self::text(&text) }
+        let text = at
+            .map(|at| source.local(at, "%Y-%m-%d %H:%M"))
+            .unwrap_or_default();
+        Self {
+            class: "time",
+            ..Self::text(&text)
+        }
     }
 
     pub(crate) fn measure(measure: Term<Measure>) -> Self {
-        Self { badge: Some(measure), ..Self::words(msg!(report_measure, measure)) }
+        Self {
+            badge: Some(measure),
+            ..Self::words(msg!(report_measure, measure))
+        }
     }
 
     /// What a dispute is about, and on what ground.
     pub(crate) fn disputed(dispute: &Dispute) -> Self {
-        Self { class: "text", ..Self::words(dispute.about()) }
-            .note(case(&dispute.case_ref))
-            .note(dispute.ground.map(|ground| msg!(report_ground, ground)))
+        Self {
+            class: "text",
+            ..Self::words(dispute.about())
+        }
+        .note(case(&dispute.case_ref))
+        .note(dispute.ground.map(|ground| msg!(report_ground, ground)))
     }
 
     pub(crate) fn dispute_result(source: &Source, dispute: &Dispute) -> Self {
-        let class =
-            if dispute.result == DisputeResult::Lapsed && !dispute.moot { "alert" } else { "" };
-        Self { class, ..Self::words(dispute.state()) }
-            .note(dispute.closed_at.map(|at| Self::time(source, Some(at)).text))
+        let class = if dispute.result == DisputeResult::Lapsed && !dispute.moot {
+            "alert"
+        } else {
+            ""
+        };
+        Self {
+            class,
+            ..Self::words(dispute.state())
+        }
+        .note(
+            dispute
+                .closed_at
+                .map(|at| Self::time(source, Some(at)).text),
+        )
     }
 
     /// A lender's name. It is empty where it would reveal where someone has applied or borrowed.
     pub(crate) fn lender(name: &str) -> Self {
-        if name.is_empty() { Self::words(msg!(report_unnamed_lender)) } else { Self::text(name) }
+        if name.is_empty() {
+            Self::words(msg!(report_unnamed_lender))
+        } else {
+            Self::text(name)
+        }
     }
 
     #[must_use]
@@ -157,15 +216,26 @@ pub(crate) fn source_facts(source: &Source) -> Vec<(Message, Message)> {
     let made = source.local(source.as_of, "%Y-%m-%d %H:%M");
     let mut facts = vec![
         (msg!(report_lender), Cell::text(&source.member_name).text),
-        (msg!(report_made), msg!(report_made_at, time = made, zone = source.time_zone)),
+        (
+            msg!(report_made),
+            msg!(report_made_at, time = made, zone = source.time_zone),
+        ),
     ];
-    facts.extend(source.account.as_deref().map(|it| (msg!(report_made_by), Cell::text(it).text)));
+    facts.extend(
+        source
+            .account
+            .as_deref()
+            .map(|it| (msg!(report_made_by), Cell::text(it).text)),
+    );
     facts
 }
 
 /// The node's problems that may affect a report.
 pub(crate) fn source_warnings(source: &Source) -> Vec<Message> {
-    let degraded = source.readiness.warning().map(|warning| msg!(report_warning, warning));
+    let degraded = source
+        .readiness
+        .warning()
+        .map(|warning| msg!(report_warning, warning));
     let lost = source.data_lost.then(|| msg!(report_data_lost));
     let simulated = source.simulated.then(|| msg!(report_simulated));
     [degraded, lost, simulated].into_iter().flatten().collect()

@@ -158,8 +158,13 @@ impl Share {
 
     /// For example, "12 of 80, 15% (9–24%) †". A narrower interval gets more decimals.
     pub fn cell(self) -> Message {
-        let Some((low, high)) = self.interval() else { return msg!(gain_no_cases) };
-        let decimals = [5e-2, 5e-3, 5e-4, 5e-5].iter().filter(|it| high - low < **it).count();
+        let Some((low, high)) = self.interval() else {
+            return msg!(gain_no_cases);
+        };
+        let decimals = [5e-2, 5e-3, 5e-4, 5e-5]
+            .iter()
+            .filter(|it| high - low < **it)
+            .count();
         let [percent, low, high] = [self.count as f64 / self.of as f64, low, high]
             .map(|share| format!("{:.decimals$}", 100.0 * share));
         let [count, of] = [self.count, self.of].map(grouped);
@@ -168,10 +173,29 @@ impl Share {
 }
 
 impl From<ComparedCounts> for ComparedCountsJson {
-    fn from(ComparedCounts { of, alone, sharing, only_sharing }: ComparedCounts) -> Self {
-        let counts = [("alone", alone), ("sharing", sharing), ("only_sharing", only_sharing)];
-        let intervals = counts.map(|(name, count)| (name, Share { count, of }.interval())).into();
-        Self { of, alone, sharing, only_sharing, intervals }
+    fn from(
+        ComparedCounts {
+            of,
+            alone,
+            sharing,
+            only_sharing,
+        }: ComparedCounts,
+    ) -> Self {
+        let counts = [
+            ("alone", alone),
+            ("sharing", sharing),
+            ("only_sharing", only_sharing),
+        ];
+        let intervals = counts
+            .map(|(name, count)| (name, Share { count, of }.interval()))
+            .into();
+        Self {
+            of,
+            alone,
+            sharing,
+            only_sharing,
+            intervals,
+        }
     }
 }
 
@@ -183,7 +207,9 @@ impl ComparedCounts {
 
     pub(crate) fn cells(self) -> Vec<Message> {
         let counts = [self.alone, self.sharing, self.only_sharing];
-        counts.map(|count| Share { count, of: self.of }.cell()).into()
+        counts
+            .map(|count| Share { count, of: self.of }.cell())
+            .into()
     }
 }
 
@@ -192,7 +218,11 @@ impl Table {
     pub fn paired(rows: Vec<Row>) -> Self {
         Self {
             heading: msg!(gain_comparison),
-            titles: vec![msg!(gain_alone), msg!(gain_sharing), msg!(gain_only_sharing)],
+            titles: vec![
+                msg!(gain_alone),
+                msg!(gain_sharing),
+                msg!(gain_only_sharing),
+            ],
             rows,
             notes: vec![
                 msg!(gain_note_terms),
@@ -205,11 +235,18 @@ impl Table {
     /// Its titles and rows as an HTML table.
     pub fn figures(&self, language: Language) -> Figures {
         let line = |label: &Message, cells: &[Message]| -> Vec<String> {
-            std::iter::once(label).chain(cells).map(|it| it.text(language)).collect()
+            std::iter::once(label)
+                .chain(cells)
+                .map(|it| it.text(language))
+                .collect()
         };
         Figures {
             titles: line(&msg!(gain_item), &self.titles),
-            rows: self.rows.iter().map(|(label, cells)| line(label, cells)).collect(),
+            rows: self
+                .rows
+                .iter()
+                .map(|(label, cells)| line(label, cells))
+                .collect(),
         }
     }
 }
@@ -227,14 +264,26 @@ impl Report {
 
     /// The tables that have rows, in reading order.
     pub fn tables(&self) -> impl Iterator<Item = &Table> {
-        std::iter::once(&self.comparison).chain(&self.details).filter(|it| !it.rows.is_empty())
+        std::iter::once(&self.comparison)
+            .chain(&self.details)
+            .filter(|it| !it.rows.is_empty())
     }
 
     /// An HTML fragment without inline styles. `charts` is trusted HTML, and precedes the assumptions.
     pub fn body(&self, language: Language, charts: &dyn Display) -> String {
-        let tables = self.tables().map(|table| (table, table.figures(language))).collect();
+        let tables = self
+            .tables()
+            .map(|table| (table, table.figures(language)))
+            .collect();
         let assumptions_heading = msg!(gain_assumptions).text(language);
-        Body { language, report: self, tables, charts, assumptions_heading }.to_string()
+        Body {
+            language,
+            report: self,
+            tables,
+            charts,
+            assumptions_heading,
+        }
+        .to_string()
     }
 }
 
@@ -246,7 +295,11 @@ impl Body<'_> {
 
 /// The value, followed by a dagger if it rests on fewer than [`FEW_EVENTS`] events.
 pub fn marked(value: Message, events: u64) -> Message {
-    if events < FEW_EVENTS { msg!(gain_few_events, value) } else { value }
+    if events < FEW_EVENTS {
+        msg!(gain_few_events, value)
+    } else {
+        value
+    }
 }
 
 /// A number with commas between its thousands.
@@ -274,8 +327,12 @@ mod tests {
         ] {
             assert_eq!(Share { count, of }.cell().text(Language::English), expected);
         }
-        let json =
-            serde_json::json!(ComparedCounts { of: 9, alone: 0, sharing: 9, only_sharing: 9 });
+        let json = serde_json::json!(ComparedCounts {
+            of: 9,
+            alone: 0,
+            sharing: 9,
+            only_sharing: 9
+        });
         assert_eq!(json["sharing"], 9);
         assert_eq!(json["intervals"]["alone"][0], 0.0);
         assert_eq!(json["intervals"]["sharing"][1], 1.0);
@@ -284,8 +341,12 @@ mod tests {
     #[test]
     fn the_body_escapes_everything_but_charts_and_omits_empty_tables() {
         let text = || Message::verbatim("<i>");
-        let table =
-            |rows| Table { heading: text(), titles: vec![text()], rows, notes: vec![text()] };
+        let table = |rows| Table {
+            heading: text(),
+            titles: vec![text()],
+            rows,
+            notes: vec![text()],
+        };
         let report = Report {
             facts: vec![(text(), text())],
             warnings: vec![text()],
@@ -295,6 +356,9 @@ mod tests {
             assumptions: vec![text()],
         };
         let body = report.body(Language::English, &"<svg/>");
-        assert_eq!(["<i>", "<svg/>", "<table>"].map(|it| body.matches(it).count()), [0, 1, 1]);
+        assert_eq!(
+            ["<i>", "<svg/>", "<table>"].map(|it| body.matches(it).count()),
+            [0, 1, 1]
+        );
     }
 }

@@ -65,7 +65,10 @@ impl Dispute {
         match (self.reason, self.shared_id_type) {
             (Some(reason), _) => msg!(report_reason, reason),
             (None, Some(id_type)) => {
-                msg!(report_disputed_identifier, identifier = msg!(notice_identifier, id_type))
+                msg!(
+                    report_disputed_identifier,
+                    identifier = msg!(notice_identifier, id_type)
+                )
             }
             (None, None) => msg!(report_disputed_activities, count = self.activities),
         }
@@ -76,7 +79,11 @@ impl Dispute {
         if self.result == DisputeResult::Undisclosed {
             return msg!(report_dispute_undisclosed);
         }
-        let result = if self.moot { "MOOT".to_owned() } else { self.result.to_string() };
+        let result = if self.moot {
+            "MOOT".to_owned()
+        } else {
+            self.result.to_string()
+        };
         msg!(report_dispute_result, result)
     }
 }
@@ -132,7 +139,9 @@ pub(crate) fn optional_term<T: interlock_client::term::Vocabulary>(number: i32) 
 
 impl From<v1::FlagHistory> for FlagHistory {
     fn from(history: v1::FlagHistory) -> Self {
-        let taken_back_because = history.taken_back_at.map(|_| history.taken_back_because().into());
+        let taken_back_because = history
+            .taken_back_at
+            .map(|_| history.taken_back_because().into());
         let flag = history.flag.unwrap_or_default();
         Self {
             notice_ref: flag.notice_ref.clone(),

@@ -39,5 +39,11 @@ pub fn page_with_script(
         Language::Chinese => "zh-CN",
         Language::English => "en",
     };
-    Page { lang, title, body, script }.to_string()
+    Page {
+        lang,
+        title,
+        body,
+        script,
+    }
+    .to_string()
 }

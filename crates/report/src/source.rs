@@ -47,7 +47,12 @@ macro_rules! parts {
     )+};
 }
 
-parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse, ReportResultsResponse);
+parts!(
+    ExportResponse,
+    ReportPersonResponse,
+    ReportMonthResponse,
+    ReportResultsResponse
+);
 
 /// A response stream that fails unless it is complete.
 #[derive(Debug)]
@@ -63,16 +68,23 @@ impl<M: Part> Parts<M> {
         client: &Client,
         request: &impl Rpc<Response = Streaming<M>>,
     ) -> Result<Self, Error> {
-        let mut messages = client.stream(request).await.map_err(|error| match error.code() {
-            Some(Code::Unimplemented) => Error::Unsupported {
-                address: client.address().clone(),
-                feature: "exports and reports",
-            },
-            _ => error,
-        })?;
+        let mut messages = client
+            .stream(request)
+            .await
+            .map_err(|error| match error.code() {
+                Some(Code::Unimplemented) => Error::Unsupported {
+                    address: client.address().clone(),
+                    feature: "exports and reports",
+                },
+                _ => error,
+            })?;
         let source = messages.next().await?.and_then(|mut first| first.frame().0);
         let source = required(source, "source")?.try_into()?;
-        Ok(Self { source, messages, is_complete: false })
+        Ok(Self {
+            source,
+            messages,
+            is_complete: false,
+        })
     }
 
     pub(crate) async fn next(&mut self) -> Result<Option<M>, Error> {
@@ -134,7 +146,9 @@ pub(crate) fn required<T>(value: Option<T>, what: &str) -> Result<T, Error> {
 
 fn zone(name: &str) -> Option<TimeZone> {
     let offset = name.strip_prefix("UTC").filter(|offset| !offset.is_empty());
-    DateTimeParser::new().parse_time_zone(offset.unwrap_or(name)).ok()
+    DateTimeParser::new()
+        .parse_time_zone(offset.unwrap_or(name))
+        .ok()
 }
 
 #[cfg(test)]
@@ -145,7 +159,16 @@ mod tests {
     fn a_time_zone_is_a_name_or_an_offset() {
         let hours =
             |name| Some(zone(name)?.to_offset(jiff::Timestamp::UNIX_EPOCH).seconds() / 3_600);
-        let names = ["Asia/Shanghai", "UTC+08:00", "UTC-05:00", "UTC", "Mars/Olympus"];
-        assert_eq!(names.map(hours), [Some(8), Some(8), Some(-5), Some(0), None]);
+        let names = [
+            "Asia/Shanghai",
+            "UTC+08:00",
+            "UTC-05:00",
+            "UTC",
+            "Mars/Olympus",
+        ];
+        assert_eq!(
+            names.map(hours),
+            [Some(8), Some(8), Some(-5), Some(0), None]
+        );
     }
 }

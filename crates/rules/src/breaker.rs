@@ -17,7 +17,9 @@ pub type Window = VecDeque<(Time, u64)>;
 /// How far back of a record the breaker looks: the quota's window, and before it the whole of an
 /// allowance, of which earlier records may have used up a part.
 pub fn reach(quota: &Quota, allowance: Option<&Allowance>) -> Span {
-    let period = allowance.map_or(Span::ZERO, |allowance| allowance.until.since(allowance.from));
+    let period = allowance.map_or(Span::ZERO, |allowance| {
+        allowance.until.since(allowance.from)
+    });
     Span::from_micros(quota.window.micros().saturating_add(period.micros())).unwrap_or(Span::MAX)
 }
 
@@ -46,7 +48,13 @@ pub fn room_at(
     time: Time,
     (pending, flags): (u64, u64),
 ) -> Option<Time> {
-    let (Quota { flags: most, window: length }, _) = quota;
+    let (
+        Quota {
+            flags: most,
+            window: length,
+        },
+        _,
+    ) = quota;
     let mut over = (used(quota, window, time) + pending + flags).saturating_sub(most);
     let start = time.minus(length);
     let now = (time, pending);
@@ -70,7 +78,10 @@ pub fn holds(
     flags: u64,
 ) -> bool {
     let oldest = time.minus(keep.max(reach(&quota, allowance.as_ref())));
-    while window.front().is_some_and(|(earlier, _)| *earlier <= oldest) {
+    while window
+        .front()
+        .is_some_and(|(earlier, _)| *earlier <= oldest)
+    {
         window.pop_front();
     }
     window.push_back((time, flags));
@@ -83,7 +94,10 @@ mod tests {
     use super::*;
 
     const KEEP: Span = Span::from_secs(60);
-    const QUOTA: Quota = Quota { flags: 10, window: KEEP };
+    const QUOTA: Quota = Quota {
+        flags: 10,
+        window: KEEP,
+    };
 
     fn at(secs: i64) -> Time {
         Time::from_micros(secs * 1_000_000).expect("in range")
@@ -114,9 +128,13 @@ mod tests {
         let quota = (QUOTA, None);
         let window = Window::from([(at(0), 4), (at(10), 5)]);
         assert_eq!(used(quota, &window, at(20)), 9);
-        for (flags, expected) in
-            [(1, Some(20)), (2, Some(60)), (5, Some(60)), (6, Some(70)), (11, None)]
-        {
+        for (flags, expected) in [
+            (1, Some(20)),
+            (2, Some(60)),
+            (5, Some(60)),
+            (6, Some(70)),
+            (11, None),
+        ] {
             let room = room_at(quota, &window, at(20), (0, flags));
             assert_eq!(room, expected.map(at), "{flags}");
             if let Some(room) = room {
@@ -129,21 +147,36 @@ mod tests {
 
     #[test]
     fn an_allowance_is_used_up_once_and_leaves_the_quota_alone() {
-        let allowance = Some(Allowance { flags: 100, from: at(10), until: at(20) });
+        let allowance = Some(Allowance {
+            flags: 100,
+            from: at(10),
+            until: at(20),
+        });
         let mut window = Window::new();
         let mut holds = |secs, flags| holds((QUOTA, allowance), KEEP, &mut window, at(secs), flags);
         assert!(!holds(9, 10), "the quota itself");
         assert!(!holds(10, 100), "at the allowance");
         assert!(holds(11, 1), "above both");
         assert!(holds(20, 1), "after the allowance only the quota is left");
-        assert!(!holds(69, 8), "the backlog that was allowed does not count afterwards");
+        assert!(
+            !holds(69, 8),
+            "the backlog that was allowed does not count afterwards"
+        );
     }
 
     #[test]
     fn an_allowance_longer_than_the_window_is_not_given_again_in_each() {
-        let allowance = Allowance { flags: 100, from: at(100), until: at(700) };
+        let allowance = Allowance {
+            flags: 100,
+            from: at(100),
+            until: at(700),
+        };
         let keep = reach(&QUOTA, Some(&allowance));
-        assert_eq!(keep, Span::from_secs(660), "the window and the period before it");
+        assert_eq!(
+            keep,
+            Span::from_secs(660),
+            "the window and the period before it"
+        );
         let mut window = Window::new();
         let mut holds =
             |secs, flags| holds((QUOTA, Some(allowance)), keep, &mut window, at(secs), flags);
@@ -157,7 +190,10 @@ mod tests {
 
     #[test]
     fn a_longer_window_of_a_later_charter_finds_what_came_before() {
-        let short = Quota { flags: 10, window: Span::from_secs(1) };
+        let short = Quota {
+            flags: 10,
+            window: Span::from_secs(1),
+        };
         let mut window = Window::new();
         assert!(!holds((short, None), KEEP, &mut window, at(0), 10));
         assert!(!holds((short, None), KEEP, &mut window, at(5), 1));

@@ -272,12 +272,17 @@ impl Charter {
 
     /// The group of a member, the same text for all members of a group.
     pub fn group_of(&self, member: MemberId) -> Option<&str> {
-        self.members.get(&member).map(|member| member.group.as_str())
+        self.members
+            .get(&member)
+            .map(|member| member.group.as_str())
     }
 
     /// The members that take part.
     pub fn active(&self) -> impl Iterator<Item = (MemberId, &Member)> {
-        let active = self.members.iter().filter(|(_, member)| member.status == Status::Active);
+        let active = self
+            .members
+            .iter()
+            .filter(|(_, member)| member.status == Status::Active);
         active.map(|(id, member)| (*id, member))
     }
 
@@ -292,7 +297,13 @@ impl Charter {
     pub fn retired_feeds(&self) -> impl Iterator<Item = (FeedId, u64)> {
         self.members.iter().flat_map(|(id, member)| {
             member.feeds.iter().filter_map(|(number, feed)| {
-                Some((FeedId { member: *id, number: *number }, feed.last?.sequence))
+                Some((
+                    FeedId {
+                        member: *id,
+                        number: *number,
+                    },
+                    feed.last?.sequence,
+                ))
             })
         })
     }
@@ -302,10 +313,17 @@ impl Charter {
     /// A feed that only `previous` names ends at 0: a conflicting version has displaced the one that added it.
     pub fn retired_since(&self, previous: &Self) -> impl Iterator<Item = (FeedId, u64)> {
         let retired = self.retired_feeds().filter(move |(feed, sequence)| {
-            previous.feed(*feed).and_then(|it| it.last).is_none_or(|it| it.sequence != *sequence)
+            previous
+                .feed(*feed)
+                .and_then(|it| it.last)
+                .is_none_or(|it| it.sequence != *sequence)
         });
-        retired
-            .chain(previous.feeds().filter(|feed| self.feed(*feed).is_none()).map(|feed| (feed, 0)))
+        retired.chain(
+            previous
+                .feeds()
+                .filter(|feed| self.feed(*feed).is_none())
+                .map(|feed| (feed, 0)),
+        )
     }
 
     /// A policy as this version would hold it: with its groups, peers and `release_k`.
@@ -321,7 +339,10 @@ impl Charter {
     /// Every feed, retired ones included.
     pub fn feeds(&self) -> impl Iterator<Item = FeedId> {
         self.members.iter().flat_map(|(member, state)| {
-            state.feeds.keys().map(|number| FeedId { member: *member, number: *number })
+            state.feeds.keys().map(|number| FeedId {
+                member: *member,
+                number: *number,
+            })
         })
     }
 
@@ -335,7 +356,9 @@ impl Charter {
 
     /// The groups that take part.
     pub fn groups(&self) -> BTreeSet<&str> {
-        self.active().map(|(_, member)| member.group.as_str()).collect()
+        self.active()
+            .map(|(_, member)| member.group.as_str())
+            .collect()
     }
 }
 

@@ -14,13 +14,19 @@ use crate::charter::{Charter, Charters, Member};
 /// group.
 pub fn witnesses(charter: &Charter, feed: FeedId) -> impl Iterator<Item = (MemberId, &Member)> {
     let issuer = charter.group_of(feed.member);
-    charter.active().filter(move |(_, member)| Some(member.group.as_str()) != issuer)
+    charter
+        .active()
+        .filter(move |(_, member)| Some(member.group.as_str()) != issuer)
 }
 
 /// How many groups there are beside the issuer's.
 pub fn other_groups(charter: &Charter, feed: FeedId) -> usize {
     let issuer = charter.group_of(feed.member);
-    charter.groups().into_iter().filter(|group| Some(*group) != issuer).count()
+    charter
+        .groups()
+        .into_iter()
+        .filter(|group| Some(*group) != issuer)
+        .count()
 }
 
 /// How many of them must name a head of the feed to make it final.
@@ -54,7 +60,10 @@ impl NamedHeights {
 
     /// The groups that have named a head above a height.
     pub fn above(&self, height: u64) -> impl Iterator<Item = &str> {
-        self.0.iter().filter(move |(_, at)| **at > height).map(|(group, _)| group.as_str())
+        self.0
+            .iter()
+            .filter(move |(_, at)| **at > height)
+            .map(|(group, _)| group.as_str())
     }
 
     /// How many groups have named a head of this height or a later one.
@@ -66,7 +75,11 @@ impl NamedHeights {
     pub fn final_height(&self, needed: usize) -> u64 {
         let mut heights: Vec<u64> = self.0.values().copied().collect();
         heights.sort_unstable_by(|a, b| b.cmp(a));
-        needed.checked_sub(1).and_then(|last| heights.get(last)).copied().unwrap_or(0)
+        needed
+            .checked_sub(1)
+            .and_then(|last| heights.get(last))
+            .copied()
+            .unwrap_or(0)
     }
 }
 
@@ -83,7 +96,11 @@ mod tests {
         for needed in 1..=4 {
             let last = named.final_height(needed);
             for height in 1..=10 {
-                assert_eq!(height <= last, named.groups_at(height) >= needed, "{needed} {height}");
+                assert_eq!(
+                    height <= last,
+                    named.groups_at(height) >= needed,
+                    "{needed} {height}"
+                );
             }
         }
         assert_eq!(named.above(5).collect::<Vec<_>>(), ["b", "c"]);

@@ -19,7 +19,11 @@
 //! | `replica::evidence` | Which stored statements count for a borrower, including the daily limits on disputes |
 //! | `replica::decide` | When a borrower's timeline is evaluated again. Its `local` module concerns only one member |
 //! | `proof` | Whether a bundle proves a decision |
-#![deny(clippy::float_arithmetic, clippy::disallowed_methods, clippy::disallowed_types)]
+#![deny(
+    clippy::float_arithmetic,
+    clippy::disallowed_methods,
+    clippy::disallowed_types
+)]
 
 pub mod policy;
 

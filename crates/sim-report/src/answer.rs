@@ -26,9 +26,16 @@ pub fn answer(outcomes: &[Outcome]) -> Report {
             runs @ 2..=4 => vec![msg!(sim_few_runs, runs)],
             _ => Vec::new(),
         },
-        answer: [introduction(first)].into_iter().chain(outcomes.iter().map(result)).collect(),
+        answer: [introduction(first)]
+            .into_iter()
+            .chain(outcomes.iter().map(result))
+            .collect(),
         comparison: comparison(outcomes),
-        details: money(outcomes).into_iter().chain(varied).chain([details(outcomes)]).collect(),
+        details: money(outcomes)
+            .into_iter()
+            .chain(varied)
+            .chain([details(outcomes)])
+            .collect(),
         assumptions: main_assumptions(outcomes),
     }
 }
@@ -38,11 +45,17 @@ pub(crate) fn joined(parts: impl IntoIterator<Item = Message>, separator: Messag
 }
 
 fn people(outcome: &Outcome, column: &str) -> Message {
-    marked(people_on_average(outcome.mean_or_zero(column)), events(outcome, column))
+    marked(
+        people_on_average(outcome.mean_or_zero(column)),
+        events(outcome, column),
+    )
 }
 
 fn marked_number(outcome: &Outcome, column: &str) -> Message {
-    marked(Message::verbatim(number(outcome.mean_or_zero(column))), events(outcome, column))
+    marked(
+        Message::verbatim(number(outcome.mean_or_zero(column))),
+        events(outcome, column),
+    )
 }
 
 fn events(outcome: &Outcome, column: &str) -> u64 {
@@ -68,34 +81,63 @@ fn introduction(outcome: &Outcome) -> Message {
     let events = match scenario.topic() {
         Topic::Locks => {
             let mistaken = marked_number(outcome, "persons_flagged_mistaken");
-            msg!(sim_flagged, people = people(outcome, "persons_flagged"), mistaken)
+            msg!(
+                sim_flagged,
+                people = people(outcome, "persons_flagged"),
+                mistaken
+            )
         }
         Topic::Loans => msg!(sim_defaulters, people = people(outcome, "ring_persons")),
     };
-    let changed =
-        Message::list(outcome.settings.iter().map(Message::verbatim), msg!(separator_comma));
+    let changed = Message::list(
+        outcome.settings.iter().map(Message::verbatim),
+        msg!(separator_comma),
+    );
     let changed = changed.map(|settings| msg!(sim_changed, settings));
     let overlaid = (!scenario.platforms.overlays.is_empty()).then(|| msg!(sim_overlaid));
-    let attempts = outcome
-        .mean("bad_attempts")
-        .map(|_| msg!(sim_attempts, attempts = marked_number(outcome, "bad_attempts")));
+    let attempts = outcome.mean("bad_attempts").map(|_| {
+        msg!(
+            sim_attempts,
+            attempts = marked_number(outcome, "bad_attempts")
+        )
+    });
     let averaged = (outcome.runs > 1).then(|| msg!(sim_averaged));
-    let parts = [Some(setting), Some(events), changed, overlaid, attempts, averaged];
+    let parts = [
+        Some(setting),
+        Some(events),
+        changed,
+        overlaid,
+        attempts,
+        averaged,
+    ];
     joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
 }
 
 fn result(outcome: &Outcome) -> Message {
     let (scenario, reach) = (&outcome.scenario, outcome.scenario.reach());
-    let policy = outcome.policy.as_ref().map_or_else(|| msg!(sim_own_policy), Message::verbatim);
+    let policy = outcome
+        .policy
+        .as_ref()
+        .map_or_else(|| msg!(sim_own_policy), Message::verbatim);
     let watch = msg!(measure, measure = scenario.watch);
     let effect = match scenario.topic() {
         Topic::Loans if reach == Measure::None => msg!(sim_result_no_rules, policy),
         Topic::Loans => {
             let asked = people(outcome, "honest_asked");
-            msg!(sim_result_loans, policy, asked, refused = people(outcome, "honest_refused"))
+            msg!(
+                sim_result_loans,
+                policy,
+                asked,
+                refused = people(outcome, "honest_refused")
+            )
         }
         Topic::Locks if reach < scenario.watch => {
-            msg!(sim_result_out_of_reach, policy, watch, reach = msg!(measure, measure = reach))
+            msg!(
+                sim_result_out_of_reach,
+                policy,
+                watch,
+                reach = msg!(measure, measure = reach)
+            )
         }
         Topic::Locks => {
             let rightly = people(outcome, "persons_locked_elsewhere_true");
@@ -104,7 +146,12 @@ fn result(outcome: &Outcome) -> Message {
         }
     };
     let unfair = misses_activity(scenario).then(|| msg!(sim_result_activity_not_modelled));
-    let parts = [Some(effect), milder_mistakes(outcome), loss(outcome), unfair];
+    let parts = [
+        Some(effect),
+        milder_mistakes(outcome),
+        loss(outcome),
+        unfair,
+    ];
     joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
 }
 
@@ -117,7 +164,9 @@ fn loss(outcome: &Outcome) -> Option<Message> {
         let [value, low, high] = [gain.value, low, high].map(|it| gain.signed(it));
         msg!(sim_result_difference, value, low, high)
     });
-    let parts = [msg!(sim_result_loss, alone, sharing)].into_iter().chain(difference);
+    let parts = [msg!(sim_result_loss, alone, sharing)]
+        .into_iter()
+        .chain(difference);
     Some(joined(parts, msg!(sim_between_sentences)))
 }
 
@@ -125,10 +174,15 @@ fn loss(outcome: &Outcome) -> Option<Message> {
 fn milder_mistakes(outcome: &Outcome) -> Option<Message> {
     let wrongly = |measure| outcome.mean_or_zero(&most_severe(measure)[1]);
     let milder = Measure::ReduceLimit..outcome.scenario.watch;
-    let measures =
-        Measure::ALL.iter().copied().filter(|it| milder.contains(it) && wrongly(*it) > 0.0);
+    let measures = Measure::ALL
+        .iter()
+        .copied()
+        .filter(|it| milder.contains(it) && wrongly(*it) > 0.0);
     let people = people_on_average(measures.clone().map(wrongly).sum());
-    let cases: u64 = measures.clone().map(|it| events(outcome, &most_severe(it)[1])).sum();
+    let cases: u64 = measures
+        .clone()
+        .map(|it| events(outcome, &most_severe(it)[1]))
+        .sum();
     let people = marked(people, cases);
     let names = Message::list(measures.map(|measure| msg!(measure, measure)), msg!(sim_or))?;
     Some(msg!(sim_result_milder, measures = names, people))
@@ -137,6 +191,12 @@ fn milder_mistakes(outcome: &Outcome) -> Option<Message> {
 /// Whether the policy's answer to loan stacking is activity, which the scenario does not generate.
 fn misses_activity(scenario: &Scenario) -> bool {
     !scenario.has_applications()
-        && scenario.policies.all().any(|policy| !policy.activities.is_empty())
-        && scenario.causes.iter().any(|cause| cause.reason == Reason::MultiPlatformBorrowing)
+        && scenario
+            .policies
+            .all()
+            .any(|policy| !policy.activities.is_empty())
+        && scenario
+            .causes
+            .iter()
+            .any(|cause| cause.reason == Reason::MultiPlatformBorrowing)
 }

@@ -33,7 +33,11 @@ pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     });
     all.extend(causes(scenario).map(|it| cause(it, scenario)));
     all.extend(scenario.applicants.iter().map(|group| {
-        let people = msg!(sim_people, count = group.count, number = grouped(group.count));
+        let people = msg!(
+            sim_people,
+            count = group.count,
+            number = grouped(group.count)
+        );
         let name = msg!(sim_assumed_group, name = group.name, people);
         let onset = msg!(sim_assumed_onset, after = spread(group.onset));
         sentences([name, onset, applications(group)].map(Some))
@@ -64,9 +68,17 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     } else {
         let paid = percent(scenario.platforms.reduced_ppm);
         main.extend(scenario.has_draws().then(|| msg!(sim_assumed_only_freeze)));
-        main.extend(scenario.has_applications().then(|| msg!(sim_assumed_offers, paid)));
+        main.extend(
+            scenario
+                .has_applications()
+                .then(|| msg!(sim_assumed_offers, paid)),
+        );
     }
-    main.extend(scenario.has_applications().then(|| msg!(sim_assumed_no_scoring)));
+    main.extend(
+        scenario
+            .has_applications()
+            .then(|| msg!(sim_assumed_no_scoring)),
+    );
     if scenario.applicants.iter().any(|group| group.line.is_some()) {
         main.push(if scenario.platforms.checks_drawdowns {
             msg!(sim_assumed_drawdown_check)
@@ -74,7 +86,10 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
             msg!(sim_assumed_no_drawdown_check)
         });
     }
-    if causes(scenario).filter_map(|it| it.draws).any(|it| it.at == DrawsAt::Platforms) {
+    if causes(scenario)
+        .filter_map(|it| it.draws)
+        .any(|it| it.at == DrawsAt::Platforms)
+    {
         main.push(msg!(sim_assumed_draws_anywhere));
     }
     if causes(scenario).any(|it| it.reason == Reason::Overdue)
@@ -82,16 +97,27 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     {
         main.push(msg!(sim_assumed_reported_once));
     }
-    if !outcomes[0].stated.sharing.is_modelled(Figure::LossPrevented.name()) {
+    if !outcomes[0]
+        .stated
+        .sharing
+        .is_modelled(Figure::LossPrevented.name())
+    {
         main.push(msg!(sim_assumed_no_losses));
     }
     let together: BTreeSet<u64> = causes(scenario).filter_map(|it| it.together_ppm).collect();
-    let shares = together.into_iter().map(|it| Message::verbatim(percent(it)));
+    let shares = together
+        .into_iter()
+        .map(|it| Message::verbatim(percent(it)));
     let shares = Message::list(shares, msg!(separator_items));
     main.extend(shares.map(|shares| msg!(sim_assumed_erring_together, shares)));
     main.extend(scenario.cut_off.map(|it| {
         let (after, share) = (span(it.after), percent(it.defaults_ppm));
-        msg!(sim_assumed_cut_off, after, share, amount = numbers(it.amount))
+        msg!(
+            sim_assumed_cut_off,
+            after,
+            share,
+            amount = numbers(it.amount)
+        )
     }));
     main.extend(review(outcomes));
     main
@@ -103,13 +129,20 @@ fn causes(scenario: &Scenario) -> impl Iterator<Item = &Cause> {
 
 fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
     let (usual, differing) = (&scenario.delays.usual, scenario.delays.differing.len());
-    let reaction =
-        msg!(sim_assumed_delays, react = spread(usual.react), reopen = spread(usual.reopen));
+    let reaction = msg!(
+        sim_assumed_delays,
+        react = spread(usual.react),
+        reopen = spread(usual.reopen)
+    );
     let delays = sentences([
         Some(msg!(sim_assumed_gossip, after = spread(usual.gossip))),
         (!scenario.causes.is_empty()).then_some(reaction),
-        (differing > 0)
-            .then(|| msg!(sim_assumed_other_delays, lenders = msg!(lenders, count = differing))),
+        (differing > 0).then(|| {
+            msg!(
+                sim_assumed_other_delays,
+                lenders = msg!(lenders, count = differing)
+            )
+        }),
     ]);
     let sizes = match scenario.platforms.sizes {
         _ if matches!(scenario.borrowers.lenders, Lenders::Given(_)) => None,
@@ -131,9 +164,14 @@ fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
         };
         sentences([msg!(sim_assumed_breaker, flags, window), releases].map(Some))
     });
-    [sizes, Some(delays), scenario.has_applications().then_some(payout), breaker]
-        .into_iter()
-        .flatten()
+    [
+        sizes,
+        Some(delays),
+        scenario.has_applications().then_some(payout),
+        breaker,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 fn receipts(scenario: &Scenario) -> Message {
@@ -142,7 +180,10 @@ fn receipts(scenario: &Scenario) -> Message {
         Follows::Everyone | Follows::Nobody => msg!(sim_assumed_follow_all),
     };
     let unnamed = scenario.platforms.receipts == Receipts::Unnamed;
-    sentences([Some(whose), unnamed.then(|| msg!(sim_assumed_unnamed_receipts))])
+    sentences([
+        Some(whose),
+        unnamed.then(|| msg!(sim_assumed_unnamed_receipts)),
+    ])
 }
 
 /// How staff decide, if any result depends on them.
@@ -172,8 +213,12 @@ fn review(outcomes: &[Outcome]) -> Option<Message> {
 
 fn cause(cause: &Cause, scenario: &Scenario) -> Message {
     let lender = cause.customers_of.map(|it| scenario.member(it));
-    let share =
-        msg!(sim_assumed_share, name = cause.name, share = percent(cause.share_ppm), lender);
+    let share = msg!(
+        sim_assumed_share,
+        name = cause.name,
+        share = percent(cause.share_ppm),
+        lender
+    );
     sentences([
         Some(share),
         Some(msg!(sim_assumed_onset, after = spread(cause.onset))),
@@ -184,7 +229,11 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
             .filter(|it| it.micros() > 0)
             .map(|it| msg!(sim_assumed_lasts, duration = span(it))),
         (cause.episodes.most > 1).then(|| {
-            msg!(sim_assumed_episodes, times = numbers(cause.episodes), every = spread(cause.every))
+            msg!(
+                sim_assumed_episodes,
+                times = numbers(cause.episodes),
+                every = spread(cause.every)
+            )
         }),
         cause.draws.map(|it| {
             let (times, amount) = (numbers(it.count), numbers(it.amount));
@@ -192,14 +241,26 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
                 DrawsAt::Platforms => msg!(sim_at_any_lender),
                 DrawsAt::Lenders => msg!(sim_at_own_lenders),
             };
-            msg!(sim_assumed_draws, times, amount, place, after = spread(it.within))
+            msg!(
+                sim_assumed_draws,
+                times,
+                amount,
+                place,
+                after = spread(it.within)
+            )
         }),
         cause.echoed.map(|it| {
             let (who, chance) = (observers(it.by, scenario), percent(it.share_ppm));
             sentences([
-                Some(msg!(sim_assumed_echoes, who, chance, after = spread(it.after))),
+                Some(msg!(
+                    sim_assumed_echoes,
+                    who,
+                    chance,
+                    after = spread(it.after)
+                )),
                 (it.declared == EchoOrigin::FirstHand).then(|| msg!(sim_assumed_hidden_copies)),
-                it.withdrawn_after.map(|it| msg!(sim_assumed_copies_withdrawn, after = spread(it))),
+                it.withdrawn_after
+                    .map(|it| msg!(sim_assumed_copies_withdrawn, after = spread(it))),
             ])
         }),
         cause.disputed.map(|it| {
@@ -213,11 +274,21 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
             )
         }),
         cause.withdrawn.map(|it| {
-            msg!(sim_assumed_withdrawals, share = percent(it.share_ppm), after = spread(it.after))
+            msg!(
+                sim_assumed_withdrawals,
+                share = percent(it.share_ppm),
+                after = spread(it.after)
+            )
         }),
-        cause.recalled.map(|it| msg!(sim_assumed_recall, after = span(it.at))),
+        cause
+            .recalled
+            .map(|it| msg!(sim_assumed_recall, after = span(it.at))),
         cause.cured.map(|it| {
-            msg!(sim_assumed_cures, share = percent(it.share_ppm), after = spread(it.after))
+            msg!(
+                sim_assumed_cures,
+                share = percent(it.share_ppm),
+                after = spread(it.after)
+            )
         }),
     ])
 }
@@ -234,16 +305,26 @@ fn flags(cause: &Cause, scenario: &Scenario) -> Message {
     );
     sentences([
         Some(raised),
-        cause.together_ppm.map(|it| msg!(sim_assumed_together, share = percent(it))),
-        cause.reported_every.map(|it| msg!(sim_assumed_repeats, every = span(it))),
-        cause.expires.map(|it| msg!(sim_assumed_expiry, after = span(it))),
+        cause
+            .together_ppm
+            .map(|it| msg!(sim_assumed_together, share = percent(it))),
+        cause
+            .reported_every
+            .map(|it| msg!(sim_assumed_repeats, every = span(it))),
+        cause
+            .expires
+            .map(|it| msg!(sim_assumed_expiry, after = span(it))),
         Some(sentences(cause.stages.iter().map(stage).map(Some))),
     ])
 }
 
 fn stage(stage: &Stage) -> Message {
     let reached = (stage.after != Span::ZERO || stage.goes_on_ppm < PPM).then(|| {
-        msg!(sim_assumed_next_stage, after = span(stage.after), share = percent(stage.goes_on_ppm))
+        msg!(
+            sim_assumed_next_stage,
+            after = span(stage.after),
+            share = percent(stage.goes_on_ppm)
+        )
     });
     let flag = msg!(
         sim_assumed_stage,
@@ -269,15 +350,27 @@ fn applications(group: &Applicants) -> Message {
     let repayment = match group.repays {
         Repayment::Never => msg!(sim_assumed_defaulters, lenders, within, amount),
         Repayment::After(after) => {
-            msg!(sim_assumed_honest, lenders, within, amount, after = spread(after))
+            msg!(
+                sim_assumed_honest,
+                lenders,
+                within,
+                amount,
+                after = spread(after)
+            )
         }
     };
     sentences([
         Some(repayment),
         weights(&group.lenders),
-        (group.marketplace_ppm > 0)
-            .then(|| msg!(sim_assumed_marketplace, share = percent(group.marketplace_ppm))),
-        group.takes.map(|it| msg!(sim_assumed_takes, offers = numbers(it))),
+        (group.marketplace_ppm > 0).then(|| {
+            msg!(
+                sim_assumed_marketplace,
+                share = percent(group.marketplace_ppm)
+            )
+        }),
+        group
+            .takes
+            .map(|it| msg!(sim_assumed_takes, offers = numbers(it))),
         group.line.map(|line| {
             msg!(
                 sim_assumed_line,
@@ -298,14 +391,24 @@ fn weighted(entries: &[(u64, u64)]) -> Message {
 
 /// The share of each number of lenders, unless the numbers are evenly spread over their range.
 fn weights(entries: &[(u64, u64)]) -> Option<Message> {
-    if entries.windows(2).all(|pair| pair[1] == (pair[0].0 + 1, pair[0].1)) {
+    if entries
+        .windows(2)
+        .all(|pair| pair[1] == (pair[0].0 + 1, pair[0].1))
+    {
         return None;
     }
     let total: u64 = entries.iter().map(|(_, weight)| weight).sum();
     let shares = entries.iter().map(|&(count, weight)| {
-        msg!(sim_weight, lenders = msg!(lenders, count), share = percent(weight * PPM / total))
+        msg!(
+            sim_weight,
+            lenders = msg!(lenders, count),
+            share = percent(weight * PPM / total)
+        )
     });
-    Some(msg!(sim_assumed_weights, shares = joined(shares, msg!(separator_comma))))
+    Some(msg!(
+        sim_assumed_weights,
+        shares = joined(shares, msg!(separator_comma))
+    ))
 }
 
 fn numbers(numbers: Numbers) -> Message {
@@ -321,7 +424,11 @@ fn spread(spread: Spread) -> Message {
 }
 
 fn range([least, most]: [Message; 2]) -> Message {
-    if least == most { least } else { msg!(sim_range, least, most) }
+    if least == most {
+        least
+    } else {
+        msg!(sim_range, least, most)
+    }
 }
 
 pub(crate) fn percent(ppm: u64) -> String {

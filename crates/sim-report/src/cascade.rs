@@ -68,13 +68,22 @@ impl Cascade {
         heading: Message,
         language: Language,
     ) -> Result<Self, RunError> {
-        let traces = outcomes.iter().map(|it| Trace::of(&it.scenario, seed, borrower));
-        let (traces, scenario) = (traces.collect::<Result<Vec<_>, _>>()?, &outcomes[0].scenario);
-        let (mut steps, mut notes) =
-            (steps(scenario, &traces), vec![msg!(sim_cascade_choice, borrower)]);
+        let traces = outcomes
+            .iter()
+            .map(|it| Trace::of(&it.scenario, seed, borrower));
+        let (traces, scenario) = (
+            traces.collect::<Result<Vec<_>, _>>()?,
+            &outcomes[0].scenario,
+        );
+        let (mut steps, mut notes) = (
+            steps(scenario, &traces),
+            vec![msg!(sim_cascade_choice, borrower)],
+        );
         if steps.len() > MAX_STEPS {
             let (last, mut index) = (steps.len() - 1, 0..);
-            let kept: BTreeSet<_> = (0..MAX_STEPS).map(|it| it * last / (MAX_STEPS - 1)).collect();
+            let kept: BTreeSet<_> = (0..MAX_STEPS)
+                .map(|it| it * last / (MAX_STEPS - 1))
+                .collect();
             steps.retain(|_| index.next().is_some_and(|it| kept.contains(&it)));
             notes.push(msg!(sim_cascade_fewer_steps));
         }
@@ -93,9 +102,15 @@ impl Cascade {
                 .map(|it| usize::from(it.number()))
                 .sum()
         };
-        let peak = (0..steps.len()).rev().max_by_key(|index| severity(&steps[*index])).unwrap_or(0);
+        let peak = (0..steps.len())
+            .rev()
+            .max_by_key(|index| severity(&steps[*index]))
+            .unwrap_or(0);
         let changes = traces.iter().flat_map(|it| it.applied.iter().flatten());
-        let legend: BTreeSet<_> = changes.map(|it| it.measure).chain([Measure::None]).collect();
+        let legend: BTreeSet<_> = changes
+            .map(|it| it.measure)
+            .chain([Measure::None])
+            .collect();
         Ok(Self {
             language,
             heading,
@@ -104,7 +119,10 @@ impl Cascade {
             steps,
             peak,
             node_radius: (380 / platforms.len()).clamp(9, 22),
-            legend: legend.into_iter().map(|measure| (measure, msg!(measure, measure))).collect(),
+            legend: legend
+                .into_iter()
+                .map(|measure| (measure, msg!(measure, measure)))
+                .collect(),
         })
     }
 
@@ -124,7 +142,10 @@ impl Cascade {
 /// The borrower's events, which are the same under every policy, and the waves of measures between them.
 fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
     let acts = &traces[0].plan.acts;
-    let is_flag = |id| acts.iter().any(|act| act.placed.id == id && act.flag.is_some());
+    let is_flag = |id| {
+        acts.iter()
+            .any(|act| act.placed.id == id && act.flag.is_some())
+    };
     let is_repayment = |act: &Act| matches!(&act.placed.statement, Statement::Withdraw(it) if !is_flag(it.statement));
     let mut events: Vec<(Time, Option<Message>)> = acts
         .iter()
@@ -137,9 +158,13 @@ fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
         })
         .collect();
     let times: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
-    let changes = traces.iter().flat_map(|it| it.applied.iter().flatten()).map(|it| it.at);
-    let mut changes: Vec<Time> =
-        changes.filter(|at| *at <= scenario.end() && !times.contains(at)).collect();
+    let changes = traces
+        .iter()
+        .flat_map(|it| it.applied.iter().flatten())
+        .map(|it| it.at);
+    let mut changes: Vec<Time> = changes
+        .filter(|at| *at <= scenario.end() && !times.contains(at))
+        .collect();
     changes.sort_unstable();
     let events_before = |at: &Time| times.partition_point(|time| time < at);
     let is_one_wave = |one: &Time, next: &Time| {
@@ -150,8 +175,10 @@ fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
         events.push((wave[wave.len() - 1], None));
     }
     events.sort_by_key(|(at, _)| *at);
-    let (mut steps, mut before) =
-        (Vec::new(), vec![Measure::None; traces.len() * traces[0].applied.len()]);
+    let (mut steps, mut before) = (
+        Vec::new(),
+        vec![Measure::None; traces.len() * traces[0].applied.len()],
+    );
     for (at, event) in events {
         let now: Vec<_> = traces.iter().flat_map(|it| it.measures_at(at)).collect();
         let [rise, fall] = [(&before, &now), (&now, &before)]
@@ -163,32 +190,46 @@ fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
             (false, false) => None,
         });
         let states = traces.iter().map(|trace| state(trace, at)).collect();
-        steps.extend(event.map(|event| Step { at, moment: moment(scenario, at), event, states }));
+        steps.extend(event.map(|event| Step {
+            at,
+            moment: moment(scenario, at),
+            event,
+            states,
+        }));
         before = now;
     }
     steps
 }
 
 fn acts_until(trace: &Trace, at: Time) -> impl Iterator<Item = &Act> {
-    trace.plan.acts.iter().take_while(move |act| act.placed.position.time <= at)
+    trace
+        .plan
+        .acts
+        .iter()
+        .take_while(move |act| act.placed.position.time <= at)
 }
 
 fn state(trace: &Trace, at: Time) -> Message {
     let is_loan = |act: &&Act| matches!(&act.placed.statement, Statement::Activity(it) if it.kind == ActivityKind::Granted);
     let count = acts_until(trace, at).filter(is_loan).count();
     let loans = (count > 0).then(|| msg!(sim_loans_so_far, count));
-    joined([measures(&trace.measures_at(at))].into_iter().chain(loans), msg!(separator_semicolon))
+    joined(
+        [measures(&trace.measures_at(at))].into_iter().chain(loans),
+        msg!(separator_semicolon),
+    )
 }
 
 /// Whether a platform has flagged the borrower, and has neither retracted that nor reported a cure.
 fn is_flagging(trace: &Trace, platform: u32, at: Time) -> bool {
-    acts_until(trace, at).filter(|act| act.platform == platform).fold(false, |is_flagging, act| {
-        match (&act.placed.statement, act.flag) {
-            (Statement::Cure(_), _) => false,
-            (_, Some(flag)) => is_flagging || flag.taken_back.is_none_or(|end| at < end),
-            _ => is_flagging,
-        }
-    })
+    acts_until(trace, at)
+        .filter(|act| act.platform == platform)
+        .fold(false, |is_flagging, act| {
+            match (&act.placed.statement, act.flag) {
+                (Statement::Cure(_), _) => false,
+                (_, Some(flag)) => is_flagging || flag.taken_back.is_none_or(|end| at < end),
+                _ => is_flagging,
+            }
+        })
 }
 
 /// Those that publish something about the borrower, and as many others as fit.
@@ -208,12 +249,21 @@ fn nodes(scenario: &Scenario, trace: &Trace, platforms: &[u32], steps: &[Step]) 
         let (sin, cos) = (TAU * index as f64 / platforms.len() as f64).sin_cos();
         ((RADIUS * sin).round(), (-RADIUS * cos).round())
     };
-    let applied: Vec<_> = steps.iter().map(|step| trace.measures_at(step.at)).collect();
+    let applied: Vec<_> = steps
+        .iter()
+        .map(|step| trace.measures_at(step.at))
+        .collect();
     let mut flaggers = 0;
     let node = |(index, &platform): (usize, &u32)| {
         let flags: Vec<_> = steps
             .iter()
-            .map(|it| if is_flagging(trace, platform, it.at) { "flagging" } else { "" })
+            .map(|it| {
+                if is_flagging(trace, platform, it.at) {
+                    "flagging"
+                } else {
+                    ""
+                }
+            })
             .collect();
         let (x, y) = place(index);
         let has_flagged = flags.iter().any(|it| !it.is_empty());
@@ -231,7 +281,13 @@ fn nodes(scenario: &Scenario, trace: &Trace, platforms: &[u32], steps: &[Step]) 
                 flags,
             )
         });
-        Node { name: scenario.member(platform).to_string(), x, y, classes, lines }
+        Node {
+            name: scenario.member(platform).to_string(),
+            x,
+            y,
+            classes,
+            lines,
+        }
     };
     platforms.iter().enumerate().map(node).collect()
 }

@@ -23,7 +23,14 @@ impl FigureMean {
     pub(crate) fn difference_cell(self) -> Message {
         let value = Message::verbatim(self.signed(self.value));
         let value = self.with_margin(value, |it| Message::verbatim(self.magnitude(it)));
-        marked(if self.is_percent() { msg!(sim_points, value) } else { value }, self.events)
+        marked(
+            if self.is_percent() {
+                msg!(sim_points, value)
+            } else {
+                value
+            },
+            self.events,
+        )
     }
 
     /// A difference in this figure. One that rounds to zero has no sign.
@@ -36,7 +43,11 @@ impl FigureMean {
     }
 
     fn magnitude(self, value: f64) -> String {
-        if self.is_percent() { format!("{:.1}", value.abs()) } else { number(value.abs()) }
+        if self.is_percent() {
+            format!("{:.1}", value.abs())
+        } else {
+            number(value.abs())
+        }
     }
 
     pub(crate) fn is_percent(self) -> bool {
@@ -65,7 +76,9 @@ pub(crate) fn whole(value: f64) -> u64 {
 pub(crate) fn number(value: f64) -> String {
     if value < 10.0 && value.fract() != 0.0 {
         // A rare event keeps its first significant digit.
-        let decimals = (1..9).find(|it| value * 10_f64.powi(*it) >= 1.0).unwrap_or(9);
+        let decimals = (1..9)
+            .find(|it| value * 10_f64.powi(*it) >= 1.0)
+            .unwrap_or(9);
         format!("{value:.*}", decimals.unsigned_abs() as usize)
     } else {
         grouped(whole(value))

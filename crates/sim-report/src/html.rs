@@ -12,8 +12,9 @@ use crate::figure::whole;
 use crate::samples::FigureSamples;
 use crate::{Outcome, all_assumptions, answer, policies};
 
-const COLOURS: [&str; 8] =
-    ["#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#bf3989", "#1f2328"];
+const COLOURS: [&str; 8] = [
+    "#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#bf3989", "#1f2328",
+];
 const ALONE_COLOUR: &str = "#a8b1ba";
 /// What preventing losses costs innocent people. Each gets a plot.
 const COSTS: [Figure; 2] = [Figure::WrongfulMeasures, Figure::GoodTroubled];
@@ -68,7 +69,10 @@ pub fn html(
     let text = |message: Message| message.text(language);
     let scenario = &outcomes[0].scenario;
     let mut cascades = Vec::new();
-    for (index, heading) in [(1, msg!(sim_cascade_mistake)), (0, msg!(sim_cascade_deserved))] {
+    for (index, heading) in [
+        (1, msg!(sim_cascade_mistake)),
+        (0, msg!(sim_cascade_deserved)),
+    ] {
         if let Some(example) = outcomes.iter().filter_map(|it| it.examples[index]).max() {
             cascades.push(Cascade::of(
                 outcomes,
@@ -86,20 +90,28 @@ pub fn html(
     };
     let charts = Charts {
         trade_off_heading: text(msg!(sim_trade_off)),
-        trade_offs: COSTS.into_iter().filter_map(|it| trade_off(outcomes, it, language)).collect(),
+        trade_offs: COSTS
+            .into_iter()
+            .filter_map(|it| trade_off(outcomes, it, language))
+            .collect(),
         no_trade_off: text(msg!(sim_trade_off_not_modelled)),
         cascades,
         policies_heading: rules.heading.text(language),
         policies: rules.figures(language),
         policies_note: text(policies::note(outcomes)),
     };
-    let mut report = Report { assumptions: all_assumptions(outcomes), ..answer(outcomes) };
+    let mut report = Report {
+        assumptions: all_assumptions(outcomes),
+        ..answer(outcomes)
+    };
     report.warnings.insert(0, msg!(sim_caution));
     report.comparison.notes.extend(meanings(language));
-    report
-        .comparison
-        .notes
-        .extend(outcomes[0].varied.is_empty().then(|| msg!(sim_note_sensitivity)));
+    report.comparison.notes.extend(
+        outcomes[0]
+            .varied
+            .is_empty()
+            .then(|| msg!(sim_note_sensitivity)),
+    );
     let body = Body {
         report: report.body(language, &charts),
         file_heading: text(msg!(sim_scenario_file)),
@@ -108,14 +120,28 @@ pub fn html(
         command: inputs.command,
     };
     let title = text(msg!(sim_title, name = scenario.name));
-    Ok(interlock_report::page_with_script(language, &title, &body, Some(SCRIPT)))
+    Ok(interlock_report::page_with_script(
+        language,
+        &title,
+        &body,
+        Some(SCRIPT),
+    ))
 }
 
 /// What the measures mean, in a language in which their names do not say so.
 fn meanings(language: Language) -> Option<Message> {
-    let meaning = |measure| msg!(sim_meaning, measure, meaning = msg!(report_measure, measure));
-    let meanings =
-        Measure::ALL[1..].iter().copied().map(meaning).filter(|_| language == Language::English);
+    let meaning = |measure| {
+        msg!(
+            sim_meaning,
+            measure,
+            meaning = msg!(report_measure, measure)
+        )
+    };
+    let meanings = Measure::ALL[1..]
+        .iter()
+        .copied()
+        .map(meaning)
+        .filter(|_| language == Language::English);
     Message::list(meanings, msg!(separator_semicolon))
 }
 
@@ -131,8 +157,14 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
             .filter_map(|(x, y)| x.zip(y))
             .collect()
     };
-    let sides = outcomes.iter().map(|it| &it.stated.sharing).chain([&outcomes[0].stated.alone]);
-    let highest = sides.flat_map(runs).map(|(cost, _)| whole(cost.ceil())).max()?;
+    let sides = outcomes
+        .iter()
+        .map(|it| &it.stated.sharing)
+        .chain([&outcomes[0].stated.alone]);
+    let highest = sides
+        .flat_map(runs)
+        .map(|(cost, _)| whole(cost.ceil()))
+        .max()?;
     // The next even multiple of a power of ten, so that both ticks are round.
     let unit = 2 * 10_u64.pow((highest / 2).max(1).ilog10());
     let end = highest.max(1).next_multiple_of(unit);
@@ -142,21 +174,39 @@ fn trade_off(outcomes: &[Outcome], cost: Figure, language: Language) -> Option<P
         Series {
             label: label.text(language),
             colour,
-            points: runs(samples).into_iter().take(MAX_POINTS).map(point).collect(),
+            points: runs(samples)
+                .into_iter()
+                .take(MAX_POINTS)
+                .map(point)
+                .collect(),
             mean: means.map(|(x, y)| point((x.value, y.value))),
         }
     };
     let first = &outcomes[0];
-    let alone = msg!(gain_labelled, label = msg!(gain_alone), value = first.title());
-    let series = outcomes.iter().zip(COLOURS.into_iter().cycle()).map(|(outcome, colour)| {
-        let label = msg!(gain_labelled, label = msg!(gain_sharing), value = outcome.title());
-        one(label, colour, &outcome.stated.sharing)
-    });
+    let alone = msg!(
+        gain_labelled,
+        label = msg!(gain_alone),
+        value = first.title()
+    );
+    let series = outcomes
+        .iter()
+        .zip(COLOURS.into_iter().cycle())
+        .map(|(outcome, colour)| {
+            let label = msg!(
+                gain_labelled,
+                label = msg!(gain_sharing),
+                value = outcome.title()
+            );
+            one(label, colour, &outcome.stated.sharing)
+        });
     let series = series.chain([one(alone, ALONE_COLOUR, &first.stated.alone)]);
     Some(Plot {
         caption: msg!(sim_trade_off_caption).text(language),
         axes: [
-            Axis { label: cost.label().text(language), ticks: [end / 2, end].map(grouped) },
+            Axis {
+                label: cost.label().text(language),
+                ticks: [end / 2, end].map(grouped),
+            },
             Axis::percent(benefit.label().text(language)),
         ],
         has_diagonal: false,

@@ -1,6 +1,9 @@
 //! Says what simulated policies came to: in sentences and tables ([`answer()`]), and as a page that draws the
 //! cascade ([`html()`]). It prints nothing and reads no environment.
-#![expect(clippy::cast_precision_loss, reason = "counts are only averaged and drawn")]
+#![expect(
+    clippy::cast_precision_loss,
+    reason = "counts are only averaged and drawn"
+)]
 
 mod answer;
 mod assumptions;

@@ -53,7 +53,10 @@ impl SimulationScope {
             Self::SharingOnly => 1,
             Self::Comparison => 2,
             Self::Sensitivity => {
-                2 + 2 * VARIED.into_iter().filter_map(|it| scenario.assuming(it)).count() as u64
+                2 + 2 * VARIED
+                    .into_iter()
+                    .filter_map(|it| scenario.assuming(it))
+                    .count() as u64
             }
         }
     }
@@ -64,12 +67,22 @@ impl Outcome {
     pub fn new(policy: Option<String>, scenario: Scenario, settings: &[Setting]) -> Self {
         let settings = settings.iter().map(Setting::to_string).collect();
         let (stated, varied, examples) = Default::default();
-        Self { policy, scenario, settings, runs: 0, stated, varied, examples }
+        Self {
+            policy,
+            scenario,
+            settings,
+            runs: 0,
+            stated,
+            varied,
+            examples,
+        }
     }
 
     /// Adds the next run of the scenario as it is written.
     pub fn add(&mut self, run: &Run) {
-        self.stated.sharing.add(all_columns(self.scenario.topic()), &self.scenario, run);
+        self.stated
+            .sharing
+            .add(all_columns(self.scenario.topic()), &self.scenario, run);
         if self.runs == 0 {
             self.examples = run.tally.harm.examples;
         }
@@ -86,7 +99,10 @@ impl Outcome {
         runs: Runs,
         after_run: &dyn Fn(),
     ) -> Result<(), RunError> {
-        let runs = Runs { logged: Logged::None, ..runs };
+        let runs = Runs {
+            logged: Logged::None,
+            ..runs
+        };
         let simulate = |scenario: &Scenario| FigureSamples::simulate(scenario, &runs, after_run);
         if scope != SimulationScope::SharingOnly {
             self.stated.alone = simulate(&self.scenario.alone())?;
@@ -116,6 +132,8 @@ impl Outcome {
 
     /// The title of its column.
     pub(crate) fn title(&self) -> Message {
-        self.policy.as_ref().map_or_else(|| interlock_i18n::msg!(sim_own_title), Message::verbatim)
+        self.policy
+            .as_ref()
+            .map_or_else(|| interlock_i18n::msg!(sim_own_title), Message::verbatim)
     }
 }

@@ -15,10 +15,14 @@ pub(crate) fn rows(outcomes: &[Outcome]) -> Vec<(Message, Vec<Message>)> {
     let scenario = &outcomes[0].scenario;
     // A row that no policy fills is left out.
     let row = |label, cell: &dyn Fn(&Policy) -> Option<Message>| {
-        let policies = outcomes.iter().map(|it| it.scenario.policies.at(it.scenario.start));
+        let policies = outcomes
+            .iter()
+            .map(|it| it.scenario.policies.at(it.scenario.start));
         let cells: Vec<_> = policies.map(cell).collect();
         let is_filled = cells.iter().any(Option::is_some);
-        let cells = cells.into_iter().map(|it| it.unwrap_or_else(|| msg!(sim_rule_none)));
+        let cells = cells
+            .into_iter()
+            .map(|it| it.unwrap_or_else(|| msg!(sim_rule_none)));
         is_filled.then(|| (label, cells.collect()))
     };
     let reasons: BTreeSet<Reason> = scenario.causes.iter().map(|it| it.reason).collect();
@@ -27,18 +31,29 @@ pub(crate) fn rows(outcomes: &[Outcome]) -> Vec<(Message, Vec<Message>)> {
     let by_flags = |measure| row(msg!(measure, measure), &|it| thresholds(it, measure));
     let by_activity = |measure| row(msg!(measure, measure), &|it| activities(it, measure));
     let sections: [(Message, Vec<_>); 3] = [
-        (msg!(sim_rule_reasons), reasons.iter().copied().filter_map(by_reason).collect()),
+        (
+            msg!(sim_rule_reasons),
+            reasons.iter().copied().filter_map(by_reason).collect(),
+        ),
         (
             msg!(sim_rule_measures),
-            measures().filter(|_| !reasons.is_empty()).filter_map(by_flags).collect(),
+            measures()
+                .filter(|_| !reasons.is_empty())
+                .filter_map(by_flags)
+                .collect(),
         ),
         (
             msg!(sim_rule_activities),
-            measures().filter(|_| scenario.has_applications()).filter_map(by_activity).collect(),
+            measures()
+                .filter(|_| scenario.has_applications())
+                .filter_map(by_activity)
+                .collect(),
         ),
     ];
     let sections = sections.into_iter().filter(|(_, rows)| !rows.is_empty());
-    sections.flat_map(|(heading, rows)| [(heading, Vec::new())].into_iter().chain(rows)).collect()
+    sections
+        .flat_map(|(heading, rows)| [(heading, Vec::new())].into_iter().chain(rows))
+        .collect()
 }
 
 /// What the table leaves out.
@@ -46,7 +61,9 @@ pub(crate) fn note(outcomes: &[Outcome]) -> Message {
     let varies = outcomes.iter().any(|it| {
         it.scenario.later_policies().next().is_some() || !it.scenario.platforms.overlays.is_empty()
     });
-    let parts = [msg!(sim_rule_note)].into_iter().chain(varies.then(|| msg!(sim_rule_note_varies)));
+    let parts = [msg!(sim_rule_note)]
+        .into_iter()
+        .chain(varies.then(|| msg!(sim_rule_note_varies)));
     joined(parts, msg!(sim_between_sentences))
 }
 

@@ -98,13 +98,18 @@ impl FigureSamples {
         for column in columns.into_iter().filter(|it| it.is_modelled(scenario)) {
             let series = self.0.entry(column.name).or_default();
             series.values.push(column.of(&run.tally, scenario).number());
-            series.events = series.events.saturating_add(column.events(&run.tally, scenario));
+            series.events = series
+                .events
+                .saturating_add(column.events(&run.tally, scenario));
         }
     }
 
     /// A column's value in each run.
     pub(crate) fn values(&self, name: &str) -> impl Iterator<Item = Option<f64>> {
-        self.series(name).into_iter().flat_map(|it| &it.values).copied()
+        self.series(name)
+            .into_iter()
+            .flat_map(|it| &it.values)
+            .copied()
     }
 
     pub(crate) fn mean(&self, name: &str) -> Option<FigureMean> {
@@ -124,7 +129,12 @@ impl FigureMean {
     fn of(name: &str, values: impl Iterator<Item = Option<f64>>, events: u64) -> Option<Self> {
         let Summary { runs, mean, .. } = Summary::of(&values.flatten().collect::<Vec<_>>())?;
         let interval = (runs > 1).then_some((mean.low, mean.high));
-        Some(Self { column: named(name), value: mean.value, interval, events })
+        Some(Self {
+            column: named(name),
+            value: mean.value,
+            interval,
+            events,
+        })
     }
 }
 

@@ -10,7 +10,12 @@ use crate::answer::joined;
 /// A time as the day of the scenario and the time of that day.
 pub fn moment(scenario: &Scenario, at: Time) -> Message {
     let seconds = seconds(at.since(scenario.start));
-    let time = format!("{:02}:{:02}:{:02}", seconds / 3_600 % 24, seconds / 60 % 60, seconds % 60);
+    let time = format!(
+        "{:02}:{:02}:{:02}",
+        seconds / 3_600 % 24,
+        seconds / 60 % 60,
+        seconds % 60
+    );
     msg!(sim_moment, day = seconds / 86_400 + 1, time)
 }
 
@@ -41,7 +46,12 @@ pub fn event(scenario: &Scenario, platform: u32, statement: &Statement) -> Optio
         Statement::Flag(flag) if !flag.derived_from.is_empty() => msg!(sim_event_copy, lender),
         Statement::Flag(flag) => {
             let (reason, severity) = (flag.reason, msg!(severity, severity = flag.severity));
-            msg!(sim_event_flag, lender, reason = msg!(report_reason, reason), severity)
+            msg!(
+                sim_event_flag,
+                lender,
+                reason = msg!(report_reason, reason),
+                severity
+            )
         }
         Statement::Withdraw(_) => msg!(sim_event_withdrawal, lender),
         Statement::Recall(_) => msg!(sim_event_recall, lender),
@@ -70,5 +80,9 @@ pub fn measures(applied: &[Measure]) -> Message {
         (count > 0).then(|| msg!(sim_measure_at, measure = msg!(measure, measure), lenders))
     });
     let counts: Vec<_> = counts.collect();
-    if counts.is_empty() { msg!(sim_no_measure) } else { joined(counts, msg!(separator_comma)) }
+    if counts.is_empty() {
+        msg!(sim_no_measure)
+    } else {
+        joined(counts, msg!(separator_comma))
+    }
 }

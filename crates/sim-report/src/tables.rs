@@ -13,24 +13,38 @@ use crate::{COMPARED, FigureMean, Outcome, PairedRuns};
 
 pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
     let rows = |outcome: &Outcome| {
-        COMPARED.map(|figure| (figure.label(), cells(&outcome.stated, figure.name()))).into()
+        COMPARED
+            .map(|figure| (figure.label(), cells(&outcome.stated, figure.name())))
+            .into()
     };
     let runs = outcomes[0].runs;
     let mut notes = vec![msg!(gain_note_terms), msg!(sim_note_counts)];
     notes.extend((runs > 1).then(|| msg!(sim_note_runs, runs)));
     notes.push(msg!(gain_note_few_events, events = FEW_EVENTS));
-    Table { notes, ..by_policy(msg!(gain_comparison), outcomes, rows) }
+    Table {
+        notes,
+        ..by_policy(msg!(gain_comparison), outcomes, rows)
+    }
 }
 
 /// The losses that measures prevent beside those that they cause, if the latter are modelled.
 pub(crate) fn money(outcomes: &[Outcome]) -> Option<Table> {
     let rows = |outcome: &Outcome| {
         vec![
-            (Figure::LossPrevented.label(), cells(&outcome.stated, AMOUNT_PREVENTED)),
-            (msg!(sim_induced_amount), cells(&outcome.stated, INDUCED_AMOUNT)),
+            (
+                Figure::LossPrevented.label(),
+                cells(&outcome.stated, AMOUNT_PREVENTED),
+            ),
+            (
+                msg!(sim_induced_amount),
+                cells(&outcome.stated, INDUCED_AMOUNT),
+            ),
         ]
     };
-    outcomes[0].scenario.cut_off.map(|_| by_policy(msg!(sim_money), outcomes, rows))
+    outcomes[0]
+        .scenario
+        .cut_off
+        .map(|_| by_policy(msg!(sim_money), outcomes, rows))
 }
 
 /// How the gain and the harm move with the assumptions, if these were varied.
@@ -40,7 +54,10 @@ pub(crate) fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
         let rows = |outcome: &Outcome| -> Vec<Row> {
             let varied = outcome.varied.iter().map(|(assumption, runs)| {
                 let cells = runs.as_ref().map(|it| cells(it, column));
-                (label(*assumption), cells.unwrap_or_else(|| vec![msg!(sim_not_modelled); 3]))
+                (
+                    label(*assumption),
+                    cells.unwrap_or_else(|| vec![msg!(sim_not_modelled); 3]),
+                )
             });
             let stated = (msg!(sim_as_stated), cells(&outcome.stated, column));
             [stated].into_iter().chain(varied).collect()
@@ -49,7 +66,9 @@ pub(crate) fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
     };
     let shared =
         [Figure::LossPrevented, Figure::WrongfulMeasures].map(|it| (it.name(), it.label()));
-    let figures = shared.into_iter().chain([(LOCKED_ELSEWHERE, msg!(sim_locked_elsewhere))]);
+    let figures = shared
+        .into_iter()
+        .chain([(LOCKED_ELSEWHERE, msg!(sim_locked_elsewhere))]);
     let is_shown =
         |column: &str| !first.varied.is_empty() && first.stated.sharing.is_modelled(column);
     figures.filter(|it| is_shown(it.0)).map(table).collect()
@@ -60,7 +79,11 @@ pub(crate) fn details(outcomes: &[Outcome]) -> Table {
     let scenario = &outcomes[0].scenario;
     let (mut rows, mut notes) = (Vec::new(), Vec::new());
     if scenario.has_draws() {
-        rows.push(row(msg!(sim_loss_prevented_elsewhere), outcomes, &["loss_prevented_elsewhere"]));
+        rows.push(row(
+            msg!(sim_loss_prevented_elsewhere),
+            outcomes,
+            &["loss_prevented_elsewhere"],
+        ));
     }
     if scenario.topic() == Topic::Locks {
         rows.extend(locks(outcomes));
@@ -69,14 +92,27 @@ pub(crate) fn details(outcomes: &[Outcome]) -> Table {
     if scenario.has_applications() {
         rows.extend([
             (msg!(sim_applicants), Vec::new()),
-            row(msg!(sim_defaulters_with_loan), outcomes, &["ring_borrowers"]),
+            row(
+                msg!(sim_defaulters_with_loan),
+                outcomes,
+                &["ring_borrowers"],
+            ),
             row(msg!(sim_honest_asked), outcomes, &["honest_asked"]),
             row(msg!(sim_honest_refused), outcomes, &["honest_refused"]),
-            row(msg!(sim_honest_without_loan), outcomes, &["honest_without_loan"]),
+            row(
+                msg!(sim_honest_without_loan),
+                outcomes,
+                &["honest_without_loan"],
+            ),
         ]);
     }
     let titles = outcomes.iter().map(Outcome::title).collect();
-    Table { heading: msg!(sim_details), titles, rows, notes }
+    Table {
+        heading: msg!(sim_details),
+        titles,
+        rows,
+        notes,
+    }
 }
 
 /// The columns that count people whose most severe measure at other lenders was this: rightly, and wrongly.
@@ -91,18 +127,39 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
         let occurs = |it: &Outcome| columns.iter().any(|column| it.mean_or_zero(column) > 0.0);
         outcomes.iter().any(occurs).then(|| row(label, columns))
     };
-    let mut rows = vec![row(msg!(sim_wrongful_lock_days), &["wrongful_days_elsewhere"])];
-    rows.extend(unless_zero(msg!(sim_outlasting_lock_days), &["outlasting_days_elsewhere"]));
+    let mut rows = vec![row(
+        msg!(sim_wrongful_lock_days),
+        &["wrongful_days_elsewhere"],
+    )];
+    rows.extend(unless_zero(
+        msg!(sim_outlasting_lock_days),
+        &["outlasting_days_elsewhere"],
+    ));
     let percent = scenario.collective_permille as f64 / 10.0;
     let elsewhere = ["persons_locked_elsewhere_true", LOCKED_ELSEWHERE];
     rows.extend([
-        (msg!(sim_people_locked, watch = msg!(measure, measure = scenario.watch)), Vec::new()),
-        row(msg!(sim_by_any_lender), &["persons_locked_true", "persons_locked_wrongful"]),
+        (
+            msg!(
+                sim_people_locked,
+                watch = msg!(measure, measure = scenario.watch)
+            ),
+            Vec::new(),
+        ),
+        row(
+            msg!(sim_by_any_lender),
+            &["persons_locked_true", "persons_locked_wrongful"],
+        ),
         row(msg!(sim_by_other_lenders), &elsewhere),
-        row(msg!(sim_collectively, percent), &["collective_true", "collective_wrongful"]),
+        row(
+            msg!(sim_collectively, percent),
+            &["collective_true", "collective_wrongful"],
+        ),
     ]);
     let by_measure = |measure: &Measure| {
-        unless_zero(msg!(measure, measure), &most_severe(*measure).each_ref().map(String::as_str))
+        unless_zero(
+            msg!(measure, measure),
+            &most_severe(*measure).each_ref().map(String::as_str),
+        )
     };
     let measures: Vec<_> = Measure::ALL[1..].iter().filter_map(by_measure).collect();
     rows.extend((!measures.is_empty()).then(|| (msg!(sim_most_severe), Vec::new())));
@@ -121,9 +178,11 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
 fn row(label: Message, outcomes: &[Outcome], columns: &[&str]) -> Row {
     let cell = |outcome: &Outcome| {
         let samples = &outcome.stated.sharing;
-        let parts = columns
-            .iter()
-            .map(|it| samples.mean(it).map_or_else(|| absent(samples, it), FigureMean::cell));
+        let parts = columns.iter().map(|it| {
+            samples
+                .mean(it)
+                .map_or_else(|| absent(samples, it), FigureMean::cell)
+        });
         joined(parts, Message::verbatim(" / "))
     };
     (label, outcomes.iter().map(cell).collect())
@@ -132,11 +191,23 @@ fn row(label: Message, outcomes: &[Outcome], columns: &[&str]) -> Row {
 /// A table for [`cells`]. With several policies, each heads its own rows.
 fn by_policy(heading: Message, outcomes: &[Outcome], rows: impl Fn(&Outcome) -> Vec<Row>) -> Table {
     let rows = outcomes.iter().flat_map(|outcome| {
-        let title = msg!(gain_labelled, label = msg!(sim_policy), value = outcome.title());
-        (outcomes.len() > 1).then_some((title, Vec::new())).into_iter().chain(rows(outcome))
+        let title = msg!(
+            gain_labelled,
+            label = msg!(sim_policy),
+            value = outcome.title()
+        );
+        (outcomes.len() > 1)
+            .then_some((title, Vec::new()))
+            .into_iter()
+            .chain(rows(outcome))
     });
     let titles = vec![msg!(gain_alone), msg!(gain_sharing), msg!(sim_difference)];
-    Table { heading, titles, rows: rows.collect(), notes: Vec::new() }
+    Table {
+        heading,
+        titles,
+        rows: rows.collect(),
+        notes: Vec::new(),
+    }
 }
 
 fn cells(runs: &PairedRuns, column: &str) -> Vec<Message> {
@@ -148,7 +219,11 @@ fn cells(runs: &PairedRuns, column: &str) -> Vec<Message> {
 
 /// Why a column has no mean.
 fn absent(samples: &FigureSamples, column: &str) -> Message {
-    if samples.is_modelled(column) { msg!(sim_no_case) } else { msg!(sim_not_modelled) }
+    if samples.is_modelled(column) {
+        msg!(sim_no_case)
+    } else {
+        msg!(sim_not_modelled)
+    }
 }
 
 fn label(assumption: Assumption) -> Message {

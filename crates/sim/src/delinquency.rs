@@ -19,9 +19,15 @@ const LENDERS: [(u64, u64); 3] = [(1, 50), (2, 35), (3, 15)];
 const BORROWER: usize = 0;
 const COLUMNS: [Column; 2] = [
     Column {
-        name: "borrower", titles: &["account", "账户", "借款人", "客户"], is_required: true
+        name: "borrower",
+        titles: &["account", "账户", "借款人", "客户"],
+        is_required: true,
     },
-    Column { name: "limit", titles: &["额度"], is_required: false },
+    Column {
+        name: "limit",
+        titles: &["额度"],
+        is_required: false,
+    },
 ];
 /// How the title of the last column begins; what is in it plays no part.
 const DEFAULT: &str = "default_";
@@ -73,7 +79,10 @@ fn months(table: &Table<'_>) -> Result<Vec<Month>, String> {
         return Err("expected borrower,limit,YYYY-MM,...,default_YYYY-MM".to_owned());
     }
     match months.windows(2).find(|pair| pair[0].1 == pair[1].1) {
-        Some(pair) => Err(format!("expected each month once, {} is there twice", pair[0].1)),
+        Some(pair) => Err(format!(
+            "expected each month once, {} is there twice",
+            pair[0].1
+        )),
         None => Ok(months),
     }
 }
@@ -92,7 +101,10 @@ fn account(row: &Row<'_>, months: &[Month]) -> Result<Account, String> {
         let column = &month.to_string()[.."2005-04".len()];
         number.ok_or_else(|| format!("{column}: expected a state from -2 to 8, got {state:?}"))
     });
-    Ok(Account { states: states.collect::<Result<_, String>>()?, borrower })
+    Ok(Account {
+        states: states.collect::<Result<_, String>>()?,
+        borrower,
+    })
 }
 
 fn play(
@@ -139,7 +151,12 @@ fn said(months: i64) -> FlagContent {
         3 => (Severity::High, Measure::Freeze),
         _ => (Severity::Critical, Measure::Lock),
     };
-    FlagContent { reason: Reason::Overdue, severity, confidence: 100, measure }
+    FlagContent {
+        reason: Reason::Overdue,
+        severity,
+        confidence: 100,
+        measure,
+    }
 }
 
 #[cfg(test)]
@@ -184,11 +201,23 @@ mod tests {
     fn mistakes_are_told_with_their_line() {
         for (table, expected) in [
             ("", "t.csv:1: expected a header with borrower"),
-            ("borrower,limit\n", "t.csv:1: expected borrower,limit,YYYY-MM"),
-            ("borrower,limit,x1,default_1\n", "t.csv:1: expected a month like 2005-04, got \"x1\""),
+            (
+                "borrower,limit\n",
+                "t.csv:1: expected borrower,limit,YYYY-MM",
+            ),
+            (
+                "borrower,limit,x1,default_1\n",
+                "t.csv:1: expected a month like 2005-04, got \"x1\"",
+            ),
             ("borrower,2005-04-02\n", "t.csv:1: expected a month"),
-            ("borrower,2005-04,2005/4\n", "t.csv:1: expected each month once"),
-            (&format!("{HEADER}\n1,2,0\n"), "t.csv:2: expected 5 fields as in the header, got 3"),
+            (
+                "borrower,2005-04,2005/4\n",
+                "t.csv:1: expected each month once",
+            ),
+            (
+                &format!("{HEADER}\n1,2,0\n"),
+                "t.csv:2: expected 5 fields as in the header, got 3",
+            ),
             (
                 &format!("{HEADER}\n1,2,0,0,0\n1,2,9,0,0\n"),
                 "t.csv:3: 2005-04: expected a state from -2 to 8, got \"9\"",

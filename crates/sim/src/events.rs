@@ -60,7 +60,12 @@ impl fmt::Display for PlayedEvent {
         };
         write!(f, "{},{},{op},{},", self.time, self.issuer, self.subject)?;
         match self.flag {
-            Some(FlagContent { reason, severity, confidence, measure }) => {
+            Some(FlagContent {
+                reason,
+                severity,
+                confidence,
+                measure,
+            }) => {
                 write!(f, "{reason},{severity},{confidence},{measure}")
             }
             None => f.write_str(",,,"),

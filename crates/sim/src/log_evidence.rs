@@ -60,7 +60,10 @@ pub struct Outcome {
 impl LogEvidence {
     /// Nothing yet, of members of which these copy.
     pub fn with_copies(copies: Vec<Copying>) -> Self {
-        Self { copies, ..Self::default() }
+        Self {
+            copies,
+            ..Self::default()
+        }
     }
 
     /// Adds what happened next: events come in order of time and, at one instant, of members.
@@ -71,21 +74,41 @@ impl LogEvidence {
             Some(evidence) => evidence,
             None => self.subjects.entry(subject.to_owned()).or_default(),
         };
-        let Counts { flags, withdrawals, cures, .. } = self.counts;
+        let Counts {
+            flags,
+            withdrawals,
+            cures,
+            ..
+        } = self.counts;
         let sequence = flags + withdrawals + cures + 1;
-        let position =
-            Position { time: at, member: issuer, feed: FeedNumber(1), sequence, index: 0 };
+        let position = Position {
+            time: at,
+            member: issuer,
+            feed: FeedNumber(1),
+            sequence,
+            index: 0,
+        };
         match op {
             Op::Add => {
                 let copied = |flag: &Flag| {
                     let source = flag.position.member;
-                    self.copies.contains(&Copying { copier: issuer, source })
+                    self.copies.contains(&Copying {
+                        copier: issuer,
+                        source,
+                    })
                 };
                 let echo = evidence.flags.iter().any(copied);
                 self.counts.flags += 1;
                 self.counts.echoes += u64::from(echo);
-                let origin = if echo { Origin::Echo } else { Origin::FirstHand };
-                evidence.flags.push(Flag { origin, ..plain::flag_saying(said, position) });
+                let origin = if echo {
+                    Origin::Echo
+                } else {
+                    Origin::FirstHand
+                };
+                evidence.flags.push(Flag {
+                    origin,
+                    ..plain::flag_saying(said, position)
+                });
             }
             Op::Del => {
                 self.counts.withdrawals += 1;
@@ -99,7 +122,12 @@ impl LogEvidence {
             Op::Repay => {
                 self.counts.cures += 1;
                 let kind = CureKind::Repaid;
-                let cure = Cure { position, kind, case: None, withdrawn_at: None };
+                let cure = Cure {
+                    position,
+                    kind,
+                    case: None,
+                    withdrawn_at: None,
+                };
                 evidence.cures.push(cure);
             }
         }
@@ -107,8 +135,11 @@ impl LogEvidence {
 
     /// What the consortium decides under these policies, as far as it is about `measure`.
     pub fn outcome(&self, policies: &Schedule, measure: Measure) -> Outcome {
-        let setting =
-            EvaluationContext { policies, members: &self.members, view: Perspective::Consortium };
+        let setting = EvaluationContext {
+            policies,
+            members: &self.members,
+            view: Perspective::Consortium,
+        };
         let mut outcome = Outcome::default();
         for evidence in self.subjects.values() {
             let timeline = timeline(&setting, evidence);
@@ -118,7 +149,9 @@ impl LogEvidence {
                 step.from >= measure && step.to < measure && step.because.iter().any(taken_back)
             });
             let ever = timeline.transitions.iter().any(|step| step.to >= measure);
-            let end = self.last.map_or(Measure::None, |last| timeline.announced(last));
+            let end = self
+                .last
+                .map_or(Measure::None, |last| timeline.announced(last));
             outcome.ever += u64::from(ever);
             outcome.opened_by_withdrawal += u64::from(opened);
             outcome.at_end += u64::from(end >= measure);
@@ -171,7 +204,11 @@ mod tests {
     fn outcome(told: &LogEvidence, witnesses: u64) -> (u64, u64, u64) {
         let policy = plain::policy("", &[&format!("issuers = {witnesses}")]);
         let policies = Schedule::constant(Policy::from_toml("p.toml", &policy).expect("good"));
-        let Outcome { ever, opened_by_withdrawal, at_end } = told.outcome(&policies, Measure::Lock);
+        let Outcome {
+            ever,
+            opened_by_withdrawal,
+            at_end,
+        } = told.outcome(&policies, Measure::Lock);
         (ever, opened_by_withdrawal, at_end)
     }
 
@@ -180,15 +217,30 @@ mod tests {
         let apart = told(Vec::new());
         assert_eq!(
             apart.counts(),
-            Counts { flags: 6, echoes: 0, withdrawals: 2, idle: 1, cures: 1 }
+            Counts {
+                flags: 6,
+                echoes: 0,
+                withdrawals: 2,
+                idle: 1,
+                cures: 1
+            }
         );
         assert_eq!((apart.subjects(), apart.members().len()), (3, 3));
         assert_eq!(outcome(&apart, 1), (3, 0, 3));
         assert_eq!(outcome(&apart, 2), (3, 1, 2));
         let id = |name: &str| name.parse().expect(name);
-        let copying = Copying { copier: id("copier"), source: id("source") };
+        let copying = Copying {
+            copier: id("copier"),
+            source: id("source"),
+        };
         let copied = told(vec![copying]);
-        assert_eq!(copied.counts(), Counts { echoes: 2, ..apart.counts() });
+        assert_eq!(
+            copied.counts(),
+            Counts {
+                echoes: 2,
+                ..apart.counts()
+            }
+        );
         assert_eq!(outcome(&copied, 1), (3, 1, 2));
         // It was first to flag s0, so that is its own.
         assert_eq!(outcome(&copied, 2), (1, 0, 1));

@@ -18,7 +18,9 @@ pub fn second(second: u32) -> Time {
 /// # Panics
 /// Never: the id is short and of digits.
 pub fn member(number: u32) -> MemberId {
-    format!("m{number:010}").parse().expect("letters and digits")
+    format!("m{number:010}")
+        .parse()
+        .expect("letters and digits")
 }
 
 /// A statement of a member at a second; it makes no other in that second.
@@ -68,15 +70,25 @@ pub const SAID: FlagContent = FlagContent {
 /// So many members that flag one after another, a second apart.
 pub fn flagged(flags: u32) -> (BTreeSet<MemberId>, Evidence) {
     let members = (0..flags).map(member).collect();
-    let flags = (0..flags).map(|number| flag(position(number, number))).collect();
-    (members, Evidence { flags, ..Evidence::default() })
+    let flags = (0..flags)
+        .map(|number| flag(position(number, number)))
+        .collect();
+    (
+        members,
+        Evidence {
+            flags,
+            ..Evidence::default()
+        },
+    )
 }
 
 /// The policy file in which every flag of [`flag`]'s kind weighs 100 points and stays, and a lock asks
 /// for what is given: lines of a rule, such as `issuers = 2`.
 pub fn policy(head: &str, rules: &[&str]) -> String {
-    let rules: Vec<String> =
-        rules.iter().map(|rule| format!("[[measure.LOCK.rule]]\n{rule}\n")).collect();
+    let rules: Vec<String> = rules
+        .iter()
+        .map(|rule| format!("[[measure.LOCK.rule]]\n{rule}\n"))
+        .collect();
     let rules = rules.concat();
     format!(
         "version = 1\nissuer_cap = 100\nwitness_points = 100\n{head}\n\

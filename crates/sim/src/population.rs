@@ -103,7 +103,13 @@ impl<'a> Story<'a> {
             }
         }
         let subject = id_number(number);
-        Self { population, subject, lenders, first_day: dice.below(60), events: Vec::new() }
+        Self {
+            population,
+            subject,
+            lenders,
+            first_day: dice.below(60),
+            events: Vec::new(),
+        }
     }
 
     /// An instant on a day of the story, at some moment of that day.
@@ -117,7 +123,13 @@ impl<'a> Story<'a> {
     fn put(&mut self, lender: usize, op: Op, time: Time, flag: Option<FlagContent>) {
         let issuer = self.population.lenders[lender].clone();
         let subject = self.subject.clone();
-        self.events.push(PlayedEvent { time, issuer, op, subject, flag });
+        self.events.push(PlayedEvent {
+            time,
+            issuer,
+            op,
+            subject,
+            flag,
+        });
     }
 
     fn flag(&mut self, lender: usize, time: Time, said: (Reason, Severity, u8, Measure)) {
@@ -126,7 +138,12 @@ impl<'a> Story<'a> {
             lender,
             Op::Add,
             time,
-            Some(FlagContent { reason, severity, confidence, measure }),
+            Some(FlagContent {
+                reason,
+                severity,
+                confidence,
+                measure,
+            }),
         );
     }
 
@@ -134,7 +151,11 @@ impl<'a> Story<'a> {
         if dice.permille(100) {
             let lender = self.lenders[0];
             let late = self.on(0, dice);
-            self.flag(lender, late, (Reason::Overdue, Severity::Low, 100, Measure::Observe));
+            self.flag(
+                lender,
+                late,
+                (Reason::Overdue, Severity::Low, 100, Measure::Observe),
+            );
             let paid = 3 + dice.below(25);
             let paid = self.on(paid, dice);
             self.put(lender, Op::Repay, paid, None);
@@ -166,10 +187,18 @@ impl<'a> Story<'a> {
         for lender in self.lenders.clone() {
             let day = dice.below(4);
             let time = self.on(day, dice);
-            let severity =
-                if self.lenders.len() > 2 { Severity::Critical } else { Severity::Medium };
+            let severity = if self.lenders.len() > 2 {
+                Severity::Critical
+            } else {
+                Severity::Medium
+            };
             let confidence = 70 + u8::try_from(dice.below(31)).unwrap_or(0);
-            let said = (Reason::MultiPlatformBorrowing, severity, confidence, Measure::Lock);
+            let said = (
+                Reason::MultiPlatformBorrowing,
+                severity,
+                confidence,
+                Measure::Lock,
+            );
             self.flag(lender, time, said);
         }
     }
@@ -186,7 +215,12 @@ impl<'a> Story<'a> {
             self.flag(
                 lender,
                 time,
-                (Reason::FraudSuspected, Severity::High, confidence, Measure::Lock),
+                (
+                    Reason::FraudSuspected,
+                    Severity::High,
+                    confidence,
+                    Measure::Lock,
+                ),
             );
         }
     }
@@ -194,7 +228,16 @@ impl<'a> Story<'a> {
     fn mistaken(&mut self, dice: &mut Dice) {
         let lender = self.lenders[0];
         let time = self.on(0, dice);
-        self.flag(lender, time, (Reason::FraudSuspected, Severity::Critical, 90, Measure::Lock));
+        self.flag(
+            lender,
+            time,
+            (
+                Reason::FraudSuspected,
+                Severity::Critical,
+                90,
+                Measure::Lock,
+            ),
+        );
         let day = 1 + dice.below(10);
         let noticed = self.on(day, dice);
         self.put(lender, Op::Del, noticed, None);
@@ -225,7 +268,9 @@ mod tests {
 
     #[test]
     fn every_borrower_has_a_valid_identity_number_of_its_own() {
-        let borrowers = (0..3_000).chain((3_000..u32::MAX).step_by(5_000_011)).chain([u32::MAX]);
+        let borrowers = (0..3_000)
+            .chain((3_000..u32::MAX).step_by(5_000_011))
+            .chain([u32::MAX]);
         let numbers: Vec<String> = borrowers.map(id_number).collect();
         for number in &numbers {
             assert!(number.starts_with("99"), "{number}");
@@ -240,7 +285,11 @@ mod tests {
         all.sort_by_key(|event| event.time);
         assert!(all.iter().any(|event| event.op == Op::Del));
         assert!(all.iter().any(|event| event.op == Op::Repay));
-        for (index, event) in all.iter().enumerate().filter(|(_, event)| event.op != Op::Add) {
+        for (index, event) in all
+            .iter()
+            .enumerate()
+            .filter(|(_, event)| event.op != Op::Add)
+        {
             let earlier = all[..index].iter().any(|flag| {
                 flag.op == Op::Add && flag.issuer == event.issuer && flag.subject == event.subject
             });

@@ -84,7 +84,11 @@ impl ContentKeys {
         let db = DB::open_cf_descriptors(&database_options(), path, [family()]);
         let db = db.map_err(|source| failed(path, source))?;
         let mut name = [0; NAME_BYTES];
-        if db.get(NAME).map_err(|source| failed(path, source))?.is_none() {
+        if db
+            .get(NAME)
+            .map_err(|source| failed(path, source))?
+            .is_none()
+        {
             getrandom::fill(&mut name).map_err(no_randomness)?;
             let value = [&[FORMAT], name.as_slice()].concat();
             write(&db, |batch| batch.put(NAME, value))?;
@@ -98,26 +102,40 @@ impl ContentKeys {
     /// [`StoreError`], also where there are none.
     pub fn open_read_only(path: &Path) -> Result<Self, StoreError> {
         // Otherwise RocksDB would create the directory for its own log.
-        std::fs::metadata(path.join("CURRENT"))
-            .map_err(|source| StoreError::List { path: path.to_owned(), source })?;
+        std::fs::metadata(path.join("CURRENT")).map_err(|source| StoreError::List {
+            path: path.to_owned(),
+            source,
+        })?;
         let db = DB::open_cf_descriptors_read_only(&database_options(), path, [family()], false);
         Self::named(db.map_err(|source| failed(path, source))?, path)
     }
 
     fn named(db: DB, path: &Path) -> Result<Self, StoreError> {
-        let damaged = |what| StoreError::Damaged { path: path.to_owned(), what };
+        let damaged = |what| StoreError::Damaged {
+            path: path.to_owned(),
+            what,
+        };
         let value = db.get(NAME).map_err(|source| failed(path, source))?;
         let value = value.ok_or_else(|| damaged("it holds no content keys"))?;
-        let (format, name) = value.split_first().ok_or_else(|| damaged("its name is empty"))?;
+        let (format, name) = value
+            .split_first()
+            .ok_or_else(|| damaged("its name is empty"))?;
         if *format > FORMAT {
             return Err(StoreError::NewerFormat {
                 path: path.to_owned(),
                 found: u32::from(*format),
             });
         }
-        let name = name.try_into().map_err(|_| damaged("its name has the wrong length"))?;
+        let name = name
+            .try_into()
+            .map_err(|_| damaged("its name has the wrong length"))?;
         let (changing, cancellation) = Default::default();
-        Ok(Self { db: Arc::new(db), name, changing, cancellation })
+        Ok(Self {
+            db: Arc::new(db),
+            name,
+            changing,
+            cancellation,
+        })
     }
 
     /// The random name of this set of keys. A backup contains the name of the set that it needs.
@@ -127,7 +145,10 @@ impl ContentKeys {
 
     /// The state of the keys of these statements, in their order.
     pub(crate) fn find(&self, statements: &[StatementId]) -> Result<Vec<Found>, StoreError> {
-        let found = self.db.multi_get(statements.iter().map(|id| id.0)).into_iter();
+        let found = self
+            .db
+            .multi_get(statements.iter().map(|id| id.0))
+            .into_iter();
         found
             .map(|value| match value.map_err(StoreError::Write)? {
                 None => Ok(Found::Missing),
@@ -187,9 +208,15 @@ impl ContentKeys {
             let found = statements.iter().zip(self.find(statements)?);
             let made = found.filter(|(_, found)| *found != Found::Missing);
             rows.0.extend(made.map(|(id, _)| id.0.to_vec()));
-            write(&self.db, |batch| statements.iter().for_each(|id| batch.put(id.0, DESTROYED)))?;
+            write(&self.db, |batch| {
+                statements.iter().for_each(|id| batch.put(id.0, DESTROYED))
+            })?;
         }
-        if rows.0.is_empty() { Ok(Purged::default()) } else { self.purge(rows) }
+        if rows.0.is_empty() {
+            Ok(Purged::default())
+        } else {
+            self.purge(rows)
+        }
     }
 
     /// Marks those of these keys as destroyed that exist. They stay in the files until a purge.
@@ -201,14 +228,23 @@ impl ContentKeys {
                 batch.put(id.0, DESTROYED);
             }
         }
-        if batch.is_empty() { Ok(()) } else { write_batch(&self.db, batch) }
+        if batch.is_empty() {
+            Ok(())
+        } else {
+            write_batch(&self.db, batch)
+        }
     }
 
     /// Removes the old versions of rows from the files.
     pub(crate) fn purge(&self, rows: Prefixes) -> Result<Purged, StoreError> {
         let name = DEFAULT_COLUMN_FAMILY_NAME;
         let handle = self.db.cf_handle(name).expect("it was opened by name");
-        purge(&self.db, &[handle], &[Family { name, handle, rows }], &self.cancellation)
+        purge(
+            &self.db,
+            &[handle],
+            &[Family { name, handle, rows }],
+            &self.cancellation,
+        )
     }
 
     pub(crate) fn cancel_purges(&self) {
@@ -218,7 +254,9 @@ impl ContentKeys {
 
 impl std::fmt::Debug for ContentKeys {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("ContentKeys").field("path", &self.db.path()).finish_non_exhaustive()
+        f.debug_struct("ContentKeys")
+            .field("path", &self.db.path())
+            .finish_non_exhaustive()
     }
 }
 
@@ -232,7 +270,10 @@ fn family() -> ColumnFamilyDescriptor {
 }
 
 fn failed(path: &Path, source: rocksdb::Error) -> StoreError {
-    StoreError::Open { path: path.to_owned(), source }
+    StoreError::Open {
+        path: path.to_owned(),
+        source,
+    }
 }
 
 pub(crate) fn no_randomness(error: getrandom::Error) -> StoreError {

@@ -32,8 +32,11 @@ impl CountCache {
             guard
         };
         let range = |to: &[u8]| (column, from.to_vec(), to.to_vec());
-        let start =
-            lock().1.range(range(from)..=range(to)).next_back().map(|(it, n)| (it.2.clone(), *n));
+        let start = lock()
+            .1
+            .range(range(from)..=range(to))
+            .next_back()
+            .map(|(it, n)| (it.2.clone(), *n));
         let count = match start {
             Some((end, known)) if end == to => known,
             Some((end, known)) => known + count_from(&end)?,

@@ -64,7 +64,10 @@ pub(crate) fn find_damage(path: &Path) -> Result<Option<Damage>, StoreError> {
         }
         Ok(log_damage(logs)?.filter(|_| !has_every_commit(path)))
     };
-    find().map_err(|source: io::Error| StoreError::List { path: path.to_owned(), source })
+    find().map_err(|source: io::Error| StoreError::List {
+        path: path.to_owned(),
+        source,
+    })
 }
 
 enum Current {
@@ -78,7 +81,9 @@ fn read_current(path: &Path, logs: &BTreeSet<PathBuf>) -> io::Result<Current> {
     let file = path.join(CURRENT);
     let cause = match std::fs::read(&file) {
         Ok(text) => {
-            let name = std::str::from_utf8(&text).ok().and_then(|text| text.strip_suffix('\n'));
+            let name = std::str::from_utf8(&text)
+                .ok()
+                .and_then(|text| text.strip_suffix('\n'));
             match name.filter(|name| is_manifest(name)) {
                 Some(name) if path.join(name).is_file() => {
                     return Ok(Current::Names(path.join(name)));
@@ -89,7 +94,9 @@ fn read_current(path: &Path, logs: &BTreeSet<PathBuf>) -> io::Result<Current> {
         }
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             let has_tables = names(path)?.iter().any(|name| {
-                Path::new(name).extension().is_some_and(|extension| extension == TABLE)
+                Path::new(name)
+                    .extension()
+                    .is_some_and(|extension| extension == TABLE)
             });
             if logs.is_empty() && !has_tables {
                 return Ok(Current::None);
@@ -102,7 +109,11 @@ fn read_current(path: &Path, logs: &BTreeSet<PathBuf>) -> io::Result<Current> {
     // Their numbers may have different lengths.
     let newest = manifests.max_by_key(|name| (name.len(), name.clone()));
     let repair = newest.map_or(Repair::Impossible, Repair::Name);
-    Ok(Current::Damaged(Damage { file, cause, repair }))
+    Ok(Current::Damaged(Damage {
+        file,
+        cause,
+        repair,
+    }))
 }
 
 pub(crate) fn is_manifest(name: &str) -> bool {
@@ -126,7 +137,11 @@ fn manifest_damage(file: PathBuf) -> io::Result<Option<Damage>> {
         Ending::Unreadable => format!("its end cannot be read, from byte {} on", found.whole),
         Ending::Damaged => format!("a record cannot be read, from byte {} on", found.whole),
     };
-    Ok(Some(Damage { file, cause, repair: Repair::Cut(found.whole) }))
+    Ok(Some(Damage {
+        file,
+        cause,
+        repair: Repair::Cut(found.whole),
+    }))
 }
 
 /// The last log may end in anything: that is the commit during which the machine stopped. So may an
@@ -166,11 +181,19 @@ fn has_every_commit(path: &Path) -> bool {
     options.create_if_missing(false);
     options.set_wal_recovery_mode(DBRecoveryMode::AbsoluteConsistency);
     let columns = DB::list_cf(&options, path);
-    columns.and_then(|names| DB::open_cf_for_read_only(&options, path, names, false)).is_ok()
+    columns
+        .and_then(|names| DB::open_cf_for_read_only(&options, path, names, false))
+        .is_ok()
 }
 
 fn lost_commits(file: PathBuf, found: &LogFile) -> Damage {
-    let cause =
-        format!("a commit cannot be read, from byte {} on, and later ones follow", found.whole);
-    Damage { file, cause, repair: Repair::CutLogs(found.whole) }
+    let cause = format!(
+        "a commit cannot be read, from byte {} on, and later ones follow",
+        found.whole
+    );
+    Damage {
+        file,
+        cause,
+        repair: Repair::CutLogs(found.whole),
+    }
 }

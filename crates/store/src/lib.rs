@@ -112,7 +112,10 @@ impl Store {
         if let Some(damage) = files::find_damage(path)? {
             return Err(damage.into());
         }
-        let failed = |source| StoreError::Open { path: path.to_owned(), source };
+        let failed = |source| StoreError::Open {
+            path: path.to_owned(),
+            source,
+        };
         let columns = options::columns(cache_bytes);
         let mut options = manifest::always_rewritten(database_options());
         options.create_missing_column_families(true);
@@ -137,11 +140,17 @@ impl Store {
 
     /// Reads the format and the id, or writes them into a new store.
     fn check_format(&mut self, path: &Path) -> Result<(), StoreError> {
-        let damaged = |what| StoreError::Damaged { path: path.to_owned(), what };
+        let damaged = |what| StoreError::Damaged {
+            path: path.to_owned(),
+            what,
+        };
         let read = |key: MetaKey| {
             self.db
                 .get_cf(self.handle(Column::Meta), key.bytes())
-                .map_err(|source| StoreError::Open { path: path.to_owned(), source })
+                .map_err(|source| StoreError::Open {
+                    path: path.to_owned(),
+                    source,
+                })
         };
         match (read(MetaKey::Format)?, read(MetaKey::StoreId)?) {
             (None, None) => {
@@ -155,10 +164,14 @@ impl Store {
                 let format = format.try_into().map(u32::from_be_bytes);
                 let found = format.map_err(|_| damaged("its format version is malformed"))?;
                 known_format(path, found)?;
-                self.id = id.try_into().map_err(|_| damaged("its name has the wrong length"))?;
+                self.id = id
+                    .try_into()
+                    .map_err(|_| damaged("its name has the wrong length"))?;
                 Ok(())
             }
-            _ => Err(damaged("it has a format but no name, or a name but no format")),
+            _ => Err(damaged(
+                "it has a format but no name, or a name but no format",
+            )),
         }
     }
 
@@ -168,7 +181,10 @@ impl Store {
     /// [`StoreError::OtherConsortium`] if it is bound to another one.
     pub fn bind(&self, consortium: ConsortiumId) -> Result<(), StoreError> {
         let meta = self.handle(Column::Meta);
-        let bound = self.db.get_cf(meta, MetaKey::Consortium.bytes()).map_err(StoreError::Write)?;
+        let bound = self
+            .db
+            .get_cf(meta, MetaKey::Consortium.bytes())
+            .map_err(StoreError::Write)?;
         let Some(bound) = bound else {
             let mut batch = WriteBatch::default();
             batch.put_cf(meta, MetaKey::Consortium.bytes(), consortium.0);
@@ -176,7 +192,10 @@ impl Store {
         };
         match ConsortiumId::from_slice(&bound) {
             Some(found) if found == consortium => Ok(()),
-            Some(found) => Err(StoreError::OtherConsortium { found, expected: consortium }),
+            Some(found) => Err(StoreError::OtherConsortium {
+                found,
+                expected: consortium,
+            }),
             None => Err(StoreError::Damaged {
                 path: self.db.path().to_owned(),
                 what: "the consortium's id has the wrong length",
@@ -199,7 +218,10 @@ impl Store {
     pub fn with_changes(&self, changes: Changes) -> Self {
         let mut layers = Layers::new(self.clone());
         layers.push(Arc::new(changes));
-        Self { preview: Some(Arc::new(layers)), ..self.clone() }
+        Self {
+            preview: Some(Arc::new(layers)),
+            ..self.clone()
+        }
     }
 
     /// Commits changes: all or none, and on disk when this returns.
@@ -236,7 +258,9 @@ impl Store {
     fn write(&self, batch: WriteBatch) -> Result<(), StoreError> {
         let mut options = WriteOptions::default();
         options.set_sync(true);
-        self.db.write_opt(batch, &options).map_err(StoreError::Write)
+        self.db
+            .write_opt(batch, &options)
+            .map_err(StoreError::Write)
     }
 
     /// The value at `key`, if the answer is in memory; `None` if the disk would have to be read.
@@ -267,7 +291,10 @@ impl Store {
         column: Column,
         mut visit: impl FnMut(&[u8], &[u8]) -> bool,
     ) -> Result<(), LedgerError> {
-        for row in self.db.iterator_cf(self.handle(column), IteratorMode::Start) {
+        for row in self
+            .db
+            .iterator_cf(self.handle(column), IteratorMode::Start)
+        {
             let (key, value) = row.map_err(fault)?;
             if !visit(&key, &value) {
                 break;
@@ -277,22 +304,32 @@ impl Store {
     }
 
     fn handle(&self, column: Column) -> &rocksdb::ColumnFamily {
-        self.db.cf_handle(column.name()).expect("every column was opened")
+        self.db
+            .cf_handle(column.name())
+            .expect("every column was opened")
     }
 }
 
 impl std::fmt::Debug for Store {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Store").field("path", &self.db.path()).finish_non_exhaustive()
+        f.debug_struct("Store")
+            .field("path", &self.db.path())
+            .finish_non_exhaustive()
     }
 }
 
 /// Whether this program reads a format.
 fn known_format(path: &Path, found: u32) -> Result<(), StoreError> {
     match found {
-        ..BASE_FORMAT => Err(StoreError::OlderFormat { path: path.to_owned(), found }),
+        ..BASE_FORMAT => Err(StoreError::OlderFormat {
+            path: path.to_owned(),
+            found,
+        }),
         BASE_FORMAT..=FORMAT => Ok(()),
-        _ => Err(StoreError::NewerFormat { path: path.to_owned(), found }),
+        _ => Err(StoreError::NewerFormat {
+            path: path.to_owned(),
+            found,
+        }),
     }
 }
 
@@ -305,7 +342,9 @@ impl Ledger for Store {
         if let Some(layers) = &self.preview {
             return layers.get(column, key);
         }
-        self.db.get_cf_opt(self.handle(column), key, &FROM_ANYWHERE).map_err(fault)
+        self.db
+            .get_cf_opt(self.handle(column), key, &FROM_ANYWHERE)
+            .map_err(fault)
     }
 
     fn get_many(
@@ -317,8 +356,10 @@ impl Ledger for Store {
             return layers.get_many(column, keys);
         }
         let mut values = vec![None; keys.len()];
-        let wanted =
-            keys.iter().zip(&mut values).filter(|(key, _)| !self.filter.excludes(column, key));
+        let wanted = keys
+            .iter()
+            .zip(&mut values)
+            .filter(|(key, _)| !self.filter.excludes(column, key));
         let (keys, slots): (Vec<&[u8]>, Vec<_>) = wanted.unzip();
         if keys.len() < MIN_BATCH_KEYS {
             for (key, slot) in keys.iter().zip(slots) {
@@ -326,7 +367,9 @@ impl Ledger for Store {
             }
         } else {
             let (column, is_sorted) = (self.handle(column), keys.is_sorted());
-            let read = self.db.batched_multi_get_cf_opt(column, &keys, is_sorted, &FROM_ANYWHERE);
+            let read = self
+                .db
+                .batched_multi_get_cf_opt(column, &keys, is_sorted, &FROM_ANYWHERE);
             for (value, slot) in read.into_iter().zip(slots) {
                 *slot = value.map_err(fault)?.map(|it| it.to_vec());
             }
@@ -356,17 +399,18 @@ impl Ledger for Store {
         }
         // Read first, so that a write during the count makes it outdated.
         let sequence = self.db.latest_sequence_number();
-        self.counts.get_or_count(sequence, (column, from, to), |from| {
-            let (mut options, mut count) = (ReadOptions::default(), 0);
-            options.set_iterate_upper_bound(to);
-            let mut rows = self.db.raw_iterator_cf_opt(self.handle(column), options);
-            rows.seek(from);
-            while rows.valid() {
-                count += 1;
-                rows.next();
-            }
-            rows.status().map(|()| count).map_err(fault)
-        })
+        self.counts
+            .get_or_count(sequence, (column, from, to), |from| {
+                let (mut options, mut count) = (ReadOptions::default(), 0);
+                options.set_iterate_upper_bound(to);
+                let mut rows = self.db.raw_iterator_cf_opt(self.handle(column), options);
+                rows.seek(from);
+                while rows.valid() {
+                    count += 1;
+                    rows.next();
+                }
+                rows.status().map(|()| count).map_err(fault)
+            })
     }
 }
 
@@ -386,7 +430,10 @@ impl Store {
         self.db
             .iterator_cf_opt(self.handle(column), options, start)
             .take(most)
-            .map(|row| row.map(|(key, value)| (key.into_vec(), value.into_vec())).map_err(fault))
+            .map(|row| {
+                row.map(|(key, value)| (key.into_vec(), value.into_vec()))
+                    .map_err(fault)
+            })
             .collect()
     }
 }

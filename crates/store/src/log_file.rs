@@ -63,8 +63,17 @@ impl LogFile {
     /// Reads a file and checks every record.
     pub(crate) fn read(path: &Path, content: Content) -> io::Result<Self> {
         let file = File::open(path)?;
-        let mut this = Self { bytes: 0, whole: 0, ending: Ending::Whole, rows: None };
-        let mut blocks = Blocks { file, start: 0, block: Vec::with_capacity(BLOCK_BYTES) };
+        let mut this = Self {
+            bytes: 0,
+            whole: 0,
+            ending: Ending::Whole,
+            rows: None,
+        };
+        let mut blocks = Blocks {
+            file,
+            start: 0,
+            block: Vec::with_capacity(BLOCK_BYTES),
+        };
         let mut record = OpenRecord::default();
         while blocks.next()? {
             let mut at = 0;
@@ -130,7 +139,9 @@ impl LogFile {
         if !matches!(bytes.get(HEADER_BYTES - 1), Some(&(FULL | FIRST))) {
             return false;
         }
-        let Ok(Fragment { data, .. }) = Fragment::read(bytes) else { return false };
+        let Ok(Fragment { data, .. }) = Fragment::read(bytes) else {
+            return false;
+        };
         match (self.rows, rows_of(data)) {
             (Some((_, last)), Some((first, _))) => first > last,
             (Some(_), None) => false,
@@ -163,7 +174,9 @@ impl Blocks {
     fn next(&mut self) -> io::Result<bool> {
         self.start += self.block.len() as u64;
         self.block.clear();
-        (&self.file).take(BLOCK_BYTES as u64).read_to_end(&mut self.block)?;
+        (&self.file)
+            .take(BLOCK_BYTES as u64)
+            .read_to_end(&mut self.block)?;
         Ok(!self.block.is_empty())
     }
 
@@ -201,14 +214,20 @@ impl<'a> Fragment<'a> {
         }
         let data = rest.get(..length).ok_or(Unreadable::TooLong)?;
         let sum = crc32c::crc32c(&bytes[HEADER_BYTES - 1..HEADER_BYTES + length]);
-        if sum == unmasked(bytes) { Ok(Self { kind, data }) } else { Err(Unreadable::Wrong) }
+        if sum == unmasked(bytes) {
+            Ok(Self { kind, data })
+        } else {
+            Err(Unreadable::Wrong)
+        }
     }
 }
 
 /// The checksum in a header. RocksDB stores it changed, because checksums of data that contain
 /// checksums are weak.
 fn unmasked(header: &[u8]) -> u32 {
-    let stored = header.first_chunk::<4>().map_or(0, |bytes| u32::from_le_bytes(*bytes));
+    let stored = header
+        .first_chunk::<4>()
+        .map_or(0, |bytes| u32::from_le_bytes(*bytes));
     stored.wrapping_sub(0xa282_ead8).rotate_left(15)
 }
 
@@ -232,7 +251,8 @@ impl OpenRecord {
         }
         self.is_open = matches!(fragment.kind, FIRST | MIDDLE);
         let missing = BATCH_HEADER_BYTES.saturating_sub(self.head.len());
-        self.head.extend_from_slice(&fragment.data[..fragment.data.len().min(missing)]);
+        self.head
+            .extend_from_slice(&fragment.data[..fragment.data.len().min(missing)]);
         true
     }
 }
@@ -242,7 +262,10 @@ impl OpenRecord {
 fn rows_of(batch: &[u8]) -> Option<(u64, u64)> {
     let first = u64::from_le_bytes(*batch.first_chunk::<8>()?);
     let count = u32::from_le_bytes(*batch.get(8..)?.first_chunk::<4>()?);
-    Some((first, first.saturating_add(u64::from(count)).saturating_sub(1)))
+    Some((
+        first,
+        first.saturating_add(u64::from(count)).saturating_sub(1),
+    ))
 }
 
 #[cfg(test)]

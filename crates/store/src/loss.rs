@@ -39,9 +39,17 @@ impl Store {
     /// [`StoreError::Unreadable`].
     pub fn last_commit(&self, now: Time) -> Result<LastCommit, StoreError> {
         let row = self.last_row();
-        let counters: CountersRow = self.read_row(MetaKey::Counters.bytes())?.unwrap_or_default();
+        let counters: CountersRow = self
+            .read_row(MetaKey::Counters.bytes())?
+            .unwrap_or_default();
         let (entries, records) = (counters.journal, counters.arrivals);
-        Ok(LastCommit { store: self.id, row, entries, records, at: now })
+        Ok(LastCommit {
+            store: self.id,
+            row,
+            entries,
+            records,
+            at: now,
+        })
     }
 
     /// Compares the store with the last commit that is remembered. If the store has lost commits,
@@ -65,7 +73,11 @@ impl Store {
             let bound = self.get(Column::Meta, MetaKey::Consortium.bytes());
             bound.map_err(StoreError::Unreadable)?.is_none()
         };
-        if has_lost { self.note_loss(Some(last), fresh_id, now) } else { Ok(()) }
+        if has_lost {
+            self.note_loss(Some(last), fresh_id, now)
+        } else {
+            Ok(())
+        }
     }
 
     /// Notes that the store has lost commits, and gives it another id: its cursors and its journal's
@@ -78,8 +90,14 @@ impl Store {
     ) -> Result<(), StoreError> {
         let entry = self.read_row::<JournalRow>(&number_key(self.last_commit(now)?.entries))?;
         let floor = self.read_row::<JournalFloorRow>(MetaKey::JournalFloor.bytes())?;
-        let since = entry.map(|entry| entry.recorded_at).or(floor.map(|floor| floor.recorded_at));
-        let loss = LossRow { found_at: now.micros(), since, ..LossRow::default() };
+        let since = entry
+            .map(|entry| entry.recorded_at)
+            .or(floor.map(|floor| floor.recorded_at));
+        let loss = LossRow {
+            found_at: now.micros(),
+            since,
+            ..LossRow::default()
+        };
         let loss = self.total_loss(loss, last, now)?;
         let mut batch = WriteBatch::default();
         let meta = self.handle(Column::Meta);
@@ -97,10 +115,15 @@ impl Store {
     /// [`StoreError`].
     pub fn note_restore(&self, last: Option<&LastCommit>, now: Time) -> Result<(), StoreError> {
         let restore = self.read_row::<RestoreRow>(MetaKey::Restore.bytes())?;
-        let Some(mut restore) = restore.filter(|row| !row.loss_noted) else { return Ok(()) };
+        let Some(mut restore) = restore.filter(|row| !row.loss_noted) else {
+            return Ok(());
+        };
         let last = last.filter(|last| last.store != self.id && last.at.micros() >= restore.made_at);
-        let mut loss =
-            self.total_loss(LossRow::of_restore(restore.made_at, now.micros()), last, now)?;
+        let mut loss = self.total_loss(
+            LossRow::of_restore(restore.made_at, now.micros()),
+            last,
+            now,
+        )?;
         // A loss that the backup itself carries does not tell when this one ended.
         loss.committed_at = last.map(|last| last.at.micros());
         restore.loss_noted = true;
@@ -145,7 +168,10 @@ impl Store {
 
     fn read_row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>, StoreError> {
         let bytes = self.get(R::COLUMN, key).map_err(StoreError::Unreadable)?;
-        bytes.map(|bytes| R::decode(&bytes)).transpose().map_err(StoreError::Unreadable)
+        bytes
+            .map(|bytes| R::decode(&bytes))
+            .transpose()
+            .map_err(StoreError::Unreadable)
     }
 }
 

@@ -26,13 +26,19 @@ impl Store {
     /// compacting `meta`. That column is small, has no tags in its keys, and a purge has just flushed it.
     pub(crate) fn rewrite_manifest(&self) -> Result<(), StoreError> {
         let path = self.db.path();
-        let listed =
-            names(path).map_err(|source| StoreError::List { path: path.to_owned(), source });
+        let listed = names(path).map_err(|source| StoreError::List {
+            path: path.to_owned(),
+            source,
+        });
         let old = listed?.into_iter().filter(|name| is_manifest(name));
         let mut options = CompactOptions::default();
         options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
         let (meta, all) = (self.handle(Column::Meta), None::<&[u8]>);
         self.db.compact_range_cf_opt(meta, all, all, &options);
-        wait_until_gone(&self.db, old.map(|name| path.join(name)).collect(), &self.cancellation)
+        wait_until_gone(
+            &self.db,
+            old.map(|name| path.join(name)).collect(),
+            &self.cancellation,
+        )
     }
 }

@@ -37,9 +37,15 @@ pub fn measure_columns(path: &Path) -> Result<ColumnSizes, StoreError> {
         for column in flushed.keys().filter_map(|name| db.cf_handle(name)) {
             db.compact_range_cf_opt(column, None::<&[u8]>, None::<&[u8]>, &fully);
         }
-        Ok(ColumnSizes { flushed, compacted: table_bytes(&db)? })
+        Ok(ColumnSizes {
+            flushed,
+            compacted: table_bytes(&db)?,
+        })
     };
-    measure().map_err(|source| StoreError::Open { path: path.to_owned(), source })
+    measure().map_err(|source| StoreError::Open {
+        path: path.to_owned(),
+        source,
+    })
 }
 
 fn table_bytes(db: &DB) -> Result<BTreeMap<String, u64>, rocksdb::Error> {

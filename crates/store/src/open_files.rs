@@ -22,7 +22,9 @@ pub(crate) fn max_open_files() -> i32 {
 pub(crate) fn opening_threads(path: &Path) -> i32 {
     const FILES_PER_THREAD: usize = 64;
     let files = std::fs::read_dir(path).map_or(0, Iterator::count);
-    i32::try_from(files / FILES_PER_THREAD).unwrap_or(i32::MAX).clamp(1, 16)
+    i32::try_from(files / FILES_PER_THREAD)
+        .unwrap_or(i32::MAX)
+        .clamp(1, 16)
 }
 
 /// Of a process that may have so many open; none: any number.

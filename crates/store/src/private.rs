@@ -15,9 +15,19 @@ const FILE: u32 = 0o600;
 /// Makes a directory of mode 700, if there is none. Its name is on disk afterwards: a power cut would
 /// otherwise take the directory away, with all that was synced in it.
 pub(crate) fn make(path: &Path) -> Result<(), StoreError> {
-    let missing = path.ancestors().skip(1).take_while(|above| !above.exists()).count();
-    let made = std::fs::DirBuilder::new().mode(DIRECTORY).recursive(true).create(path);
-    made.map_err(|source| StoreError::List { path: path.to_owned(), source })?;
+    let missing = path
+        .ancestors()
+        .skip(1)
+        .take_while(|above| !above.exists())
+        .count();
+    let made = std::fs::DirBuilder::new()
+        .mode(DIRECTORY)
+        .recursive(true)
+        .create(path);
+    made.map_err(|source| StoreError::List {
+        path: path.to_owned(),
+        source,
+    })?;
     // Also one that was there: the process that made it may have been killed before it got here.
     for made in path.ancestors().take(missing + 1) {
         // Some file systems do not let a directory be synced.
@@ -29,10 +39,16 @@ pub(crate) fn make(path: &Path) -> Result<(), StoreError> {
 /// Refuses a directory whose mode allows more than `access`.
 pub(crate) fn check(path: &Path, access: SecretAccess) -> Result<(), StoreError> {
     let found = std::fs::metadata(path);
-    let found = found.map_err(|source| StoreError::List { path: path.to_owned(), source })?;
+    let found = found.map_err(|source| StoreError::List {
+        path: path.to_owned(),
+        source,
+    })?;
     let mode = found.permissions().mode() & 0o777;
     if !access.allows(mode) {
-        return Err(StoreError::NotPrivate { path: path.to_owned(), mode });
+        return Err(StoreError::NotPrivate {
+            path: path.to_owned(),
+            mode,
+        });
     }
     Ok(())
 }
@@ -51,11 +67,16 @@ pub(crate) fn restrict(path: &Path, access: SecretAccess) -> Result<(), StoreErr
     // A failure shows in the check.
     let _ = std::fs::set_permissions(path, std::fs::Permissions::from_mode(DIRECTORY));
     check(path, access)?;
-    let failed = |source| StoreError::List { path: path.to_owned(), source };
+    let failed = |source| StoreError::List {
+        path: path.to_owned(),
+        source,
+    };
     for entry in std::fs::read_dir(path).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         // RocksDB may delete a file meanwhile.
-        let Ok(found) = entry.metadata() else { continue };
+        let Ok(found) = entry.metadata() else {
+            continue;
+        };
         if found.is_file() && !SecretAccess::Owner.allows(found.permissions().mode()) {
             let mode = std::fs::Permissions::from_mode(FILE);
             match std::fs::set_permissions(entry.path(), mode) {

@@ -58,7 +58,11 @@ impl Cancellation {
     }
 
     fn check(&self) -> Result<(), StoreError> {
-        if self.0.load(Ordering::SeqCst) { Err(StoreError::PurgeCancelled) } else { Ok(()) }
+        if self.0.load(Ordering::SeqCst) {
+            Err(StoreError::PurgeCancelled)
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -70,7 +74,11 @@ impl Prefixes {
     /// Whether one of the rows can be between two keys.
     fn meet(&self, first: &[u8], last: &[u8]) -> bool {
         (0..first.len()).any(|length| self.0.contains(&first[..length]))
-            || self.0.range(first.to_vec()..).next().is_some_and(|key| key.as_slice() <= last)
+            || self
+                .0
+                .range(first.to_vec()..)
+                .next()
+                .is_some_and(|key| key.as_slice() <= last)
     }
 
     /// Ranges that include all of the rows. A compaction rewrites whole files, so a range ends only
@@ -132,7 +140,8 @@ impl Store {
             }
             self.write(batch)?;
         }
-        self.destroy(&[(Column::Retention, Vec::new())]).map(|_| count)
+        self.destroy(&[(Column::Retention, Vec::new())])
+            .map(|_| count)
     }
 
     /// Compacts every column, which drops old versions. Takes long.
@@ -143,7 +152,8 @@ impl Store {
         for column in Column::ALL {
             let column = self.handle(*column);
             self.db.flush_cf(column).map_err(StoreError::Write)?;
-            self.db.compact_range_cf(column, None::<&[u8]>, None::<&[u8]>);
+            self.db
+                .compact_range_cf(column, None::<&[u8]>, None::<&[u8]>);
         }
         Ok(())
     }
@@ -174,7 +184,10 @@ impl Store {
             ];
             self.db.set_options_cf(self.handle(*column), &options)
         };
-        Column::ALL.iter().try_for_each(set).map_err(StoreError::Write)
+        Column::ALL
+            .iter()
+            .try_for_each(set)
+            .map_err(StoreError::Write)
     }
 
     /// As [`Store::destroy`], for every row that can hold a statement's content.
@@ -183,19 +196,32 @@ impl Store {
     /// As [`Store::destroy`].
     pub fn destroy_all(&self) -> Result<Purged, StoreError> {
         let columns = Column::ALL.iter().filter(|column| column.holds_content());
-        self.destroy(&columns.map(|column| (*column, Vec::new())).collect::<Vec<_>>())
+        self.destroy(
+            &columns
+                .map(|column| (*column, Vec::new()))
+                .collect::<Vec<_>>(),
+        )
     }
 
     pub(crate) fn purge(&self, rows: BTreeMap<Column, Prefixes>) -> Result<Purged, StoreError> {
         // Not during a backup, whose snapshot keeps old versions alive.
-        let _alone = self.snapshots.write().unwrap_or_else(std::sync::PoisonError::into_inner);
+        let _alone = self
+            .snapshots
+            .write()
+            .unwrap_or_else(std::sync::PoisonError::into_inner);
         self.wait_for_brief_snapshots();
         crate::repair::remove_saved_files(self.db.path())?;
-        let all: Vec<&ColumnFamily> =
-            Column::ALL.iter().map(|column| self.handle(*column)).collect();
+        let all: Vec<&ColumnFamily> = Column::ALL
+            .iter()
+            .map(|column| self.handle(*column))
+            .collect();
         let rows: Vec<Family<'_>> = rows
             .into_iter()
-            .map(|(column, rows)| Family { name: column.name(), handle: self.handle(column), rows })
+            .map(|(column, rows)| Family {
+                name: column.name(),
+                handle: self.handle(column),
+                rows,
+            })
             .collect();
         let purged = purge(&self.db, &all, &rows, &self.cancellation)?;
         if purged.tables > 0 {
@@ -252,7 +278,10 @@ pub(crate) fn purge(
         return Err(StoreError::NotDestroyed { files });
     }
     wait_until_gone(db, held.union(&logs).cloned().collect(), cancellation)?;
-    Ok(Purged { tables: held.len(), logs: logs.len() })
+    Ok(Purged {
+        tables: held.len(),
+        logs: logs.len(),
+    })
 }
 
 /// Waits until RocksDB has deleted these obsolete files.
@@ -291,19 +320,26 @@ fn compact(
     let mut files = files_of(db, family.name)?;
     for _ in 0..MAX_ATTEMPTS {
         let lowest = files.iter().map(|file| file.level).max();
-        let spared = files.iter().filter(|file| Some(file.level) == lowest).map(bounds);
+        let spared = files
+            .iter()
+            .filter(|file| Some(file.level) == lowest)
+            .map(bounds);
         let spared = spared.filter(|(first, last)| !rows.meet(first, last));
         for (from, to) in rows.ranges(&spared.map(|(first, _)| first).collect()) {
             db.compact_range_cf_opt(family.handle, Some(from), Some(to), options);
         }
         files = files_of(db, family.name)?;
-        let left: Vec<_> = files.iter().filter(|file| held.contains(&path_of(db, file))).collect();
+        let left: Vec<_> = files
+            .iter()
+            .filter(|file| held.contains(&path_of(db, file)))
+            .collect();
         if left.is_empty() {
             break;
         }
         // RocksDB skips a file that has no key in the range, but also reports no failure. Only
         // rewriting the file proves that it is clean.
-        rows.0.extend(left.into_iter().map(|file| bounds(file).0.to_vec()));
+        rows.0
+            .extend(left.into_iter().map(|file| bounds(file).0.to_vec()));
     }
     Ok(())
 }
@@ -313,10 +349,16 @@ fn tables(db: &DB, families: &[Family<'_>]) -> Result<BTreeSet<PathBuf>, StoreEr
     let files = db.live_files().map_err(StoreError::Write)?;
     let holds = |file: &&LiveFile| {
         let (first, last) = bounds(file);
-        let family = families.iter().find(|family| family.name == file.column_family_name);
+        let family = families
+            .iter()
+            .find(|family| family.name == file.column_family_name);
         family.is_some_and(|family| family.rows.meet(first, last))
     };
-    Ok(files.iter().filter(holds).map(|file| path_of(db, file)).collect())
+    Ok(files
+        .iter()
+        .filter(holds)
+        .map(|file| path_of(db, file))
+        .collect())
 }
 
 fn files_of(db: &DB, family: &str) -> Result<Vec<LiveFile>, StoreError> {
@@ -327,7 +369,10 @@ fn files_of(db: &DB, family: &str) -> Result<Vec<LiveFile>, StoreError> {
 
 /// A table file's first and last key.
 fn bounds(file: &LiveFile) -> (&[u8], &[u8]) {
-    (file.start_key.as_deref().unwrap_or_default(), file.end_key.as_deref().unwrap_or_default())
+    (
+        file.start_key.as_deref().unwrap_or_default(),
+        file.end_key.as_deref().unwrap_or_default(),
+    )
 }
 
 fn path_of(db: &DB, file: &LiveFile) -> PathBuf {
@@ -339,7 +384,12 @@ fn old_logs(
     path: &Path,
     flush: impl FnOnce() -> Result<(), StoreError>,
 ) -> Result<BTreeSet<PathBuf>, StoreError> {
-    let logs = || logs(path).map_err(|source| StoreError::List { path: path.to_owned(), source });
+    let logs = || {
+        logs(path).map_err(|source| StoreError::List {
+            path: path.to_owned(),
+            source,
+        })
+    };
     let mut before = logs()?;
     flush()?;
     // If the memtables were empty, no new log was started, and the latest has no rows.

@@ -55,14 +55,26 @@ pub fn check(path: &Path) -> Result<Checked, StoreError> {
     if let Some(damage) = find_damage(path)? {
         return Err(damage.into());
     }
-    let failed = |source| StoreError::Open { path: path.to_owned(), source };
+    let failed = |source| StoreError::Open {
+        path: path.to_owned(),
+        source,
+    };
     if !path.join(CURRENT).exists() {
-        return Err(StoreError::Damaged { path: path.to_owned(), what: "there is no store" });
+        return Err(StoreError::Damaged {
+            path: path.to_owned(),
+            what: "there is no store",
+        });
     }
     let db = open_read_only(path)?;
-    let mut found = Checked { rows: 0, records: 0, loss: None };
+    let mut found = Checked {
+        rows: 0,
+        records: 0,
+        loss: None,
+    };
     for column in Column::ALL {
-        let handle = db.cf_handle(column.name()).ok_or_else(|| lacks_column(path))?;
+        let handle = db
+            .cf_handle(column.name())
+            .ok_or_else(|| lacks_column(path))?;
         let mut options = ReadOptions::default();
         options.fill_cache(false);
         for row in db.iterator_cf_opt(handle, options, IteratorMode::Start) {
@@ -88,13 +100,21 @@ pub fn stored_charters(path: &Path) -> Result<Vec<SignedCharter>, StoreError> {
     }
     // Without the other columns, neither their files nor their logged rows are loaded.
     let columns = [Column::Charters.name()];
-    let db = DB::open_cf_for_read_only(&crate::database_options(), path, columns, false)
-        .map_err(|source| StoreError::Open { path: path.to_owned(), source })?;
-    let handle = db.cf_handle(Column::Charters.name()).ok_or_else(|| lacks_column(path))?;
+    let db = DB::open_cf_for_read_only(&crate::database_options(), path, columns, false).map_err(
+        |source| StoreError::Open {
+            path: path.to_owned(),
+            source,
+        },
+    )?;
+    let handle = db
+        .cf_handle(Column::Charters.name())
+        .ok_or_else(|| lacks_column(path))?;
     db.iterator_cf(handle, IteratorMode::Start)
         .map(|row| {
-            let (_, value) =
-                row.map_err(|source| StoreError::Open { path: path.to_owned(), source })?;
+            let (_, value) = row.map_err(|source| StoreError::Open {
+                path: path.to_owned(),
+                source,
+            })?;
             <CharterRow as StoredRow>::decode(&value)
                 .and_then(CharterRow::signed)
                 .map_err(StoreError::Unreadable)
@@ -106,18 +126,34 @@ pub fn stored_charters(path: &Path) -> Result<Vec<SignedCharter>, StoreError> {
 /// closed.
 fn lock(path: &Path) -> Result<File, StoreError> {
     let mut options = OpenOptions::new();
-    let file = options.write(true).create(true).truncate(false).mode(0o600).open(path.join("LOCK"));
-    let file = file.map_err(|source| StoreError::List { path: path.to_owned(), source })?;
+    let file = options
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(path.join("LOCK"));
+    let file = file.map_err(|source| StoreError::List {
+        path: path.to_owned(),
+        source,
+    })?;
     match rustix::fs::fcntl_lock(&file, FlockOperation::NonBlockingLockExclusive) {
         Ok(()) => Ok(file),
-        Err(_) => Err(StoreError::InUse { path: path.to_owned() }),
+        Err(_) => Err(StoreError::InUse {
+            path: path.to_owned(),
+        }),
     }
 }
 
 fn open_read_only(path: &Path) -> Result<DB, StoreError> {
-    let failed = |source| StoreError::Open { path: path.to_owned(), source };
+    let failed = |source| StoreError::Open {
+        path: path.to_owned(),
+        source,
+    };
     let known = DB::list_cf(&Options::default(), path).map_err(failed)?;
-    if Column::ALL.iter().any(|column| !known.iter().any(|name| name == column.name())) {
+    if Column::ALL
+        .iter()
+        .any(|column| !known.iter().any(|name| name == column.name()))
+    {
         return Err(lacks_column(path));
     }
     let columns = crate::options::columns(DEFAULT_CACHE_BYTES);
@@ -127,7 +163,10 @@ fn open_read_only(path: &Path) -> Result<DB, StoreError> {
 }
 
 fn lacks_column(path: &Path) -> StoreError {
-    StoreError::Damaged { path: path.to_owned(), what: "its MANIFEST lacks a column" }
+    StoreError::Damaged {
+        path: path.to_owned(),
+        what: "its MANIFEST lacks a column",
+    }
 }
 
 /// Repairs the files that RocksDB needs to open a store, if any is damaged. `last` is the last
@@ -142,13 +181,18 @@ pub fn repair(
     fresh_id: [u8; STORE_ID_BYTES],
     now: Time,
 ) -> Result<Option<Repaired>, StoreError> {
-    let failed = |source| StoreError::List { path: path.to_owned(), source };
+    let failed = |source| StoreError::List {
+        path: path.to_owned(),
+        source,
+    };
     let lock = lock(path)?;
     if find_damage(path)?.is_none() {
         return Ok(None);
     }
     if std::fs::metadata(path).map_err(failed)?.uid() != rustix::process::geteuid().as_raw() {
-        return Err(StoreError::OtherOwner { path: path.to_owned() });
+        return Err(StoreError::OtherOwner {
+            path: path.to_owned(),
+        });
     }
     let saved = SavedFiles::save(path).map_err(failed)?;
     let repaired = repair_files(path).and_then(|(files, lost)| {
@@ -166,7 +210,11 @@ pub fn repair(
         Ok((files, store.loss()?))
     });
     match repaired {
-        Ok((files, loss)) => Ok(Some(Repaired { files, saved: saved.directory, loss })),
+        Ok((files, loss)) => Ok(Some(Repaired {
+            files,
+            saved: saved.directory,
+            loss,
+        })),
         Err(error) => {
             saved.put_back(path).map_err(failed)?;
             Err(error)
@@ -176,11 +224,17 @@ pub fn repair(
 
 /// Repairs one file after the other. Returns what was damaged, and whether commits were lost.
 fn repair_files(path: &Path) -> Result<(Vec<(PathBuf, String)>, bool), StoreError> {
-    let failed = |source| StoreError::List { path: path.to_owned(), source };
+    let failed = |source| StoreError::List {
+        path: path.to_owned(),
+        source,
+    };
     let (mut files, mut lost) = (Vec::new(), false);
     while let Some(damage) = find_damage(path)? {
         if files.len() == MAX_DAMAGED_FILES || damage.repair == Repair::Impossible {
-            return Err(StoreError::Irreparable { file: damage.file, cause: damage.cause });
+            return Err(StoreError::Irreparable {
+                file: damage.file,
+                cause: damage.cause,
+            });
         }
         lost |= matches!(damage.repair, Repair::CutLogs(_));
         repair_file(path, &damage).map_err(failed)?;
@@ -221,7 +275,9 @@ impl SavedFiles {
     /// Links table files, which never change, and copies all others.
     fn save(path: &Path) -> io::Result<Self> {
         let mut names = names(path)?;
-        let earlier = names.iter().filter_map(|name| name.strip_prefix(SAVED)?.parse().ok());
+        let earlier = names
+            .iter()
+            .filter_map(|name| name.strip_prefix(SAVED)?.parse().ok());
         let number = earlier.max().unwrap_or(0_u32) + 1;
         let directory = path.join(format!("{SAVED}{number}"));
         std::fs::DirBuilder::new().mode(0o700).create(&directory)?;
@@ -266,7 +322,9 @@ impl SavedFiles {
 }
 
 fn is_table(name: &str) -> bool {
-    Path::new(name).extension().is_some_and(|extension| extension == "sst")
+    Path::new(name)
+        .extension()
+        .is_some_and(|extension| extension == "sst")
 }
 
 /// Deletes the files that repairs have saved: they may hold what was erased since.
@@ -277,7 +335,10 @@ pub(crate) fn remove_saved_files(path: &Path) -> Result<(), StoreError> {
         }
         Ok(())
     };
-    remove().map_err(|source| StoreError::List { path: path.to_owned(), source })
+    remove().map_err(|source| StoreError::List {
+        path: path.to_owned(),
+        source,
+    })
 }
 
 #[cfg(test)]

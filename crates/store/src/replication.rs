@@ -21,7 +21,9 @@ impl Store {
     }
 
     fn format(&self) -> Result<u32, StoreError> {
-        let bytes = self.meta(MetaKey::Format)?.and_then(|bytes| bytes.try_into().ok());
+        let bytes = self
+            .meta(MetaKey::Format)?
+            .and_then(|bytes| bytes.try_into().ok());
         Ok(bytes.map_or(BASE_FORMAT, u32::from_be_bytes))
     }
 
@@ -42,9 +44,16 @@ impl Store {
         is_replicated: bool,
         rows: &[(MetaKey, Option<&[u8]>)],
     ) -> Result<(), StoreError> {
-        let bit = if is_replicated { Feature::Replicated as u32 } else { 0 };
+        let bit = if is_replicated {
+            Feature::Replicated as u32
+        } else {
+            0
+        };
         let format = (Feature::Replicated.without(self.format()?) + bit).to_be_bytes();
-        let rows = rows.iter().copied().chain([(MetaKey::Format, Some(format.as_slice()))]);
+        let rows = rows
+            .iter()
+            .copied()
+            .chain([(MetaKey::Format, Some(format.as_slice()))]);
         self.apply(rows.map(|(key, value)| (Column::Meta, key.bytes(), value)))
     }
 
@@ -73,7 +82,10 @@ impl Store {
         &self,
         mut visit: impl FnMut(Column, &[u8], &[u8]) -> bool,
     ) -> Result<(), StoreError> {
-        let _reading = self.snapshots.read().unwrap_or_else(PoisonError::into_inner);
+        let _reading = self
+            .snapshots
+            .read()
+            .unwrap_or_else(PoisonError::into_inner);
         let snapshot = self.db.snapshot();
         for column in Column::ALL {
             let mut options = ReadOptions::default();
@@ -114,8 +126,10 @@ pub fn discard(path: &Path) -> Result<(), StoreError> {
     }
     repair::remove_saved_files(path)?;
     scratch::remove(path)?;
-    DB::destroy(&Options::default(), path)
-        .map_err(|source| StoreError::Open { path: path.to_owned(), source })
+    DB::destroy(&Options::default(), path).map_err(|source| StoreError::Open {
+        path: path.to_owned(),
+        source,
+    })
 }
 
 #[cfg(test)]
@@ -145,9 +159,14 @@ mod tests {
         keys.for_backup(&[ended, live]).unwrap();
         store.bury_loans(&[ended, live].into()).unwrap();
         assert_eq!(store.loan_content_ids().unwrap(), [ended, live].into());
-        let row = StoredRow::encode(&LoanRow { content_id: live.0.to_vec(), ..LoanRow::default() });
+        let row = StoredRow::encode(&LoanRow {
+            content_id: live.0.to_vec(),
+            ..LoanRow::default()
+        });
         let key = [LOANS, b"a loan"].concat();
-        store.apply([(Column::Retention, &*key, Some(&*row))].into_iter()).unwrap();
+        store
+            .apply([(Column::Retention, &*key, Some(&*row))].into_iter())
+            .unwrap();
         store.spare_live_loans().unwrap();
         store.destroy_queued(&keys).unwrap();
         assert!(matches!(
@@ -162,9 +181,14 @@ mod tests {
         let (store, id) = (copy(directory.path()), StatementId([7; 32]));
         let keys = ContentKeys::open(&directory.path().join("keys")).unwrap();
         keys.for_backup(&[id]).unwrap();
-        let summary = LoanCheckRow { content_id: id.0.to_vec(), ..LoanCheckRow::default() };
+        let summary = LoanCheckRow {
+            content_id: id.0.to_vec(),
+            ..LoanCheckRow::default()
+        };
         let (key, row) = (summary.key(), StoredRow::encode(&summary));
-        store.apply([(Column::Retention, &*key, Some(&*row))].into_iter()).unwrap();
+        store
+            .apply([(Column::Retention, &*key, Some(&*row))].into_iter())
+            .unwrap();
         assert_eq!(store.loan_content_ids().unwrap(), [id].into());
         assert_eq!(store.destroy_applicant_rows().unwrap(), 1);
         store.destroy_queued(&keys).unwrap();
@@ -180,7 +204,10 @@ mod tests {
             (Column::Timers, b"a", Some(b"")),
             (Column::Meta, MetaKey::Format.bytes(), Some(&newer)),
         ];
-        assert!(matches!(store.apply(rows.into_iter()), Err(StoreError::NewerFormat { .. })));
+        assert!(matches!(
+            store.apply(rows.into_iter()),
+            Err(StoreError::NewerFormat { .. })
+        ));
         assert_eq!(store.all(Column::Timers).unwrap(), []);
     }
 }

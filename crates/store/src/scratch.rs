@@ -49,7 +49,10 @@ impl ScratchLedger {
         let key: &[u8; KEY_BYTES] = &key;
         let path = store.join(DIRECTORY);
         if path.exists() {
-            return Err(StoreError::List { path, source: ErrorKind::AlreadyExists.into() });
+            return Err(StoreError::List {
+                path,
+                source: ErrorKind::AlreadyExists.into(),
+            });
         }
         private::make(&path)?;
         let directory = Directory(store.to_owned());
@@ -63,7 +66,12 @@ impl ScratchLedger {
         });
         let db = DB::open_cf_descriptors(&options, &path, columns)
             .map_err(|source| StoreError::Open { path, source })?;
-        Ok(Self { db, cipher: ChaCha20Poly1305::new(key.into()), sealed: 0, _directory: directory })
+        Ok(Self {
+            db,
+            cipher: ChaCha20Poly1305::new(key.into()),
+            sealed: 0,
+            _directory: directory,
+        })
     }
 
     /// Writes rows, without a write-ahead log.
@@ -83,14 +91,20 @@ impl ScratchLedger {
         }
         let mut options = WriteOptions::default();
         options.disable_wal(true);
-        self.db.write_opt(batch, &options).map_err(StoreError::Write)
+        self.db
+            .write_opt(batch, &options)
+            .map_err(StoreError::Write)
     }
 
     fn seal(&mut self, value: &[u8]) -> Vec<u8> {
         self.sealed += 1;
         let number = self.sealed.to_be_bytes();
         let sealed = self.cipher.encrypt(&nonce(number), value);
-        [&number[..], &sealed.expect("a row is shorter than the cipher's limit")].concat()
+        [
+            &number[..],
+            &sealed.expect("a row is shorter than the cipher's limit"),
+        ]
+        .concat()
     }
 
     fn unseal(&self, stored: &[u8]) -> Result<Vec<u8>, LedgerError> {
@@ -100,13 +114,18 @@ impl ScratchLedger {
     }
 
     fn handle(&self, column: Column) -> &ColumnFamily {
-        self.db.cf_handle(column.name()).expect("every column was opened")
+        self.db
+            .cf_handle(column.name())
+            .expect("every column was opened")
     }
 }
 
 impl Ledger for ScratchLedger {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
-        let stored = self.db.get_pinned_cf(self.handle(column), key).map_err(fault)?;
+        let stored = self
+            .db
+            .get_pinned_cf(self.handle(column), key)
+            .map_err(fault)?;
         stored.map(|stored| self.unseal(&stored)).transpose()
     }
 
@@ -122,7 +141,9 @@ impl Ledger for ScratchLedger {
         }
         let mut options = ReadOptions::default();
         options.set_iterate_range(from..to);
-        let rows = self.db.iterator_cf_opt(self.handle(column), options, IteratorMode::Start);
+        let rows = self
+            .db
+            .iterator_cf_opt(self.handle(column), options, IteratorMode::Start);
         let rows = rows.take(most).map(|row| {
             let (key, stored) = row.map_err(fault)?;
             Ok((key.into_vec(), self.unseal(&stored)?))

@@ -15,16 +15,28 @@ struct Snapshot<'a> {
 impl Store {
     /// Calls `read` with the committed rows as they are now. The next purge waits until it returns.
     pub fn with_snapshot<T>(&self, read: impl FnOnce(&dyn Ledger) -> T) -> T {
-        let _reading = self.brief_snapshots.read().unwrap_or_else(PoisonError::into_inner);
-        let snapshot = Snapshot { store: self, snapshot: self.db.snapshot() };
+        let _reading = self
+            .brief_snapshots
+            .read()
+            .unwrap_or_else(PoisonError::into_inner);
+        let snapshot = Snapshot {
+            store: self,
+            snapshot: self.db.snapshot(),
+        };
         read(&snapshot)
     }
 
     /// The same for reads that may take minutes. Like a backup, it waits for a running purge and delays
     /// the next one, and it never delays [`Self::with_snapshot`].
     pub fn with_long_snapshot<T>(&self, read: impl FnOnce(&dyn Ledger) -> T) -> T {
-        let _reading = self.snapshots.read().unwrap_or_else(PoisonError::into_inner);
-        let snapshot = Snapshot { store: self, snapshot: self.db.snapshot() };
+        let _reading = self
+            .snapshots
+            .read()
+            .unwrap_or_else(PoisonError::into_inner);
+        let snapshot = Snapshot {
+            store: self,
+            snapshot: self.db.snapshot(),
+        };
         read(&snapshot)
     }
 
@@ -36,7 +48,9 @@ impl Store {
 
 impl Ledger for Snapshot<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
-        self.snapshot.get_cf(self.store.handle(column), key).map_err(fault)
+        self.snapshot
+            .get_cf(self.store.handle(column), key)
+            .map_err(fault)
     }
 
     fn range(
@@ -69,14 +83,22 @@ mod tests {
         };
         store.with_long_snapshot(|ledger| {
             put(1);
-            assert_eq!(ledger.get(Column::Revisits, &[1]).expect("the disk works"), None);
+            assert_eq!(
+                ledger.get(Column::Revisits, &[1]).expect("the disk works"),
+                None
+            );
             assert!(store.snapshots.try_write().is_err(), "a purge must wait");
         });
         store.with_snapshot(|ledger| {
             put(2);
-            assert_eq!(ledger.get(Column::Revisits, &[2]).expect("the disk works"), None);
             assert_eq!(
-                ledger.range(Column::Revisits, &[], &[9], 9).expect("the disk works"),
+                ledger.get(Column::Revisits, &[2]).expect("the disk works"),
+                None
+            );
+            assert_eq!(
+                ledger
+                    .range(Column::Revisits, &[], &[9], 9)
+                    .expect("the disk works"),
                 [(vec![1], vec![])]
             );
         });

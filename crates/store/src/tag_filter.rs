@@ -57,12 +57,17 @@ pub struct TagFilterBuilder {
 impl TagFilter {
     pub(crate) fn begin_commit(&self) -> FilterUpdate<'_> {
         let commit = self.commits.read().unwrap_or_else(PoisonError::into_inner);
-        FilterUpdate { generation: self.current().clone(), _commit: commit }
+        FilterUpdate {
+            generation: self.current().clone(),
+            _commit: commit,
+        }
     }
 
     /// Whether the row is certainly absent.
     pub(crate) fn excludes(&self, column: Column, key: &[u8]) -> bool {
-        let Some(hash) = hash(column, key) else { return false };
+        let Some(hash) = hash(column, key) else {
+            return false;
+        };
         self.current().as_ref().is_some_and(|it| {
             it.is_complete.load(Ordering::Acquire) && !it.bloom.contains_hash(hash)
         })
@@ -102,7 +107,12 @@ impl Generation {
 impl TagFilterBuilder {
     /// A builder that has not begun. Until it has finished, the store reads every row from RocksDB.
     pub const fn new(store: Store) -> Self {
-        Self { store, generation: None, unscanned: Vec::new(), scanned_tags: 0 }
+        Self {
+            store,
+            generation: None,
+            unscanned: Vec::new(),
+            scanned_tags: 0,
+        }
     }
 
     /// Whether [`Self::step`] has anything to do.
@@ -142,8 +152,11 @@ impl TagFilterBuilder {
         self.generation = None;
         self.store.filter.replace(None);
         let bloom = AtomicBloomFilter::with_num_bits(tags * BITS_PER_TAG).hashes(HASHES);
-        self.generation =
-            Some(Arc::new(Generation { bloom, tags: 0.into(), is_complete: false.into() }));
+        self.generation = Some(Arc::new(Generation {
+            bloom,
+            tags: 0.into(),
+            is_complete: false.into(),
+        }));
         self.store.filter.replace(self.generation.clone());
         self.unscanned = COLUMNS.map(|column| (column, Vec::new())).into();
         Ok(())
@@ -191,7 +204,12 @@ impl Store {
 /// `None` for rows that the filter does not cover. Tags are hashes already, so little mixing is needed.
 fn hash(column: Column, key: &[u8]) -> Option<u64> {
     let tag = SubjectTag::from_slice(key).filter(|_| COLUMNS.contains(&column))?;
-    let words = tag.0.as_chunks().0.iter().map(|word| u64::from_le_bytes(*word));
+    let words = tag
+        .0
+        .as_chunks()
+        .0
+        .iter()
+        .map(|word| u64::from_le_bytes(*word));
     Some(words.fold(0, |hash: u64, word| {
         (hash.rotate_left(29) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
     }))

@@ -37,7 +37,9 @@ fn what_is_in_memory_is_told_without_the_disk_and_the_rest_is_not_guessed() {
     let keys: [&[u8]; 2] = [b"key", b"other"];
     let both = Some(vec![Some(Vec::new()), None]);
     let cached = |store: &Store| -> Option<Vec<_>> {
-        keys.iter().map(|key| store.cached(Column::Timers, key).unwrap()).collect()
+        keys.iter()
+            .map(|key| store.cached(Column::Timers, key).unwrap())
+            .collect()
     };
     assert_eq!(cached(&store), both, "it was just written");
     store.compact().unwrap();
@@ -61,18 +63,26 @@ fn a_batch_of_reads_answers_in_the_order_of_its_keys() {
         }
     }
     let ascending: Vec<u8> = (0..100).collect();
-    let repeating: Vec<u8> = ascending.iter().map(|it| it.wrapping_mul(37) % 70).collect();
+    let repeating: Vec<u8> = ascending
+        .iter()
+        .map(|it| it.wrapping_mul(37) % 70)
+        .collect();
     for numbers in [&ascending[..], &repeating, &[3, 3, 3], &[3], &[]] {
         let keys: Vec<&[u8]> = numbers.chunks(1).collect();
-        let expected: Vec<_> =
-            numbers.iter().map(|it| (it % 3 == 0).then(|| vec![*it; 9])).collect();
+        let expected: Vec<_> = numbers
+            .iter()
+            .map(|it| (it % 3 == 0).then(|| vec![*it; 9]))
+            .collect();
         assert_eq!(store.get_many(Column::Evidence, &keys).unwrap(), expected);
     }
 }
 
 fn set_format(path: &Path, value: &[u8]) {
     let store = Store::open(path, ID).unwrap();
-    store.db.put_cf(store.handle(Column::Meta), MetaKey::Format.bytes(), value).unwrap();
+    store
+        .db
+        .put_cf(store.handle(Column::Meta), MetaKey::Format.bytes(), value)
+        .unwrap();
 }
 
 #[test]
@@ -95,7 +105,10 @@ fn a_format_of_before_the_first_release_is_refused() {
     let dir = tempfile::tempdir().unwrap();
     set_format(dir.path(), &(BASE_FORMAT - 1).to_be_bytes());
     let error = Store::open(dir.path(), ID).unwrap_err();
-    assert!(matches!(error, StoreError::OlderFormat { found: 1, .. }), "{error}");
+    assert!(
+        matches!(error, StoreError::OlderFormat { found: 1, .. }),
+        "{error}"
+    );
 }
 
 #[test]
@@ -106,14 +119,20 @@ fn a_store_belongs_to_one_consortium() {
     store.bind(ours).unwrap();
     store.bind(ours).expect("it is ours");
     let error = store.bind(theirs).unwrap_err();
-    assert!(matches!(error, StoreError::OtherConsortium { found, .. } if found == ours), "{error}");
+    assert!(
+        matches!(error, StoreError::OtherConsortium { found, .. } if found == ours),
+        "{error}"
+    );
 }
 
 #[test]
 fn a_damaged_format_is_refused() {
     let dir = tempfile::tempdir().unwrap();
     set_format(dir.path(), b"?");
-    assert!(matches!(Store::open(dir.path(), ID), Err(StoreError::Damaged { .. })));
+    assert!(matches!(
+        Store::open(dir.path(), ID),
+        Err(StoreError::Damaged { .. })
+    ));
 }
 
 #[test]
@@ -122,10 +141,13 @@ fn a_store_is_its_owners_only_whatever_it_was_before() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("data");
     let modes = || {
-        let files = std::fs::read_dir(&path).unwrap().map(|entry| entry.unwrap().path());
+        let files = std::fs::read_dir(&path)
+            .unwrap()
+            .map(|entry| entry.unwrap().path());
         let all = files.chain([path.clone()]);
         let mode = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o777;
-        all.map(|path| (path.is_dir(), mode(&path))).collect::<std::collections::BTreeSet<_>>()
+        all.map(|path| (path.is_dir(), mode(&path)))
+            .collect::<std::collections::BTreeSet<_>>()
     };
     let set = |path: &Path, mode| {
         std::fs::set_permissions(path, std::fs::Permissions::from_mode(mode)).unwrap();
@@ -148,7 +170,10 @@ fn a_store_is_its_owners_only_whatever_it_was_before() {
 fn a_store_is_opened_once_at_a_time() {
     let dir = tempfile::tempdir().unwrap();
     let _store = Store::open(dir.path(), ID).unwrap();
-    assert!(matches!(Store::open(dir.path(), ID), Err(StoreError::Open { .. })));
+    assert!(matches!(
+        Store::open(dir.path(), ID),
+        Err(StoreError::Open { .. })
+    ));
 }
 
 /// A write, a removal or the end of a step.

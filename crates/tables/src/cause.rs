@@ -63,7 +63,15 @@ impl Cause {
     pub const NONE: Self = Self::fixed(CauseKind::Other, "");
 
     const fn build(kind: CauseKind, place: Place, sentence: Cow<'static, str>) -> Self {
-        Self { sentence, class: CauseClass { kind, place, node_code: None, is_waiting: false } }
+        Self {
+            sentence,
+            class: CauseClass {
+                kind,
+                place,
+                node_code: None,
+                is_waiting: false,
+            },
+        }
     }
 
     /// A cause about a whole row or file.
@@ -78,7 +86,11 @@ impl Cause {
 
     /// A constant cause about a field.
     pub const fn of_field(kind: CauseKind, name: &'static str, sentence: &'static str) -> Self {
-        Self::build(kind, Place::Field(Cow::Borrowed(name)), Cow::Borrowed(sentence))
+        Self::build(
+            kind,
+            Place::Field(Cow::Borrowed(name)),
+            Cow::Borrowed(sentence),
+        )
     }
 
     /// A node's sentence and its code.
@@ -142,7 +154,10 @@ impl Cause {
     /// The same class with another sentence.
     #[must_use]
     pub fn reworded(&self, sentence: String) -> Self {
-        Self { sentence: sentence.into(), class: self.class.clone() }
+        Self {
+            sentence: sentence.into(),
+            class: self.class.clone(),
+        }
     }
 
     /// Extends the sentence.

@@ -39,8 +39,14 @@ const PLACEHOLDERS: [&str; 24] = [
     "未提供",
 ];
 /// What may enclose a value.
-const QUOTES: [(&str, &str); 6] =
-    [("=\"", "\""), ("\"", "\""), ("'", "'"), ("`", "`"), ("“", "”"), ("‘", "’")];
+const QUOTES: [(&str, &str); 6] = [
+    ("=\"", "\""),
+    ("\"", "\""),
+    ("'", "'"),
+    ("`", "`"),
+    ("“", "”"),
+    ("‘", "’"),
+];
 
 /// A cell's text: no white space or invisible characters around it, full-width letters, digits and
 /// punctuation as ASCII, no quotation marks around it, and none of the apostrophe, backtick and
@@ -50,15 +56,22 @@ pub fn clean(text: &str) -> Cow<'_, str> {
     if text.is_ascii() {
         return Cow::Borrowed(unwrap(text));
     }
-    let narrow: String =
-        text.chars().filter(|letter| !is_invisible(*letter)).map(ascii_form).collect();
+    let narrow: String = text
+        .chars()
+        .filter(|letter| !is_invisible(*letter))
+        .map(ascii_form)
+        .collect();
     Cow::Owned(unwrap(trim(&narrow)).to_owned())
 }
 
 /// A text whose accents are joined to their letters. Some programs save them apart.
 pub fn composed(text: &str) -> Cow<'_, str> {
     let has_accent = text.contains(|it| matches!(it, '\u{300}'..='\u{36f}'));
-    if has_accent { text.nfc().collect() } else { text.into() }
+    if has_accent {
+        text.nfc().collect()
+    } else {
+        text.into()
+    }
 }
 
 fn trim(text: &str) -> &str {
@@ -70,8 +83,9 @@ fn unwrap(mut text: &str) -> &str {
         if !text.starts_with(['=', '"', '\'', '`', '“', '‘']) {
             return text;
         }
-        let enclosed =
-            QUOTES.iter().find_map(|(open, close)| text.strip_prefix(open)?.strip_suffix(close));
+        let enclosed = QUOTES
+            .iter()
+            .find_map(|(open, close)| text.strip_prefix(open)?.strip_suffix(close));
         match enclosed.or_else(|| text.strip_prefix(['\'', '`', '‘'])) {
             Some(inner) => text = trim(inner),
             None => return text,
@@ -93,7 +107,9 @@ pub(crate) fn is_blank(text: &str) -> bool {
 /// Whether a cleaned cell is empty, or only says that there is no value.
 pub fn is_placeholder(text: &str) -> bool {
     text.bytes().all(|byte| b"-/\\?._".contains(&byte))
-        || PLACEHOLDERS.iter().any(|placeholder| text.eq_ignore_ascii_case(placeholder))
+        || PLACEHOLDERS
+            .iter()
+            .any(|placeholder| text.eq_ignore_ascii_case(placeholder))
 }
 
 /// The type of identifier that a whole cleaned cell is, if it is unlikely to be one by accident.
@@ -112,7 +128,10 @@ pub(crate) fn identifier_type(text: &str) -> Option<IdType> {
 /// A column's letters in a spreadsheet, from its position from 0.
 pub(crate) fn column_letters(place: usize) -> String {
     let letter = ('A'..='Z').nth(place % 26).unwrap_or_default();
-    let before = (place / 26).checked_sub(1).map(column_letters).unwrap_or_default();
+    let before = (place / 26)
+        .checked_sub(1)
+        .map(column_letters)
+        .unwrap_or_default();
     format!("{before}{letter}")
 }
 
@@ -150,11 +169,14 @@ pub(crate) fn damage(text: &str) -> Option<Cause> {
 
 /// Like 1.10101E+17.
 fn is_exponential(text: &str) -> bool {
-    let Some((number, exponent)) = text.split_once(['E', 'e']) else { return false };
+    let Some((number, exponent)) = text.split_once(['E', 'e']) else {
+        return false;
+    };
     let exponent = exponent.strip_prefix('+').unwrap_or(exponent);
     let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let whole =
-        number.split_once(['.', ',']).is_none_or(|(one, rest)| one.len() == 1 && digits(rest));
+    let whole = number
+        .split_once(['.', ','])
+        .is_none_or(|(one, rest)| one.len() == 1 && digits(rest));
     let number = number.replace(['.', ','], "");
     whole && digits(&number) && digits(exponent) && exponent.len() <= 3 && text.contains('+')
 }
@@ -162,7 +184,11 @@ fn is_exponential(text: &str) -> bool {
 /// A whole number as people and spreadsheets write it: 1000, 1,000 or 1000.0.
 pub fn whole_number(text: &str) -> Option<u64> {
     let text = text.split_once('.').map_or(text, |(whole, rest)| {
-        if !rest.is_empty() && rest.bytes().all(|byte| byte == b'0') { whole } else { text }
+        if !rest.is_empty() && rest.bytes().all(|byte| byte == b'0') {
+            whole
+        } else {
+            text
+        }
     });
     let mut groups = text.split(',');
     let first = groups.next()?;
@@ -171,7 +197,10 @@ pub fn whole_number(text: &str) -> Option<u64> {
         return None;
     }
     let digits = text.replace(',', "");
-    digits.bytes().all(|byte| byte.is_ascii_digit()).then(|| digits.parse().ok())?
+    digits
+        .bytes()
+        .all(|byte| byte.is_ascii_digit())
+        .then(|| digits.parse().ok())?
 }
 
 /// A phone or card number as it is dialled or printed, where a program has saved it as an amount: in groups (13,912,345,678),
@@ -180,7 +209,9 @@ pub fn plain_number(text: String) -> String {
     if !text.bytes().any(|byte| matches!(byte, b'.' | b',')) || whole_number(&text).is_none() {
         return text;
     }
-    let whole = text.split_once('.').map_or(text.as_str(), |(whole, _)| whole);
+    let whole = text
+        .split_once('.')
+        .map_or(text.as_str(), |(whole, _)| whole);
     whole.replace(',', "")
 }
 
@@ -209,34 +240,73 @@ mod tests {
 
     #[test]
     fn damaged_cells_are_known() {
-        for text in ["1.10101E+17", "1.1e+17", "1,1E+17", "1E+17", "#N/A", "########"] {
+        for text in [
+            "1.10101E+17",
+            "1.1e+17",
+            "1,1E+17",
+            "1E+17",
+            "#N/A",
+            "########",
+        ] {
             assert!(damage(text).is_some(), "{text}");
         }
-        for text in ["", "12E45", "e+1", "1.10101E", "#", "#1", "A1.5E+3", "110101197001101006"] {
+        for text in [
+            "",
+            "12E45",
+            "e+1",
+            "1.10101E",
+            "#",
+            "#1",
+            "A1.5E+3",
+            "110101197001101006",
+        ] {
             assert!(damage(text).is_none(), "{text}");
         }
     }
 
     #[test]
     fn whole_numbers_are_read_as_people_write_them() {
-        for (text, number) in
-            [("0", 0), ("1000", 1_000), ("1,000", 1_000), ("12,345,678", 12_345_678), ("90.0", 90)]
-        {
+        for (text, number) in [
+            ("0", 0),
+            ("1000", 1_000),
+            ("1,000", 1_000),
+            ("12,345,678", 12_345_678),
+            ("90.0", 90),
+        ] {
             assert_eq!(whole_number(text), Some(number), "{text}");
         }
-        for text in
-            ["", "-1", "1,00", "1.5", "1.", ",100", "1000,000", "1e3", "99999999999999999999"]
-        {
+        for text in [
+            "",
+            "-1",
+            "1,00",
+            "1.5",
+            "1.",
+            ",100",
+            "1000,000",
+            "1e3",
+            "99999999999999999999",
+        ] {
             assert_eq!(whole_number(text), None, "{text}");
         }
     }
 
     #[test]
     fn a_phone_number_saved_as_an_amount_is_that_number() {
-        for text in ["13912345678", "13,912,345,678", "13912345678.0", "13912345678.00"] {
+        for text in [
+            "13912345678",
+            "13,912,345,678",
+            "13912345678.0",
+            "13912345678.00",
+        ] {
             assert_eq!(plain_number(text.to_owned()), "13912345678", "{text}");
         }
-        for text in ["01012345678", "+8613912345678", "139 1234 5678", "13912345678.5", ""] {
+        for text in [
+            "01012345678",
+            "+8613912345678",
+            "139 1234 5678",
+            "13912345678.5",
+            "",
+        ] {
             assert_eq!(plain_number(text.to_owned()), text);
         }
     }

@@ -126,7 +126,10 @@ impl fmt::Display for Skip {
 pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Outcome {
     let (first, last) = header.lines;
     let names_borrower = || {
-        let mut cells = header.identifiers.iter().filter_map(|(_, place)| record.cells.get(*place));
+        let mut cells = header
+            .identifiers
+            .iter()
+            .filter_map(|(_, place)| record.cells.get(*place));
         cells.any(|cell| resembles(&clean(cell), matcher.options.country).is_some())
     };
     if record.line < first {
@@ -147,7 +150,10 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
     }
     // Elsewhere, what looks like a Chinese mobile number may be a total in rupiah.
     let has_identifier = if matcher.options.country == Country::CHINA {
-        record.cells.iter().any(|cell| identifier_type(&clean(cell)).is_some())
+        record
+            .cells
+            .iter()
+            .any(|cell| identifier_type(&clean(cell)).is_some())
     } else {
         names_borrower()
     };
@@ -160,7 +166,12 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
         total_or_note(record, header, matcher)
             .or_else(|| is_heading(record, header, matcher.columns).then_some(Skip::Heading))
     };
-    if skip.is_some() && record.cells.iter().any(|cell| names_several_pages(&clean(cell))) {
+    if skip.is_some()
+        && record
+            .cells
+            .iter()
+            .any(|cell| names_several_pages(&clean(cell)))
+    {
         return Outcome::Refused(cause!(
             OnePage,
             "this is one page of several, so rows may be missing"
@@ -174,9 +185,15 @@ fn names_several_pages(cell: &str) -> bool {
     let text = cell.to_lowercase().replace(' ', "");
     let is_several = |digits: &str| digits.parse::<u32>().is_ok_and(|pages| pages > 1);
     let is_other = |letter: char| !letter.is_ascii_digit();
-    let chinese = text.rsplit_once('页').and_then(|(before, _)| before.rsplit(is_other).next());
-    let english = text.split_once("page").and_then(|(_, after)| after.split_once("of"));
-    chinese.or(english.and_then(|(_, pages)| pages.split(is_other).next())).is_some_and(is_several)
+    let chinese = text
+        .rsplit_once('页')
+        .and_then(|(before, _)| before.rsplit(is_other).next());
+    let english = text
+        .split_once("page")
+        .and_then(|(_, after)| after.split_once("of"));
+    chinese
+        .or(english.and_then(|(_, pages)| pages.split(is_other).next()))
+        .is_some_and(is_several)
 }
 
 /// Whether a row repeats the header, in either language, or only adds subtitles to unread columns.
@@ -214,7 +231,11 @@ pub(crate) fn is_other_header(record: &Record, matcher: &Matcher<'_>) -> bool {
 fn total_or_note(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Option<Skip> {
     let (columns, country) = (matcher.columns, matcher.options.country);
     let cell = |place: usize| clean(record.cells.get(place).unwrap_or_default());
-    let values = || header.read_places().filter(|place| !is_placeholder(&cell(*place)));
+    let values = || {
+        header
+            .read_places()
+            .filter(|place| !is_placeholder(&cell(*place)))
+    };
     let is_rule = |cell: &str| cell.bytes().all(|byte| b"-+=| ".contains(&byte));
     if record.cells.iter().all(is_rule) && record.cells.iter().any(|cell| cell.len() > 3) {
         return Some(Skip::Note);
@@ -224,14 +245,18 @@ fn total_or_note(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Opt
         let label = cell(place).to_lowercase();
         let mut others = values().filter(|other| *other != place);
         if is_note(&label) {
-            return others.all(|other| is_note(&cell(other).to_lowercase())).then_some(Skip::Note);
+            return others
+                .all(|other| is_note(&cell(other).to_lowercase()))
+                .then_some(Skip::Note);
         }
         // A remark may begin like a total. Then the row has what every row needs.
         let is_remark = !total_label(&label)?.is_empty()
             && columns.iter().zip(&header.places).any(|(column, places)| {
                 column.is_required
                     && column.id_type().is_none()
-                    && places.iter().any(|it| *it != place && !is_placeholder(&cell(*it)))
+                    && places
+                        .iter()
+                        .any(|it| *it != place && !is_placeholder(&cell(*it)))
             });
         (!is_remark && others.all(|other| is_amount(&cell(other), country))).then_some(Skip::Total)
     })
@@ -240,8 +265,14 @@ fn total_or_note(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Opt
 /// Whether a row is a label such as "一、信用贷款" or "以下空白", with nothing else that is read.
 fn is_heading(record: &Record, header: &Header, columns: &[Column]) -> bool {
     const ENDS: [&str; 5] = ["以下空白", "以下无", "以下为空", "endofreport", "endoflist"];
-    let mut filled = record.cells.iter().enumerate().filter(|(_, cell)| !is_blank(cell));
-    let Some((_, label)) = filled.next() else { return false };
+    let mut filled = record
+        .cells
+        .iter()
+        .enumerate()
+        .filter(|(_, cell)| !is_blank(cell));
+    let Some((_, label)) = filled.next() else {
+        return false;
+    };
     let others: Vec<usize> = filled.map(|(place, _)| place).collect();
     if header.known() < 2 || header.read_places().any(|place| others.contains(&place)) {
         return false;
@@ -265,9 +296,14 @@ fn is_heading(record: &Record, header: &Header, columns: &[Column]) -> bool {
 
 /// If a cell labels a total, what follows the label: "合计", "Total: 2", "一月小计", "共 3 条".
 fn total_label(cell: &str) -> Option<String> {
-    let text: String = cell.chars().filter(|letter| !letter.is_whitespace()).collect();
+    let text: String = cell
+        .chars()
+        .filter(|letter| !letter.is_whitespace())
+        .collect();
     let text = text.trim_end_matches(':');
-    if TOTALS.iter().any(|total| text == *total || (!total.is_ascii() && text.ends_with(total)))
+    if TOTALS
+        .iter()
+        .any(|total| text == *total || (!total.is_ascii() && text.ends_with(total)))
         || cell.ends_with(" total")
     {
         return Some(String::new());
@@ -279,7 +315,9 @@ fn total_label(cell: &str) -> Option<String> {
         let is_apart = !total.is_ascii() || cell.contains([' ', ':', '(']);
         (is_apart && !rest.starts_with(|letter: char| letter.is_ascii_alphabetic())).then_some(rest)
     });
-    after_total.or_else(|| text.strip_prefix('共').filter(is_count)).map(str::to_owned)
+    after_total
+        .or_else(|| text.strip_prefix('共').filter(is_count))
+        .map(str::to_owned)
 }
 
 /// Whether a cell is a labelled note, a comment, or a database's count of rows.
@@ -300,6 +338,8 @@ fn is_amount(cell: &str, country: Country) -> bool {
     let number = cell.trim_matches(|letter: char| !letter.is_ascii() || " $%".contains(letter));
     let number = number.strip_prefix('-').unwrap_or(number);
     !number.is_empty()
-        && number.bytes().all(|byte| byte.is_ascii_digit() || b",.".contains(&byte))
+        && number
+            .bytes()
+            .all(|byte| byte.is_ascii_digit() || b",.".contains(&byte))
         && (number.len() <= max_digits || number.contains([',', '.']))
 }

@@ -25,9 +25,16 @@ pub fn qualified(
     let id = read(&value).or_else(|error| {
         // Spreadsheets drop the zeros with which many CPFs begin. Two check digits confirm the repair.
         let may_lack_zeros = is_number && country == Country::BRAZIL && value.len() >= 8;
-        may_lack_zeros.then(|| read(&format!("{value:0>11}")).ok()).flatten().ok_or(error)
+        may_lack_zeros
+            .then(|| read(&format!("{value:0>11}")).ok())
+            .flatten()
+            .ok_or(error)
     })?;
-    let prefix = if is_number && id.foreign_number().is_none() { "CHN " } else { "" };
+    let prefix = if is_number && id.foreign_number().is_none() {
+        "CHN "
+    } else {
+        ""
+    };
     Ok(format!("{prefix}{}", id.reveal()))
 }
 
@@ -38,10 +45,17 @@ impl Row<'_> {
         if home.has_distinctive_numbers() || normalise(IdType::IdNumber, number, 1).is_ok() {
             return Ok(());
         }
-        let column = self.columns.iter().position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
+        let column = self
+            .columns
+            .iter()
+            .position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
         let nationality = column.and_then(|it| self.value(it).ok()?);
-        let Some(other) = nationality.filter(|it| !names_country(it, home)) else { return Ok(()) };
-        let other = other.parse().map_or("another country's code", Country::code);
+        let Some(other) = nationality.filter(|it| !names_country(it, home)) else {
+            return Ok(());
+        };
+        let other = other
+            .parse()
+            .map_or("another country's code", Country::code);
         Err(cause!(
             Country,
             "ID_NUMBER: it is not clear which country issued it: write {home} or {other} before the number, or ignore the column of countries if all numbers are from {home}"
@@ -90,14 +104,19 @@ pub(crate) fn resembles(text: &str, country: Country) -> Option<IdType> {
 /// Whether a text, or one of its words, is a NIK, an Aadhaar number, a PAN, a CURP or a CPF. Other numbers pass now and then,
 /// so this is a reason to mask a text, but not to refuse it.
 pub fn has_foreign_number(text: &str) -> bool {
-    let words = text.split_whitespace().chain(text.split(|it: char| !it.is_ascii_alphanumeric()));
-    words.chain([text]).filter(|word| word.len() >= 10).any(|word| {
-        let mut countries = Country::with_schemes().filter(|it| it.has_distinctive_numbers());
-        countries.any(|it| {
-            normalise_in(it, IdType::IdNumber, word, NEWEST_RULES)
-                .is_ok_and(|id| id.reveal().starts_with(it.code()))
+    let words = text
+        .split_whitespace()
+        .chain(text.split(|it: char| !it.is_ascii_alphanumeric()));
+    words
+        .chain([text])
+        .filter(|word| word.len() >= 10)
+        .any(|word| {
+            let mut countries = Country::with_schemes().filter(|it| it.has_distinctive_numbers());
+            countries.any(|it| {
+                normalise_in(it, IdType::IdNumber, word, NEWEST_RULES)
+                    .is_ok_and(|id| id.reveal().starts_with(it.code()))
+            })
         })
-    })
 }
 
 #[cfg(test)]
@@ -106,9 +125,12 @@ mod tests {
 
     #[test]
     fn distinctive_numbers_are_found_in_text() {
-        for text in
-            ["C-BOXW310820HNERXN09", "CPF 390.533.447-05, late", "2341 2341 2346", "C-ZZZPZ0001Z"]
-        {
+        for text in [
+            "C-BOXW310820HNERXN09",
+            "CPF 390.533.447-05, late",
+            "2341 2341 2346",
+            "C-ZZZPZ0001Z",
+        ] {
             assert!(has_foreign_number(text), "{text}");
         }
         assert!(!has_foreign_number("PER-20261130") && crate::is_masked("XXXX XXXX 2346"));
@@ -120,7 +142,10 @@ mod tests {
     fn a_neighbour_is_not_taken_for_home() {
         assert!(names_country("Nigerian", Country::NIGERIA));
         for (name, home) in [("Niger", "NGA"), ("Nigeria", "NER"), ("Zimbabwe", "ZMB")] {
-            assert!(!names_country(name, home.parse().expect("a country")), "{name}");
+            assert!(
+                !names_country(name, home.parse().expect("a country")),
+                "{name}"
+            );
         }
     }
 
@@ -129,7 +154,11 @@ mod tests {
         for (country, given, expected) in [
             (Country::CHINA, "99000002", Some("99000002")),
             (Country::KENYA, "99000002", Some("KEN 99000002")),
-            (Country::KENYA, "CN 999999199001010016", Some("CHN 999999199001010016")),
+            (
+                Country::KENYA,
+                "CN 999999199001010016",
+                Some("CHN 999999199001010016"),
+            ),
             (Country::KENYA, "1990-03-12", None),
             (Country::KENYA, "324567.81", None),
             (Country::BRAZIL, "1234567890", Some("BRA 01234567890")),
@@ -146,7 +175,11 @@ mod tests {
     fn only_the_lenders_own_country_is_recognised() {
         for (country, text, expected) in [
             (Country::CHINA, "9901015503900001", None),
-            (Country::INDONESIA, "9901015503900001", Some(IdType::IdNumber)),
+            (
+                Country::INDONESIA,
+                "9901015503900001",
+                Some(IdType::IdNumber),
+            ),
             (Country::INDONESIA, "850000000", None),
             (Country::INDONESIA, "15000000000", None),
             (Country::NIGERIA, "08030000001", Some(IdType::Phone)),

@@ -34,7 +34,10 @@ pub fn written_dates(text: &str) -> Vec<WrittenDate<'_>> {
 
 /// The number of the month with this English name or abbreviation, in lower case.
 pub fn english_month(word: &str) -> Option<u8> {
-    (1..).zip(MONTH_NAMES).find(|it| word.len() >= 3 && it.1.starts_with(word)).map(|it| it.0)
+    (1..)
+        .zip(MONTH_NAMES)
+        .find(|it| word.len() >= 3 && it.1.starts_with(word))
+        .map(|it| it.0)
 }
 
 /// A title or a sheet's name, folded and without its dates: "11月明细" and "12月明细" are alike, and so
@@ -44,7 +47,9 @@ pub fn undated(name: &str) -> String {
     let (dates, tokens) = (written_dates(&name), tokens(&name));
     let is_named = |at: &Range<usize>| {
         english_month(&name[at.clone()]).is_some()
-            || dates.iter().any(|it| it.day.is_some() && it.range.contains(&at.start))
+            || dates
+                .iter()
+                .any(|it| it.day.is_some() && it.range.contains(&at.start))
     };
     let is_part = |at: &Range<usize>| is_named(at) || name[at.start..].starts_with(is_numeral);
     let mut plain = String::new();
@@ -83,10 +88,16 @@ pub fn wording(caption: &str) -> String {
         follows_figure = (follows_figure && is_suffix && !text[..run[0].start].ends_with('('))
             || (is_number(&run[0]) && (!is_multiple(&word) || text[run[0].end..].starts_with(':')))
             || english_month(&word).is_some()
-            || dates.iter().any(|it| it.day.is_some() && it.range.contains(&run[0].start));
+            || dates
+                .iter()
+                .any(|it| it.day.is_some() && it.range.contains(&run[0].start));
         words.extend((!follows_figure).then_some(word));
     }
-    words.extend(text.chars().filter(|it| is_currency_sign(*it)).map(String::from));
+    words.extend(
+        text.chars()
+            .filter(|it| is_currency_sign(*it))
+            .map(String::from),
+    );
     words.join(" ")
 }
 
@@ -150,21 +161,32 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
         _ => return None,
     };
     let (before, after) = (&text[..range.start], &text[range.end..]);
-    let is_within_number = before.strip_suffix(MARKS).is_some_and(|it| it.ends_with(is_numeral))
-        || after.strip_prefix(MARKS).is_some_and(|it| it.starts_with(is_numeral))
+    let is_within_number = before
+        .strip_suffix(MARKS)
+        .is_some_and(|it| it.ends_with(is_numeral))
+        || after
+            .strip_prefix(MARKS)
+            .is_some_and(|it| it.starts_with(is_numeral))
         || after.starts_with(DATE_UNITS);
     if is_within_number || (1..=last).any(|it| gap(it).contains(|it| !" -/.,'’".contains(it))) {
         return None;
     }
     if let (Some(..=12), 1, "/" | "-" | ".") = (number, last, gap(1)) {
-        return Some(WrittenDate { range, day: None, month: token(0), year });
+        return Some(WrittenDate {
+            range,
+            day: None,
+            month: token(0),
+            year,
+        });
     }
     // Short words may link the parts.
     let length = |index: &usize| token(*index).chars().count();
     let mut words = usize::from(number.is_some())..last;
     let month = words.clone().rev().max_by_key(length)?;
     let is_date = token(month).len() >= 3
-        && token(month).chars().all(|it| !it.is_numeric() && it < EAST_ASIAN)
+        && token(month)
+            .chars()
+            .all(|it| !it.is_numeric() && it < EAST_ASIAN)
         && words.all(|it| {
             it == month
                 || if number.is_some() {
@@ -173,7 +195,12 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
                     it > month && token(it).len() <= 2
                 }
         });
-    is_date.then(|| WrittenDate { range, day: number, month: token(month), year })
+    is_date.then(|| WrittenDate {
+        range,
+        day: number,
+        month: token(month),
+        year,
+    })
 }
 
 #[cfg(test)]
@@ -194,7 +221,9 @@ mod tests {
             ("31 to 60", None),
         ] {
             assert_eq!(
-                written_dates(text).pop().map(|it| (it.day, it.month, it.year)),
+                written_dates(text)
+                    .pop()
+                    .map(|it| (it.day, it.month, it.year)),
                 expected,
                 "{text}"
             );

@@ -32,19 +32,31 @@ const CHINESE: RangeInclusive<char> = '\u{4e00}'..='\u{9fff}';
 /// [`BadText`] when it is in none of them.
 pub fn decode(bytes: Vec<u8>) -> Result<String, BadText> {
     let found = likeliest(&mut bytes.as_slice());
-    let (encoding, _) = found.unwrap_or(Err(BadText { line: 1, message: NEITHER }))?;
+    let (encoding, _) = found.unwrap_or(Err(BadText {
+        line: 1,
+        message: NEITHER,
+    }))?;
     if encoding == UTF_8 && Encoding::for_bom(&bytes).is_none() {
-        return String::from_utf8(bytes).or(Err(BadText { line: 1, message: NEITHER }));
+        return String::from_utf8(bytes).or(Err(BadText {
+            line: 1,
+            message: NEITHER,
+        }));
     }
     Ok(encoding.decode_with_bom_removal(&bytes).0.into_owned())
 }
 
 /// As [`decode`], for bytes that may be cut within a character. Invalid bytes are replaced.
 pub fn decode_start(start: &[u8]) -> String {
-    let is_utf_8 = std::str::from_utf8(start).err().is_none_or(|it| it.error_len().is_none());
+    let is_utf_8 = std::str::from_utf8(start)
+        .err()
+        .is_none_or(|it| it.error_len().is_none());
     let utf_16 = utf_16_without_mark(&start[..start.len().min(UTF_16_SAMPLE_BYTES)]);
     // A byte-order mark overrides this choice.
-    utf_16.unwrap_or(if is_utf_8 { UTF_8 } else { GB18030 }).decode(start).0.into_owned()
+    utf_16
+        .unwrap_or(if is_utf_8 { UTF_8 } else { GB18030 })
+        .decode(start)
+        .0
+        .into_owned()
 }
 
 /// Bytes that can be read several times.
@@ -83,7 +95,10 @@ pub(crate) fn detect(
 ) -> io::Result<Result<&'static Encoding, BadText>> {
     let found = match likeliest(bytes)? {
         Ok((_, Some(line))) if script == Script::Chinese && may_be_chinese(bytes)? => {
-            return Ok(Err(BadText { line, message: AMBIGUOUS }));
+            return Ok(Err(BadText {
+                line,
+                message: AMBIGUOUS,
+            }));
         }
         Ok((encoding, _)) if encoding != GB18030 => return Ok(Ok(encoding)),
         // UTF-8 with a broken character may be valid GB18030 by chance.
@@ -109,7 +124,11 @@ fn may_be_chinese(bytes: &mut impl Rewind) -> io::Result<bool> {
     let (mut is_chinese, mut last, mut run) = (true, ' ', 0);
     scan(bytes, UTF_8, |_, letter| {
         let is_accent = last.is_ascii_alphabetic() && matches!(letter, 'À'..='\u{36f}');
-        run = if alphabet(last) == alphabet(letter) { run + 1 } else { 1 };
+        run = if alphabet(last) == alphabet(letter) {
+            run + 1
+        } else {
+            1
+        };
         is_chinese &= letter.is_ascii()
             || !(is_accent
                 || letter == '\u{a0}'
@@ -128,9 +147,17 @@ fn may_be_chinese(bytes: &mut impl Rewind) -> io::Result<bool> {
 fn likeliest(
     bytes: &mut impl Rewind,
 ) -> io::Result<Result<(&'static Encoding, Option<u64>), BadText>> {
-    let neither = |line| Err(BadText { line, message: NEITHER });
+    let neither = |line| {
+        Err(BadText {
+            line,
+            message: NEITHER,
+        })
+    };
     let mut start = Vec::new();
-    bytes.restart()?.take(UTF_16_SAMPLE_BYTES as u64).read_to_end(&mut start)?;
+    bytes
+        .restart()?
+        .take(UTF_16_SAMPLE_BYTES as u64)
+        .read_to_end(&mut start)?;
     let marked = Encoding::for_bom(&start).map(|(encoding, _)| encoding);
     if let Some(encoding) = marked.or_else(|| utf_16_without_mark(&start)) {
         return Ok(scan(bytes, encoding, |_, _| {})?.map_or(Ok((encoding, None)), neither));
@@ -143,7 +170,9 @@ fn likeliest(
         }
         follows = !letter.is_ascii();
     })?;
-    let Some(line) = invalid else { return Ok(Ok((UTF_8, doubtful.filter(|_| !has_wide)))) };
+    let Some(line) = invalid else {
+        return Ok(Ok((UTF_8, doubtful.filter(|_| !has_wide))));
+    };
     if !has_pair(bytes.restart()?)? {
         return Ok(neither(line));
     }
@@ -163,7 +192,10 @@ fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::
     loop {
         text.clear();
         let state = chunks.append_to(&mut text)?;
-        valid += text.chars().filter(|letter| CHINESE.contains(letter)).count();
+        valid += text
+            .chars()
+            .filter(|letter| CHINESE.contains(letter))
+            .count();
         broken += text.matches(char::REPLACEMENT_CHARACTER).count();
         if state == Decoded::End || broken >= ENOUGH_BROKEN {
             return Ok(valid > 0 && valid >= broken * MIN_VALID_PER_BROKEN);
@@ -183,7 +215,9 @@ fn western(bytes: &mut impl Rewind) -> io::Result<Windows1252Fit> {
             continue;
         }
         let has_latin = word.iter().any(|it| it.is_ascii() || *it == NO_BREAK_SPACE);
-        let is_chinese = word.split(u8::is_ascii).any(|run| run.len() > 1 + usize::from(has_latin));
+        let is_chinese = word
+            .split(u8::is_ascii)
+            .any(|run| run.len() > 1 + usize::from(has_latin));
         let is_utf_8 = word.windows(2).any(|it| matches!(it, [0xc3, 0x80..0xc0]));
         if byte == 0 || is_chinese || is_utf_8 {
             return Ok(Windows1252Fit::Impossible);
@@ -260,16 +294,30 @@ pub(crate) enum Decoded {
 impl<R: Read> Chunks<R> {
     pub(crate) fn new(reader: R, encoding: &'static Encoding) -> Self {
         let decoder = encoding.new_decoder_with_bom_removal();
-        Self { reader, decoder, buffer: Vec::new(), position: 0, has_errors: false }
+        Self {
+            reader,
+            decoder,
+            buffer: Vec::new(),
+            position: 0,
+            has_errors: false,
+        }
     }
 
     /// Appends the next piece. It must not be called again unless it returns [`Decoded::More`].
     pub(crate) fn append_to(&mut self, text: &mut String) -> io::Result<Decoded> {
         self.buffer.clear();
-        let count = self.reader.by_ref().take(CHUNK_BYTES as u64).read_to_end(&mut self.buffer)?;
+        let count = self
+            .reader
+            .by_ref()
+            .take(CHUNK_BYTES as u64)
+            .read_to_end(&mut self.buffer)?;
         self.position += count as u64;
         let is_last = count < CHUNK_BYTES;
-        text.reserve(self.decoder.max_utf8_buffer_length(count).unwrap_or_default());
+        text.reserve(
+            self.decoder
+                .max_utf8_buffer_length(count)
+                .unwrap_or_default(),
+        );
         let (_, _, has_errors) = self.decoder.decode_to_string(&self.buffer, text, is_last);
         self.has_errors |= has_errors;
         Ok(if is_last { Decoded::End } else { Decoded::More })
@@ -279,8 +327,14 @@ impl<R: Read> Chunks<R> {
 /// The byte order of UTF-16 that has no mark: in a table, most characters are ASCII, so every other
 /// byte is zero.
 fn utf_16_without_mark(start: &[u8]) -> Option<&'static Encoding> {
-    let zeros =
-        |first: usize| start.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
+    let zeros = |first: usize| {
+        start
+            .iter()
+            .skip(first)
+            .step_by(2)
+            .filter(|byte| **byte == 0)
+            .count()
+    };
     let (even, odd) = (zeros(0), zeros(1));
     let most = start.len() / 4;
     match (even, odd) {
@@ -297,7 +351,13 @@ mod tests {
     const TEXT: &str = "time,subject\n2026-01-05,张三\n";
 
     fn utf_16(text: &str, big_endian: bool) -> Vec<u8> {
-        let bytes = |unit: u16| if big_endian { unit.to_be_bytes() } else { unit.to_le_bytes() };
+        let bytes = |unit: u16| {
+            if big_endian {
+                unit.to_be_bytes()
+            } else {
+                unit.to_le_bytes()
+            }
+        };
         text.encode_utf16().flat_map(bytes).collect()
     }
 
@@ -320,7 +380,11 @@ mod tests {
 
     #[test]
     fn what_is_in_no_known_encoding_is_named_by_line() {
-        for bytes in [&b"a\nJos\xe9,1\n"[..], b"a\n\xff\xff\n", b"\xef\xbb\xbfa\n\xd5\xc5\n"] {
+        for bytes in [
+            &b"a\nJos\xe9,1\n"[..],
+            b"a\n\xff\xff\n",
+            b"\xef\xbb\xbfa\n\xd5\xc5\n",
+        ] {
             let error = decode(bytes.to_vec()).expect_err("no text");
             assert_eq!((error.line, error.message), (2, NEITHER), "{bytes:?}");
         }
@@ -336,17 +400,29 @@ mod tests {
         let error = detected(&bytes).expect_err("two readings");
         assert_eq!((error.line, error.message), (2, AMBIGUOUS));
         // One letter at a time is a European name; with a Chinese one beside it there is no doubt.
-        for text in ["Иванов", "Situação", "é\u{a0}", "a\nM\u{fc}ller\n", "a\n\u{121}\u{121}\n张\n"]
-        {
+        for text in [
+            "Иванов",
+            "Situação",
+            "é\u{a0}",
+            "a\nM\u{fc}ller\n",
+            "a\n\u{121}\u{121}\n张\n",
+        ] {
             assert_eq!(detected(text.as_bytes()), Ok(UTF_8));
         }
     }
 
     #[test]
     fn a_start_is_decoded_although_its_last_character_is_cut() {
-        let (marked, chinese) = (format!("\u{feff}{TEXT}"), GB18030.encode(TEXT).0.into_owned());
-        for bytes in [TEXT.as_bytes().to_vec(), chinese, utf_16(TEXT, true), utf_16(&marked, false)]
-        {
+        let (marked, chinese) = (
+            format!("\u{feff}{TEXT}"),
+            GB18030.encode(TEXT).0.into_owned(),
+        );
+        for bytes in [
+            TEXT.as_bytes().to_vec(),
+            chinese,
+            utf_16(TEXT, true),
+            utf_16(&marked, false),
+        ] {
             let start = decode_start(&bytes[..bytes.len() - 2]);
             assert!(start.starts_with("time,subject\n2026-01-05,张"), "{start}");
         }
@@ -354,8 +430,13 @@ mod tests {
 
     #[test]
     fn a_western_table_is_not_taken_for_a_chinese_one() {
-        for text in ["Días", "CRÉDITO", "Situação,João", "JOSÉ MUÑOZ", "Pagó,Crédito,Situação\n"]
-        {
+        for text in [
+            "Días",
+            "CRÉDITO",
+            "Situação,João",
+            "JOSÉ MUÑOZ",
+            "Pagó,Crédito,Situação\n",
+        ] {
             let bytes = WINDOWS_1252.encode(text).0;
             assert_eq!(
                 detect(&mut &*bytes, Script::Chinese).expect("memory can be read"),

@@ -91,7 +91,11 @@ pub(crate) type Found = Result<Header, NoHeader>;
 impl Header {
     /// The header of a list that has only values, one per line.
     pub(crate) fn of_list(columns: &[Column]) -> Self {
-        let titles = columns.iter().take(1).map(|column| column.name.to_owned()).collect();
+        let titles = columns
+            .iter()
+            .take(1)
+            .map(|column| column.name.to_owned())
+            .collect();
         Self::new((0, 0), titles, vec![vec![0]], columns)
     }
 
@@ -101,18 +105,29 @@ impl Header {
         places: Vec<Vec<usize>>,
         columns: &[Column],
     ) -> Self {
-        let typed =
-            columns.iter().zip(&places).filter_map(|(it, places)| Some((it.id_type()?, places)));
+        let typed = columns
+            .iter()
+            .zip(&places)
+            .filter_map(|(it, places)| Some((it.id_type()?, places)));
         let mut identifiers: Vec<_> = typed
             .flat_map(|(id_type, places)| places.iter().map(move |it| (id_type, *it)))
             .collect();
         identifiers.sort_by_key(|(id_type, _)| IdType::ALL.iter().position(|it| it == id_type));
-        Self { lines, titles, places, identifiers, ..Self::default() }
+        Self {
+            lines,
+            titles,
+            places,
+            identifiers,
+            ..Self::default()
+        }
     }
 
     /// How many columns are known.
     pub(crate) fn known(&self) -> usize {
-        self.places.iter().filter(|places| !places.is_empty()).count()
+        self.places
+            .iter()
+            .filter(|places| !places.is_empty())
+            .count()
     }
 
     /// The best place of a column.
@@ -128,15 +143,24 @@ impl Header {
     /// The places that are neither read nor checked.
     pub(crate) fn unread_places(&self) -> impl Iterator<Item = usize> {
         (0..self.titles.len()).filter(|place| {
-            self.read_places().chain(self.checks.iter().map(|it| it.0)).all(|it| it != *place)
+            self.read_places()
+                .chain(self.checks.iter().map(|it| it.0))
+                .all(|it| it != *place)
         })
     }
 
     /// The names of the identifiers that are read, although they do not seem to be the borrower's.
     pub(crate) fn doubted(&self) -> impl Iterator<Item = String> {
-        let is_doubted =
-            |place: &usize| self.owners.get(*place).is_some_and(|it| *it != Owner::Borrower);
-        self.identifiers.iter().map(|it| it.1).filter(is_doubted).map(|it| self.name(it))
+        let is_doubted = |place: &usize| {
+            self.owners
+                .get(*place)
+                .is_some_and(|it| *it != Owner::Borrower)
+        };
+        self.identifiers
+            .iter()
+            .map(|it| it.1)
+            .filter(is_doubted)
+            .map(|it| self.name(it))
     }
 
     /// Each place that is read or checked, with the name of its column.
@@ -196,5 +220,7 @@ pub(crate) fn anchored(titles: &[String], place: usize) -> Option<String> {
     let count = |title: &String| titles.iter().filter(|it| *it == title).take(2).count();
     let title = Some(&titles[place]).filter(|it| !it.is_empty() && count(it) > 1)?;
     let mut before = titles[..place].iter().rev().take_while(|it| *it != title);
-    before.find(|it| !it.is_empty() && count(it) == 1).map(|it| format!("{title} (after {it})"))
+    before
+        .find(|it| !it.is_empty() && count(it) == 1)
+        .map(|it| format!("{title} (after {it})"))
 }

@@ -78,8 +78,14 @@ const DEVICE_TITLES: &[&str] = &[
     "idfa",
     "设备",
 ];
-const PASSPORT_TITLES: &[&str] =
-    &["passportno", "passportnumber", "护照号", "护照号码", "护照编号", "护照"];
+const PASSPORT_TITLES: &[&str] = &[
+    "passportno",
+    "passportnumber",
+    "护照号",
+    "护照号码",
+    "护照编号",
+    "护照",
+];
 /// Those of Hong Kong and Macao residents, and then those of Taiwan residents.
 const TRAVEL_PERMIT_TITLES: &[&str] = &[
     "travelpermitno",
@@ -112,8 +118,16 @@ const RESIDENCE_PERMIT_TITLES: &[&str] = &[
 ];
 
 /// Titles that other columns have too. They count only on their own, and without a prefix.
-const VAGUE_TITLES: &[&str] =
-    &["id", "cell", "联系方式", "card", "卡号", "银行卡", "银行账号", "设备"];
+const VAGUE_TITLES: &[&str] = &[
+    "id",
+    "cell",
+    "联系方式",
+    "card",
+    "卡号",
+    "银行卡",
+    "银行账号",
+    "设备",
+];
 /// Prefixes that say that an identifier is the borrower's own.
 const OWNERS: &[&str] = &[
     "借款人",
@@ -144,13 +158,25 @@ pub const fn identifier_column(id_type: IdType) -> Column {
         IdType::TravelPermit => ("travel_permit", TRAVEL_PERMIT_TITLES),
         IdType::ResidencePermit => ("residence_permit", RESIDENCE_PERMIT_TITLES),
     };
-    Column { name, titles, is_required: true }
+    Column {
+        name,
+        titles,
+        is_required: true,
+    }
 }
 
 /// The country that issued a passport whose number is written without it.
 pub const PASSPORT_COUNTRY_COLUMN: Column = Column {
     name: "passport_country",
-    titles: &["护照签发国", "countrycode", "国籍代码", "nationality", "国籍", "country", "国家"],
+    titles: &[
+        "护照签发国",
+        "countrycode",
+        "国籍代码",
+        "nationality",
+        "国籍",
+        "country",
+        "国家",
+    ],
     is_required: false,
 };
 
@@ -176,10 +202,19 @@ const DOCUMENT_TYPES: [(Option<IdType>, &str); 5] = [
         None,
         "执照 信用代码 机构 登记 税 军 兵 警 往来港澳 往来台湾 香港身份 澳门身份 台湾身份 licen business",
     ),
-    (Some(IdType::ResidencePermit), "永久居留 永居 residencepermit permanentresid"),
-    (Some(IdType::TravelPermit), "通行证 回乡证 台胞证 travelpermit homereturn"),
+    (
+        Some(IdType::ResidencePermit),
+        "永久居留 永居 residencepermit permanentresid",
+    ),
+    (
+        Some(IdType::TravelPermit),
+        "通行证 回乡证 台胞证 travelpermit homereturn",
+    ),
     (Some(IdType::Passport), "护照 passport"),
-    (Some(IdType::IdNumber), "身份证 户口 居住证 idcard idnumber identity nationalid residentid"),
+    (
+        Some(IdType::IdNumber),
+        "身份证 户口 居住证 idcard idnumber identity nationalid residentid",
+    ),
 ];
 
 /// A filled cell of an identifier column.
@@ -195,7 +230,10 @@ pub struct IdentifierCell {
 
 /// An optional column for each type of identifier, a passport's country and the document type.
 pub fn identifier_columns() -> Vec<Column> {
-    let optional = |id_type: &IdType| Column { is_required: false, ..identifier_column(*id_type) };
+    let optional = |id_type: &IdType| Column {
+        is_required: false,
+        ..identifier_column(*id_type)
+    };
     IdType::ALL
         .iter()
         .map(optional)
@@ -205,7 +243,10 @@ pub fn identifier_columns() -> Vec<Column> {
 
 /// The type of identifier that the column with this name holds.
 pub fn column_id_type(name: &str) -> Option<IdType> {
-    IdType::ALL.iter().copied().find(|id_type| identifier_column(*id_type).name == name)
+    IdType::ALL
+        .iter()
+        .copied()
+        .find(|id_type| identifier_column(*id_type).name == name)
 }
 
 impl Column {
@@ -222,14 +263,20 @@ impl Column {
     /// Whether a table may have several, because a person may have several such identifiers.
     pub(crate) fn is_repeatable(&self) -> bool {
         use IdType::{BankCard, Device, Phone, TravelPermit};
-        matches!(self.id_type(), Some(Phone | BankCard | Device | TravelPermit))
+        matches!(
+            self.id_type(),
+            Some(Phone | BankCard | Device | TravelPermit)
+        )
     }
 }
 
 /// What the name of a document stands for, if it is known: a type of identifier, or none.
 pub fn document_type(name: &str) -> Option<Option<IdType>> {
     let name = folded(name);
-    DOCUMENT_TYPES.iter().find(|(_, words)| has_word(&name, words)).map(|it| it.0)
+    DOCUMENT_TYPES
+        .iter()
+        .find(|(_, words)| has_word(&name, words))
+        .map(|it| it.0)
 }
 
 pub(crate) fn is_vague(title: &str) -> bool {
@@ -238,7 +285,10 @@ pub(crate) fn is_vague(title: &str) -> bool {
 
 /// A folded title without a prefix such as "borrower" and without a number as in "phone 2".
 pub(crate) fn bare_title(title: &str) -> Option<&str> {
-    let bare = OWNERS.iter().find_map(|owner| title.strip_prefix(owner)).unwrap_or(title);
+    let bare = OWNERS
+        .iter()
+        .find_map(|owner| title.strip_prefix(owner))
+        .unwrap_or(title);
     // "device-1" is more likely a value than a title.
     let unnumbered = bare.strip_suffix(|letter: char| letter.is_ascii_digit());
     let is_phone = |title: &&str| *title == "phone" || PHONE_TITLES.contains(title);
@@ -264,12 +314,23 @@ impl Row<'_> {
 
     /// The same cell by cell, so that one unusable cell does not hide the others.
     pub fn identifier_cells(&self) -> impl Iterator<Item = IdentifierCell> {
-        self.header.identifiers.iter().filter_map(|&(id_type, place)| {
-            Some(match self.identifier_at(id_type, place).transpose()? {
-                Ok((id_type, value)) => IdentifierCell { id_type, place, value: Ok(value) },
-                Err(cause) => IdentifierCell { id_type, place, value: Err(cause) },
+        self.header
+            .identifiers
+            .iter()
+            .filter_map(|&(id_type, place)| {
+                Some(match self.identifier_at(id_type, place).transpose()? {
+                    Ok((id_type, value)) => IdentifierCell {
+                        id_type,
+                        place,
+                        value: Ok(value),
+                    },
+                    Err(cause) => IdentifierCell {
+                        id_type,
+                        place,
+                        value: Err(cause),
+                    },
+                })
             })
-        })
     }
 
     fn identifier_at(
@@ -277,9 +338,14 @@ impl Row<'_> {
         column: IdType,
         place: usize,
     ) -> Result<Option<(IdType, String)>, Cause> {
-        let Some(value) = self.value_at(place)? else { return Ok(None) };
-        let value =
-            if column == IdType::Device { value } else { with_final_x(plain_number(value)) };
+        let Some(value) = self.value_at(place)? else {
+            return Ok(None);
+        };
+        let value = if column == IdType::Device {
+            value
+        } else {
+            with_final_x(plain_number(value))
+        };
         // Exports write 0 where a number is missing.
         if value == "0" {
             return Ok(None);
@@ -287,8 +353,11 @@ impl Row<'_> {
         if let Some(cause) = unusable(column, &value) {
             return Err(cause.under(self.header.name(place)));
         }
-        let id_type =
-            if column == IdType::IdNumber { self.document(place, &value)? } else { column };
+        let id_type = if column == IdType::IdNumber {
+            self.document(place, &value)?
+        } else {
+            column
+        };
         let value = if id_type == IdType::Passport {
             self.with_country(value)?
         } else {
@@ -316,11 +385,16 @@ impl Row<'_> {
         if let Some(id_type) = self.document_type {
             return Ok(id_type);
         }
-        let column = self.columns.iter().position(|it| it.name == DOCUMENT_TYPE_COLUMN.name);
+        let column = self
+            .columns
+            .iter()
+            .position(|it| it.name == DOCUMENT_TYPE_COLUMN.name);
         let Some(type_place) = column.and_then(|column| self.header.place(column)) else {
             return Ok(IdType::IdNumber);
         };
-        let Some(text) = self.value_at(type_place)? else { return Ok(IdType::IdNumber) };
+        let Some(text) = self.value_at(type_place)? else {
+            return Ok(IdType::IdNumber);
+        };
         match document_type(&text) {
             Some(Some(id_type)) => Ok(id_type),
             // Lenders have their own codes.
@@ -339,12 +413,19 @@ impl Row<'_> {
     /// A passport with the country from its own column, if the number is written without it.
     fn with_country(&self, number: String) -> Result<String, Cause> {
         let id_type = IdType::Passport;
-        let column = self.columns.iter().position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
+        let column = self
+            .columns
+            .iter()
+            .position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
         let country = column.map_or(Ok(None), |column| self.value(column))?;
-        Ok(match (normalise(id_type, &number, id_type.since_rules()), country) {
-            (Err(IdentifierError::Country { .. }), Some(country)) => format!("{country} {number}"),
-            _ => number,
-        })
+        Ok(
+            match (normalise(id_type, &number, id_type.since_rules()), country) {
+                (Err(IdentifierError::Country { .. }), Some(country)) => {
+                    format!("{country} {number}")
+                }
+                _ => number,
+            },
+        )
     }
 }
 

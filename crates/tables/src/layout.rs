@@ -160,11 +160,18 @@ pub enum Remedy {
 
 impl OpenError {
     pub(crate) fn new(file: &str, line: u64, cause: Cause) -> Self {
-        Self { error: TableError::new(file, line, cause), remedy: None, obstacle: None }
+        Self {
+            error: TableError::new(file, line, cause),
+            remedy: None,
+            obstacle: None,
+        }
     }
 
     pub(crate) fn with(self, remedy: Remedy) -> Self {
-        Self { remedy: Some(remedy), ..self }
+        Self {
+            remedy: Some(remedy),
+            ..self
+        }
     }
 }
 

@@ -42,7 +42,9 @@ impl Default for Limits {
 /// A limit in bytes, for messages.
 pub(crate) fn size(bytes: u64) -> String {
     let mut units = [(30, "GiB"), (20, "MiB")].into_iter();
-    let (shift, unit) = units.find(|it| bytes.trailing_zeros() >= it.0).unwrap_or((0, "bytes"));
+    let (shift, unit) = units
+        .find(|it| bytes.trailing_zeros() >= it.0)
+        .unwrap_or((0, "bytes"));
     format!("{} {unit}", bytes >> shift)
 }
 

@@ -84,8 +84,11 @@ pub fn read_list(
         IdType::IdNumber => Some(DOCUMENT_TYPE_COLUMN),
         _ => None,
     };
-    let columns: Vec<Column> =
-        [wanted].into_iter().chain(unused.iter().copied()).chain(qualifier).collect();
+    let columns: Vec<Column> = [wanted]
+        .into_iter()
+        .chain(unused.iter().copied())
+        .chain(qualifier)
+        .collect();
     let filtered = options.only.iter().map(|(title, _)| title);
     let table_options = Options {
         sheets: options.sheets.clone(),
@@ -110,9 +113,11 @@ pub fn read_list(
     }
     let has_sheets = table.layout().sheets.len() > 1;
     let mut rows = Vec::new();
-    while let Some(Entry { row, outcome }) =
-        table.next_entry().map_err(|error| OpenError { error, remedy: None, obstacle: None })?
-    {
+    while let Some(Entry { row, outcome }) = table.next_entry().map_err(|error| OpenError {
+        error,
+        remedy: None,
+        obstacle: None,
+    })? {
         let value = match outcome {
             Outcome::Skipped(Skip::Header) => continue,
             Outcome::Skipped(skip) => ListValue::Skipped(skip),
@@ -120,9 +125,16 @@ pub fn read_list(
             Outcome::Data => value(&row, id_type, &options.only).unwrap_or_else(ListValue::Refused),
         };
         let sheet = row.sheet.filter(|_| has_sheets).map(str::to_owned);
-        rows.push(ListRow { sheet, line: row.line, value });
+        rows.push(ListRow {
+            sheet,
+            line: row.line,
+            value,
+        });
     }
-    Ok(List { rows, summary: table.summary() })
+    Ok(List {
+        rows,
+        summary: table.summary(),
+    })
 }
 
 /// Why a table cannot be used as a list. The first `unused` columns after its own must be absent.
@@ -141,8 +153,14 @@ fn objection(header: &Header, unused: usize, options: &ListOptions) -> Option<Ca
             header.name(place)
         ));
     }
-    let (title, _) = options.only.iter().find(|(title, _)| place_of(header, title).is_none())?;
-    Some(cause!(NoHeader, "expected a column {title:?} to select rows by, and there is none"))
+    let (title, _) = options
+        .only
+        .iter()
+        .find(|(title, _)| place_of(header, title).is_none())?;
+    Some(cause!(
+        NoHeader,
+        "expected a column {title:?} to select rows by, and there is none"
+    ))
 }
 
 fn place_of(header: &Header, title: &str) -> Option<usize> {
@@ -150,12 +168,19 @@ fn place_of(header: &Header, title: &str) -> Option<usize> {
 }
 
 fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<ListValue, Cause> {
-    for place in only.iter().filter_map(|(title, _)| place_of(row.header, title)) {
+    for place in only
+        .iter()
+        .filter_map(|(title, _)| place_of(row.header, title))
+    {
         let (text, value) = (row.text_at(place)?, row.value_at(place)?);
-        let mut allowed = only.iter().filter(|(title, _)| row.header.is_named(place, title));
+        let mut allowed = only
+            .iter()
+            .filter(|(title, _)| row.header.is_named(place, title));
         let is_selected = allowed.any(|(_, allowed)| match &*clean(allowed) {
             "" => value.is_none(),
-            allowed => text.as_ref().is_some_and(|text| text.eq_ignore_ascii_case(allowed)),
+            allowed => text
+                .as_ref()
+                .is_some_and(|text| text.eq_ignore_ascii_case(allowed)),
         });
         if !is_selected {
             return Ok(ListValue::NotSelected);
@@ -164,8 +189,9 @@ fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<Lis
     match row.identifiers()?.pop() {
         None => Ok(ListValue::Missing),
         Some((id_type, value)) if id_type == wanted => Ok(ListValue::Identifier(value)),
-        Some((id_type, _)) => {
-            Err(cause!(Other, "expected {wanted}, but the document type is {id_type}"))
-        }
+        Some((id_type, _)) => Err(cause!(
+            Other,
+            "expected {wanted}, but the document type is {id_type}"
+        )),
     }
 }

@@ -34,20 +34,36 @@ pub fn match_titles(titles: &[&str], names: &[&str]) -> Vec<Option<usize>> {
     // When October and November become November and December, November has changed its meaning.
     let [titles, names] = &dateless;
     let has_shifted = |key: &String| {
-        titles.iter().zip(&matches).any(|(it, found)| found.is_none() && it == key)
-            && names.iter().enumerate().any(|(at, it)| it == key && !matches.contains(&Some(at)))
+        titles
+            .iter()
+            .zip(&matches)
+            .any(|(it, found)| found.is_none() && it == key)
+            && names
+                .iter()
+                .enumerate()
+                .any(|(at, it)| it == key && !matches.contains(&Some(at)))
     };
-    titles.iter().zip(&matches).map(|(key, found)| found.filter(|_| !has_shifted(key))).collect()
+    titles
+        .iter()
+        .zip(&matches)
+        .map(|(key, found)| found.filter(|_| !has_shifted(key)))
+        .collect()
 }
 
 /// The signs that change what a title means.
 fn symbols(title: &str) -> String {
-    clean(title).chars().filter(|it| "#%‰<>≤≥".contains(*it) || is_currency_sign(*it)).collect()
+    clean(title)
+        .chars()
+        .filter(|it| "#%‰<>≤≥".contains(*it) || is_currency_sign(*it))
+        .collect()
 }
 
 fn only(keys: &[String], key: &str) -> Option<usize> {
     let first = keys.iter().position(|it| it == key)?;
-    keys[first + 1..].iter().all(|it| it != key).then_some(first)
+    keys[first + 1..]
+        .iter()
+        .all(|it| it != key)
+        .then_some(first)
 }
 
 /// The row, or pair of rows, that has the most of the listed titles.
@@ -64,7 +80,10 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
                 best = found;
             }
         }
-        let has_data = record.cells.iter().any(|it| identifier_type(&clean(it)).is_some());
+        let has_data = record
+            .cells
+            .iter()
+            .any(|it| identifier_type(&clean(it)).is_some());
         if has_data && best.known() > 0 {
             break;
         }
@@ -86,18 +105,33 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
         None if known > 0 => return Ok(best),
         None => cause!(NoHeader, "expected a header with the titles of the map"),
     };
-    Err(NoHeader { line, known, cause: Box::new(message), obstacle })
+    Err(NoHeader {
+        line,
+        known,
+        cause: Box::new(message),
+        obstacle,
+    })
 }
 
 fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &Options) -> Header {
     let (titles, groups) = titles.into_iter().map(|it| (it.text, it.group)).unzip();
-    let mut header = Header { titles, groups, ..Header::default() };
-    let names = options.titles.iter().map(|it| &it.0).chain(&options.ignored);
+    let mut header = Header {
+        titles,
+        groups,
+        ..Header::default()
+    };
+    let names = options
+        .titles
+        .iter()
+        .map(|it| &it.0)
+        .chain(&options.ignored);
     let names: Vec<_> = names.map(String::as_str).collect();
     let dateless = LazyCell::new(|| names.iter().map(|it| undated(it)).collect::<Vec<_>>());
     let is_listed = |name: &String| dateless.contains(&undated(name));
     let name = |place| {
-        anchored(&header.titles, place).filter(is_listed).unwrap_or_else(|| header.name(place))
+        anchored(&header.titles, place)
+            .filter(is_listed)
+            .unwrap_or_else(|| header.name(place))
     };
     let own: Vec<_> = (0..header.titles.len()).map(name).collect();
     let own: Vec<_> = own.iter().map(String::as_str).collect();
@@ -113,10 +147,25 @@ fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &O
             places[column].push(place);
         }
         let mut checks = options.checks.iter().flat_map(|it| it.names);
-        header.checks.extend(checks.find(|it| *it == name).map(|it| (place, *it)));
+        header
+            .checks
+            .extend(checks.find(|it| *it == name).map(|it| (place, *it)));
     }
-    let Header { titles, groups, named_by, ignored, checks, .. } = header;
-    Header { groups, checks, ignored, named_by, ..Header::new(lines, titles, places, columns) }
+    let Header {
+        titles,
+        groups,
+        named_by,
+        ignored,
+        checks,
+        ..
+    } = header;
+    Header {
+        groups,
+        checks,
+        ignored,
+        named_by,
+        ..Header::new(lines, titles, places, columns)
+    }
 }
 
 #[cfg(test)]
@@ -138,10 +187,26 @@ mod tests {
                 ["Vencido", "Saldo al 31 de diciembre de 2026"],
                 [None, Some(1)],
             ),
-            (["Di\u{301}as", "Saldo Bunga 2026"], ["Días", "Saldo Pokok 2026"], [Some(0), None]),
-            (["Due x1000", "Paid %"], ["Due x100000", "Paid"], [None, None]),
-            (["Due 61-90", "Phone 2"], ["Due 31-60", "Phone 1"], [None, None]),
-            (["11月余额", "12月余额"], ["10月余额", "11月余额"], [None, None]),
+            (
+                ["Di\u{301}as", "Saldo Bunga 2026"],
+                ["Días", "Saldo Pokok 2026"],
+                [Some(0), None],
+            ),
+            (
+                ["Due x1000", "Paid %"],
+                ["Due x100000", "Paid"],
+                [None, None],
+            ),
+            (
+                ["Due 61-90", "Phone 2"],
+                ["Due 31-60", "Phone 1"],
+                [None, None],
+            ),
+            (
+                ["11月余额", "12月余额"],
+                ["10月余额", "11月余额"],
+                [None, None],
+            ),
         ] {
             assert_eq!(match_titles(&titles, &names), expected, "{titles:?}");
         }

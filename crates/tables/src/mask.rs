@@ -26,7 +26,9 @@ pub fn mask(value: &str) -> String {
 pub fn mask_identifiers(text: &str) -> String {
     let letters: Vec<char> = text.chars().filter(|it| !is_invisible(*it)).collect();
     // One byte per letter, so that positions agree.
-    let narrow = letters.iter().map(|it| Some(ascii_form(*it)).filter(char::is_ascii));
+    let narrow = letters
+        .iter()
+        .map(|it| Some(ascii_form(*it)).filter(char::is_ascii));
     let narrow: String = narrow.map(|it| it.unwrap_or('?')).collect();
     let (mut masked, mut done) = (String::new(), 0);
     let is_hidden =
@@ -64,15 +66,19 @@ fn codes(text: &str) -> Vec<Range<usize>> {
 /// Whether a code and the capitals before it are an identity number, which may be short or look like a date.
 fn follows_country(text: &str, code: &Range<usize>) -> bool {
     let before = text[..code.start].trim_end_matches([' ', ':']);
-    let start = before.trim_end_matches(|it: char| it.is_ascii_uppercase()).len();
+    let start = before
+        .trim_end_matches(|it: char| it.is_ascii_uppercase())
+        .len();
     // "MAR 2026" is a month.
     code.len() > 4 && normalise(IdType::IdNumber, &text[start..code.end], 1).is_ok()
 }
 
 fn may_identify(code: &str) -> bool {
     let count = |text: &str, is: fn(&u8) -> bool| text.bytes().filter(is).count();
-    let (digits, length) =
-        (count(code, u8::is_ascii_digit), count(code, u8::is_ascii_alphanumeric));
+    let (digits, length) = (
+        count(code, u8::is_ascii_digit),
+        count(code, u8::is_ascii_alphanumeric),
+    );
     let is_passport = length == code.len() && length >= MIN_DIGITS && digits >= 5;
     let is_date = (code.starts_with("20") || code.contains(['-', '/']))
         && moment(code, UtcOffset::default()).is_ok();
@@ -80,8 +86,9 @@ fn may_identify(code: &str) -> bool {
         cents.len() == 2 && digits == length && count(whole, u8::is_ascii_digit) <= MIN_DIGITS
     });
     let is_pan = |word| normalise_in(Country::INDIA, IdType::IdNumber, word, 1).is_ok();
-    let has_pan =
-        code.split(|it: char| !it.is_ascii_alphanumeric()).any(|it| it.len() == 10 && is_pan(it));
+    let has_pan = code
+        .split(|it: char| !it.is_ascii_alphanumeric())
+        .any(|it| it.len() == 10 && is_pan(it));
     (digits >= MIN_DIGITS || length >= MIN_CODE_CHARS || is_passport || has_pan)
         && !is_date
         && !is_amount
@@ -95,7 +102,10 @@ mod tests {
     fn identifiers_are_masked_however_they_are_written() {
         for (text, expected) in [
             ("999999199001010016", "999****016"),
-            ("备注：电话138 1234 5678，已联系", "备注：电话13****78，已联系"),
+            (
+                "备注：电话138 1234 5678，已联系",
+                "备注：电话13****78，已联系",
+            ),
             ("１３８１２３４５６７８", "13****78"),
             ("1381234\u{200b}5678", "13****78"),
             ("got \"13,812,345,678\"", "got \"13****78\""),

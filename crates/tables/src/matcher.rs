@@ -44,7 +44,11 @@ impl<'a> Matcher<'a> {
             let key = Some(folded(title)).filter(|it| !it.is_empty());
             known.extend(key.map(|key| (key, column.map(|it| (it, 0)).into_iter().collect())));
         }
-        Self { columns, options: options.clone(), known }
+        Self {
+            columns,
+            options: options.clone(),
+            known,
+        }
     }
 
     /// The header among the first rows: the row, or pair of rows, that names the most columns.
@@ -56,8 +60,10 @@ impl<'a> Matcher<'a> {
         let mut best_width = 0;
         let mut above: Option<(u64, Vec<Title>)> = None;
         for record in head {
-            let holds_data =
-                record.cells.iter().any(|cell| identifier_type(&clean(cell)).is_some());
+            let holds_data = record
+                .cells
+                .iter()
+                .any(|cell| identifier_type(&clean(cell)).is_some());
             if holds_data && best.is_ok() {
                 break;
             }
@@ -94,11 +100,17 @@ impl<'a> Matcher<'a> {
         alone: &Found,
     ) -> Option<Found> {
         let titles = stacked(upper, lower);
-        let adds_column = lower.iter().zip(&titles).enumerate().any(|(place, (below, title))| {
-            !below.text.is_empty()
-                && upper.get(place).is_none_or(|above| above.text != below.text)
-                && !(self.named(title).is_empty() && self.named(below).is_empty())
-        });
+        let adds_column = lower
+            .iter()
+            .zip(&titles)
+            .enumerate()
+            .any(|(place, (below, title))| {
+                !below.text.is_empty()
+                    && upper
+                        .get(place)
+                        .is_none_or(|above| above.text != below.text)
+                    && !(self.named(title).is_empty() && self.named(below).is_empty())
+            });
         let pair = self.header(lines, &titles);
         let spans_both =
             |(above, below): (&Title, &Title)| !above.text.is_empty() && above.text == below.text;
@@ -115,13 +127,25 @@ impl<'a> Matcher<'a> {
 
     /// The same with their ranks, by the title's closest reading that names any.
     fn named(&self, title: &Title) -> Vec<(usize, Rank)> {
-        let plain = title.readings.iter().map(|reading| (reading.as_str(), false));
-        let bare = title.readings.iter().filter_map(|reading| Some((bare_title(reading)?, true)));
-        let mut found = plain.chain(bare).enumerate().map(|(closeness, (reading, is_bare))| {
-            let named = self.known.get(reading).into_iter().flatten();
-            let named = named.filter(|(column, _)| !is_bare || self.columns[*column].is_personal());
-            named.map(|(column, rank)| (*column, (*rank, closeness))).collect::<Vec<_>>()
-        });
+        let plain = title
+            .readings
+            .iter()
+            .map(|reading| (reading.as_str(), false));
+        let bare = title
+            .readings
+            .iter()
+            .filter_map(|reading| Some((bare_title(reading)?, true)));
+        let mut found = plain
+            .chain(bare)
+            .enumerate()
+            .map(|(closeness, (reading, is_bare))| {
+                let named = self.known.get(reading).into_iter().flatten();
+                let named =
+                    named.filter(|(column, _)| !is_bare || self.columns[*column].is_personal());
+                named
+                    .map(|(column, rank)| (*column, (*rank, closeness)))
+                    .collect::<Vec<_>>()
+            });
         found.find(|named| !named.is_empty()).unwrap_or_default()
     }
 
@@ -152,8 +176,10 @@ impl<'a> Matcher<'a> {
             places.sort_unstable();
             places.dedup();
         }
-        if let Some(column) =
-            self.columns.iter().position(|it| it.name == DOCUMENT_TYPE_COLUMN.name)
+        if let Some(column) = self
+            .columns
+            .iter()
+            .position(|it| it.name == DOCUMENT_TYPE_COLUMN.name)
         {
             let best = self.document_type(titles, &candidates);
             candidates[column].retain(|(_, place)| Some(*place) == best);
@@ -164,7 +190,9 @@ impl<'a> Matcher<'a> {
     /// The places that the user has assigned, with the names of their columns.
     fn assigned(&self, titles: &[Title]) -> Vec<(usize, &str)> {
         let places = self.options.titles.iter().flat_map(|(title, name)| {
-            self.places(titles, title, Purpose::Read).into_iter().map(|it| (it, name.as_str()))
+            self.places(titles, title, Purpose::Read)
+                .into_iter()
+                .map(|it| (it, name.as_str()))
         });
         places.collect()
     }
@@ -187,23 +215,32 @@ impl<'a> Matcher<'a> {
 
     fn named_by(&self, titles: &[Title]) -> BTreeMap<usize, String> {
         let named = self.entries().flat_map(|(name, purpose)| {
-            self.places(titles, name, purpose).into_iter().map(|place| (place, name.clone()))
+            self.places(titles, name, purpose)
+                .into_iter()
+                .map(|place| (place, name.clone()))
         });
         named.collect()
     }
 
     fn ignored(&self, titles: &[Title]) -> Vec<usize> {
         let names = self.options.ignored.iter();
-        names.flat_map(|name| places_named(titles, name, Purpose::Ignore)).collect()
+        names
+            .flat_map(|name| places_named(titles, name, Purpose::Ignore))
+            .collect()
     }
 
     /// The unread places that are [`Options::checks`].
     fn checks(&self, titles: &[Title], header: &Header) -> Vec<(usize, &'static str)> {
-        let Some(checks) = self.options.checks else { return Vec::new() };
+        let Some(checks) = self.options.checks else {
+            return Vec::new();
+        };
         let assigned = self.assigned(titles);
         let chosen = |place: usize| assigned.iter().find(|it| it.0 == place).map(|it| it.1);
         let check = |place: usize| {
-            let is_overruled = header.outranked.get(&place).is_some_and(|it| chosen(*it).is_some());
+            let is_overruled = header
+                .outranked
+                .get(&place)
+                .is_some_and(|it| chosen(*it).is_some());
             let name = match chosen(place) {
                 Some(name) => name,
                 None if is_overruled || header.ignored.contains(&place) => return None,
@@ -228,15 +265,24 @@ impl<'a> Matcher<'a> {
             let is_near = *place + 1 == number || owner(titles, *place) == Owner::Borrower;
             *rank == 0 || (is_near && !has_own_column)
         });
-        fitting.min_by_key(|((rank, _), place)| (*rank > 0, place.abs_diff(number))).map(|it| it.1)
+        fitting
+            .min_by_key(|((rank, _), place)| (*rank > 0, place.abs_diff(number)))
+            .map(|it| it.1)
     }
 
     /// The header that these titles are.
     fn header(&self, lines: (u64, u64), titles: &[Title]) -> Found {
         let candidates = self.candidates(titles);
-        let known = candidates.iter().filter(|places| !places.is_empty()).count();
-        let no =
-            |cause, obstacle| NoHeader { line: lines.1, known, cause: Box::new(cause), obstacle };
+        let known = candidates
+            .iter()
+            .filter(|places| !places.is_empty())
+            .count();
+        let no = |cause, obstacle| NoHeader {
+            line: lines.1,
+            known,
+            cause: Box::new(cause),
+            obstacle,
+        };
         let (mut places, mut outranked) = (Vec::new(), BTreeMap::new());
         for (column, candidates) in self.columns.iter().zip(&candidates) {
             let Some(&(best, first)) = candidates.first() else {
@@ -248,11 +294,16 @@ impl<'a> Matcher<'a> {
                     column.is_repeatable() && best.0 > 0 && !is_vague(titles[*place].whole());
                 *rank == best || is_another
             };
-            let read: Vec<usize> =
-                candidates.iter().filter(is_read).map(|(_, place)| *place).collect();
+            let read: Vec<usize> = candidates
+                .iter()
+                .filter(is_read)
+                .map(|(_, place)| *place)
+                .collect();
             if read.len() > 1 && !column.is_repeatable() {
-                let texts: Vec<&str> =
-                    read.iter().map(|place| titles[*place].text.as_str()).collect();
+                let texts: Vec<&str> = read
+                    .iter()
+                    .map(|place| titles[*place].text.as_str())
+                    .collect();
                 let letters: Vec<String> =
                     read.iter().map(|place| column_letters(*place)).collect();
                 let message = cause!(
@@ -292,25 +343,39 @@ impl<'a> Matcher<'a> {
             groups: titles.iter().map(|title| title.group.clone()).collect(),
             ignored: self.ignored(titles),
             named_by: self.named_by(titles),
-            owners: (0..titles.len()).map(|place| owner(titles, place)).collect(),
+            owners: (0..titles.len())
+                .map(|place| owner(titles, place))
+                .collect(),
             ..Header::new(lines, texts, places, self.columns)
         };
-        let header = Header { checks: self.checks(titles, &header), ..header };
-        let others = header.unread_places().filter(|it| !header.ignored.contains(it)).collect();
+        let header = Header {
+            checks: self.checks(titles, &header),
+            ..header
+        };
+        let others = header
+            .unread_places()
+            .filter(|it| !header.ignored.contains(it))
+            .collect();
         Ok(Header { others, ..header })
     }
 
     /// What a header lacks.
     fn missing(&self, places: &[Vec<usize>]) -> Option<Cause> {
-        let required = || self.columns.iter().zip(places).filter(|(column, _)| column.is_required);
+        let required = || {
+            self.columns
+                .iter()
+                .zip(places)
+                .filter(|(column, _)| column.is_required)
+        };
         if let Some((column, _)) = required().find(|(_, places)| places.is_empty()) {
             let names: Vec<&str> = required().map(|(column, _)| column.name).collect();
             let names = match names.split_last() {
                 Some((last, rest)) if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
                 _ => names.concat(),
             };
-            let also =
-                chinese_title(column).map(|title| format!(" (or {title})")).unwrap_or_default();
+            let also = chinese_title(column)
+                .map(|title| format!(" (or {title})"))
+                .unwrap_or_default();
             return Some(cause!(
                 NoHeader,
                 "expected a header with {names}; {:?} is missing{also}",
@@ -319,10 +384,14 @@ impl<'a> Matcher<'a> {
         }
         // Where no column is required, any row would do.
         places.iter().all(Vec::is_empty).then(|| {
-            let examples = self.columns.iter().take(4).map(|column| match chinese_title(column) {
-                Some(title) => format!("{} ({title})", column.name),
-                None => column.name.to_owned(),
-            });
+            let examples = self
+                .columns
+                .iter()
+                .take(4)
+                .map(|column| match chinese_title(column) {
+                    Some(title) => format!("{} ({title})", column.name),
+                    None => column.name.to_owned(),
+                });
             cause!(
                 NoHeader,
                 "expected a header with titles such as {}",
@@ -333,7 +402,11 @@ impl<'a> Matcher<'a> {
 
     /// A title that is almost the name of an optional column, whose values would otherwise be left out.
     fn misspelt(&self, titles: &[Title], places: &[Vec<usize>]) -> Option<(String, &'static str)> {
-        let absent = self.columns.iter().zip(places).filter(|(_, places)| places.is_empty());
+        let absent = self
+            .columns
+            .iter()
+            .zip(places)
+            .filter(|(_, places)| places.is_empty());
         absent.map(|(column, _)| column).find_map(|column| {
             let own = folded(column.name);
             let most_typos = match own.len() {
@@ -356,12 +429,20 @@ impl<'a> Matcher<'a> {
 /// The name of the column or check that a title usually stands for.
 pub fn usual_name(title: &str, columns: &[Column], checks: Option<Checks>) -> Option<&'static str> {
     let title = Title::new(title);
-    let column = Matcher::new(columns, &Options::default()).columns_named(&title).next();
-    column.map(|it| columns[it].name).or_else(|| usual_check(&title, checks?))
+    let column = Matcher::new(columns, &Options::default())
+        .columns_named(&title)
+        .next();
+    column
+        .map(|it| columns[it].name)
+        .or_else(|| usual_check(&title, checks?))
 }
 
 fn usual_check(title: &Title, checks: Checks) -> Option<&'static str> {
-    title.readings.iter().rev().find_map(|it| (checks.recognise)(it))
+    title
+        .readings
+        .iter()
+        .rev()
+        .find_map(|it| (checks.recognise)(it))
 }
 
 /// Orders attempts: by the columns that they name, and then by whether they are a header.
@@ -383,5 +464,9 @@ pub(crate) fn is_titles(record: &Record) -> bool {
 }
 
 fn chinese_title(column: &Column) -> Option<&'static str> {
-    column.titles.iter().find(|title| !title.is_ascii()).copied()
+    column
+        .titles
+        .iter()
+        .find(|title| !title.is_ascii())
+        .copied()
 }

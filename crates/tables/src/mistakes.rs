@@ -42,7 +42,10 @@ impl From<FileError> for FileErrors {
 
 impl From<TableError> for FileErrors {
     fn from(error: TableError) -> Self {
-        Self { listed: vec![error], more: 0 }
+        Self {
+            listed: vec![error],
+            more: 0,
+        }
     }
 }
 
@@ -56,7 +59,13 @@ pub struct Mistakes {
 impl Mistakes {
     /// None so far, in this file.
     pub fn new(file: &str) -> Self {
-        Self { file: file.to_owned(), found: FileErrors { listed: Vec::new(), more: 0 } }
+        Self {
+            file: file.to_owned(),
+            found: FileErrors {
+                listed: Vec::new(),
+                more: 0,
+            },
+        }
     }
 
     /// Adds one that is only ever shown in English.
@@ -67,7 +76,9 @@ impl Mistakes {
     /// Adds one with its type.
     pub fn push(&mut self, line: u64, cause: Cause) {
         if self.found.listed.len() < MAX_LISTED {
-            self.found.listed.push(TableError::new(&self.file, line, cause));
+            self.found
+                .listed
+                .push(TableError::new(&self.file, line, cause));
         } else {
             self.found.more += 1;
         }
@@ -102,7 +113,11 @@ impl TableError {
     /// Locates a cause.
     pub fn new(file: &str, line: u64, cause: Cause) -> Self {
         let line = u32::try_from(line).unwrap_or(u32::MAX);
-        Self { file: file.to_owned(), line, cause: Box::new(cause) }
+        Self {
+            file: file.to_owned(),
+            line,
+            cause: Box::new(cause),
+        }
     }
 }
 
@@ -124,6 +139,9 @@ mod tests {
         (2..30).for_each(|line| mistakes.add(line, "bad"));
         let text = mistakes.or(1).expect_err("29 mistakes").to_string();
         assert!(text.starts_with("a.csv:2: bad\na.csv:3: bad\n"), "{text}");
-        assert!(text.ends_with("a.csv:20: bad\n9 more lines of this file are wrong"), "{text}");
+        assert!(
+            text.ends_with("a.csv:20: bad\n9 more lines of this file are wrong"),
+            "{text}"
+        );
     }
 }

@@ -64,13 +64,19 @@ const SERIALS: std::ops::Range<f64> = 20_000.0..80_000.0;
 /// [`MomentError`], also where the order of day and month cannot be known.
 pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
     if let Ok(at) = text.parse() {
-        return Ok(Moment { at, has_offset: true });
+        return Ok(Moment {
+            at,
+            has_offset: true,
+        });
     }
     let unknown = || MomentError::Unknown(text.chars().take(40).collect());
     let impossible = || MomentError::Impossible(text.chars().take(40).collect());
     if let Some(at) = serial(text) {
         return instant(at, offset)
-            .map(|at| Moment { at, has_offset: false })
+            .map(|at| Moment {
+                at,
+                has_offset: false,
+            })
             .ok_or_else(impossible);
     }
     let mut rest = Rest(text);
@@ -112,13 +118,20 @@ pub fn moment(text: &str, offset: UtcOffset) -> Result<Moment, MomentError> {
     };
     let at = clock.on(date).ok_or_else(impossible)?;
     let at = instant(at, written.unwrap_or(offset)).ok_or_else(impossible)?;
-    Ok(Moment { at, has_offset: written.is_some() })
+    Ok(Moment {
+        at,
+        has_offset: written.is_some(),
+    })
 }
 
 /// Reads a month as its first instant in UTC: 2005-04, 2005/4, 2005年4月, 200504, its first day, or
 /// as a spreadsheet abbreviates it (Apr-05, April 2005).
 pub fn month(text: &str) -> Option<Time> {
-    let read = |text: &str| moment(text, UtcOffset::default()).ok().map(|moment| moment.at);
+    let read = |text: &str| {
+        moment(text, UtcOffset::default())
+            .ok()
+            .map(|moment| moment.at)
+    };
     if Rest(text).month_name().is_some() {
         return read(&format!("1-{text}"));
     }
@@ -137,8 +150,14 @@ pub fn is_no_date(text: &str) -> bool {
     const DAY_MICROS: i64 = 86_400_000_000;
     /// Up to 1905-01-01 and from 2999-01-01, in days since 1970.
     const REAL_DAYS: std::ops::Range<i64> = -23_741..375_835;
-    const NO_DAYS: [&str; 6] =
-        ["0000", "1900-01-00", "1900/1/0", "1900年1月0日", "1/0/1900", "0001-01-01"];
+    const NO_DAYS: [&str; 6] = [
+        "0000",
+        "1900-01-00",
+        "1900/1/0",
+        "1900年1月0日",
+        "1/0/1900",
+        "0001-01-01",
+    ];
     let is_zero = text.contains('0') && text.bytes().all(|byte| b"0-/.: ".contains(&byte));
     is_zero
         || NO_DAYS.iter().any(|day| text.starts_with(day))
@@ -150,7 +169,9 @@ pub fn is_no_date(text: &str) -> bool {
 }
 
 fn instant(at: PrimitiveDateTime, UtcOffset(minutes): UtcOffset) -> Option<Time> {
-    let at = at.checked_sub(Duration::minutes(i64::from(minutes)))?.assume_utc();
+    let at = at
+        .checked_sub(Duration::minutes(i64::from(minutes)))?
+        .assume_utc();
     Time::from_micros(i64::try_from(at.unix_timestamp_nanos() / 1_000).ok()?)
 }
 
@@ -159,9 +180,16 @@ fn serial(text: &str) -> Option<PrimitiveDateTime> {
     if text.split_once('.').map_or(text, |(days, _)| days).len() != 5 {
         return None;
     }
-    let is_number = text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-    let days: f64 = text.parse().ok().filter(|days| is_number && SERIALS.contains(days))?;
-    let first = Date::from_calendar_date(1899, Month::December, 30).ok()?.midnight();
+    let is_number = text
+        .bytes()
+        .all(|byte| byte.is_ascii_digit() || byte == b'.');
+    let days: f64 = text
+        .parse()
+        .ok()
+        .filter(|days| is_number && SERIALS.contains(days))?;
+    let first = Date::from_calendar_date(1899, Month::December, 30)
+        .ok()?
+        .midnight();
     // Spreadsheets know milliseconds.
     #[expect(clippy::cast_possible_truncation, reason = "at most 80,000 days")]
     let milliseconds = (days * 86_400_000.0).round() as i64;
@@ -177,7 +205,11 @@ fn compact(text: &str) -> Option<(u32, u32, u32)> {
     if !ends || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    Some((digits[..4].parse().ok()?, digits[4..6].parse().ok()?, digits[6..].parse().ok()?))
+    Some((
+        digits[..4].parse().ok()?,
+        digits[4..6].parse().ok()?,
+        digits[6..].parse().ok()?,
+    ))
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -196,9 +228,15 @@ struct ClockTime {
 
 impl ClockTime {
     fn on(self, date: Date) -> Option<PrimitiveDateTime> {
-        let Self { hour, minute, second, micros } = self;
+        let Self {
+            hour,
+            minute,
+            second,
+            micros,
+        } = self;
         let small = |number: u32| u8::try_from(number).ok();
-        date.with_hms_micro(small(hour)?, small(minute)?, small(second)?, micros).ok()
+        date.with_hms_micro(small(hour)?, small(minute)?, small(second)?, micros)
+            .ok()
     }
 }
 
@@ -214,7 +252,11 @@ impl Rest<'_> {
     }
 
     fn one_of(&mut self, letters: &[char]) -> Option<char> {
-        let next = self.0.chars().next().filter(|next| letters.contains(next))?;
+        let next = self
+            .0
+            .chars()
+            .next()
+            .filter(|next| letters.contains(next))?;
         self.0 = &self.0[next.len_utf8()..];
         Some(next)
     }
@@ -225,7 +267,9 @@ impl Rest<'_> {
 
     fn word(&mut self, words: &[&str]) -> Option<usize> {
         let starts = |word: &&str| -> bool {
-            self.0.get(..word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word))
+            self.0
+                .get(..word.len())
+                .is_some_and(|start| start.eq_ignore_ascii_case(word))
         };
         let found = words.iter().position(starts)?;
         self.0 = &self.0[words[found].len()..];
@@ -261,9 +305,11 @@ impl Rest<'_> {
         let date = match (first.digits, last.digits) {
             (4, 1..=2) if before.is_some() => (first.value, month, last.value),
             (1..=2, 4) => (last.value, month, first.value),
-            (1..=2, 2) => {
-                (last.value + if last.value < PIVOT { 2000 } else { 1900 }, month, first.value)
-            }
+            (1..=2, 2) => (
+                last.value + if last.value < PIVOT { 2000 } else { 1900 },
+                month,
+                first.value,
+            ),
             _ => return None,
         };
         self.0 = rest.0;
@@ -279,7 +325,11 @@ impl Rest<'_> {
             let separator = self.one_of(&[':', '.'])?;
             let minute = self.number()?.value;
             if self.one_of(&[separator]).is_none() {
-                let clock = ClockTime { hour: value, minute, ..ClockTime::default() };
+                let clock = ClockTime {
+                    hour: value,
+                    minute,
+                    ..ClockTime::default()
+                };
                 return (separator == ':').then_some(clock);
             }
             (value, minute, self.number()?.value)
@@ -290,7 +340,12 @@ impl Rest<'_> {
             let nanos = value.checked_mul(10_u32.checked_pow(u32::try_from(9 - digits).ok()?)?)?;
             micros = nanos / 1_000;
         }
-        Some(ClockTime { hour, minute, second, micros })
+        Some(ClockTime {
+            hour,
+            minute,
+            second,
+            micros,
+        })
     }
 
     /// Midnight where nothing follows the date. None: it is not understood.
@@ -351,9 +406,14 @@ impl FromStr for UtcOffset {
             let number = |digits: &str, most: i16| {
                 let fits = (1..=2).contains(&digits.len())
                     && digits.bytes().all(|byte| byte.is_ascii_digit());
-                digits.parse::<i16>().ok().filter(|number| fits && *number <= most)
+                digits
+                    .parse::<i16>()
+                    .ok()
+                    .filter(|number| fits && *number <= most)
             };
-            Some(Self(sign * (number(hours, 14)? * 60 + number(minutes, 59)?)))
+            Some(Self(
+                sign * (number(hours, 14)? * 60 + number(minutes, 59)?),
+            ))
         };
         parts().ok_or_else(|| format!("expected an offset from UTC like +08:00, got {text:?}"))
     }
@@ -363,7 +423,12 @@ impl fmt::Display for UtcOffset {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(minutes) = self;
         let sign = if *minutes < 0 { '-' } else { '+' };
-        write!(f, "{sign}{:02}:{:02}", minutes.abs() / 60, minutes.abs() % 60)
+        write!(
+            f,
+            "{sign}{:02}:{:02}",
+            minutes.abs() / 60,
+            minutes.abs() % 60
+        )
     }
 }
 

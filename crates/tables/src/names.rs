@@ -17,14 +17,18 @@ pub(crate) enum Purpose {
 pub(crate) fn is_named(place: usize, title: &str, name: &str) -> bool {
     let by_letters = format!("column{}", column_letters(place).to_lowercase());
     (name == title && !name.is_empty())
-        || name.strip_suffix(&by_letters).is_some_and(|rest| rest.is_empty() || rest == title)
+        || name
+            .strip_suffix(&by_letters)
+            .is_some_and(|rest| rest.is_empty() || rest == title)
 }
 
 /// The places with this title; else with this title below a group heading; else the one whose
 /// title differs only in a date.
 pub(crate) fn places_named(titles: &[Title], name: &str, purpose: Purpose) -> Vec<usize> {
     let places = |is_it: &dyn Fn(usize, &Title) -> bool| -> Vec<usize> {
-        (0..titles.len()).filter(|place| is_it(*place, &titles[*place])).collect()
+        (0..titles.len())
+            .filter(|place| is_it(*place, &titles[*place]))
+            .collect()
     };
     let (text, name) = (name, folded(name));
     // A title such as "#" has nothing left once it is folded.
@@ -56,7 +60,13 @@ pub(crate) fn places_named(titles: &[Title], name: &str, purpose: Purpose) -> Ve
 
 /// The sheet with this name, or else the only one whose name differs from it in a date.
 pub(crate) fn sheet_named<'a>(sheets: &[&'a str], name: &str) -> Option<&'a str> {
-    let mut alike = sheets.iter().filter(|sheet| undated(sheet) == undated(name));
+    let mut alike = sheets
+        .iter()
+        .filter(|sheet| undated(sheet) == undated(name));
     let only = alike.next().filter(|_| alike.next().is_none());
-    sheets.iter().find(|sheet| **sheet == name).or(only).copied()
+    sheets
+        .iter()
+        .find(|sheet| **sheet == name)
+        .or(only)
+        .copied()
 }

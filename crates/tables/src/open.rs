@@ -64,7 +64,9 @@ impl Opener<'_, '_> {
     /// The cells are separated by whatever gives the best header.
     pub(crate) fn text(&self, mut lines: Box<Lines>) -> Result<Part, OpenError> {
         let mut head = |separator| {
-            lines.head(separator).map_err(|error| OpenError::new(self.file, 1, read_failed(&error)))
+            lines
+                .head(separator)
+                .map_err(|error| OpenError::new(self.file, 1, read_failed(&error)))
         };
         let (mut best, mut separator) = (self.matcher.find(&[]), SEPARATORS.first().copied());
         // A list has a separator only if nothing follows it, as in a copied SQL list.
@@ -99,8 +101,16 @@ impl Opener<'_, '_> {
             }
             Err(no_header) => return Err(self.no_header(None, no_header)),
         };
-        let dialect = Dialect { separator, header: Some((header.lines.1, header.titles.len())) };
-        Ok(Part { name: None, role: Role::Read, header, rows: Rows::Text(lines, dialect) })
+        let dialect = Dialect {
+            separator,
+            header: Some((header.lines.1, header.titles.len())),
+        };
+        Ok(Part {
+            name: None,
+            role: Role::Read,
+            header,
+            rows: Rows::Text(lines, dialect),
+        })
     }
 
     /// Gives each non-empty sheet its role.
@@ -122,7 +132,10 @@ impl Opener<'_, '_> {
         let chosen: Vec<usize> = if wanted.is_empty() {
             vec![self.choose(&sheets, &found)?]
         } else {
-            wanted.iter().filter_map(|name| sheets.iter().position(|it| it.name == *name)).collect()
+            wanted
+                .iter()
+                .filter_map(|name| sheets.iter().position(|it| it.name == *name))
+                .collect()
         };
         let mut headers: Vec<Option<Header>> = vec![None; sheets.len()];
         let mut last: Option<Header> = None;
@@ -139,42 +152,64 @@ impl Opener<'_, '_> {
             }
             let mut header = match (found[index].clone(), last.take()) {
                 (Ok(header), _) => header,
-                (Err(NoHeader { known: 0, .. }), Some(last)) => Header { lines: (0, 0), ..last },
+                (Err(NoHeader { known: 0, .. }), Some(last)) => Header {
+                    lines: (0, 0),
+                    ..last
+                },
                 (Err(no_header), None) if self.is_list(&no_header, &sheet.rows) => {
                     Header::of_list(self.matcher.columns)
                 }
                 (Err(no_header), _) => return Err(self.no_header(Some(&sheet.name), no_header)),
             };
             // What is written beside the table is a column without a title.
-            let width = sheet.rows.iter().map(|row| row.cells.len()).max().unwrap_or_default();
-            header.titles.resize(width.max(header.titles.len()), String::new());
+            let width = sheet
+                .rows
+                .iter()
+                .map(|row| row.cells.len())
+                .max()
+                .unwrap_or_default();
+            header
+                .titles
+                .resize(width.max(header.titles.len()), String::new());
             headers[index] = Some(header.clone());
             last = Some(header);
         }
         let table = last.ok_or_else(|| self.nothing())?;
-        let parts = sheets.into_iter().zip(headers).zip(found).map(|((sheet, header), found)| {
-            let role = match (&header, found) {
-                (Some(_), _) => Role::Read,
-                (None, Ok(it))
-                    if !wanted.is_empty() && !sheet.is_hidden && it.known() == table.known() =>
-                {
-                    Role::PassedOver
+        let parts = sheets
+            .into_iter()
+            .zip(headers)
+            .zip(found)
+            .map(|((sheet, header), found)| {
+                let role = match (&header, found) {
+                    (Some(_), _) => Role::Read,
+                    (None, Ok(it))
+                        if !wanted.is_empty()
+                            && !sheet.is_hidden
+                            && it.known() == table.known() =>
+                    {
+                        Role::PassedOver
+                    }
+                    (None, Ok(_)) if !wanted.is_empty() => Role::Skipped,
+                    (None, _) if !may_hold_rows(&sheet, &table, self.matcher.options.country) => {
+                        Role::Skipped
+                    }
+                    (None, _) if sheet.is_hidden || !wanted.is_empty() => Role::Missed,
+                    (None, _) => Role::Refused,
+                };
+                let rows = Rows::Sheet(sheet.rows.into_iter());
+                Part {
+                    name: Some(sheet.name),
+                    role,
+                    header: header.unwrap_or_default(),
+                    rows,
                 }
-                (None, Ok(_)) if !wanted.is_empty() => Role::Skipped,
-                (None, _) if !may_hold_rows(&sheet, &table, self.matcher.options.country) => {
-                    Role::Skipped
-                }
-                (None, _) if sheet.is_hidden || !wanted.is_empty() => Role::Missed,
-                (None, _) => Role::Refused,
-            };
-            let rows = Rows::Sheet(sheet.rows.into_iter());
-            Part { name: Some(sheet.name), role, header: header.unwrap_or_default(), rows }
-        });
+            });
         Ok(parts.collect())
     }
 
     fn header(&self, sheet: &Sheet) -> Result<Header, NoHeader> {
-        self.matcher.find(&sheet.rows[..sheet.rows.len().min(MAX_HEAD_ROWS)])
+        self.matcher
+            .find(&sheet.rows[..sheet.rows.len().min(MAX_HEAD_ROWS)])
     }
 
     /// The one visible sheet that has the table.
@@ -185,7 +220,9 @@ impl Opener<'_, '_> {
     ) -> Result<usize, OpenError> {
         let has_rows = |index: usize| {
             let last = sheets[index].rows.last().map(|row| row.line);
-            found[index].as_ref().map_or(true, |header| last > Some(header.lines.1))
+            found[index]
+                .as_ref()
+                .map_or(true, |header| last > Some(header.lines.1))
         };
         let visible = || (0..sheets.len()).filter(|index| !sheets[*index].is_hidden);
         // Of equal ones, the first.
@@ -194,7 +231,9 @@ impl Opener<'_, '_> {
             (known > 0 && has_rows(*index), known, is_header)
         });
         let best = best.ok_or_else(|| self.nothing())?;
-        let Ok(table) = &found[best] else { return Ok(best) };
+        let Ok(table) = &found[best] else {
+            return Ok(best);
+        };
         let rivals = visible().filter(|index| has_rows(*index)).filter(|index| {
             found[*index]
                 .as_ref()
@@ -205,10 +244,17 @@ impl Opener<'_, '_> {
             let message = cause!(
                 WhichSheet,
                 "expected one sheet with this table, but {} have it: save the one that counts in a file of its own",
-                names.iter().map(|it| format!("{it:?}")).collect::<Vec<_>>().join(" and ")
+                names
+                    .iter()
+                    .map(|it| format!("{it:?}"))
+                    .collect::<Vec<_>>()
+                    .join(" and ")
             );
             let error = OpenError::new(self.file, 1, message).with(Remedy::ChooseSheet);
-            return Err(OpenError { obstacle: Some(OpenObstacle::RivalSheets(names)), ..error });
+            return Err(OpenError {
+                obstacle: Some(OpenObstacle::RivalSheets(names)),
+                ..error
+            });
         }
         Ok(best)
     }
@@ -220,9 +266,13 @@ impl Opener<'_, '_> {
         if !may_be_list || no_header.known > 0 || !head.iter().all(has_one_value) {
             return false;
         }
-        let lines: Vec<_> =
-            head.iter().map(|row| clean(row.cells.get(0).unwrap_or_default())).collect();
-        let Some((first, rest)) = lines.split_first() else { return true };
+        let lines: Vec<_> = head
+            .iter()
+            .map(|row| clean(row.cells.get(0).unwrap_or_default()))
+            .collect();
+        let Some((first, rest)) = lines.split_first() else {
+            return true;
+        };
         // A model such as "iPhone12,1" and a number such as 13,912,345,678 are one value.
         let has_cells = |line: &str| {
             let is_model = line.split_once(',').is_some_and(|(name, number)| {
@@ -234,15 +284,18 @@ impl Opener<'_, '_> {
         };
         // Titles have no digits. Identifiers do, unless all of a list are names.
         let has_digit = |line: &str| line.contains(|letter: char| letter.is_ascii_digit());
-        let is_word = first.bytes().all(|byte| byte.is_ascii_alphabetic() || b"_ ".contains(&byte))
+        let is_word = first
+            .bytes()
+            .all(|byte| byte.is_ascii_alphabetic() || b"_ ".contains(&byte))
             && !first.bytes().all(|byte| byte.is_ascii_hexdigit())
             && rest.iter().all(|line| has_digit(line));
         let is_title = !rest.is_empty()
             && !has_digit(first)
             && !is_placeholder(first)
             && (has_cells(first) || !first.is_ascii() || is_word);
-        let is_other_title =
-            Matcher::new(&identifier_columns(), &Options::default()).find(&head[..1]).is_ok();
+        let is_other_title = Matcher::new(&identifier_columns(), &Options::default())
+            .find(&head[..1])
+            .is_ok();
         let has_name = lines.iter().any(|line| has_cells(line) && !line.is_ascii());
         let has_columns = !rest.is_empty() && lines.iter().all(|line| has_cells(line));
         !(is_title || is_other_title || has_name || has_columns)
@@ -251,15 +304,28 @@ impl Opener<'_, '_> {
     fn no_header(
         &self,
         sheet: Option<&str>,
-        NoHeader { line, cause, obstacle, .. }: NoHeader,
+        NoHeader {
+            line,
+            cause,
+            obstacle,
+            ..
+        }: NoHeader,
     ) -> OpenError {
-        let sheet = sheet.map(|name| format!("sheet {name:?}: ")).unwrap_or_default();
+        let sheet = sheet
+            .map(|name| format!("sheet {name:?}: "))
+            .unwrap_or_default();
         let error = OpenError::new(self.file, line, cause.reworded(format!("{sheet}{cause}")));
-        OpenError { obstacle, ..error.with(Remedy::MapColumn) }
+        OpenError {
+            obstacle,
+            ..error.with(Remedy::MapColumn)
+        }
     }
 
     fn nothing(&self) -> OpenError {
-        let cause = cause!(NoRows, "expected a table, got no visible sheet with anything in it");
+        let cause = cause!(
+            NoRows,
+            "expected a table, got no visible sheet with anything in it"
+        );
         OpenError::new(self.file, 1, cause)
     }
 }
@@ -286,7 +352,9 @@ fn may_hold_rows(sheet: &Sheet, table: &Header, country: Country) -> bool {
         identifiers => identifiers.iter().map(|(_, place)| *place).collect(),
     };
     sheet.rows.iter().any(|row| {
-        row.cells.iter().any(|cell| identifier_type(&clean(cell)).is_some())
+        row.cells
+            .iter()
+            .any(|cell| identifier_type(&clean(cell)).is_some())
             || places.iter().any(|place| {
                 row.cells
                     .get(*place)

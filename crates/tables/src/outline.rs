@@ -60,7 +60,10 @@ impl<'a> Outline<'a> {
         let sheets = match &mut content {
             Content::Text(_, lines) => {
                 // Opening the table reports an unreadable or overly wide file.
-                let heads = SEPARATORS.iter().rev().filter_map(|it| lines.head(Some(*it)).ok());
+                let heads = SEPARATORS
+                    .iter()
+                    .rev()
+                    .filter_map(|it| lines.head(Some(*it)).ok());
                 let best = heads
                     .filter(|head| head.iter().all(|row| row.cells.len() <= MAX_COLUMNS))
                     .max_by_key(|head| (score(&matcher.find(head)), widest(head).map(width)));
@@ -75,14 +78,22 @@ impl<'a> Outline<'a> {
                 outline.collect()
             }
         };
-        Ok(Self { sheets, table: Table::open_as(file, content, columns, options, Shape::Table) })
+        Ok(Self {
+            sheets,
+            table: Table::open_as(file, content, columns, options, Shape::Table),
+        })
     }
 }
 
 fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetOutline {
     let header = matcher.find(head).unwrap_or_else(|failed| {
-        let named = head.iter().find(|row| failed.known > 0 && row.line == failed.line);
-        named.or_else(|| widest(head)).map(|row| draft(row, matcher)).unwrap_or_default()
+        let named = head
+            .iter()
+            .find(|row| failed.known > 0 && row.line == failed.line);
+        named
+            .or_else(|| widest(head))
+            .map(|row| draft(row, matcher))
+            .unwrap_or_default()
     });
     let read = header.read_as(matcher.columns);
     let column = |place| {
@@ -102,7 +113,10 @@ fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetO
             samples,
         })
     };
-    SheetOutline { name, columns: (0..header.titles.len()).filter_map(column).collect() }
+    SheetOutline {
+        name,
+        columns: (0..header.titles.len()).filter_map(column).collect(),
+    }
 }
 
 /// A row as a header, although columns are missing or ambiguous.
@@ -110,7 +124,11 @@ fn draft(row: &Record, matcher: &Matcher<'_>) -> Header {
     let titles: Vec<Title> = row.cells.iter().map(Title::new).collect();
     let places = matcher.candidates(&titles).into_iter().map(|candidates| {
         let best = candidates.first().map(|(rank, _)| *rank);
-        candidates.into_iter().filter(|(rank, _)| Some(*rank) == best).map(|it| it.1).collect()
+        candidates
+            .into_iter()
+            .filter(|(rank, _)| Some(*rank) == best)
+            .map(|it| it.1)
+            .collect()
     });
     Header {
         lines: (row.line, row.line),

@@ -98,7 +98,9 @@ fn is_borrowers_group(group: &str) -> bool {
 
 fn names_other(title: &str) -> bool {
     has(title, OTHER_PEOPLE)
-        || [RELATIVES, STAFF, ORGANISATIONS].iter().any(|it| has_word(title, it))
+        || [RELATIVES, STAFF, ORGANISATIONS]
+            .iter()
+            .any(|it| has_word(title, it))
 }
 
 /// The column of another person that an identifier follows, as in "保证人, 性别, 身份证号".
@@ -139,7 +141,9 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
             has_document |= title::identifier(text).is_some_and(IdType::is_document);
             continue;
         } else {
-            text.trim_end_matches("姓名").trim_end_matches("名称").ends_with(['人', '员'])
+            text.trim_end_matches("姓名")
+                .trim_end_matches("名称")
+                .ends_with(['人', '员'])
         };
         return is_theirs.then_some(title);
     }
@@ -151,15 +155,18 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
 fn last_named_person(titles: &[Title], place: usize) -> Option<&Title> {
     let own = &titles[place];
     let id_type = identifier(&own.own).filter(|it| *it != IdType::Device)?;
-    let first_name = titles.iter().position(|it| is_name(&it.own) || is_borrowers_name(&it.own));
+    let first_name = titles
+        .iter()
+        .position(|it| is_name(&it.own) || is_borrowers_name(&it.own));
     let is_borrowers = |at: usize| {
         let text = &titles[at].own;
         Some(at) == first_name
             || is_borrowers_name(text)
             || (has_word(text, BORROWERS) && identifier(text).is_some() && !names_other(text))
     };
-    let mut before =
-        (0..place).rev().take_while(|at| titles[*at].group == own.group && !is_borrowers(*at));
+    let mut before = (0..place)
+        .rev()
+        .take_while(|at| titles[*at].group == own.group && !is_borrowers(*at));
     let person = before.find(|at| is_party(&titles[*at].own) || is_second_name(titles, *at))?;
     let has_own_column = titles[person..place]
         .iter()
@@ -185,7 +192,11 @@ pub fn names_staff(title: &str) -> bool {
 /// Whether a column holds the name of a guarantor, a relative or a contact person.
 fn is_party(title: &str) -> bool {
     const QUALIFIERS: &str = "姓名 名称 名字 紧急 连带 责任 主 的 第 一 二 三 1 2 3 full name s";
-    names_party(title) && consists_of(title, &[PARTIES, RELATIVES, BORROWERS, QUALIFIERS].join(" "))
+    names_party(title)
+        && consists_of(
+            title,
+            &[PARTIES, RELATIVES, BORROWERS, QUALIFIERS].join(" "),
+        )
 }
 
 fn identifier(title: &str) -> Option<IdType> {
@@ -201,11 +212,17 @@ fn identifier(title: &str) -> Option<IdType> {
 fn is_second_name(titles: &[Title], place: usize) -> bool {
     let text = &titles[place].own;
     let is_other = text.ends_with("姓名")
-        && ![BORROWERS, STAFF, "英文 中文 拼音 曾用 真实 证件 身份证 账户 开户"]
-            .iter()
-            .any(|it| has_word(text, it));
+        && ![
+            BORROWERS,
+            STAFF,
+            "英文 中文 拼音 曾用 真实 证件 身份证 账户 开户",
+        ]
+        .iter()
+        .any(|it| has_word(text, it));
     (is_name(text) || is_other)
-        && titles[..place].iter().any(|it| is_name(&it.own) || is_borrowers_name(&it.own))
+        && titles[..place]
+            .iter()
+            .any(|it| is_name(&it.own) || is_borrowers_name(&it.own))
 }
 
 fn is_name(title: &str) -> bool {

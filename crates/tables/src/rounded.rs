@@ -20,7 +20,12 @@ pub fn is_rounded_id(number: &str, country: Country) -> bool {
     if !ends_in_zeros(number) {
         return false;
     }
-    let read = normalise_in(country, IdType::IdNumber, number.trim_end_matches(".0"), NEWEST_RULES);
+    let read = normalise_in(
+        country,
+        IdType::IdNumber,
+        number.trim_end_matches(".0"),
+        NEWEST_RULES,
+    );
     let fault = read.err().as_ref().map(CauseKind::of_identifier);
     matches!(fault, Some(CauseKind::CheckDigit | CauseKind::Impossible))
 }
@@ -46,7 +51,9 @@ impl RoundedNumbers {
     /// Counts the number on a line.
     pub fn count(&mut self, line: u64, number: &str) {
         let number = number.strip_suffix(".0").unwrap_or(number);
-        let Some(lost) = number.len().checked_sub(EXACT_DIGITS + 1) else { return };
+        let Some(lost) = number.len().checked_sub(EXACT_DIGITS + 1) else {
+            return;
+        };
         let tally = &mut self.by_length[lost.min(3)];
         tally.all += 1;
         if ends_in_zeros(number) {
@@ -101,7 +108,11 @@ mod tests {
             (1..=others).for_each(|line| numbers.count(line + zeros, genuine));
             numbers.count(999, "13800138000");
             let line = numbers.found().map(|(line, _)| line);
-            assert_eq!(line, is_found.then_some(1), "{zeros} times {rounded}, {others} others");
+            assert_eq!(
+                line,
+                is_found.then_some(1),
+                "{zeros} times {rounded}, {others} others"
+            );
         }
     }
 }

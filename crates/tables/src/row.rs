@@ -35,12 +35,16 @@ impl<'a> Row<'a> {
     /// # Errors
     /// When it is too long, has a line break, or was damaged by a spreadsheet.
     pub fn text(&self, column: usize) -> Result<Option<String>, Cause> {
-        self.header.place(column).map_or(Ok(None), |place| self.text_at(place))
+        self.header
+            .place(column)
+            .map_or(Ok(None), |place| self.text_at(place))
     }
 
     /// The cells that no known column reads, including ignored ones.
     pub fn spare_cells(&self) -> impl Iterator<Item = &str> {
-        self.header.unread_places().filter_map(|place| self.record.get(place))
+        self.header
+            .unread_places()
+            .filter_map(|place| self.record.get(place))
     }
 
     /// As [`Self::text`], by the column's place.
@@ -59,7 +63,10 @@ impl<'a> Row<'a> {
         }
         if text.contains(['\n', '\r']) {
             let name = self.header.name(place);
-            let cause = cause!(Quote, "{name}: expected one line: is a quotation mark not closed?");
+            let cause = cause!(
+                Quote,
+                "{name}: expected one line: is a quotation mark not closed?"
+            );
             return Err(cause.in_field(name));
         }
         damage(&text).map_or_else(|| Ok((!text.is_empty()).then(|| text.to_string())), refused)
@@ -70,7 +77,9 @@ impl<'a> Row<'a> {
     /// # Errors
     /// As [`Self::text`].
     pub fn value(&self, column: usize) -> Result<Option<String>, Cause> {
-        self.header.place(column).map_or(Ok(None), |place| self.value_at(place))
+        self.header
+            .place(column)
+            .map_or(Ok(None), |place| self.value_at(place))
     }
 
     pub(crate) fn value_at(&self, place: usize) -> Result<Option<String>, Cause> {
@@ -98,14 +107,16 @@ impl<'a> Row<'a> {
         };
         let name = self.columns[column].name;
         // The usual message repeats the value.
-        moment(&text, offset).map(Some).map_err(|error| match find_identifier(&text) {
-            Some(_) => cause!(
-                HasIdentifier,
-                "expected a date, got an identifier: are the columns shifted?"
-            )
-            .under_field(name),
-            None => cause!(BadDate, "{error}").under_field(name),
-        })
+        moment(&text, offset)
+            .map(Some)
+            .map_err(|error| match find_identifier(&text) {
+                Some(_) => cause!(
+                    HasIdentifier,
+                    "expected a date, got an identifier: are the columns shifted?"
+                )
+                .under_field(name),
+                None => cause!(BadDate, "{error}").under_field(name),
+            })
     }
 
     /// Whether the table has this column.
@@ -115,7 +126,10 @@ impl<'a> Row<'a> {
 
     /// A column's title in the file.
     pub fn title(&self, column: usize) -> Option<&'a str> {
-        self.header.titles.get(self.header.place(column)?).map(String::as_str)
+        self.header
+            .titles
+            .get(self.header.place(column)?)
+            .map(String::as_str)
     }
 
     /// All cells as they are in the file.
@@ -130,6 +144,10 @@ impl<'a> Row<'a> {
 
     /// The titles that are below a group heading, each with that heading, which it begins with.
     pub fn groups(&self) -> impl Iterator<Item = (&'a String, &'a String)> + use<'a> {
-        self.header.titles.iter().zip(&self.header.groups).filter(|(_, group)| !group.is_empty())
+        self.header
+            .titles
+            .iter()
+            .zip(&self.header.groups)
+            .filter(|(_, group)| !group.is_empty())
     }
 }

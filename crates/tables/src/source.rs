@@ -66,15 +66,26 @@ impl Rewind for Input {
     fn restart(&mut self) -> io::Result<Box<dyn Read + '_>> {
         self.source.rewind()?;
         let source = &mut self.source;
-        Ok(if self.is_gzip { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) })
+        Ok(if self.is_gzip {
+            Box::new(MultiGzDecoder::new(source))
+        } else {
+            Box::new(source)
+        })
     }
 }
 
 impl Input {
     fn into_stream(self) -> io::Result<Box<dyn Read + Send>> {
-        let Self { mut source, is_gzip } = self;
+        let Self {
+            mut source,
+            is_gzip,
+        } = self;
         source.rewind()?;
-        Ok(if is_gzip { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) })
+        Ok(if is_gzip {
+            Box::new(MultiGzDecoder::new(source))
+        } else {
+            Box::new(source)
+        })
     }
 
     /// The size after decompression, counted no further than just beyond `limit`.
@@ -122,9 +133,11 @@ pub(crate) fn open(
 ) -> Result<Content, OpenError> {
     content(Box::new(source), Format::Csv, options).map_err(|unreadable| match unreadable {
         Unreadable::Io(error) => OpenError::new(file, 1, read_failed(&error)),
-        Unreadable::Text(bad) => {
-            OpenError::new(file, bad.line, Cause::fixed(CauseKind::Encoding, bad.message))
-        }
+        Unreadable::Text(bad) => OpenError::new(
+            file,
+            bad.line,
+            Cause::fixed(CauseKind::Encoding, bad.message),
+        ),
         Unreadable::Other(message) => OpenError::new(file, 1, message),
     })
 }
@@ -144,10 +157,16 @@ fn content(
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
         return Err(too_large());
     }
-    let mut input = Input { source, is_gzip: false };
+    let mut input = Input {
+        source,
+        is_gzip: false,
+    };
     input.is_gzip = input.first(MAGIC_BYTES)?.starts_with(GZIP_MAGIC);
     let magic = input.first(MAGIC_BYTES)?;
-    if let Some((_, name)) = OTHER_MAGICS.iter().find(|(other, _)| magic.starts_with(other)) {
+    if let Some((_, name)) = OTHER_MAGICS
+        .iter()
+        .find(|(other, _)| magic.starts_with(other))
+    {
         return Err(other_format(name));
     }
     if magic.starts_with(ZIP_MAGIC) || magic.starts_with(COMPOUND_MAGIC) {
@@ -176,7 +195,10 @@ fn content(
 fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, Unreadable> {
     let limits = options.limits;
     let mut zip = ZipArchive::new(Cursor::new(bytes))?;
-    if let Some((_, name)) = OTHER_ARCHIVES.iter().find(|it| zip.index_for_name(it.0).is_some()) {
+    if let Some((_, name)) = OTHER_ARCHIVES
+        .iter()
+        .find(|it| zip.index_for_name(it.0).is_some())
+    {
         return Err(other_format(name));
     }
     let declared = zip.decompressed_size().unwrap_or_default();
@@ -190,7 +212,10 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
         if !entry.is_dir() && !name.starts_with("__MACOSX/") && !name.ends_with(".DS_Store") {
             files.push(index);
         }
-        size += io::copy(&mut entry.take(limits.unpacked_bytes + 1 - size), &mut io::sink())?;
+        size += io::copy(
+            &mut entry.take(limits.unpacked_bytes + 1 - size),
+            &mut io::sink(),
+        )?;
         check_unpacked(size, limits)?;
     }
     if is_workbook {
@@ -225,14 +250,21 @@ fn check_unpacked(bytes: u64, limits: Limits) -> Result<(), Unreadable> {
 fn markup(beginning: &str) -> Option<&'static str> {
     let text = beginning.trim_start().to_lowercase();
     let has = |marks: &[&str]| marks.iter().any(|mark| text.contains(mark));
-    let compact: String = text.chars().filter(|letter| !letter.is_whitespace()).take(3).collect();
+    let compact: String = text
+        .chars()
+        .filter(|letter| !letter.is_whitespace())
+        .take(3)
+        .collect();
     if text.starts_with('<') && has(&["<html", "<table", "<!doctype", "<meta", "<style", "<div"]) {
         Some("an HTML page")
     } else if text.starts_with("mime-version:") {
         Some("an HTML page (MHTML)")
     } else if text.starts_with('<') && has(&["<?xml", "</"]) {
         Some("an XML file")
-    } else if ["{\"", "[{\"", "[\""].iter().any(|start| compact.starts_with(start)) {
+    } else if ["{\"", "[{\"", "[\""]
+        .iter()
+        .any(|start| compact.starts_with(start))
+    {
         Some("JSON")
     } else {
         None

@@ -59,8 +59,10 @@ pub fn states(text: &str, phrases: &[&str]) -> bool {
         return false;
     }
     let lower = text.to_ascii_lowercase();
-    let words: Vec<_> =
-        lower.split(|it: char| !it.is_ascii_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    let words: Vec<_> = lower
+        .split(|it: char| !it.is_ascii_alphanumeric())
+        .filter(|it| !it.is_empty())
+        .collect();
     phrases.iter().any(|phrase| {
         if !phrase.is_ascii() {
             return text.contains(phrase);
@@ -104,7 +106,9 @@ impl Summary {
 
     /// The unread columns that could change what a row means.
     pub fn concerns(&self) -> impl Iterator<Item = (&Unread, Concern)> {
-        self.unread.iter().filter_map(|unread| Some((unread, unread.concern?)))
+        self.unread
+            .iter()
+            .filter_map(|unread| Some((unread, unread.concern?)))
     }
 }
 
@@ -176,7 +180,10 @@ impl Survey {
             !header.ignored.contains(place) && !ignored.iter().any(|it| header.is_named(*place, it))
         });
         Self {
-            read: header.read_places().map(|place| (place, RoundedNumbers::default())).collect(),
+            read: header
+                .read_places()
+                .map(|place| (place, RoundedNumbers::default()))
+                .collect(),
             unread: unread.map(|place| (place, Values::default())).collect(),
         }
     }
@@ -223,7 +230,10 @@ impl Survey {
     ) -> impl Iterator<Item = (u64, Cause)> + 'a {
         self.read.iter().filter_map(|(place, numbers)| {
             let (line, message) = numbers.found()?;
-            Some((line, Cause::new(CauseKind::Rounded, message).under(header.name(*place))))
+            Some((
+                line,
+                Cause::new(CauseKind::Rounded, message).under(header.name(*place)),
+            ))
         })
     }
 }
@@ -248,7 +258,11 @@ impl Values {
             let may_be_pan = country == Country::INDIA
                 && text.starts_with(char::is_alphabetic)
                 && text.ends_with(char::is_alphabetic);
-            let id_type = if may_be_pan { None } else { resembles(&text, country) };
+            let id_type = if may_be_pan {
+                None
+            } else {
+                resembles(&text, country)
+            };
             self.identifiers += u64::from(id_type.is_some());
             self.id_type = self.id_type.or(id_type);
         }
@@ -259,7 +273,9 @@ impl Values {
             return None;
         }
         // Other numbers pass for identifiers now and then.
-        let identifiers = self.id_type.filter(|_| self.identifiers * 3 >= self.sampled);
+        let identifiers = self
+            .id_type
+            .filter(|_| self.identifiers * 3 >= self.sampled);
         // Only the loans that have ended have a date.
         let is_end =
             self.dates == self.sampled && self.has_empty && !title::names_other_date(title);

@@ -79,8 +79,15 @@ impl<'a> Table<'a> {
         options: &Options,
         shape: Shape,
     ) -> Result<Self, OpenError> {
-        let checks = options.checks.iter().flat_map(|checks| checks.names.iter().copied());
-        let names: Vec<&str> = columns.iter().map(|column| column.name).chain(checks).collect();
+        let checks = options
+            .checks
+            .iter()
+            .flat_map(|checks| checks.names.iter().copied());
+        let names: Vec<&str> = columns
+            .iter()
+            .map(|column| column.name)
+            .chain(checks)
+            .collect();
         if let Some((title, name)) = options.titles.iter().find(|it| !names.contains(&&*it.1)) {
             let message = cause!(
                 UnknownField,
@@ -90,7 +97,11 @@ impl<'a> Table<'a> {
             .quoting(title.as_str());
             return Err(OpenError::new(file, 1, message));
         }
-        let opener = Opener { file, matcher: Matcher::new(columns, options), shape };
+        let opener = Opener {
+            file,
+            matcher: Matcher::new(columns, options),
+            shape,
+        };
         let (format, parts) = match content {
             Content::Text(format, lines) => (format, vec![opener.text(lines)?]),
             Content::Workbook(format, sheets) => (format, opener.workbook(sheets)?),
@@ -99,7 +110,10 @@ impl<'a> Table<'a> {
             Some(Rows::Text(lines, dialect)) => (Some(lines.encoding.name()), dialect.separator),
             _ => (None, None),
         };
-        let sheets = parts.iter().map(|part| sheet_layout(part, columns)).collect();
+        let sheets = parts
+            .iter()
+            .map(|part| sheet_layout(part, columns))
+            .collect();
         let surveyed = |part: Part| {
             let survey = Survey::new(&part.header, &options.ignored);
             (part, survey)
@@ -107,7 +121,12 @@ impl<'a> Table<'a> {
         Ok(Self {
             file: file.to_owned(),
             matcher: opener.matcher,
-            layout: Layout { format, encoding, separator, sheets },
+            layout: Layout {
+                format,
+                encoding,
+                separator,
+                sheets,
+            },
             parts: parts.into_iter().map(surveyed).collect(),
             current: 0,
             record: Record::default(),
@@ -151,9 +170,19 @@ impl<'a> Table<'a> {
 
     /// The name and the columns of each sheet that is read.
     pub fn places(&self) -> impl Iterator<Item = (Option<&str>, Vec<FileColumn>)> {
-        let Matcher { columns, options, .. } = &self.matcher;
-        let read = self.parts.iter().filter(|(part, _)| part.role == Role::Read);
-        read.map(|(it, _)| (it.name.as_deref(), it.header.describe(columns, &options.ignored)))
+        let Matcher {
+            columns, options, ..
+        } = &self.matcher;
+        let read = self
+            .parts
+            .iter()
+            .filter(|(part, _)| part.role == Role::Read);
+        read.map(|(it, _)| {
+            (
+                it.name.as_deref(),
+                it.header.describe(columns, &options.ignored),
+            )
+        })
     }
 
     /// The titles of the columns that are not read, with their places.
@@ -168,7 +197,10 @@ impl<'a> Table<'a> {
     /// # Errors
     /// When the file cannot be read on, or has too many rows. No entry follows.
     pub fn next_entry(&mut self) -> Result<Option<Entry<'_>>, TableError> {
-        Ok(self.advance()?.map(|outcome| Entry { row: self.row(), outcome }))
+        Ok(self.advance()?.map(|outcome| Entry {
+            row: self.row(),
+            outcome,
+        }))
     }
 
     /// The next row of data. Titles, totals, notes and unrelated sheets are passed over.
@@ -183,7 +215,10 @@ impl<'a> Table<'a> {
                 Some(Outcome::Data) => return Ok(Some(self.row())),
                 Some(Outcome::Refused(message)) => message,
                 Some(Outcome::Skipped(Skip::Hidden)) => {
-                    cause!(Hidden, "this row is hidden or filtered out: show it, or delete it")
+                    cause!(
+                        Hidden,
+                        "this row is hidden or filtered out: show it, or delete it"
+                    )
                 }
                 Some(Outcome::Skipped(_)) => continue,
             };
@@ -205,11 +240,23 @@ impl<'a> Table<'a> {
 
     /// What the rows so far have shown. It covers the file once the last entry has been read.
     pub fn summary(&self) -> Summary {
-        let Counts { data, skipped, refused, hidden } = self.counts;
-        let mut summary = Summary { data, skipped, refused, ..Summary::default() };
+        let Counts {
+            data,
+            skipped,
+            refused,
+            hidden,
+        } = self.counts;
+        let mut summary = Summary {
+            data,
+            skipped,
+            refused,
+            ..Summary::default()
+        };
         for (count, what) in [(refused, "refused"), (hidden, "hidden or filtered out")] {
             let rows = if count == 1 { "row is" } else { "rows are" };
-            summary.gaps.extend((count > 0).then(|| cause!(Counted, "{count} {rows} {what}")));
+            summary
+                .gaps
+                .extend((count > 0).then(|| cause!(Counted, "{count} {rows} {what}")));
         }
         for (part, survey) in &self.parts {
             if let (Role::Missed | Role::Refused, Some(name)) = (part.role, &part.name) {
@@ -219,7 +266,11 @@ impl<'a> Table<'a> {
                 ));
             }
             for unread in survey.unread(&part.header) {
-                match summary.unread.iter_mut().find(|it| it.title == unread.title) {
+                match summary
+                    .unread
+                    .iter_mut()
+                    .find(|it| it.title == unread.title)
+                {
                     Some(same) => {
                         if same.concern.is_none() || (same.is_routine && unread.concern.is_some()) {
                             (same.concern, same.is_routine) = (unread.concern, unread.is_routine);
@@ -244,7 +295,10 @@ impl<'a> Table<'a> {
 
     /// The headers of the sheets that are read.
     pub(crate) fn headers(&self) -> impl Iterator<Item = &Header> {
-        self.parts.iter().filter(|(part, _)| part.role == Role::Read).map(|(part, _)| &part.header)
+        self.parts
+            .iter()
+            .filter(|(part, _)| part.role == Role::Read)
+            .map(|(part, _)| &part.header)
     }
 
     fn row(&self) -> Row<'_> {
@@ -278,7 +332,9 @@ impl<'a> Table<'a> {
         match outcome {
             Outcome::Data => {
                 self.counts.data += 1;
-                self.parts[self.current].1.add(&self.record, self.matcher.options.country);
+                self.parts[self.current]
+                    .1
+                    .add(&self.record, self.matcher.options.country);
             }
             Outcome::Skipped(skip) => {
                 self.counts.skipped += 1;
@@ -303,7 +359,10 @@ impl<'a> Table<'a> {
             };
             let most = self.matcher.options.limits.rows;
             if has_row && self.counts.all() == most {
-                return Err(cause!(TooManyRows, "expected at most {most} rows: split the file"));
+                return Err(cause!(
+                    TooManyRows,
+                    "expected at most {most} rows: split the file"
+                ));
             }
             if has_row {
                 return Ok(true);
@@ -359,17 +418,29 @@ impl<'a> Table<'a> {
 
 /// The places that have a title and are not read.
 fn unread_places(header: &Header) -> impl Iterator<Item = usize> {
-    header.unread_places().filter(|place| !header.titles[*place].is_empty())
+    header
+        .unread_places()
+        .filter(|place| !header.titles[*place].is_empty())
 }
 
-fn sheet_layout(Part { name, role, header, .. }: &Part, columns: &[Column]) -> SheetLayout {
+fn sheet_layout(
+    Part {
+        name, role, header, ..
+    }: &Part,
+    columns: &[Column],
+) -> SheetLayout {
     let read = header.read_as(columns);
     SheetLayout {
         name: name.clone(),
         is_read: *role == Role::Read,
         is_passed_over: *role == Role::PassedOver,
         header_line: Some(header.lines.1).filter(|line| *line > 0),
-        columns: read.into_iter().map(|(place, name)| (header.name(place), name)).collect(),
-        unread: unread_places(header).map(|place| header.name(place)).collect(),
+        columns: read
+            .into_iter()
+            .map(|(place, name)| (header.name(place), name))
+            .collect(),
+        unread: unread_places(header)
+            .map(|place| header.name(place))
+            .collect(),
     }
 }

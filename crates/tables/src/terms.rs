@@ -22,7 +22,10 @@ pub fn term<T: ChineseTerms>(text: &str) -> Result<T, UnknownTerm> {
     text.to_ascii_uppercase()
         .replace([' ', '-'], "_")
         .parse()
-        .map_err(|error| UnknownTerm { got: text.to_owned(), ..error })
+        .map_err(|error| UnknownTerm {
+            got: text.to_owned(),
+            ..error
+        })
 }
 
 impl ChineseTerms for Reason {
@@ -49,8 +52,12 @@ impl ChineseTerms for Reason {
 }
 
 impl ChineseTerms for Severity {
-    const SYNONYMS: &'static [(&'static str, Self)] =
-        &[("低", Self::Low), ("中", Self::Medium), ("高", Self::High), ("极高", Self::Critical)];
+    const SYNONYMS: &'static [(&'static str, Self)] = &[
+        ("低", Self::Low),
+        ("中", Self::Medium),
+        ("高", Self::High),
+        ("极高", Self::Critical),
+    ];
 }
 
 impl ChineseTerms for Measure {

@@ -72,12 +72,19 @@ impl Lines {
     /// The first lines, without consuming them.
     pub(crate) fn beginning(&mut self) -> io::Result<String> {
         self.load(MAX_HEAD_ROWS)?;
-        Ok(self.ahead.iter().flat_map(|line| line.chars().take(1_000).chain(['\n'])).collect())
+        Ok(self
+            .ahead
+            .iter()
+            .flat_map(|line| line.chars().take(1_000).chain(['\n']))
+            .collect())
     }
 
     /// The first rows, without consuming them.
     pub(crate) fn head(&mut self, separator: Option<char>) -> io::Result<Vec<Record>> {
-        let dialect = Dialect { separator, header: None };
+        let dialect = Dialect {
+            separator,
+            header: None,
+        };
         let (mut head, mut at) = (Vec::new(), 0);
         while head.len() < MAX_HEAD_ROWS && at < MAX_LINES_PER_ROW && self.load(at)? {
             let mut record = Record::default();
@@ -133,7 +140,9 @@ impl Lines {
         mut splitter: Splitter,
         record: &mut Record,
     ) -> io::Result<Option<usize>> {
-        let Some(separator) = dialect.separator else { return Ok(None) };
+        let Some(separator) = dialect.separator else {
+            return Ok(None);
+        };
         let (mut count, mut bytes) = (1, 0);
         while splitter.is_open {
             if count == MAX_LINES_PER_ROW || !self.load(at + count)? {
@@ -152,8 +161,15 @@ impl Lines {
         };
         // Two stray marks in one column enclose the rows between them, and leave a well-formed row.
         let is_row = |text: &str| text.matches(separator).count() + 1 >= width;
-        let encloses_row = record.cells.iter().any(|cell| cell.contains('\n') && is_row(cell));
-        let rows = self.ahead.range(at..at + count).filter(|line| is_row(line)).count();
+        let encloses_row = record
+            .cells
+            .iter()
+            .any(|cell| cell.contains('\n') && is_row(cell));
+        let rows = self
+            .ahead
+            .range(at..at + count)
+            .filter(|line| is_row(line))
+            .count();
         let is_swallowed = encloses_row && rows > 1;
         Ok((!is_swallowed && record.cells.len() >= width).then_some(count))
     }
@@ -213,7 +229,12 @@ struct Splitter {
 
 impl Splitter {
     const fn new(separator: Option<char>) -> Self {
-        Self { separator, cell: String::new(), is_open: false, has_stray_quote: false }
+        Self {
+            separator,
+            cell: String::new(),
+            is_open: false,
+            has_stray_quote: false,
+        }
     }
 
     fn feed(&mut self, mut line: &str, record: &mut Record) {
@@ -232,7 +253,9 @@ impl Splitter {
                 let Some(rest) = self.close(line) else { return };
                 line = rest;
             }
-            let split = self.separator.and_then(|separator| line.split_once(separator));
+            let split = self
+                .separator
+                .and_then(|separator| line.split_once(separator));
             let text = split.map_or(line, |(text, _)| text);
             if is_quoted {
                 self.has_stray_quote |= is_continued && !text.trim().is_empty();

@@ -29,8 +29,15 @@ const HARMLESS: &str = "必填项 必填 选填 可选 可为空 必须 唯一 �
     借款人 本人 客户 当前 自然日 天 日 位 元 required optional mandatory unique format text digits \
     borrower customer current days day yyyy mm dd hh ss utc eg";
 const DATE: &[&str] = &["日", "时间", "date", "time"];
-const STATUS: &[&str] =
-    &["状态", "五级分类", "还款情况", "结清情况", "是否逾期", "status", "loanstate"];
+const STATUS: &[&str] = &[
+    "状态",
+    "五级分类",
+    "还款情况",
+    "结清情况",
+    "是否逾期",
+    "status",
+    "loanstate",
+];
 /// Words for a quantity or a property, so not the thing itself.
 const PROPERTIES: &[&str] = &[
     "金额",
@@ -77,19 +84,46 @@ const SIDE_TOPICS: &str = "催 诉 法务 立案 判决 开庭 执行 仲裁 保
 /// Words for the accounts through which a loan is paid out and repaid.
 const ACCOUNTS: &str = "还款 放款 收款 扣款 代扣 结算 入账 贷款账 repay disburs settlement debit";
 const IDENTIFIERS: [(IdType, &[&str]); 7] = [
-    (IdType::ResidencePermit, &["永居证", "永久居留", "residencepermit"]),
+    (
+        IdType::ResidencePermit,
+        &["永居证", "永久居留", "residencepermit"],
+    ),
     (
         IdType::IdNumber,
-        &["身份证", "身份号", "证件号", "idcard", "idnumber", "nationalid", "certno", "sfzh"],
+        &[
+            "身份证",
+            "身份号",
+            "证件号",
+            "idcard",
+            "idnumber",
+            "nationalid",
+            "certno",
+            "sfzh",
+        ],
     ),
     (IdType::Phone, &["手机", "电话", "phone", "mobile"]),
-    (IdType::BankCard, &["卡号", "银行卡", "bankcard", "cardno", "cardnumber"]),
+    (
+        IdType::BankCard,
+        &["卡号", "银行卡", "bankcard", "cardno", "cardnumber"],
+    ),
     (
         IdType::Device,
-        &["设备号", "设备id", "设备指纹", "设备标识", "deviceid", "imei", "oaid", "idfa"],
+        &[
+            "设备号",
+            "设备id",
+            "设备指纹",
+            "设备标识",
+            "deviceid",
+            "imei",
+            "oaid",
+            "idfa",
+        ],
     ),
     (IdType::Passport, &["护照", "passport"]),
-    (IdType::TravelPermit, &["通行证", "回乡证", "台胞证", "travelpermit"]),
+    (
+        IdType::TravelPermit,
+        &["通行证", "回乡证", "台胞证", "travelpermit"],
+    ),
 ];
 
 /// A title, and the plainer titles that it may stand for.
@@ -114,7 +148,12 @@ impl Title {
         for letter in text.chars() {
             depth += u32::from("([【<".contains(letter));
             is_past_base |= depth == 0 && (letter == '\n' || (letter == '/' && !text.is_ascii()));
-            if depth > 0 || is_past_base { &mut note } else { &mut base }.push(letter);
+            if depth > 0 || is_past_base {
+                &mut note
+            } else {
+                &mut base
+            }
+            .push(letter);
             depth = depth.saturating_sub(u32::from(")]】>".contains(letter)));
         }
         let (base, note) = (folded(&base), folded(&note));
@@ -129,7 +168,12 @@ impl Title {
             );
         }
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        Self { text, own: readings[0].clone(), readings, group: String::new() }
+        Self {
+            text,
+            own: readings[0].clone(),
+            readings,
+            group: String::new(),
+        }
     }
 
     /// This title below another in a header of two rows.
@@ -139,7 +183,12 @@ impl Title {
             readings.extend(self.readings.iter().cloned());
         }
         let text = format!("{} {}", group.text, self.text);
-        Self { text, readings, group: group.text.clone(), own: self.own.clone() }
+        Self {
+            text,
+            readings,
+            group: group.text.clone(),
+            own: self.own.clone(),
+        }
     }
 
     /// The whole title, folded.
@@ -192,8 +241,17 @@ pub(crate) fn concern(title: &str) -> Option<Concern> {
         }
         let is_yes_or_no =
             has(&title, &["是否", "标志", "标识", "标记", "flag"]) || title.starts_with("is");
-        let is_bare =
-            ["结清", "已结清", "还清", "已还清", "repaid", "settled", "closed", "paid", "paidoff"];
+        let is_bare = [
+            "结清",
+            "已结清",
+            "还清",
+            "已还清",
+            "repaid",
+            "settled",
+            "closed",
+            "paid",
+            "paidoff",
+        ];
         if is_yes_or_no || is_bare.contains(&title.as_str()) {
             return Some(Concern::Status);
         }
@@ -203,7 +261,10 @@ pub(crate) fn concern(title: &str) -> Option<Concern> {
 
 /// The type of identifier that a folded title mentions.
 pub(crate) fn identifier(title: &str) -> Option<IdType> {
-    IDENTIFIERS.iter().find(|(_, words)| has(title, words)).map(|(id_type, _)| *id_type)
+    IDENTIFIERS
+        .iter()
+        .find(|(_, words)| has(title, words))
+        .map(|(id_type, _)| *id_type)
 }
 
 /// Whether a title shows that its column is about something else than the concern suggests.
@@ -230,7 +291,10 @@ pub fn consists_of(title: &str, words: &str) -> bool {
     is_reached[0] = true;
     for (at, _) in title.char_indices() {
         if is_reached[at] {
-            for word in words.split(' ').filter(|word| title[at..].starts_with(word)) {
+            for word in words
+                .split(' ')
+                .filter(|word| title[at..].starts_with(word))
+            {
                 is_reached[at + word.len()] = true;
             }
         }
@@ -246,8 +310,17 @@ pub(crate) fn names_other_date(title: &str) -> bool {
 
 /// Whether a title is that of days overdue or of an amount owed.
 pub(crate) fn names_arrears(title: &str) -> bool {
-    let words =
-        ["逾期", "欠", "余额", "剩余", "dpd", "pastdue", "arrears", "balance", "outstanding"];
+    let words = [
+        "逾期",
+        "欠",
+        "余额",
+        "剩余",
+        "dpd",
+        "pastdue",
+        "arrears",
+        "balance",
+        "outstanding",
+    ];
     let title = folded(title);
     has(&title, &words) && !has(&title, &["息", "费", "interest", "fee"])
 }
@@ -262,14 +335,19 @@ fn changes_meaning(note: &str, base: &str) -> bool {
 
 /// Whether a note only says how to fill the column in, or is in another script, as a translation is.
 fn is_harmless(note: &str, base: &str) -> bool {
-    let mut rest = HARMLESS.split(' ').fold(note.to_owned(), |rest, word| rest.replace(word, ""));
+    let mut rest = HARMLESS
+        .split(' ')
+        .fold(note.to_owned(), |rest, word| rest.replace(word, ""));
     rest.retain(char::is_alphabetic);
-    rest.chars().all(|letter| letter.is_ascii() != base.is_ascii())
+    rest.chars()
+        .all(|letter| letter.is_ascii() != base.is_ascii())
 }
 
 fn is_date(title: &str) -> bool {
     has(title, DATE)
-        || ["edat", "idat", "edon", "idon", "dt"].iter().any(|end| title.ends_with(end))
+        || ["edat", "idat", "edon", "idon", "dt"]
+            .iter()
+            .any(|end| title.ends_with(end))
 }
 
 pub(crate) fn has(title: &str, words: &[&str]) -> bool {

@@ -53,8 +53,16 @@ pub fn start(
     }
     let path = dir.join("haproxy.cfg");
     std::fs::write(&path, text)?;
-    let program = if Path::new(DEBIAN_PROGRAM).exists() { DEBIAN_PROGRAM } else { "haproxy" };
+    let program = if Path::new(DEBIAN_PROGRAM).exists() {
+        DEBIAN_PROGRAM
+    } else {
+        "haproxy"
+    };
     let mut command = Command::new(program);
-    command.args(["-db", "-f"]).arg(path).stdin(Stdio::null()).stdout(Stdio::null());
+    command
+        .args(["-db", "-f"])
+        .arg(path)
+        .stdin(Stdio::null())
+        .stdout(Stdio::null());
     Process::start(&mut command, dir.join("haproxy.log"))
 }

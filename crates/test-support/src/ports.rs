@@ -31,7 +31,13 @@ pub fn reserve() -> io::Result<SocketAddr> {
 pub fn reserve_at(host: Ipv4Addr) -> io::Result<SocketAddr> {
     // A test run holds several hundred reservations, and the default limit is 1,024 open files.
     let maximum = getrlimit(Resource::Nofile).maximum;
-    setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })?;
+    setrlimit(
+        Resource::Nofile,
+        Rlimit {
+            current: maximum,
+            maximum,
+        },
+    )?;
     let socket = TcpSocket::new_v4()?;
     socket.set_reuseaddr(true)?;
     socket.bind((host, 0).into())?;
@@ -48,9 +54,11 @@ pub fn reserve_at(host: Ipv4Addr) -> io::Result<SocketAddr> {
 /// # Panics
 /// If the listener is still open after the deadline.
 pub async fn closed(address: &str) {
-    eventually("the listener closes", async || match TcpStream::connect(address).await {
-        Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => Ok(()),
-        other => Err(format!("{other:?}")),
+    eventually("the listener closes", async || {
+        match TcpStream::connect(address).await {
+            Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => Ok(()),
+            other => Err(format!("{other:?}")),
+        }
     })
     .await;
 }
@@ -64,7 +72,9 @@ mod tests {
 
     #[test]
     fn a_reserved_port_is_not_assigned_again() -> io::Result<()> {
-        let reserved = (0..500).map(|_| reserve()).collect::<io::Result<BTreeSet<_>>>()?;
+        let reserved = (0..500)
+            .map(|_| reserve())
+            .collect::<io::Result<BTreeSet<_>>>()?;
         assert_eq!(reserved.len(), 500);
         for _ in 0..500 {
             assert!(!reserved.contains(&TcpListener::bind((HOST, 0))?.local_addr()?));

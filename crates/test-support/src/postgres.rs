@@ -87,8 +87,16 @@ impl Postgres {
         let name = format!("standby_{}", standby.port);
         run(standby
             .as_owner("pg_basebackup")
-            .args(["--pgdata=data", "--checkpoint=fast", "--no-sync", "--write-recovery-conf"])
-            .arg(format!("--dbname={}?application_name={name}", self.url("postgres"))))?;
+            .args([
+                "--pgdata=data",
+                "--checkpoint=fast",
+                "--no-sync",
+                "--write-recovery-conf",
+            ])
+            .arg(format!(
+                "--dbname={}?application_name={name}",
+                self.url("postgres")
+            )))?;
         standby.append_to("postgresql.auto.conf", "synchronous_standby_names = ''\n")?;
         standby.restart()?;
         let state = match mode {
@@ -123,7 +131,10 @@ impl Postgres {
 
     /// A URL that names several servers.
     pub fn url_of(ports: &[u16], database: &str) -> String {
-        let hosts: Vec<String> = ports.iter().map(|port| format!("127.0.0.1:{port}")).collect();
+        let hosts: Vec<String> = ports
+            .iter()
+            .map(|port| format!("127.0.0.1:{port}"))
+            .collect();
         format!("postgresql://interlock@{}/{database}", hosts.join(","))
     }
 
@@ -135,25 +146,38 @@ impl Postgres {
     /// Runs SQL, and returns one line per row with `|` between the columns.
     pub fn sql(&self, database: &str, sql: &str) -> io::Result<String> {
         let rows =
-            run(self.client("psql").args(["-XAtq", "--dbname", database, "--command", sql]))?;
+            run(self
+                .client("psql")
+                .args(["-XAtq", "--dbname", database, "--command", sql]))?;
         Ok(rows.trim_end().to_owned())
     }
 
     /// Waits until a query in the database `postgres` returns true.
     pub fn wait_until(&self, query: &str) -> io::Result<()> {
-        self.wait(query, || self.sql("postgres", query).is_ok_and(|answer| answer == "t"))
+        self.wait(query, || {
+            self.sql("postgres", query)
+                .is_ok_and(|answer| answer == "t")
+        })
     }
 
     /// The output of `pg_dump`, which [`Self::sql`] cannot restore: use [`Self::restore`].
     pub fn dump(&self, database: &str) -> io::Result<String> {
-        run(self.client("pg_dump").args(["--clean", "--if-exists", "--dbname", database]))
+        run(self
+            .client("pg_dump")
+            .args(["--clean", "--if-exists", "--dbname", database]))
     }
 
     /// Replaces a database's tables with those of a [dump](Self::dump).
     pub fn restore(&self, database: &str, dump: &str) -> io::Result<()> {
         let file = self.directory.join("dump.sql");
         fs::write(&file, dump)?;
-        let options = ["-Xq1", "--set=ON_ERROR_STOP=1", "--dbname", database, "--file"];
+        let options = [
+            "-Xq1",
+            "--set=ON_ERROR_STOP=1",
+            "--dbname",
+            database,
+            "--file",
+        ];
         let mut retries = 0..20;
         loop {
             match run(self.client("psql").args(options).arg(&file)) {
@@ -217,7 +241,10 @@ impl Postgres {
         let log = open_log(&self.log_path())?;
         let mut command = self.as_owner("postgres");
         command.args(["-D", "data", "-p", &self.port.to_string()]);
-        command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
+        command
+            .stdin(Stdio::null())
+            .stdout(log.try_clone()?)
+            .stderr(log);
         // The parent-death signal is sent when the spawning thread ends, so it gets its own.
         let (started, pid) = mpsc::sync_channel(1);
         let waiter = thread::spawn(move || match command.spawn() {
@@ -240,7 +267,10 @@ impl Postgres {
     }
 
     fn prepare(directory: &Path) -> io::Result<Self> {
-        let versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+        let versions = fs::read_dir("/usr/lib/postgresql")
+            .into_iter()
+            .flatten()
+            .flatten();
         let programs = versions
             .filter_map(|entry| Some((entry.file_name().to_str()?.parse::<u32>().ok()?, entry)))
             .map(|(version, entry)| (version, entry.path().join("bin")))
@@ -254,7 +284,12 @@ impl Postgres {
             chown(directory, Some(NOBODY), Some(NOBODY))?;
         }
         let port = reserve_at(Ipv4Addr::LOCALHOST)?.port();
-        Ok(Self { programs, directory: fs::canonicalize(directory)?, port, running: None })
+        Ok(Self {
+            programs,
+            directory: fs::canonicalize(directory)?,
+            port,
+            running: None,
+        })
     }
 
     /// Creates the data directory. `initdb` takes a second, so later servers unpack a copy of its first result.
@@ -294,7 +329,9 @@ impl Postgres {
             command.args([format!("--reuid={NOBODY}"), format!("--regid={NOBODY}")]);
             command.arg("--clear-groups");
         }
-        command.arg("--pdeathsig=QUIT").arg(self.programs.join(program));
+        command
+            .arg("--pdeathsig=QUIT")
+            .arg(self.programs.join(program));
         command.current_dir(&self.directory);
         command
     }
@@ -309,7 +346,10 @@ impl Postgres {
 
     fn append_to(&self, name: &str, text: &str) -> io::Result<()> {
         let path = self.directory.join("data").join(name);
-        OpenOptions::new().append(true).open(path)?.write_all(text.as_bytes())
+        OpenOptions::new()
+            .append(true)
+            .open(path)?
+            .write_all(text.as_bytes())
     }
 
     fn log_path(&self) -> PathBuf {
@@ -317,7 +357,10 @@ impl Postgres {
     }
 
     fn postmaster(&self) -> Option<Pid> {
-        self.running.as_ref().filter(|(_, waiter)| !waiter.is_finished()).map(|(pid, _)| *pid)
+        self.running
+            .as_ref()
+            .filter(|(_, waiter)| !waiter.is_finished())
+            .map(|(pid, _)| *pid)
     }
 
     fn wait(&self, what: &str, condition: impl Fn() -> bool) -> io::Result<()> {
@@ -325,7 +368,9 @@ impl Postgres {
         while !condition() {
             if self.postmaster().is_none() || Instant::now() > deadline {
                 let tail = log_tail(&self.log_path(), 20);
-                return Err(io::Error::other(format!("gave up waiting for {what}:\n{tail}")));
+                return Err(io::Error::other(format!(
+                    "gave up waiting for {what}:\n{tail}"
+                )));
             }
             thread::sleep(Duration::from_millis(20));
         }
@@ -334,7 +379,9 @@ impl Postgres {
 
     /// The postmaster's children leave its process group, so each is signalled by itself.
     fn signal(&self, to_postmaster: Signal, to_children: Signal) {
-        let Some(postmaster) = self.postmaster() else { return };
+        let Some(postmaster) = self.postmaster() else {
+            return;
+        };
         let _ = kill_process(postmaster, to_postmaster);
         for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
             let child = || {

@@ -30,8 +30,15 @@ impl Process {
     pub fn start(command: &mut Command, log: PathBuf) -> io::Result<Self> {
         let file = open_log(&log)?;
         let log_start = usize::try_from(file.metadata()?.len()).map_err(io::Error::other)?;
-        let child = command.stderr(file).spawn().map_err(|error| not_started(command, &error))?;
-        Ok(Self { child: Mutex::new(child), log, log_start })
+        let child = command
+            .stderr(file)
+            .spawn()
+            .map_err(|error| not_started(command, &error))?;
+        Ok(Self {
+            child: Mutex::new(child),
+            log,
+            log_start,
+        })
     }
 
     /// As [`Self::start`], for tests.
@@ -70,7 +77,10 @@ impl Process {
     pub async fn wait_for<T>(&self, what: &str, check: impl Fn() -> Option<T>) -> T {
         eventually(what, async || {
             if let Some(status) = self.status() {
-                panic!("{what}: the process ended with {status}; its log:\n{}", self.log());
+                panic!(
+                    "{what}: the process ended with {status}; its log:\n{}",
+                    self.log()
+                );
             }
             check().ok_or_else(|| self.log())
         })
@@ -79,7 +89,10 @@ impl Process {
 
     /// Waits for a node's readiness message.
     pub async fn node_ready(&self) {
-        self.wait_for("the node is ready", || self.log().contains(NODE_READY).then_some(())).await;
+        self.wait_for("the node is ready", || {
+            self.log().contains(NODE_READY).then_some(())
+        })
+        .await;
     }
 
     /// Sends it a signal.
@@ -92,7 +105,10 @@ impl Process {
 
     /// Waits until the process exits.
     pub async fn exited(&self) -> ExitStatus {
-        eventually("the process exits", async || self.status().ok_or_else(|| self.log())).await
+        eventually("the process exits", async || {
+            self.status().ok_or_else(|| self.log())
+        })
+        .await
     }
 
     /// How it exited, if it has.
@@ -122,11 +138,17 @@ impl Drop for Process {
 /// # Errors
 /// With its stderr, when it fails.
 pub fn run(command: &mut Command) -> io::Result<String> {
-    let output =
-        command.stdin(Stdio::null()).output().map_err(|error| not_started(command, &error))?;
+    let output = command
+        .stdin(Stdio::null())
+        .output()
+        .map_err(|error| not_started(command, &error))?;
     if !output.status.success() {
         let stderr = String::from_utf8_lossy(&output.stderr);
-        let message = format!("{command:?} ended with {}: {}", output.status, stderr.trim_end());
+        let message = format!(
+            "{command:?} ended with {}: {}",
+            output.status,
+            stderr.trim_end()
+        );
         return Err(io::Error::other(message));
     }
     String::from_utf8(output.stdout).map_err(io::Error::other)

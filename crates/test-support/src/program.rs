@@ -20,7 +20,10 @@ pub fn command(program: &Path) -> Command {
 /// The command that runs a node.
 pub fn node(program: &Path, config: &Path) -> Command {
     let mut command = command(program);
-    command.args(["node", "run", "--config"]).arg(config).stdout(Stdio::null());
+    command
+        .args(["node", "run", "--config"])
+        .arg(config)
+        .stdout(Stdio::null());
     command
 }
 
@@ -40,8 +43,17 @@ pub fn found(
     std::fs::write(&script_file, FOUND)?;
     std::fs::write(&policy_file, policy)?;
     let mut script = command(Path::new("bash"));
-    script.args([&script_file, program, dir]).arg("--policy").arg(policy_file).args(options);
-    run(script.args(members.into_iter().map(|member| format!("--member={member}")))).map(drop)
+    script
+        .args([&script_file, program, dir])
+        .arg("--policy")
+        .arg(policy_file)
+        .args(options);
+    run(script.args(
+        members
+            .into_iter()
+            .map(|member| format!("--member={member}")),
+    ))
+    .map(drop)
 }
 
 /// Copies the charter and the pepper that [`found`] created into a member's directory.

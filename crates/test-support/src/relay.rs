@@ -74,7 +74,12 @@ async fn serve(
     let mut connections = JoinSet::new();
     loop {
         if let Ok((client, _)) = listener.accept().await {
-            connections.spawn(relay(client, targets.clone(), link.clone(), observer.clone()));
+            connections.spawn(relay(
+                client,
+                targets.clone(),
+                link.clone(),
+                observer.clone(),
+            ));
         }
         while connections.try_join_next().is_some() {}
     }
@@ -90,13 +95,22 @@ async fn relay(
     let (mut requests, answers) = (link.clone(), link.clone());
     let passes_requests = |link: &Link| matches!(link, Link::Open | Link::OneWay);
     let copying = async {
-        requests.wait_for(passes_requests).await.map_err(io::Error::other)?;
+        requests
+            .wait_for(passes_requests)
+            .await
+            .map_err(io::Error::other)?;
         let mut server = TcpStream::connect(&*targets).await?;
         server.set_nodelay(true)?;
         let ((from_client, to_client), (from_server, to_server)) = (client.split(), server.split());
         tokio::try_join!(
             copy(from_client, to_server, requests, passes_requests, &observer),
-            copy(from_server, to_client, answers, |link| *link == Link::Open, &observer),
+            copy(
+                from_server,
+                to_client,
+                answers,
+                |link| *link == Link::Open,
+                &observer
+            ),
         )
     };
     tokio::select! {

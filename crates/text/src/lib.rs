@@ -1,5 +1,9 @@
 //! Reading files that people write: errors that say where and what was expected.
-#![deny(clippy::float_arithmetic, clippy::disallowed_methods, clippy::disallowed_types)]
+#![deny(
+    clippy::float_arithmetic,
+    clippy::disallowed_methods,
+    clippy::disallowed_types
+)]
 
 mod toml_walk;
 
@@ -47,7 +51,13 @@ impl FileError {
     /// A mistake that is about no particular setting.
     pub fn new(file: &str, line: u32, message: String) -> Self {
         let file = file.to_owned();
-        Self { file, line, message, setting: Box::default(), fault: SettingFault::Other }
+        Self {
+            file,
+            line,
+            message,
+            setting: Box::default(),
+            fault: SettingFault::Other,
+        }
     }
 
     /// Sets the type of mistake.

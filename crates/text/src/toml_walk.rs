@@ -72,11 +72,21 @@ impl<'a> Table<'a> {
             .iter()
             .map(|(key, value)| (key.get_ref().as_ref(), (key.span(), value)))
             .collect();
-        Self { source, path, span, left, asked: Vec::new() }
+        Self {
+            source,
+            path,
+            span,
+            left,
+            asked: Vec::new(),
+        }
     }
 
     fn path_of(&self, key: &str) -> String {
-        if self.path.is_empty() { key.to_owned() } else { format!("{}.{key}", self.path) }
+        if self.path.is_empty() {
+            key.to_owned()
+        } else {
+            format!("{}.{key}", self.path)
+        }
     }
 
     /// The value of `key`, if the file has it.
@@ -95,8 +105,11 @@ impl<'a> Table<'a> {
             return Ok(item);
         }
         let path = self.path_of(key);
-        let error =
-            self.source.error(self.span.start, &path, format!("{path}: required, but not given"));
+        let error = self.source.error(
+            self.span.start,
+            &path,
+            format!("{path}: required, but not given"),
+        );
         Err(error.with(SettingFault::Missing))
     }
 
@@ -125,8 +138,10 @@ impl<'a> Table<'a> {
             let text = item.text()?;
             let found = choices.iter().find(|(name, _)| *name == text);
             found.map(|(_, value)| *value).ok_or_else(|| {
-                let names: Vec<String> =
-                    choices.iter().map(|(name, _)| format!("{name:?}")).collect();
+                let names: Vec<String> = choices
+                    .iter()
+                    .map(|(name, _)| format!("{name:?}"))
+                    .collect();
                 item.error(format!("expected {}, got {text:?}", names.join(" or ")))
             })
         })
@@ -142,8 +157,13 @@ impl<'a> Table<'a> {
 
     /// An error about this table as a whole.
     pub fn error(&self, message: impl Display) -> FileError {
-        let prefix = if self.path.is_empty() { String::new() } else { format!("{}: ", self.path) };
-        self.source.error(self.span.start, &self.path, format!("{prefix}{message}"))
+        let prefix = if self.path.is_empty() {
+            String::new()
+        } else {
+            format!("{}: ", self.path)
+        };
+        self.source
+            .error(self.span.start, &self.path, format!("{prefix}{message}"))
     }
 
     /// Ends the reading of this table.
@@ -167,7 +187,12 @@ impl<'a> Table<'a> {
     }
 
     fn item(&self, key: &str, key_span: Range<usize>, value: &'a Spanned<DeValue<'a>>) -> Item<'a> {
-        Item { source: self.source, path: self.path_of(key), key_span, value }
+        Item {
+            source: self.source,
+            path: self.path_of(key),
+            key_span,
+            value,
+        }
     }
 }
 
@@ -188,12 +213,17 @@ impl<'a> Item<'a> {
             DeValue::Table(_) => self.key_span.start,
             _ => self.value.span().start,
         };
-        self.source.error(offset, &self.path, format!("{}: {message}", self.path))
+        self.source
+            .error(offset, &self.path, format!("{}: {message}", self.path))
     }
 
     /// An error about this value's key.
     pub fn key_error(&self, message: impl Display) -> FileError {
-        self.source.error(self.key_span.start, &self.path, format!("{}: {message}", self.path))
+        self.source.error(
+            self.key_span.start,
+            &self.path,
+            format!("{}: {message}", self.path),
+        )
     }
 
     fn found(&self) -> String {
@@ -225,8 +255,15 @@ impl<'a> Item<'a> {
             .and_then(|number| u64::try_from(number).ok())
             .filter(|number| range.contains(number))
             .ok_or_else(|| {
-                self.unexpected(format!("a whole number from {} to {}", range.start(), range.end()))
-                    .with(SettingFault::NotInRange { min: *range.start(), max: *range.end() })
+                self.unexpected(format!(
+                    "a whole number from {} to {}",
+                    range.start(),
+                    range.end()
+                ))
+                .with(SettingFault::NotInRange {
+                    min: *range.start(),
+                    max: *range.end(),
+                })
             })
     }
 
@@ -237,7 +274,9 @@ impl<'a> Item<'a> {
     pub fn boolean(&self) -> Result<bool, FileError> {
         match self.value.get_ref() {
             DeValue::Boolean(value) => Ok(*value),
-            _ => Err(self.unexpected("true or false").with(SettingFault::NotBoolean)),
+            _ => Err(self
+                .unexpected("true or false")
+                .with(SettingFault::NotBoolean)),
         }
     }
 
@@ -248,7 +287,9 @@ impl<'a> Item<'a> {
     pub fn text(&self) -> Result<&'a str, FileError> {
         match self.value.get_ref() {
             DeValue::String(text) => Ok(text),
-            _ => Err(self.unexpected("a text in quotes").with(SettingFault::NotText)),
+            _ => Err(self
+                .unexpected("a text in quotes")
+                .with(SettingFault::NotText)),
         }
     }
 

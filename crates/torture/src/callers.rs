@@ -33,10 +33,18 @@ pub(crate) const RETRY: Duration = Duration::from_millis(20);
 pub(crate) const PATIENCE: Duration = Duration::from_secs(90);
 /// After this time an impatient caller of a cluster abandons an attempt, and tries any node again.
 pub(crate) const IMPATIENCE: Duration = Duration::from_millis(400);
-const REASONS: [Reason; 4] =
-    [Reason::Overdue, Reason::FraudSuspected, Reason::AbnormalOperation, Reason::IdentityStale];
-const SEVERITIES: [Severity; 4] =
-    [Severity::Low, Severity::Medium, Severity::High, Severity::Critical];
+const REASONS: [Reason; 4] = [
+    Reason::Overdue,
+    Reason::FraudSuspected,
+    Reason::AbnormalOperation,
+    Reason::IdentityStale,
+];
+const SEVERITIES: [Severity; 4] = [
+    Severity::Low,
+    Severity::Medium,
+    Severity::High,
+    Severity::Critical,
+];
 
 /// One caller of one node, or of all nodes of its cluster.
 pub struct Caller {
@@ -124,8 +132,12 @@ impl Caller {
             tries += 1;
             let again = match self.send(number, &write).await {
                 Attempt::Written(response) => break self.acknowledged(&write, &response),
-                Attempt::Refused { reason, again: false } if unanswered == 0 => {
-                    self.history.wrong(format!("call {number} is refused: {reason}"));
+                Attempt::Refused {
+                    reason,
+                    again: false,
+                } if unanswered == 0 => {
+                    self.history
+                        .wrong(format!("call {number} is refused: {reason}"));
                     break Outcome::Refused(reason);
                 }
                 Attempt::Refused { again, .. } => again,
@@ -139,7 +151,8 @@ impl Caller {
             }
             sleep(RETRY).await;
         };
-        self.history.end(number, (tries, unanswered), outcome.clone());
+        self.history
+            .end(number, (tries, unanswered), outcome.clone());
         if let (Write::Flags(flags), Outcome::Acknowledged(ids)) = (write, outcome)
             && self.dice.permille(150)
         {
@@ -152,10 +165,14 @@ impl Caller {
             Write::Flags(flags) => flags.len(),
             Write::Withdrawal(_) => 1,
         };
-        let ids = response.statements.iter().filter_map(|id| StatementId::from_slice(id));
+        let ids = response
+            .statements
+            .iter()
+            .filter_map(|id| StatementId::from_slice(id));
         let ids: Vec<StatementId> = ids.collect();
         if ids.len() != expected {
-            self.history.wrong(format!("{write:?} is acknowledged with {response:?}"));
+            self.history
+                .wrong(format!("{write:?} is acknowledged with {response:?}"));
         }
         Outcome::Acknowledged(ids)
     }
@@ -165,7 +182,10 @@ impl Caller {
         let is_impatient = index > 0 && self.dice.permille(300);
         let node = self.picked(index);
         let Ok(mut platform) = node.platform().await else {
-            return Attempt::Refused { reason: "it does not run".to_owned(), again: true };
+            return Attempt::Refused {
+                reason: "it does not run".to_owned(),
+                again: true,
+            };
         };
         node.written_to.notify_waiters();
         let limit = if is_impatient { IMPATIENCE } else { PATIENCE };
@@ -179,13 +199,19 @@ impl Caller {
     /// Sends an acknowledged call again: the answer must be the same.
     async fn repeat(&mut self) {
         let earlier = self.history.any_acknowledged(self.node, &mut self.dice);
-        let Some((number, call)) = earlier else { return };
-        let Attempt::Written(response) = self.send(number, &call.write).await else { return };
+        let Some((number, call)) = earlier else {
+            return;
+        };
+        let Attempt::Written(response) = self.send(number, &call.write).await else {
+            return;
+        };
         self.history.repeat(number);
         let again = self.acknowledged(&call.write, &response);
         if again != call.outcome || !response.repeated_request {
             let before = call.outcome;
-            self.history.wrong(format!("call {number} is written twice: {before:?}, {again:?}"));
+            self.history.wrong(format!(
+                "call {number} is written twice: {before:?}, {again:?}"
+            ));
         }
     }
 
@@ -197,7 +223,10 @@ impl Caller {
         while begun.elapsed() < PATIENCE {
             let index = self.pick();
             let node = self.picked(index);
-            let request = v1::LookupRequest { subjects: subjects.clone(), ..Default::default() };
+            let request = v1::LookupRequest {
+                subjects: subjects.clone(),
+                ..Default::default()
+            };
             let answer = async { node.platform().await?.lookup(request).await };
             match answer.await {
                 Ok(answer) => {
@@ -210,30 +239,39 @@ impl Caller {
                     return self.history.count(count, longest, begun.elapsed());
                 }
                 Err(status) if !is_transient(&status) => {
-                    self.history.wrong(format!("{} refuses a look-up: {status}", node.name));
+                    self.history
+                        .wrong(format!("{} refuses a look-up: {status}", node.name));
                     return;
                 }
                 Err(_) => sleep(RETRY).await,
             }
         }
-        self.history.wrong(format!("{} answers no look-up", self.picked(0).member));
+        self.history
+            .wrong(format!("{} answers no look-up", self.picked(0).member));
     }
 
     /// Looks whether the node knows a flag that it has acknowledged.
     async fn read_back(&mut self, flag: &Flag, id: StatementId) {
         let index = self.pick();
         let node = self.picked(index);
-        let Ok(mut platform) = node.platform().await else { return };
+        let Ok(mut platform) = node.platform().await else {
+            return;
+        };
         let request = v1::ExplainRequest {
             subject: Some(subject(flag.subject)),
             at: None,
             ..Default::default()
         };
-        let Ok(answer) = platform.explain(request).await else { return };
+        let Ok(answer) = platform.explain(request).await else {
+            return;
+        };
         let answer = answer.into_inner();
         let may_lag = node.name != node.member && is_degraded(answer.freshness.as_ref());
         if !may_lag && !answer.flags.iter().any(|known| known.statement == id.0) {
-            self.history.wrong(format!("{} does not know {id}, which it acknowledged", node.name));
+            self.history.wrong(format!(
+                "{} does not know {id}, which it acknowledged",
+                node.name
+            ));
         }
     }
 }
@@ -252,7 +290,9 @@ async fn publish(
 
 /// Whether an answer says that it cannot be relied on.
 pub(crate) fn is_degraded(freshness: Option<&v1::Freshness>) -> bool {
-    freshness.and_then(|it| it.readiness.as_ref()).is_some_and(|it| !it.ready)
+    freshness
+        .and_then(|it| it.readiness.as_ref())
+        .is_some_and(|it| !it.ready)
 }
 
 /// Whether another attempt may succeed.
@@ -262,16 +302,23 @@ pub(crate) fn is_transient(status: &Status) -> bool {
 
 /// What an error says of the write, by docs/integrating.md.
 fn refused(status: &Status) -> Attempt {
-    let reason = status.get_details_error_info().map(|info| info.reason).unwrap_or_default();
+    let reason = status
+        .get_details_error_info()
+        .map(|info| info.reason)
+        .unwrap_or_default();
     match (status.code(), reason.as_str()) {
         // The node is too busy, or its disk is full.
-        (_, "NOT_SIGNING") | (Code::ResourceExhausted, _) => {
-            Attempt::Refused { reason, again: true }
-        }
+        (_, "NOT_SIGNING") | (Code::ResourceExhausted, _) => Attempt::Refused {
+            reason,
+            again: true,
+        },
         // The connection broke, the node ended first, or its disk failed.
         (_, "" | "STORE_FAILED") | (Code::Unavailable | Code::DeadlineExceeded, _) => {
             Attempt::Unanswered
         }
-        _ => Attempt::Refused { reason: format!("{reason}: {}", status.message()), again: false },
+        _ => Attempt::Refused {
+            reason: format!("{reason}: {}", status.message()),
+            again: false,
+        },
     }
 }

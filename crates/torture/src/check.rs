@@ -29,11 +29,18 @@ const SEEN: &str = "SEEN_ACCEPTED";
 pub async fn journal(node: &Node) -> anyhow::Result<Vec<Entry>> {
     let end = node.status().await?.journal;
     let mut operator = OperatorClient::new(node.connect_to_follow().await?);
-    let mut entries = operator.watch_journal(WatchJournalRequest::default()).await?.into_inner();
+    let mut entries = operator
+        .watch_journal(WatchJournalRequest::default())
+        .await?
+        .into_inner();
     let mut journal = Vec::new();
     while (journal.len() as u64) < end {
         let entry = entries.message().await?.context("the journal ended")?;
-        anyhow::ensure!(entry.number == journal.len() as u64 + 1, "{}: a gap", node.name);
+        anyhow::ensure!(
+            entry.number == journal.len() as u64 + 1,
+            "{}: a gap",
+            node.name
+        );
         journal.push(Entry::from(&entry));
     }
     Ok(journal)
@@ -57,20 +64,30 @@ pub async fn told_the_truth(node: &Node, followed: &FollowedDecisions) -> anyhow
     let answer = node
         .platform()
         .await?
-        .lookup(LookupRequest { subjects, ..Default::default() })
+        .lookup(LookupRequest {
+            subjects,
+            ..Default::default()
+        })
         .await?
         .into_inner();
     let followed = followed.lock();
     for (number, decision) in answer.decisions.iter().enumerate() {
         let holds = Measures::from(decision);
-        let told = followed.told.get(&decision.subject).copied().unwrap_or_default();
+        let told = followed
+            .told
+            .get(&decision.subject)
+            .copied()
+            .unwrap_or_default();
         let name = &node.name;
         anyhow::ensure!(
             told == holds,
             "{name}, subject {number}: {told:?} was told, {holds:?} holds"
         );
         let is_settled = holds.announced == holds.in_force;
-        anyhow::ensure!(is_settled, "{name}, subject {number}: {holds:?} is still to change");
+        anyhow::ensure!(
+            is_settled,
+            "{name}, subject {number}: {holds:?} is still to change"
+        );
     }
     Ok(())
 }
@@ -97,25 +114,40 @@ pub async fn check(
         check_decisions(node, history, journal, &followed.1);
         statements.push(accepted(node, history, journal));
         if let Some(difference) = replay(node).await? {
-            history.wrong(format!("{} decides differently from its log: {difference}", node.name));
+            history.wrong(format!(
+                "{} decides differently from its log: {difference}",
+                node.name
+            ));
         }
         figures.add(Figure::EntriesFollowed, followed.0.hashes().len() as u64);
-        figures.add(Figure::DecisionsFollowed, followed.1.lock().numbers.len() as u64);
+        figures.add(
+            Figure::DecisionsFollowed,
+            followed.1.lock().numbers.len() as u64,
+        );
     }
     for (node, theirs) in consortium.nodes.iter().zip(&statements) {
         let differ = statements[0].symmetric_difference(theirs).count();
         if differ > 0 {
             let (first, second) = (&consortium.nodes[0].name, &node.name);
-            history.wrong(format!("{first} and {second} differ in {differ} statements"));
+            history.wrong(format!(
+                "{first} and {second} differ in {differ} statements"
+            ));
         }
     }
     let announced = timelines::check(consortium, history, journals);
     figures.add(Figure::MeasuresCompared, announced as u64);
     let calls = history.calls();
     for (number, call) in calls.iter().enumerate() {
-        let Outcome::Acknowledged(ids) = &call.outcome else { continue };
-        for id in ids.iter().filter(|id| !statements[0].contains(&id.to_string())) {
-            history.wrong(format!("call {number} was acknowledged, and {id} is nowhere"));
+        let Outcome::Acknowledged(ids) = &call.outcome else {
+            continue;
+        };
+        for id in ids
+            .iter()
+            .filter(|id| !statements[0].contains(&id.to_string()))
+        {
+            history.wrong(format!(
+                "call {number} was acknowledged, and {id} is nowhere"
+            ));
         }
     }
     flags::check(consortium, history, &calls, figures).await
@@ -125,7 +157,10 @@ pub async fn check(
 fn check_journal(node: &Node, history: &History, journal: &[Entry], followed: &FollowedJournal) {
     let entries = journal.iter().map(|entry| entry.hash);
     if !entries.eq(followed.hashes().iter().copied().take(journal.len())) {
-        history.wrong(format!("{} has told its journal's follower something else", node.name));
+        history.wrong(format!(
+            "{} has told its journal's follower something else",
+            node.name
+        ));
     }
 }
 
@@ -142,8 +177,16 @@ fn check_decisions(
         .filter(|(number, entry)| *number > followed.after && entry.is_decision())
         .map(|(number, _)| number);
     let end = journal.len() as u64;
-    if !expected.eq(followed.numbers.iter().copied().filter(|number| *number <= end)) {
-        history.wrong(format!("{}: decisions were skipped or told twice", node.name));
+    if !expected.eq(followed
+        .numbers
+        .iter()
+        .copied()
+        .filter(|number| *number <= end))
+    {
+        history.wrong(format!(
+            "{}: decisions were skipped or told twice",
+            node.name
+        ));
     }
 }
 
@@ -152,8 +195,10 @@ fn accepted(node: &Node, history: &History, journal: &[Entry]) -> BTreeSet<Strin
     let mut statements = BTreeSet::new();
     for entry in journal {
         if entry.kind == "STATEMENT_INERT" {
-            history
-                .wrong(format!("{}: a statement that counts nowhere: {}", node.name, entry.detail));
+            history.wrong(format!(
+                "{}: a statement that counts nowhere: {}",
+                node.name, entry.detail
+            ));
         }
         let detail: Value = serde_json::from_str(&entry.detail).unwrap_or_default();
         if entry.kind.ends_with("_ACCEPTED")
@@ -174,6 +219,10 @@ fn accepted(node: &Node, history: &History, journal: &[Entry]) -> BTreeSet<Strin
 pub async fn replay(node: &Node) -> anyhow::Result<Option<String>> {
     let mut proof = ProofClient::new(node.connect_to_follow().await?);
     let replayed = proof.replay_log(ReplayLogRequest {}).await?.into_inner();
-    let first = replayed.differences.into_iter().next().map(|first| first.detail);
+    let first = replayed
+        .differences
+        .into_iter()
+        .next()
+        .map(|first| first.detail);
     Ok((replayed.differ > 0).then(|| first.unwrap_or_default()))
 }

@@ -43,9 +43,16 @@ impl ClockLibrary {
         let (source, library) = (dir.join("clock.c"), dir.join("clock.so"));
         std::fs::write(&source, SOURCE)?;
         let mut command = Command::new("cc");
-        command.args(["-shared", "-fPIC", "-O2", "-o"]).arg(&library).arg(&source);
+        command
+            .args(["-shared", "-fPIC", "-O2", "-o"])
+            .arg(&library)
+            .arg(&source);
         let ended = command.output().context("cannot start cc")?;
-        ensure!(ended.status.success(), "cc: {}", String::from_utf8_lossy(&ended.stderr));
+        ensure!(
+            ended.status.success(),
+            "cc: {}",
+            String::from_utf8_lossy(&ended.stderr)
+        );
         Ok(Self(library))
     }
 }
@@ -56,7 +63,11 @@ impl WrongClock {
     /// # Errors
     /// When that cannot be written.
     pub fn new(library: ClockLibrary, path: PathBuf) -> anyhow::Result<Self> {
-        let clock = Self { library, file: File::create(&path)?, path };
+        let clock = Self {
+            library,
+            file: File::create(&path)?,
+            path,
+        };
         clock.set(ClockError::None)?;
         Ok(clock)
     }
@@ -80,6 +91,8 @@ impl WrongClock {
 
     /// Has a program that is not started yet go by it.
     pub fn set_for(&self, command: &mut Command) {
-        command.env("LD_PRELOAD", &self.library.0).env("TORTURE_CLOCK", &self.path);
+        command
+            .env("LD_PRELOAD", &self.library.0)
+            .env("TORTURE_CLOCK", &self.path);
     }
 }

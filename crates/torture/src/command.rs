@@ -17,8 +17,14 @@ use crate::figures::{Figure, Figures};
 use crate::round::{self, Round};
 
 /// The options that do not apply to a cluster.
-const SINGLE_NODE: [&str; 6] =
-    ["kills", "power_cuts", "wrong_clocks", "full_disks", "changed_bytes", "callers"];
+const SINGLE_NODE: [&str; 6] = [
+    "kills",
+    "power_cuts",
+    "wrong_clocks",
+    "full_disks",
+    "changed_bytes",
+    "callers",
+];
 
 /// Five nodes under load, with faults at random moments. What callers saw is held against what every
 /// node knows in the end: docs/internals/reliability.md.
@@ -82,12 +88,23 @@ pub struct Options {
 /// # Errors
 /// When the options make no sense, or a consortium cannot be founded.
 pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
-    let program = options.program.canonicalize().context("the program is not there")?;
-    let upgrade_from = options.upgrade_from.as_ref().map(|program| program.canonicalize());
-    let upgrade_from = upgrade_from.transpose().context("the released program is not there")?;
+    let program = options
+        .program
+        .canonicalize()
+        .context("the program is not there")?;
+    let upgrade_from = options
+        .upgrade_from
+        .as_ref()
+        .map(|program| program.canonicalize());
+    let upgrade_from = upgrade_from
+        .transpose()
+        .context("the released program is not there")?;
     let dir = match &options.dir {
         Some(dir) => own_directory(dir)?,
-        None => tempfile::Builder::new().prefix("torture-").tempdir()?.keep(),
+        None => tempfile::Builder::new()
+            .prefix("torture-")
+            .tempdir()?
+            .keep(),
     };
     if let Some(faults) = options.cluster {
         return run_cluster(options, faults, &program, upgrade_from.as_deref(), &dir).await;
@@ -100,9 +117,16 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
         (Fault::ChangedByte, options.changed_bytes),
     ];
     let left_out = leave_out_what_cannot_be(&mut counts, &dir);
-    let rounds = counts.iter().map(|(_, count)| count).sum::<u64>().div_ceil(options.round);
+    let rounds = counts
+        .iter()
+        .map(|(_, count)| count)
+        .sum::<u64>()
+        .div_ceil(options.round);
     let rounds = rounds.max(u64::from(upgrade_from.is_some()));
-    ensure!(rounds > 0, "no faults to inject: see scripts/torture --help");
+    ensure!(
+        rounds > 0,
+        "no faults to inject: see scripts/torture --help"
+    );
     let mut total = Figures::default();
     for number in 0..rounds {
         // Its part of each count.
@@ -112,7 +136,14 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
         let dir = own_directory(&dir.join(format!("seed-{seed}")))?;
         let faults = shuffled(seed, &counts);
         let (program, upgrade_from) = (program.clone(), upgrade_from.clone());
-        let round = Round { seed, callers: options.callers, faults, program, upgrade_from, dir };
+        let round = Round {
+            seed,
+            callers: options.callers,
+            faults,
+            program,
+            upgrade_from,
+            dir,
+        };
         let (figures, wrong) = round::run(&round).await?;
         total.add_all(&figures);
         total.add(Figure::Wrong, wrong.len() as u64);
@@ -144,14 +175,26 @@ async fn run_cluster(
     upgrade_from: Option<&Path>,
     dir: &Path,
 ) -> anyhow::Result<ExitCode> {
-    let rounds = faults.div_ceil(options.round).max(u64::from(upgrade_from.is_some()));
-    ensure!(rounds > 0, "no faults to inject: see scripts/torture --help");
+    let rounds = faults
+        .div_ceil(options.round)
+        .max(u64::from(upgrade_from.is_some()));
+    ensure!(
+        rounds > 0,
+        "no faults to inject: see scripts/torture --help"
+    );
     let released = std::env::var_os("INTERLOCK_RELEASED").filter(|it| !it.is_empty());
     let released = released.map(|it| Path::new(&it).join("interlock-c1959f6"));
-    let peers = options.peers.as_deref().or(upgrade_from).or(released.as_deref());
+    let peers = options
+        .peers
+        .as_deref()
+        .or(upgrade_from)
+        .or(released.as_deref());
     let peers = peers.map(Path::canonicalize).transpose();
     let peers = peers.context("the released program is not there")?;
-    eprintln!("the other members run {}", peers.as_deref().unwrap_or(program).display());
+    eprintln!(
+        "the other members run {}",
+        peers.as_deref().unwrap_or(program).display()
+    );
     let mut total = Figures::default();
     for number in 0..rounds {
         let seed = options.seed + number;
@@ -214,7 +257,10 @@ fn can_mount(dir: &Path) -> anyhow::Result<()> {
     let at = own_directory(&dir.join("fuse"))?;
     let mount = Mount::new(&at)?;
     std::fs::write(at.join("file"), "text")?;
-    ensure!(std::fs::read(at.join("file"))? == b"text", "what is written is not there");
+    ensure!(
+        std::fs::read(at.join("file"))? == b"text",
+        "what is written is not there"
+    );
     drop(mount);
     Ok(std::fs::remove_dir(at)?)
 }

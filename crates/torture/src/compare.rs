@@ -57,14 +57,24 @@ impl Comparer {
         let mut first: Option<(&str, ExplainResponse)> = None;
         let mut answered = 0;
         for node in &self.consortium.nodes {
-            let Ok(mut platform) = node.platform().await else { continue };
-            let request =
-                ExplainRequest { subject: Some(subject(number)), at, ..Default::default() };
-            let Ok(answer) = platform.explain(request).await else { continue };
+            let Ok(mut platform) = node.platform().await else {
+                continue;
+            };
+            let request = ExplainRequest {
+                subject: Some(subject(number)),
+                at,
+                ..Default::default()
+            };
+            let Ok(answer) = platform.explain(request).await else {
+                continue;
+            };
             let mut answer = answer.into_inner();
             answered += 1;
             // Other members get a digest of it.
-            answer.flags.iter_mut().for_each(|flag| flag.case_ref.clear());
+            answer
+                .flags
+                .iter_mut()
+                .for_each(|flag| flag.case_ref.clear());
             let (name, other) = first.get_or_insert_with(|| (&node.name, answer.clone()));
             ensure!(
                 decide_alike(other, &answer),

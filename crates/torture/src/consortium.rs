@@ -48,11 +48,23 @@ impl Consortium {
     /// When the program refuses, or this system forbids the disks or clocks.
     pub fn found(workspace: &Workspace, members: usize, faults: &[Fault]) -> anyhow::Result<Self> {
         let entry = |number| Ok((format!("lender-{number}"), ports::reserve()?));
-        let members = (1..=members).map(entry).collect::<std::io::Result<Vec<_>>>()?;
-        let lines = members.iter().map(|(name, address)| format!("{name}={address},governance"));
-        found(&workspace.program, &workspace.dir, workspace.policy, &["--name", "torture"], lines)?;
+        let members = (1..=members)
+            .map(entry)
+            .collect::<std::io::Result<Vec<_>>>()?;
+        let lines = members
+            .iter()
+            .map(|(name, address)| format!("{name}={address},governance"));
+        found(
+            &workspace.program,
+            &workspace.dir,
+            workspace.policy,
+            &["--name", "torture"],
+            lines,
+        )?;
         let wrong_clocks = faults.iter().any(|fault| fault.needs_own_clock());
-        let clocks = wrong_clocks.then(|| ClockLibrary::compile(&workspace.dir)).transpose()?;
+        let clocks = wrong_clocks
+            .then(|| ClockLibrary::compile(&workspace.dir))
+            .transpose()?;
         let mut nodes = Vec::new();
         for (name, address) in &members {
             let home = workspace.dir.join(name);
@@ -76,7 +88,10 @@ impl Consortium {
 
     /// The nodes that serve the same member as this one: itself, or all of its cluster.
     pub fn serving_with(&self, node: usize) -> Vec<&Node> {
-        self.nodes.iter().filter(|other| other.member == self.nodes[node].member).collect()
+        self.nodes
+            .iter()
+            .filter(|other| other.member == self.nodes[node].member)
+            .collect()
     }
 
     /// Stops all nodes, and leaves their data as plain files where they were mounted.
@@ -101,7 +116,12 @@ impl Consortium {
         self.until_settled("every node reaches every other, and signs", async || {
             for node in &self.nodes {
                 let (status, peers) = (node.status().await?, node.peers().await?);
-                ensure!(status.not_signing.is_empty(), "{}: {}", node.name, status.not_signing);
+                ensure!(
+                    status.not_signing.is_empty(),
+                    "{}: {}",
+                    node.name,
+                    status.not_signing
+                );
                 if let Some(peer) = peers.iter().find(|peer| !(peer.dialled && peer.heard)) {
                     anyhow::bail!("{} and {}: {:?}", node.name, peer.member, peer.last_error);
                 }
@@ -123,7 +143,10 @@ impl Consortium {
                 known.push((status.frontier_digest, status.records));
             }
             let records: Vec<u64> = known.iter().map(|(_, records)| *records).collect();
-            ensure!(known.iter().all(|each| *each == known[0]), "records: {records:?}");
+            ensure!(
+                known.iter().all(|each| *each == known[0]),
+                "records: {records:?}"
+            );
             Ok(known.swap_remove(0).0)
         })
         .await
@@ -138,7 +161,11 @@ impl Consortium {
         settled(what, async || {
             for node in &self.nodes {
                 if node.has_ended()? {
-                    return Ok(Err(anyhow::anyhow!("{} exited:\n{}", node.name, node.log_end())));
+                    return Ok(Err(anyhow::anyhow!(
+                        "{} exited:\n{}",
+                        node.name,
+                        node.log_end()
+                    )));
                 }
             }
             check().await.map(Ok)
@@ -155,7 +182,9 @@ pub async fn settled<T>(
     what: &str,
     check: impl AsyncFnMut() -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
-    retry(SETTLING, POLL, check).await.with_context(|| format!("{what}: not within {SETTLING:?}"))
+    retry(SETTLING, POLL, check)
+        .await
+        .with_context(|| format!("{what}: not within {SETTLING:?}"))
 }
 
 /// A node's configuration. It ends within the table `[api]`.

@@ -86,7 +86,16 @@ impl History {
         let mut calls = lock(&self.calls);
         let outcome = Outcome::Unknown;
         let (begun, took) = (Instant::now(), Duration::ZERO);
-        calls.push(Call { node, write, tries: 0, unanswered: 0, begun, took, outcome, repeats: 0 });
+        calls.push(Call {
+            node,
+            write,
+            tries: 0,
+            unanswered: 0,
+            begun,
+            took,
+            outcome,
+            repeats: 0,
+        });
         calls.len() - 1
     }
 
@@ -110,7 +119,10 @@ impl History {
         let found = |(_, call): &(usize, &Call)| {
             call.node == node && matches!(call.outcome, Outcome::Acknowledged(_))
         };
-        numbered.into_iter().find(found).map(|(number, call)| (number, call.clone()))
+        numbered
+            .into_iter()
+            .find(found)
+            .map(|(number, call)| (number, call.clone()))
     }
 
     /// Notes something that must not be.
@@ -163,7 +175,9 @@ impl History {
 pub fn subject(number: u64) -> v1::Subject {
     let mut tag = vec![0xab; 32];
     tag[..8].copy_from_slice(&number.to_be_bytes());
-    v1::Subject { by: Some(By::Tag(tag)) }
+    v1::Subject {
+        by: Some(By::Tag(tag)),
+    }
 }
 
 /// What a flag has in `case_ref`: which call raised it, and its place there.
@@ -173,9 +187,17 @@ pub fn case_ref(call: usize, index: usize) -> String {
 
 /// What the nodes of other members have in its place, as docs/reference/formats.md says.
 pub fn case_digest(member: &str, subject: &v1::Subject, case: &str) -> String {
-    let Some(By::Tag(tag)) = &subject.by else { return String::new() };
+    let Some(By::Tag(tag)) = &subject.by else {
+        return String::new();
+    };
     let mut hash = Sha256::new();
-    for part in [&b"interlock/case/v1\0"[..], member.as_bytes(), b"\0", tag, case.as_bytes()] {
+    for part in [
+        &b"interlock/case/v1\0"[..],
+        member.as_bytes(),
+        b"\0",
+        tag,
+        case.as_bytes(),
+    ] {
         hash.update(part);
     }
     format!("sha256:{}", hex(&hash.finalize()))

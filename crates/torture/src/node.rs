@@ -118,9 +118,15 @@ impl Node {
     /// # Errors
     /// When it does not, or ends with an error.
     pub async fn stop(&self) -> anyhow::Result<()> {
-        let process = self.process_id().with_context(|| format!("{} does not run", self.name))?;
+        let process = self
+            .process_id()
+            .with_context(|| format!("{} does not run", self.name))?;
         kill_process(process, Signal::TERM)?;
-        ensure!(self.ends_within(STOPPING).await?, "{} does not stop", self.name);
+        ensure!(
+            self.ends_within(STOPPING).await?,
+            "{} does not stop",
+            self.name
+        );
         let status = self.process().take().and_then(|process| process.status());
         ensure!(
             status.is_some_and(|it| it.success()),
@@ -146,7 +152,9 @@ impl Node {
     /// When it has none.
     pub fn has_ended(&self) -> anyhow::Result<bool> {
         let status = self.process().as_ref().map(Process::status);
-        Ok(status.with_context(|| format!("{} was not started", self.name))?.is_some())
+        Ok(status
+            .with_context(|| format!("{} was not started", self.name))?
+            .is_some())
     }
 
     /// Waits so long for its process to end; whether it did.
@@ -218,7 +226,11 @@ impl Node {
     /// When it does not answer.
     pub async fn peers(&self) -> Result<Vec<v1::Peer>, Status> {
         let mut operator = OperatorClient::new(self.connect().await?);
-        Ok(operator.list_peers(ListPeersRequest {}).await?.into_inner().peers)
+        Ok(operator
+            .list_peers(ListPeersRequest {})
+            .await?
+            .into_inner()
+            .peers)
     }
 }
 
@@ -232,5 +244,8 @@ fn endpoint(url: String) -> Result<Endpoint, Status> {
 }
 
 async fn open(endpoint: Endpoint) -> Result<Channel, Status> {
-    endpoint.connect().await.map_err(|error| Status::unavailable(error.to_string()))
+    endpoint
+        .connect()
+        .await
+        .map_err(|error| Status::unavailable(error.to_string()))
 }

@@ -48,7 +48,14 @@ pub struct Round {
 impl Round {
     /// What was wrong in it, for people, and how to run it again.
     pub fn report(&self, wrong: &[String]) -> String {
-        let Self { seed, callers, faults, upgrade_from, dir, .. } = self;
+        let Self {
+            seed,
+            callers,
+            faults,
+            upgrade_from,
+            dir,
+            ..
+        } = self;
         let mut again = vec![format!("scripts/torture --seed {seed} --callers {callers}")];
         let counts = counted(faults).into_iter();
         again.extend(counts.map(|(fault, count)| format!("{} {count}", fault.option())));
@@ -64,7 +71,10 @@ impl Round {
 
 /// The first violations, where the evidence is, and the command that repeats the run.
 pub(crate) fn report(seed: u64, wrong: &[String], dir: &Path, again: &str) -> String {
-    let first = wrong.iter().take(MAX_REPORTED).map(|what| format!("  {what}\n"));
+    let first = wrong
+        .iter()
+        .take(MAX_REPORTED)
+        .map(|what| format!("  {what}\n"));
     format!(
         "seed {seed}: {} things are wrong\n{}the nodes' data and logs, and history.jsonl: {}\n\
          run it again: {again}",
@@ -84,11 +94,17 @@ pub async fn run(round: &Round) -> anyhow::Result<(Figures, Vec<String>)> {
         Some(released) => (released, RELEASED_POLICY),
         None => (&round.program, POLICY),
     };
-    let workspace = Workspace { program: program.clone(), dir: round.dir.clone(), policy };
+    let workspace = Workspace {
+        program: program.clone(),
+        dir: round.dir.clone(),
+        policy,
+    };
     let consortium = Arc::new(Consortium::found(&workspace, NODES, &round.faults)?);
     if round.upgrade_from.is_none() {
         // One node keeps the rows of an upgraded store.
-        consortium.nodes[1..].iter().try_for_each(Node::use_batched_rows)?;
+        consortium.nodes[1..]
+            .iter()
+            .try_for_each(Node::use_batched_rows)?;
     }
     let history = Arc::new(History::default());
     let mut figures = Figures::default();
@@ -119,7 +135,10 @@ async fn run_with(
     let mut dice = Dice::new(round.seed);
     let mut load = Load::start(consortium, history, round.callers, &mut dice);
 
-    let upgrade = round.upgrade_from.as_ref().map(|from| Upgrade { from, to: &round.program });
+    let upgrade = round.upgrade_from.as_ref().map(|from| Upgrade {
+        from,
+        to: &round.program,
+    });
     if upgrade.is_some() {
         let comparer = Comparer {
             consortium: consortium.clone(),
@@ -128,7 +147,12 @@ async fn run_with(
         };
         load.add(comparer.compare(load.stopped()));
     }
-    let mut injector = Injector { consortium, dice, figures, bytes_changed: round.seed };
+    let mut injector = Injector {
+        consortium,
+        dice,
+        figures,
+        bytes_changed: round.seed,
+    };
     for (number, node) in consortium.nodes.iter().enumerate() {
         if let Some(upgrade) = upgrade {
             upgrade.upgrade(node, injector.figures).await?;
@@ -185,11 +209,24 @@ impl Load {
             for _ in 0..callers {
                 let dice = Dice::new(dice.next());
                 let (consortium, history) = (consortium.clone(), history.clone());
-                load.add(Caller { consortium, history, node, dice }.call(load.stopped()));
+                load.add(
+                    Caller {
+                        consortium,
+                        history,
+                        node,
+                        dice,
+                    }
+                    .call(load.stopped()),
+                );
             }
             let follower = || {
                 let (consortium, history) = (consortium.clone(), history.clone());
-                Follower { consortium, node, history, ends: load.ends.subscribe() }
+                Follower {
+                    consortium,
+                    node,
+                    history,
+                    ends: load.ends.subscribe(),
+                }
             };
             let (journal, decisions) = (FollowedJournal::default(), FollowedDecisions::default());
             load.followers.spawn(follower().follow(journal.clone()));
@@ -218,7 +255,14 @@ impl Load {
 
     /// Waits until all has settled, and checks the nodes against what was seen. Returns their journals.
     pub(crate) async fn check(self, figures: &mut Figures) -> anyhow::Result<Vec<Vec<Entry>>> {
-        let Self { consortium, history, followed, followers, ends: found_ends, .. } = self;
+        let Self {
+            consortium,
+            history,
+            followed,
+            followers,
+            ends: found_ends,
+            ..
+        } = self;
         consortium.connected().await?;
         consortium.agreed().await?;
         let (mut journals, mut ends) = (Vec::new(), Vec::new());
@@ -230,7 +274,10 @@ impl Load {
             journals.push(journal);
         }
         found_ends.send_replace(Some(ends));
-        figures.add(Figure::Reconnects, followers.join_all().await.into_iter().sum());
+        figures.add(
+            Figure::Reconnects,
+            followers.join_all().await.into_iter().sum(),
+        );
         check(&consortium, &history, &journals, &followed, figures).await?;
         Ok(journals)
     }

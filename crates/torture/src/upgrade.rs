@@ -68,7 +68,9 @@ async fn start_with(
     figures.at_least(Figure::LongestAwayMs, stopped.elapsed().as_millis());
     settled(&format!("{} lacks nothing", node.name), async || {
         let peers = node.peers().await?;
-        let behind = peers.iter().find(|peer| !peer.dialled || peer.behind_records > 0);
+        let behind = peers
+            .iter()
+            .find(|peer| !peer.dialled || peer.behind_records > 0);
         ensure!(behind.is_none(), "{behind:?}");
         Ok(())
     })

@@ -23,12 +23,20 @@ pub fn restored(
         row.record = record.signed().encode();
         draft.put(key, &row);
     }
-    for column in Column::ALL.iter().copied().filter(|column| column.origin() == Origin::Rebuilt) {
+    for column in Column::ALL
+        .iter()
+        .copied()
+        .filter(|column| column.origin() == Origin::Rebuilt)
+    {
         for (key, _) in rows(column) {
             draft.remove(column, key);
         }
     }
-    let marker = RestoreRow { erased, backup: vec![1; 32], ..RestoreRow::default() };
+    let marker = RestoreRow {
+        erased,
+        backup: vec![1; 32],
+        ..RestoreRow::default()
+    };
     draft.put(MetaKey::Restore.bytes().to_vec(), &marker);
     let changes = draft.into_changes();
     let mut copy = ledger.clone();

@@ -47,7 +47,10 @@ pub struct Verdicts {
 pub fn verdicts(ledger: &MemoryLedger) -> Verdicts {
     let evidence =
         evidence(ledger).map(|(subject, row)| (subject.0.to_vec(), row.to_bytes(subject)));
-    Verdicts { evidence: evidence.collect(), decisions: decisions(ledger) }
+    Verdicts {
+        evidence: evidence.collect(),
+        decisions: decisions(ledger),
+    }
 }
 
 /// All statements on each subject, in however many rows they are.
@@ -55,7 +58,10 @@ pub fn verdicts(ledger: &MemoryLedger) -> Verdicts {
 /// # Panics
 /// When a row does not decode.
 pub fn evidence(ledger: &MemoryLedger) -> impl Iterator<Item = (SubjectTag, EvidenceRow)> + '_ {
-    let rows = ledger.all(Column::Evidence).expect("memory does not fail").into_iter();
+    let rows = ledger
+        .all(Column::Evidence)
+        .expect("memory does not fail")
+        .into_iter();
     let subjects = rows.filter_map(|(key, _)| SubjectTag::from_slice(&key));
     subjects.filter_map(|subject| {
         let row = evidence_of(ledger, subject).expect("rows that were written");
@@ -73,9 +79,14 @@ pub fn decision(ledger: &MemoryLedger, subject: SubjectTag) -> Option<DecisionRo
 
 /// The decision on each subject, in however many rows it is.
 fn decided_on(ledger: &MemoryLedger) -> BTreeMap<Vec<u8>, DecisionRow> {
-    let rows = ledger.all(Column::Decisions).expect("memory does not fail").into_iter();
+    let rows = ledger
+        .all(Column::Decisions)
+        .expect("memory does not fail")
+        .into_iter();
     let subjects = rows.filter_map(|(key, _)| SubjectTag::from_slice(&key));
-    subjects.filter_map(|it| Some((it.0.to_vec(), decision(ledger, it)?))).collect()
+    subjects
+        .filter_map(|it| Some((it.0.to_vec(), decision(ledger, it)?)))
+        .collect()
 }
 
 /// What the consortium has decided on each subject.
@@ -89,21 +100,32 @@ pub(crate) fn decisions(ledger: &MemoryLedger) -> BTreeMap<Vec<u8>, DecisionHist
 impl Verdicts {
     /// On how many subjects something was decided.
     pub fn decided(&self) -> usize {
-        self.decisions.values().filter(|(transitions, _)| !transitions.is_empty()).count()
+        self.decisions
+            .values()
+            .filter(|(transitions, _)| !transitions.is_empty())
+            .count()
     }
 
     /// Whether a measure was ever announced.
     pub fn announced(&self, wanted: Measure) -> bool {
         let wanted = u32::from(wanted.number());
-        self.decisions.values().any(|(steps, _)| steps.iter().any(|(_, _, to, _)| *to == wanted))
+        self.decisions
+            .values()
+            .any(|(steps, _)| steps.iter().any(|(_, _, to, _)| *to == wanted))
     }
 }
 
 fn plan(scope: &ScopeRow) -> DecisionHistory {
     let steps = scope.transitions.iter();
     (
-        steps.map(|step| (step.at, step.from, step.to, step.because.clone())).collect(),
-        scope.effective.iter().map(|step| (step.at, step.measure)).collect(),
+        steps
+            .map(|step| (step.at, step.from, step.to, step.because.clone()))
+            .collect(),
+        scope
+            .effective
+            .iter()
+            .map(|step| (step.at, step.measure))
+            .collect(),
     )
 }
 
@@ -113,13 +135,17 @@ fn plan(scope: &ScopeRow) -> DecisionHistory {
 /// What differs.
 pub fn agree(network: &Network) -> Result<(), Wrong> {
     let members = network.members();
-    let Some(first) = members.first().copied() else { return Ok(()) };
+    let Some(first) = members.first().copied() else {
+        return Ok(());
+    };
     let expected = verdicts(network.ledger(first));
     for member in members {
         if network.replica(member).heads() != network.replica(first).heads() {
             let heads = |member| -> Vec<String> {
                 let heads = network.replica(member).heads().iter();
-                heads.map(|(feed, head)| format!("{feed}#{}", head.sequence)).collect()
+                heads
+                    .map(|(feed, head)| format!("{feed}#{}", head.sequence))
+                    .collect()
             };
             return Err(Wrong(format!(
                 "{first} knows {:?}, {member} knows {:?}",
@@ -139,13 +165,17 @@ fn same(a: &Verdicts, b: &Verdicts, first: MemberId, member: MemberId) -> Result
     for (subject, plan) in &a.decisions {
         if b.decisions.get(subject) != Some(plan) {
             let other = b.decisions.get(subject);
-            return Err(Wrong(format!("{first} decided {plan:?}, {member} {other:?}")));
+            return Err(Wrong(format!(
+                "{first} decided {plan:?}, {member} {other:?}"
+            )));
         }
     }
     if a.decisions.len() == b.decisions.len() {
         Ok(())
     } else {
-        Err(Wrong(format!("{first} and {member} decided on other subjects")))
+        Err(Wrong(format!(
+            "{first} and {member} decided on other subjects"
+        )))
     }
 }
 
@@ -154,7 +184,10 @@ fn same(a: &Verdicts, b: &Verdicts, first: MemberId, member: MemberId) -> Result
 /// # Panics
 /// When a row does not decode.
 pub fn records(ledger: &MemoryLedger) -> Vec<VerifiedRecord> {
-    rows::<LogRow>(ledger).values().map(|row| row.verified().expect("a record")).collect()
+    rows::<LogRow>(ledger)
+        .values()
+        .map(|row| row.verified().expect("a record"))
+        .collect()
 }
 
 /// The journal of a ledger, in order.
@@ -162,7 +195,9 @@ pub fn records(ledger: &MemoryLedger) -> Vec<VerifiedRecord> {
 /// # Panics
 /// When an entry does not decode.
 pub fn journal(ledger: &MemoryLedger) -> Vec<JournalEntry> {
-    read_journal(ledger, 1, usize::MAX, EntryFilter::All).expect("whole entries").entries
+    read_journal(ledger, 1, usize::MAX, EntryFilter::All)
+        .expect("whole entries")
+        .entries
 }
 
 /// The journal's numbers have no gap, nothing is told before its time, every correction names an
@@ -182,7 +217,10 @@ pub(crate) fn events_are_true(
 ) -> Result<(), Wrong> {
     for (expected, entry) in (1u64..).zip(events) {
         if entry.number != expected {
-            return Err(Wrong(format!("expected entry {expected}, got {}", entry.number)));
+            return Err(Wrong(format!(
+                "expected entry {expected}, got {}",
+                entry.number
+            )));
         }
     }
     if replica.counters().journal != events.len() as u64 {
@@ -204,7 +242,11 @@ fn decided_on_all(replica: &Replica, ledger: &MemoryLedger) -> Result<(), Wrong>
     let decided = decided_on(ledger);
     let charters = replica.charters();
     let setting = EvaluationContext::consortium(charters);
-    for key in verdicts(ledger).evidence.into_keys().filter(|key| !decided.contains_key(key)) {
+    for key in verdicts(ledger)
+        .evidence
+        .into_keys()
+        .filter(|key| !decided.contains_key(key))
+    {
         let subject = SubjectTag::from_slice(&key).expect("a tag");
         let known = subject_evidence(ledger, charters, subject).expect("memory does not fail");
         let due = timeline(&setting, &known.evidence);
@@ -228,11 +270,15 @@ struct Followed {
 impl Followed {
     fn follow(&mut self, entry: &JournalEntry, events: &[JournalEntry]) -> Result<(), Wrong> {
         let number = entry.number;
-        let clock = self.clock.map_or(entry.recorded_at, |clock| clock.max(entry.recorded_at));
+        let clock = self
+            .clock
+            .map_or(entry.recorded_at, |clock| clock.max(entry.recorded_at));
         self.clock = Some(clock);
         let early = |at: Time| {
             if at > clock {
-                return Err(Wrong(format!("entry {number} tells of {at}, before it: {entry:?}")));
+                return Err(Wrong(format!(
+                    "entry {number} tells of {at}, before it: {entry:?}"
+                )));
             }
             Ok(())
         };
@@ -243,7 +289,9 @@ impl Followed {
             }
             JournalEvent::Revised { decided, corrects } if !decided.own => {
                 early(decided.at)?;
-                let index = corrects.checked_sub(1).and_then(|index| usize::try_from(index).ok());
+                let index = corrects
+                    .checked_sub(1)
+                    .and_then(|index| usize::try_from(index).ok());
                 let corrected = index.and_then(|index| events.get(index));
                 match corrected.map(|entry| &entry.event) {
                     Some(JournalEvent::Announced(old)) if old.subject == decided.subject => {}
@@ -260,7 +308,13 @@ impl Followed {
                     )));
                 }
             }
-            JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
+            JournalEvent::Local(LocalEvent::Applied {
+                subject,
+                from,
+                to,
+                at,
+                ..
+            }) => {
                 early(*at)?;
                 let before = self.applied.insert(*subject, *to);
                 if before.unwrap_or(Measure::None) != *from || from == to {
@@ -279,7 +333,9 @@ impl Followed {
         let followed = [&self.announced, &self.in_force, &self.applied];
         for (subject, measure) in followed.into_iter().flatten() {
             if *measure != Measure::None && !decided.contains_key(subject.as_bytes().as_slice()) {
-                return Err(Wrong(format!("{measure} was told of one of whom nothing is left")));
+                return Err(Wrong(format!(
+                    "{measure} was told of one of whom nothing is left"
+                )));
             }
         }
         for (key, row) in decided {
@@ -292,7 +348,11 @@ impl Followed {
                     "{followed} was told to be applied, the ledger has {applied}"
                 )));
             }
-            let told = self.in_force.get(&subject).copied().unwrap_or(Measure::None);
+            let told = self
+                .in_force
+                .get(&subject)
+                .copied()
+                .unwrap_or(Measure::None);
             if told != measure(scope.journaled_measure) {
                 return Err(Wrong(format!(
                     "{told} was told in force, the ledger has {}",
@@ -300,7 +360,11 @@ impl Followed {
                 )));
             }
             let settled = Time::from_micros(scope.journaled_through).unwrap_or(Time::MIN);
-            let announced = self.announced.get(&subject).copied().unwrap_or(Measure::None);
+            let announced = self
+                .announced
+                .get(&subject)
+                .copied()
+                .unwrap_or(Measure::None);
             if announced != scope.announced(settled) {
                 return Err(Wrong(format!(
                     "{announced} was announced, the ledger has {}",

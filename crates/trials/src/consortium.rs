@@ -60,7 +60,13 @@ pub struct Shape<'a> {
 
 impl Default for Shape<'_> {
     fn default() -> Self {
-        Self { members: 4, feeds: 1, group: 1, quota: None, policy: POLICY }
+        Self {
+            members: 4,
+            feeds: 1,
+            group: 1,
+            quota: None,
+            policy: POLICY,
+        }
     }
 }
 
@@ -102,12 +108,21 @@ impl Consortium {
             );
             for feed in 1..=shape.feeds {
                 let key = feed_key(number, feed);
-                let _ =
-                    writeln!(text, "[[member.feed]]\nnumber = {feed}\nkey = \"{}\"", key.public());
+                let _ = writeln!(
+                    text,
+                    "[[member.feed]]\nnumber = {feed}\nkey = \"{}\"",
+                    key.public()
+                );
                 if let Some((flags, window)) = shape.quota {
                     let _ = writeln!(text, "quota = {{ flags = {flags}, window = \"{window}\" }}");
                 }
-                keys.insert(FeedId { member: id, number: FeedNumber(feed) }, key);
+                keys.insert(
+                    FeedId {
+                        member: id,
+                        number: FeedNumber(feed),
+                    },
+                    key,
+                );
             }
         }
         text.push_str(shape.policy);
@@ -129,7 +144,11 @@ impl Consortium {
         if let Some(key) = self.keys.get(&feed) {
             return SigningKey::from_seed(*key.seed());
         }
-        let number = feed.member.as_str().strip_prefix('m').and_then(|number| number.parse().ok());
+        let number = feed
+            .member
+            .as_str()
+            .strip_prefix('m')
+            .and_then(|number| number.parse().ok());
         feed_key(number.expect("a member of this consortium"), feed.number.0)
     }
 
@@ -186,7 +205,10 @@ impl Consortium {
                 )
             })
             .collect();
-        SignedCharter { document, signatures }
+        SignedCharter {
+            document,
+            signatures,
+        }
     }
 
     /// What a replica of this consortium is opened with.
@@ -196,7 +218,13 @@ impl Consortium {
     pub fn opening(&self, feed: FeedId, start: SigningPrecondition) -> ReplicaConfig {
         let first = Charter::clone(&self.charter);
         let signer = Arc::new(self.key(feed));
-        ReplicaConfig { first, later: Vec::new(), feed, signer, start }
+        ReplicaConfig {
+            first,
+            later: Vec::new(),
+            feed,
+            signer,
+            start,
+        }
     }
 
     /// The consortium's id.
@@ -220,7 +248,10 @@ pub fn member(number: u32) -> MemberId {
 
 /// A feed of the member of a number.
 pub fn feed(number: u32, feed: u32) -> FeedId {
-    FeedId { member: member(number), number: FeedNumber(feed) }
+    FeedId {
+        member: member(number),
+        number: FeedNumber(feed),
+    }
 }
 
 /// The key with which a member signs charters.

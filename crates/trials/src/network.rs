@@ -189,7 +189,10 @@ impl Network {
 
     /// The statements of every publication that was done.
     pub fn published(&self) -> impl Iterator<Item = StatementId> {
-        self.answers.values().flatten().flat_map(|done| done.statements.iter().copied())
+        self.answers
+            .values()
+            .flatten()
+            .flat_map(|done| done.statements.iter().copied())
     }
 
     /// What has happened so far.
@@ -207,7 +210,10 @@ impl Network {
         self.tickets += 1;
         let ticket = self.tickets;
         let statements = self.salted(statements);
-        self.step(self.seat(member), [Input::publish(ticket, statements, request)]);
+        self.step(
+            self.seat(member),
+            [Input::publish(ticket, statements, request)],
+        );
         ticket
     }
 
@@ -217,7 +223,9 @@ impl Network {
         let last = u64::try_from((end.micros() - START_MICROS) / 1_000).unwrap_or(0);
         while let Some(at) = self.under_way.next().filter(|at| *at <= last) {
             let passed = i64::try_from(at).unwrap_or(i64::MAX).saturating_mul(1_000);
-            self.now = self.now.max(Time::from_micros(START_MICROS + passed).unwrap_or(end));
+            self.now = self
+                .now
+                .max(Time::from_micros(START_MICROS + passed).unwrap_or(end));
             let mut arrivals = self.under_way.take(at).into_iter().peekable();
             let mut wakes = false;
             while let Some((seat, arrival)) = arrivals.next() {
@@ -303,7 +311,11 @@ impl Network {
             Some(Stepped::Commits(span, effects)) => {
                 self.perform_all(seat, effects);
                 let micros = u64::try_from(span.micros()).unwrap_or(0);
-                self.send(self.now_ms() + micros.div_ceil(1_000), seat, Arrival::Committed);
+                self.send(
+                    self.now_ms() + micros.div_ceil(1_000),
+                    seat,
+                    Arrival::Committed,
+                );
             }
             Some(Stepped::Crashed(effects)) => {
                 self.perform_all(seat, effects);
@@ -331,7 +343,13 @@ impl Network {
                 let parcel = RecordInFlight::own(record, charters);
                 self.push(seat, None, Frame::Records(vec![parcel]));
             }
-            Effect::Announce { to, heads, extent, mut signed, charters } => {
+            Effect::Announce {
+                to,
+                heads,
+                extent,
+                mut signed,
+                charters,
+            } => {
                 let host = &self.hosts[seat];
                 let heads = match host.omission {
                     Some(omission) => omission.announced(host.member, heads),
@@ -339,7 +357,16 @@ impl Network {
                 };
                 signed.retain(|feed, _| heads.iter().any(|claim| claim.feed == *feed));
                 let to = to.map(|to| self.seat(to));
-                self.push(seat, to, Frame::Frontier { heads, charters, extent, signed });
+                self.push(
+                    seat,
+                    to,
+                    Frame::Frontier {
+                        heads,
+                        charters,
+                        extent,
+                        signed,
+                    },
+                );
             }
             Effect::SpreadForks { to, proofs } => {
                 let to = to.map(|to| self.seat(to));
@@ -354,7 +381,11 @@ impl Network {
                     ranges.into_iter().map(Into::into).collect(),
                 );
             }
-            Effect::PullContent { from, ticket, ranges } => {
+            Effect::PullContent {
+                from,
+                ticket,
+                ranges,
+            } => {
                 self.hosts[seat].pulls += 1;
                 self.pull(seat, self.seat(from), Some(ticket), ranges);
             }
@@ -366,7 +397,8 @@ impl Network {
                 self.offer_charters(seat, self.seat(to), version);
             }
             Effect::CharterApplied { ticket, result } => {
-                self.applied.insert(ticket, result.map_err(|error| error.to_string()));
+                self.applied
+                    .insert(ticket, result.map_err(|error| error.to_string()));
             }
             Effect::DraftsChanged { result, .. } => self.draft_result = Some(result),
             // There are no files to destroy, and nobody reads local decisions or rates peers here.

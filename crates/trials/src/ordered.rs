@@ -51,12 +51,20 @@ pub fn in_order<M, T: Send, E>(
         let mut memory = memory();
         return (0..pieces).try_for_each(|piece| take(work(&mut memory, piece)));
     }
-    let shelf = Mutex::new(Shelf { next: 0, wanted: 0, done: BTreeMap::new(), broken: false });
+    let shelf = Mutex::new(Shelf {
+        next: 0,
+        wanted: 0,
+        done: BTreeMap::new(),
+        broken: false,
+    });
     let changed = Condvar::new();
     let room = jobs * AHEAD;
     let wait = |guard| changed.wait(guard).unwrap_or_else(PoisonError::into_inner);
     let worker = || {
-        let _alarm = Alarm { shelf: &shelf, changed: &changed };
+        let _alarm = Alarm {
+            shelf: &shelf,
+            changed: &changed,
+        };
         let mut memory = memory();
         loop {
             let mut guard = lock(&shelf);
@@ -125,7 +133,10 @@ mod tests {
                 },
             );
             assert_eq!(done, Ok(()));
-            assert_eq!(taken, (0..100).map(|piece| piece * piece).collect::<Vec<_>>());
+            assert_eq!(
+                taken,
+                (0..100).map(|piece| piece * piece).collect::<Vec<_>>()
+            );
         }
     }
 

@@ -52,15 +52,32 @@ pub fn statement(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Statement {
         return fresh(dice, topics, now);
     };
     match dice.below(10) {
-        0..=3 => Statement::Withdraw(Withdraw { statement: about, cause: WithdrawCause::Error }),
+        0..=3 => Statement::Withdraw(Withdraw {
+            statement: about,
+            cause: WithdrawCause::Error,
+        }),
         4..=6 => {
             let has_ground = topics.rules >= DisputeGround::SINCE_RULES && dice.permille(500);
-            let ground = if has_ground { pick(dice, DisputeGround::ALL).copied() } else { None };
-            Statement::Dispute(Dispute { flag: about, ground })
+            let ground = if has_ground {
+                pick(dice, DisputeGround::ALL).copied()
+            } else {
+                None
+            };
+            Statement::Dispute(Dispute {
+                flag: about,
+                ground,
+            })
         }
         7 | 8 => {
-            let outcome = if dice.permille(500) { Outcome::Upheld } else { Outcome::Rejected };
-            Statement::Resolve(Resolve { flag: about, outcome })
+            let outcome = if dice.permille(500) {
+                Outcome::Upheld
+            } else {
+                Outcome::Rejected
+            };
+            Statement::Resolve(Resolve {
+                flag: about,
+                outcome,
+            })
         }
         _ => Statement::Receipt(Receipt {
             subject: any_subject(dice, topics),
@@ -92,7 +109,10 @@ fn fresh(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Statement {
         4..=6 => match pick(dice, topics.feeds) {
             Some(feed) => {
                 let sequence = 1 + dice.below(6);
-                Statement::Release(Release { feed: *feed, sequence })
+                Statement::Release(Release {
+                    feed: *feed,
+                    sequence,
+                })
             }
             None => Statement::Flag(any_flag(dice, topics, now)),
         },
@@ -101,20 +121,36 @@ fn fresh(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Statement {
 }
 
 fn any_flag(dice: &mut Dice, topics: &Topics<'_>, now: Time) -> Flag {
-    let reasons = [(Reason::Overdue, 6), (Reason::FraudSuspected, 3), (Reason::PolicyChange, 1)];
-    let severities = [(Severity::Medium, 1), (Severity::High, 2), (Severity::Critical, 2)];
+    let reasons = [
+        (Reason::Overdue, 6),
+        (Reason::FraudSuspected, 3),
+        (Reason::PolicyChange, 1),
+    ];
+    let severities = [
+        (Severity::Medium, 1),
+        (Severity::High, 2),
+        (Severity::Critical, 2),
+    ];
     let age = Span::from_millis(u32::try_from(dice.below(4_000)).unwrap_or(0));
     let life = Span::from_millis(u32::try_from(500 + dice.below(9_000)).unwrap_or(0));
     let victim = Reason::IdentityTheftVictim;
     let is_victim = topics.rules >= victim.since_rules() && dice.permille(50);
     Flag {
-        reason: if is_victim { victim } else { dice.weighted(&reasons) },
+        reason: if is_victim {
+            victim
+        } else {
+            dice.weighted(&reasons)
+        },
         case_ref: any_case(dice, topics),
         severity: dice.weighted(&severities),
         applied_measure: dice.weighted(&[(Measure::Lock, 5), (Measure::Freeze, 1)]),
         observed_at: now.minus(age),
         expires_at: dice.permille(200).then(|| now.plus(life)),
-        derived_from: if dice.permille(50) { vec![StatementId([1; 32])] } else { Vec::new() },
+        derived_from: if dice.permille(50) {
+            vec![StatementId([1; 32])]
+        } else {
+            Vec::new()
+        },
         ..hard_flag(any_subject(dice, topics), now)
     }
 }

@@ -52,7 +52,9 @@ impl RawSigner {
             tag_scheme: TAG_SCHEME,
             pepper_epoch: 1,
         };
-        let body = statements.iter().map(|s| ([self.salt; 16], s.encode().expect("in range")));
+        let body = statements
+            .iter()
+            .map(|s| ([self.salt; 16], s.encode().expect("in range")));
         let record = seal(&self.key, &self.head, context, body.collect()).expect("a good record");
         self.head = self.head.next(&record).expect("it follows");
         record
@@ -70,7 +72,10 @@ impl RawSigner {
         let message = [Domain::Record.bytes(), &[0], &genuine.header].concat();
         let public = ed25519_dalek::SigningKey::from_bytes(&seed).verifying_key();
         let other = raw_sign::<Sha512>(&secret, &message, &public);
-        SignedRecord { signature: Signature(other.to_bytes()), ..genuine.clone() }
+        SignedRecord {
+            signature: Signature(other.to_bytes()),
+            ..genuine.clone()
+        }
     }
 
     /// From now on its records claim to be of another feed, though the key stays its own.
@@ -80,7 +85,10 @@ impl RawSigner {
 
     /// The earliest time from `now` on that the next record may have.
     pub fn earliest(&self, now: Time) -> Time {
-        let after = self.head.time.and_then(|last| Time::from_micros(last.micros() + 1));
+        let after = self
+            .head
+            .time
+            .and_then(|last| Time::from_micros(last.micros() + 1));
         after.map_or(now, |after| now.max(after))
     }
 }

@@ -69,7 +69,11 @@ impl Ledger for CountingLedger {
 }
 
 fn consortium() -> Consortium {
-    Consortium::new(&Shape { members: 2, policy: POLICY, ..Shape::default() })
+    Consortium::new(&Shape {
+        members: 2,
+        policy: POLICY,
+        ..Shape::default()
+    })
 }
 
 fn start() -> Time {
@@ -103,27 +107,44 @@ fn assert_work(batch: Input, expected: Work) {
 #[track_caller]
 fn assert_work_after(earlier: Vec<Input>, (batch, items): (Input, usize), expected: Work) {
     let (mut ledger, mut total) = (CountingLedger::default(), Work::default());
-    let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
+    let forced = SigningPrecondition::Forced {
+        reason: "a test".to_owned(),
+        last_signed: None,
+    };
     let replica =
         Replica::open(&ledger, consortium().opening(feed(0, 1), forced)).expect("it opens");
-    let mut replica = replica.with_encoding(Encoding::Batched).without_clock_check();
+    let mut replica = replica
+        .with_encoding(Encoding::Batched)
+        .without_clock_check();
     let mut today = start();
     if !earlier.is_empty() {
-        let loans =
-            LoanSettings { renew_every: Some(Span::from_days(14)), ..LoanSettings::default() };
+        let loans = LoanSettings {
+            renew_every: Some(Span::from_days(14)),
+            ..LoanSettings::default()
+        };
         replica = replica
-            .with_settings(&ledger, LocalSettings { loans, ..LocalSettings::default() })
+            .with_settings(
+                &ledger,
+                LocalSettings {
+                    loans,
+                    ..LocalSettings::default()
+                },
+            )
             .expect("it opens");
     }
     for input in earlier {
-        let step = replica.step(&ledger, today, vec![input]).expect("memory does not fail");
+        let step = replica
+            .step(&ledger, today, vec![input])
+            .expect("memory does not fail");
         ledger.rows.commit(&step.changes);
         today = today.plus(Span::from_days(1));
     }
     let mut next = Some((today, batch));
     // Otherwise retention would sweep the new rows.
     for _ in 0..3 {
-        let step = replica.step(&ledger, today, vec![Input::Tick]).expect("memory does not fail");
+        let step = replica
+            .step(&ledger, today, vec![Input::Tick])
+            .expect("memory does not fail");
         ledger.rows.commit(&step.changes);
     }
     ledger.reads.set(0);
@@ -137,16 +158,32 @@ fn assert_work_after(earlier: Vec<Input>, (batch, items): (Input, usize), expect
         total.decisions += changes.all(Column::Decisions).count();
         ledger.rows.commit(&changes);
         let due = replica.next_due(&ledger).expect("memory does not fail");
-        next =
-            due.filter(|due| due.since(today) < Span::from_secs(60)).map(|due| (due, Input::Tick));
+        next = due
+            .filter(|due| due.since(today) < Span::from_secs(60))
+            .map(|due| (due, Input::Tick));
     }
-    let [reads, writes, decisions, allocations] =
-        [ledger.reads.get(), total.writes, total.decisions, total.allocations]
-            .map(|it| (it + items / 2) / items);
-    let work = Work { reads, writes, decisions, allocations };
+    let [reads, writes, decisions, allocations] = [
+        ledger.reads.get(),
+        total.writes,
+        total.decisions,
+        total.allocations,
+    ]
+    .map(|it| (it + items / 2) / items);
+    let work = Work {
+        reads,
+        writes,
+        decisions,
+        allocations,
+    };
     println!("{work:?}");
     // A compiler may save some allocations.
-    assert_eq!(Work { allocations: allocations.max(expected.allocations), ..work }, expected);
+    assert_eq!(
+        Work {
+            allocations: allocations.max(expected.allocations),
+            ..work
+        },
+        expected
+    );
 }
 
 #[test]
@@ -154,20 +191,47 @@ fn a_flag() {
     let draft = |number| SaltedDraft {
         borrower: borrower(number),
         seed: Some(Seed::new([1; 32])),
-        ..SaltedDraft::new((number as u128).to_be_bytes(), flag(number, OBSERVED_WHEN_SIGNED))
+        ..SaltedDraft::new(
+            (number as u128).to_be_bytes(),
+            flag(number, OBSERVED_WHEN_SIGNED),
+        )
     };
     let batch = Input::publish(1, (0..ITEMS).map(draft).collect(), None);
-    assert_work(batch, Work { reads: 8, writes: 5, decisions: 2, allocations: 119 });
+    assert_work(
+        batch,
+        Work {
+            reads: 8,
+            writes: 5,
+            decisions: 2,
+            allocations: 119,
+        },
+    );
 }
 
 #[test]
 fn another_members_flag() {
-    let (mut signer, time) =
-        (RawSigner::new(&consortium(), feed(1, 1)), start().minus(Span::from_secs(1)));
+    let (mut signer, time) = (
+        RawSigner::new(&consortium(), feed(1, 1)),
+        start().minus(Span::from_secs(1)),
+    );
     let flags: Vec<_> = (0..ITEMS).map(|number| flag(number, time)).collect();
-    let records = flags.chunks(250).map(|it| signer.sign(signer.earliest(time), it)).collect();
-    let batch = Input::Records { from: feed(1, 1).member, records };
-    assert_work(batch, Work { reads: 7, writes: 5, decisions: 2, allocations: 92 });
+    let records = flags
+        .chunks(250)
+        .map(|it| signer.sign(signer.earliest(time), it))
+        .collect();
+    let batch = Input::Records {
+        from: feed(1, 1).member,
+        records,
+    };
+    assert_work(
+        batch,
+        Work {
+            reads: 7,
+            writes: 5,
+            decisions: 2,
+            allocations: 92,
+        },
+    );
 }
 
 /// The reports on this many loans in one night.
@@ -193,7 +257,11 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
         granted_at: None,
         application: None,
     };
-    LoanBatch::new((0..loans).map(report).collect(), Seed::new([1; 32]), Actor::node())
+    LoanBatch::new(
+        (0..loans).map(report).collect(),
+        Seed::new([1; 32]),
+        Actor::node(),
+    )
 }
 
 #[test]
@@ -205,7 +273,12 @@ fn an_unchanged_report_after_a_year() {
         assert_work_after(
             year,
             (reports(20, 365, status), 20),
-            Work { reads, writes: 1, decisions: 0, allocations },
+            Work {
+                reads,
+                writes: 1,
+                decisions: 0,
+                allocations,
+            },
         );
     }
 }
@@ -214,7 +287,12 @@ fn an_unchanged_report_after_a_year() {
 fn an_overdue_loan() {
     assert_work(
         reports(ITEMS, 0, LoanStatus::Overdue),
-        Work { reads: 9, writes: 6, decisions: 2, allocations: 202 },
+        Work {
+            reads: 9,
+            writes: 6,
+            decisions: 2,
+            allocations: 202,
+        },
     );
 }
 
@@ -233,24 +311,37 @@ fn a_customer_with_two_identifiers() {
         peppers: Vec::new(),
     };
     let customers = (0..ITEMS).map(customer).collect();
-    let change =
-        CustomersChange::Add { customers, kind: RegistrationKind::Update, person: Actor::node() };
+    let change = CustomersChange::Add {
+        customers,
+        kind: RegistrationKind::Update,
+        person: Actor::node(),
+    };
     assert_work(
         Input::write(1, change),
-        Work { reads: 5, writes: 3, decisions: 0, allocations: 30 },
+        Work {
+            reads: 5,
+            writes: 3,
+            decisions: 0,
+            allocations: 30,
+        },
     );
 }
 
 #[test]
 fn the_daily_scan_searches_for_the_checks_of_new_loans_only() {
     let mut ledger = CountingLedger::default();
-    let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
+    let forced = SigningPrecondition::Forced {
+        reason: "a test".to_owned(),
+        last_signed: None,
+    };
     let replica = Replica::open(&ledger, consortium().opening(feed(0, 1), forced));
     let mut replica = replica.expect("it opens").without_clock_check();
     let reads_per_loan = [0, 1, 2].map(|night| {
         let mut count_reads = |input| {
             let step = replica.step(&ledger, start().plus(Span::from_days(night)), vec![input]);
-            ledger.rows.commit(&step.expect("memory does not fail").changes);
+            ledger
+                .rows
+                .commit(&step.expect("memory does not fail").changes);
             ledger.reads.take()
         };
         let reads: usize = (0..8).map(|_| count_reads(Input::Tick)).sum();
@@ -263,19 +354,30 @@ fn the_daily_scan_searches_for_the_checks_of_new_loans_only() {
 #[test]
 fn the_hourly_pass_reads_only_the_loans_in_default() {
     let mut ledger = CountingLedger::default();
-    let forced = SigningPrecondition::Forced { reason: "a test".to_owned(), last_signed: None };
+    let forced = SigningPrecondition::Forced {
+        reason: "a test".to_owned(),
+        last_signed: None,
+    };
     let replica = Replica::open(&ledger, consortium().opening(feed(0, 1), forced));
-    let settings = LocalSettings { counter_use: CounterUse::Permanent, ..LocalSettings::default() };
+    let settings = LocalSettings {
+        counter_use: CounterUse::Permanent,
+        ..LocalSettings::default()
+    };
     let replica = replica.expect("it opens").with_settings(&ledger, settings);
     let mut replica = replica.expect("it opens").without_clock_check();
     // Returns the reads, and whether the first loan counts as a default.
     let mut run = |after: Span, input: Input| {
         for input in [input, Input::Tick, Input::Tick, Input::Tick] {
             let step = replica.step(&ledger, start().plus(after), vec![input]);
-            ledger.rows.commit(&step.expect("memory does not fail").changes);
+            ledger
+                .rows
+                .commit(&step.expect("memory does not fail").changes);
         }
         let loan = row::<LoanRow>(&ledger.rows, &loan_key("L-0")).expect("memory does not fail");
-        (ledger.reads.take(), loan.is_some_and(|it| it.counted().has_defaulted))
+        (
+            ledger.reads.take(),
+            loan.is_some_and(|it| it.counted().has_defaulted),
+        )
     };
     // The pass over the whole book ends before the loans arrive.
     run(Span::ZERO, Input::Tick);

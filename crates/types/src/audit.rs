@@ -122,7 +122,9 @@ impl AuditRow {
             let time_after = |word| after(word)?.parse().ok().map(Time::micros);
             let measure = words().find_map(|word| word.parse::<Measure>().ok());
             AuditFacts {
-                measure: measure.filter(|_| !self.subject.is_empty()).map(|it| it.number().into()),
+                measure: measure
+                    .filter(|_| !self.subject.is_empty())
+                    .map(|it| it.number().into()),
                 until: time_after("until"),
                 ended_at: time_after("at").filter(|_| self.act == "REMEDIED"),
                 approval: after("request").and_then(|id| id.parse().ok()),
@@ -144,7 +146,10 @@ pub struct AuditHead {
 
 impl AuditHead {
     /// The head of an empty log.
-    pub const EMPTY: Self = Self { number: 0, hash: Digest([0; 32]) };
+    pub const EMPTY: Self = Self {
+        number: 0,
+        hash: Digest([0; 32]),
+    };
 
     /// The head of a row.
     pub fn of_row(row: Option<&AuditHeadRow>) -> Self {
@@ -199,7 +204,9 @@ pub struct AuditChain {
 
 impl Default for AuditChain {
     fn default() -> Self {
-        Self { last: AuditHead::EMPTY }
+        Self {
+            last: AuditHead::EMPTY,
+        }
     }
 }
 
@@ -225,7 +232,10 @@ impl AuditChain {
         if row.number != number || row.previous != self.last.hash.0 {
             return Err(AuditBroken::Unchained(number));
         }
-        self.last = AuditHead { number, hash: hash_of(entry) };
+        self.last = AuditHead {
+            number,
+            hash: hash_of(entry),
+        };
         Ok(row)
     }
 
@@ -235,7 +245,10 @@ impl AuditChain {
     /// [`AuditBroken`] where the log goes on, or ended elsewhere.
     pub fn finish(&self, head: AuditHead) -> Result<u64, AuditBroken> {
         if self.last.number != head.number {
-            return Err(AuditBroken::OtherEnd { found: self.last.number, head: head.number });
+            return Err(AuditBroken::OtherEnd {
+                found: self.last.number,
+                head: head.number,
+            });
         }
         if self.last.hash != head.hash {
             return Err(AuditBroken::OtherHead(head.number));

@@ -68,7 +68,10 @@ pub struct RequestedRange {
 
 impl From<PullRange> for RequestedRange {
     fn from(range: PullRange) -> Self {
-        Self { range, missing: None }
+        Self {
+            range,
+            missing: None,
+        }
     }
 }
 
@@ -93,6 +96,9 @@ pub struct CharterClaim {
 impl CharterClaim {
     /// The claim of a replica with these charters.
     pub fn of(charters: &Charters) -> Self {
-        Self { version: charters.newest().version, known: charters.known_digest() }
+        Self {
+            version: charters.newest().version,
+            known: charters.known_digest(),
+        }
     }
 }

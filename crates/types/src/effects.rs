@@ -24,12 +24,18 @@ pub struct EffectRow {
 impl FromIterator<MeasureChangeRow> for EffectRow {
     fn from_iter<I: IntoIterator<Item = MeasureChangeRow>>(moves: I) -> Self {
         let mut sums = BTreeMap::<_, u64>::new();
-        for it in moves.into_iter().filter(|it| it.from != it.to && it.subjects > 0) {
+        for it in moves
+            .into_iter()
+            .filter(|it| it.from != it.to && it.subjects > 0)
+        {
             let sum = sums.entry((it.from, it.to)).or_default();
             *sum = sum.saturating_add(it.subjects);
         }
         let row = |((from, to), subjects)| MeasureChangeRow { from, to, subjects };
-        Self { measures: sums.into_iter().map(row).collect(), ..Self::default() }
+        Self {
+            measures: sums.into_iter().map(row).collect(),
+            ..Self::default()
+        }
     }
 }
 

@@ -80,7 +80,9 @@ fn runs(text: &[char], gaps: Gaps) -> Vec<String> {
 
 fn identifier_of(run: &str) -> Option<IdType> {
     let valid = |id_type, text: &str| {
-        normalise(id_type, text, id_type.since_rules()).is_ok().then_some(id_type)
+        normalise(id_type, text, id_type.since_rules())
+            .is_ok()
+            .then_some(id_type)
     };
     let windows = |length: usize| {
         (0..=run.len().saturating_sub(length)).filter_map(move |from| run.get(from..from + length))
@@ -90,7 +92,9 @@ fn identifier_of(run: &str) -> Option<IdType> {
         .find_map(|window| valid(IdType::IdNumber, window))
         .or_else(|| {
             let digits = run.trim_end_matches('X');
-            has_card_check_digit(digits).then(|| valid(IdType::BankCard, digits)).flatten()
+            has_card_check_digit(digits)
+                .then(|| valid(IdType::BankCard, digits))
+                .flatten()
         })
         .or_else(|| {
             // With or without the prefix 86; other lengths are no mobile number.

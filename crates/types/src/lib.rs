@@ -1,6 +1,10 @@
 //! Values that the engine shares with the protocols and clients, so that those need not depend on it.
 //! Nothing here reads a ledger or decides a measure. The engine re-exports these types.
-#![deny(clippy::float_arithmetic, clippy::disallowed_methods, clippy::disallowed_types)]
+#![deny(
+    clippy::float_arithmetic,
+    clippy::disallowed_methods,
+    clippy::disallowed_types
+)]
 
 pub mod audit;
 pub mod claims;

@@ -91,7 +91,10 @@ impl LoanState {
             }
             _ => None,
         };
-        Self { is_trivial: owed.is_some() && owed < minimum, ..self }
+        Self {
+            is_trivial: owed.is_some() && owed < minimum,
+            ..self
+        }
     }
 
     /// The severity of the flag that it calls for, if any.
@@ -121,7 +124,10 @@ pub struct BadLoanCriteria {
 
 impl BadLoanCriteria {
     /// What applies unless a request says otherwise.
-    pub const DEFAULT: Self = Self { window_days: 90, bad_days: 30 };
+    pub const DEFAULT: Self = Self {
+        window_days: 90,
+        bad_days: 30,
+    };
     /// The longest window.
     pub const MAX_WINDOW_DAYS: u16 = 730;
 }

@@ -7,7 +7,10 @@ pub const MAX_VOIDED_RECORDS: usize = 1_000;
 
 /// Commits that this ledger has lost. The row stays until an operator acknowledges the loss.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
-#[expect(clippy::struct_excessive_bools, reason = "the fields are independent, and stored")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the fields are independent, and stored"
+)]
 pub struct LossRow {
     /// When the loss was noticed, µs.
     #[prost(sint64, tag = "1")]
@@ -48,7 +51,12 @@ impl LossRow {
 
     /// The loss caused by restoring a backup that was made at `made_at`, in µs.
     pub fn of_restore(made_at: i64, found_at: i64) -> Self {
-        Self { found_at, since: Some(made_at), restored: true, ..Self::default() }
+        Self {
+            found_at,
+            since: Some(made_at),
+            restored: true,
+            ..Self::default()
+        }
     }
 
     /// Stable names for the kinds of data that may be missing and that peers cannot resend.

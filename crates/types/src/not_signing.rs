@@ -123,7 +123,13 @@ pub struct RemainingWait {
 }
 
 fn otherwise(fallback: Option<RemainingWait>) -> String {
-    let Some(RemainingWait { more_groups, wait_seconds }) = fallback else { return String::new() };
+    let Some(RemainingWait {
+        more_groups,
+        wait_seconds,
+    }) = fallback
+    else {
+        return String::new();
+    };
     let groups = match more_groups {
         0 => return format!("; otherwise it signs in {wait_seconds} s"),
         1 => "group",
@@ -150,5 +156,11 @@ fn progress(answered: usize, needed: usize) -> String {
 
 fn abridged(names: &[impl ToString]) -> String {
     let more = if names.len() > MAX_NAMED { " ..." } else { "" };
-    names.iter().take(MAX_NAMED).map(ToString::to_string).collect::<Vec<_>>().join(", ") + more
+    names
+        .iter()
+        .take(MAX_NAMED)
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join(", ")
+        + more
 }

@@ -58,17 +58,31 @@ impl fmt::Display for Difference {
             Self::Record { arrival, why } => {
                 write!(f, "record with arrival number {arrival}: {why}")
             }
-            Self::Head { feed, kept, recomputed } => {
+            Self::Head {
+                feed,
+                kept,
+                recomputed,
+            } => {
                 write!(
                     f,
                     "feed {feed}: #{kept} is kept as its head, the log leads to #{recomputed}"
                 )
             }
             Self::Evidence { subject } => {
-                write!(f, "subject {subject}: other statements are kept than the log has")
+                write!(
+                    f,
+                    "subject {subject}: other statements are kept than the log has"
+                )
             }
-            Self::Decision { subject, kept, recomputed } => {
-                write!(f, "subject {subject}: kept is {kept}; the log makes {recomputed}")
+            Self::Decision {
+                subject,
+                kept,
+                recomputed,
+            } => {
+                write!(
+                    f,
+                    "subject {subject}: kept is {kept}; the log makes {recomputed}"
+                )
             }
         }
     }

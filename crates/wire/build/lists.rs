@@ -32,12 +32,25 @@ const BATCH_FIELDS: &[&str] = &[
 pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::Error> {
     let (mut messages, mut bodies) = (Messages::new(), BTreeMap::new());
     for file in &descriptors.file {
-        index(&format!(".{}", file.package()), &file.message_type, &mut messages);
+        index(
+            &format!(".{}", file.package()),
+            &file.message_type,
+            &mut messages,
+        );
     }
-    for method in descriptors.file.iter().flat_map(|it| &it.service).flat_map(|it| &it.method) {
+    for method in descriptors
+        .file
+        .iter()
+        .flat_map(|it| &it.service)
+        .flat_map(|it| &it.method)
+    {
         let request = method.input_type();
         let is_api = request.starts_with(".interlock.v1.");
-        let limit = if is_api { "MAX_BATCH_ENTRIES" } else { "MAX_INTERNAL_LIST_ENTRIES" };
+        let limit = if is_api {
+            "MAX_BATCH_ENTRIES"
+        } else {
+            "MAX_INTERNAL_LIST_ENTRIES"
+        };
         // A decoding error would end a stream, which must stay open after it refuses one look-up.
         let is_counted =
             |name: &str| !is_api || (BATCH_FIELDS.contains(&name) && !method.client_streaming());
@@ -50,11 +63,19 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
         bodies.entry(method.output_type()).or_default();
     }
     let mut source = String::from("/// The names of the lists that hold the items of a batch.\n");
-    writeln!(source, "pub const BATCH_FIELDS: &[&str] = &{BATCH_FIELDS:?};")?;
+    writeln!(
+        source,
+        "pub const BATCH_FIELDS: &[&str] = &{BATCH_FIELDS:?};"
+    )?;
     for (name, body) in bodies {
-        let path = name.trim_start_matches(".interlock.").replace("peer.v1", "peer");
+        let path = name
+            .trim_start_matches(".interlock.")
+            .replace("peer.v1", "peer");
         let path = path.replace('.', "::");
-        writeln!(source, "impl crate::list_limit::CountedLists for {path} {{ {body} }}")?;
+        writeln!(
+            source,
+            "impl crate::list_limit::CountedLists for {path} {{ {body} }}"
+        )?;
     }
     Ok(source)
 }
@@ -74,12 +95,19 @@ fn fields(
     is_counted: &dyn Fn(&str) -> bool,
 ) -> Result<String, fmt::Error> {
     let mut source = String::new();
-    for field in messages.get(type_name).into_iter().flat_map(|message| &message.field) {
+    for field in messages
+        .get(type_name)
+        .into_iter()
+        .flat_map(|message| &message.field)
+    {
         let (number, name) = (field.number(), field.name());
         let is_list = field.label() == Label::Repeated && is_counted(name);
         let nested = fields(field.type_name(), messages, is_counted)?;
         if is_list || !nested.is_empty() {
-            write!(source, "crate::list_limit::ListField {{ number: {number}, name: {name:?}, ")?;
+            write!(
+                source,
+                "crate::list_limit::ListField {{ number: {number}, name: {name:?}, "
+            )?;
             writeln!(source, "is_list: {is_list}, nested: &[{nested}] }},")?;
         }
     }

@@ -31,12 +31,17 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo:rerun-if-changed={root}");
     let descriptors = protox::compile(files, [root])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
-    std::fs::write(out.join("interlock.binpb"), prost::Message::encode_to_vec(&descriptors))?;
+    std::fs::write(
+        out.join("interlock.binpb"),
+        prost::Message::encode_to_vec(&descriptors),
+    )?;
     std::fs::write(out.join("methods.rs"), methods::generate(&descriptors)?)?;
     std::fs::write(out.join("lists.rs"), lists::generate(&descriptors)?)?;
     let rare = ".interlock.v1.SubjectDecision.attributes";
     let builder = tonic_prost_build::configure().codec_path("crate::codec::SmallBufferCodec");
-    let builder = builder.boxed(rare).boxed(".interlock.counter.v1.Loan.recorded");
+    let builder = builder
+        .boxed(rare)
+        .boxed(".interlock.counter.v1.Loan.recorded");
     builder.btree_map(".").compile_fds(descriptors)?;
     Ok(())
 }

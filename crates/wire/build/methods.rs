@@ -9,13 +9,27 @@ const PACKAGE: &str = "interlock.v1";
 
 /// The source of `Method`, `MethodRequest` and `for_each_rpc!`.
 pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::Error> {
-    let files = || descriptors.file.iter().filter(|file| file.package() == PACKAGE);
+    let files = || {
+        descriptors
+            .file
+            .iter()
+            .filter(|file| file.package() == PACKAGE)
+    };
     let has_field = |message: &str, field: &str| {
-        let mut named = files().flat_map(|it| &it.message_type).filter(|it| it.name() == message);
+        let mut named = files()
+            .flat_map(|it| &it.message_type)
+            .filter(|it| it.name() == message);
         named.any(|message| message.field.iter().any(|it| it.name() == field))
     };
-    let [mut variants, mut all, mut paths, mut by_path, mut streams, mut requests, mut rpcs] =
-        [const { String::new() }; 7];
+    let [
+        mut variants,
+        mut all,
+        mut paths,
+        mut by_path,
+        mut streams,
+        mut requests,
+        mut rpcs,
+    ] = [const { String::new() }; 7];
     for service in files().flat_map(|file| &file.service) {
         for method in &service.method {
             let (service, name) = (service.name(), method.name());
@@ -37,7 +51,10 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
             writeln!(requests, "impl MethodRequest for v1::{request} {{")?;
             writeln!(requests, "const METHOD: Method = Method::{name}; }}")?;
             let (module, function) = (service.to_snake_case(), name.to_snake_case());
-            write!(rpcs, "{module}_client::{service}Client.r#{function}({request}) -> {response}")?;
+            write!(
+                rpcs,
+                "{module}_client::{service}Client.r#{function}({request}) -> {response}"
+            )?;
             if has_field(request, "idempotency_key") {
                 write!(rpcs, ", key = idempotency_key")?;
             }

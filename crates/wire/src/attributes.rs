@@ -21,8 +21,15 @@ impl From<Attributes> for v1::Attributes {
             worst_severity: number(it.worst_severity),
             partial: it.partial,
         };
-        let lenders =
-            |LenderWindow { days, lenders, partial }| v1::LenderWindow { days, lenders, partial };
+        let lenders = |LenderWindow {
+                           days,
+                           lenders,
+                           partial,
+                       }| v1::LenderWindow {
+            days,
+            lenders,
+            partial,
+        };
         Self {
             risk_points: it.risk_points,
             overdue_lenders: it.overdue_lenders,
@@ -42,7 +49,13 @@ impl From<Attributes> for v1::Attributes {
 }
 
 impl From<&ActivityAccount> for v1::ActivityAccount {
-    fn from(ActivityAccount { rule, lenders, until }: &ActivityAccount) -> Self {
+    fn from(
+        ActivityAccount {
+            rule,
+            lenders,
+            until,
+        }: &ActivityAccount,
+    ) -> Self {
         Self {
             kind: v1::ActivityKind::from(rule.kind).into(),
             within: Some(duration(rule.within)),
@@ -55,8 +68,18 @@ impl From<&ActivityAccount> for v1::ActivityAccount {
 }
 
 impl From<ActivityCounts> for v1::ActivityCounts {
-    fn from(ActivityCounts { lenders, within, loans }: ActivityCounts) -> Self {
-        Self { lenders: count(lenders), within: Some(duration(within)), loans: count(loans) }
+    fn from(
+        ActivityCounts {
+            lenders,
+            within,
+            loans,
+        }: ActivityCounts,
+    ) -> Self {
+        Self {
+            lenders: count(lenders),
+            within: Some(duration(within)),
+            loans: count(loans),
+        }
     }
 }
 
@@ -67,5 +90,8 @@ fn count(count: u64) -> u32 {
 fn duration(span: Span) -> prost_types::Duration {
     let micros = span.micros();
     let nanos = i32::try_from(micros % 1_000_000 * 1_000).unwrap_or_default();
-    prost_types::Duration { seconds: micros / 1_000_000, nanos }
+    prost_types::Duration {
+        seconds: micros / 1_000_000,
+        nanos,
+    }
 }

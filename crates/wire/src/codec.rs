@@ -38,7 +38,10 @@ impl<T: Message + 'static, U: Message + Default + CountedLists + 'static> Codec
     }
 
     fn decoder(&mut self) -> LimitedDecoder<U> {
-        LimitedDecoder(ProstDecoder::new(BufferSettings::new(BUFFER_BYTES, YIELD_BYTES)))
+        LimitedDecoder(ProstDecoder::new(BufferSettings::new(
+            BUFFER_BYTES,
+            YIELD_BYTES,
+        )))
     }
 }
 

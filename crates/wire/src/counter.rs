@@ -33,7 +33,10 @@ pub const LINK_LIFE: Span = Span::from_days(180);
 impl From<Result<CallResponse, tonic::Status>> for CheckResult {
     fn from(result: Result<CallResponse, tonic::Status>) -> Self {
         match result {
-            Ok(response) => Self { response: Some(response), ..Self::default() },
+            Ok(response) => Self {
+                response: Some(response),
+                ..Self::default()
+            },
             Err(error) => Self {
                 response: None,
                 code: error.code().into(),
@@ -45,7 +48,14 @@ impl From<Result<CallResponse, tonic::Status>> for CheckResult {
 }
 
 impl From<CheckResult> for Result<CallResponse, tonic::Status> {
-    fn from(CheckResult { response, code, message, details }: CheckResult) -> Self {
+    fn from(
+        CheckResult {
+            response,
+            code,
+            message,
+            details,
+        }: CheckResult,
+    ) -> Self {
         response.ok_or_else(|| tonic::Status::with_details(code.into(), message, details.into()))
     }
 }
@@ -53,7 +63,10 @@ impl From<CheckResult> for Result<CallResponse, tonic::Status> {
 /// The feed that a counter's certificate names. Its key is in no charter, so peers refuse it.
 #[expect(clippy::missing_panics_doc, reason = "the name is a constant")]
 pub fn feed() -> FeedId {
-    FeedId { member: "counter".parse().expect("a valid member id"), number: FeedNumber(1) }
+    FeedId {
+        member: "counter".parse().expect("a valid member id"),
+        number: FeedNumber(1),
+    }
 }
 
 /// A time of the protocol.
@@ -81,7 +94,10 @@ impl Entry {
 
     /// When a dispute has ended it, or will unless it is answered.
     pub fn disproved_at(&self) -> Option<i64> {
-        let dispute = self.dispute.as_ref().filter(|it| it.outcome() != Outcome::Rejected)?;
+        let dispute = self
+            .dispute
+            .as_ref()
+            .filter(|it| it.outcome() != Outcome::Rejected)?;
         Some(dispute.answered_at.unwrap_or(dispute.deadline))
     }
 
@@ -98,12 +114,18 @@ impl Entry {
     /// Its dispute, if that awaits an answer at `now`.
     pub fn open_dispute(&self, now: i64) -> Option<&EntryDispute> {
         let is_open = |it: &&EntryDispute| it.answered_at.is_none() && now < it.deadline;
-        self.dispute.as_ref().filter(is_open).filter(|_| self.closed_at.is_none())
+        self.dispute
+            .as_ref()
+            .filter(is_open)
+            .filter(|_| self.closed_at.is_none())
     }
 
     /// All of its disputes, the oldest first.
     pub fn dispute_results(&self) -> impl Iterator<Item = EntryDispute> {
-        self.earlier_disputes.iter().cloned().chain(self.dispute_result())
+        self.earlier_disputes
+            .iter()
+            .cloned()
+            .chain(self.dispute_result())
     }
 
     /// Its dispute, where closing the entry before the deadline counts as a correction.
@@ -123,8 +145,10 @@ impl Entry {
             self.cause(),
             WithdrawCause::Unspecified | WithdrawCause::Repaid | WithdrawCause::DisputeUpheld
         ) || matches!(outcome, Some(Outcome::Upheld | Outcome::Corrected));
-        let is_document =
-            |it: IdType| it.try_into().is_ok_and(interlock_record::IdType::is_document);
+        let is_document = |it: IdType| {
+            it.try_into()
+                .is_ok_and(interlock_record::IdType::is_document)
+        };
         is_kept && (is_document(self.id_type()) || !is_document(id_type))
     }
 
@@ -155,7 +179,10 @@ impl Entry {
     /// Whether the undo of an import removes it.
     pub fn is_undone_by(&self, Undo { sender, repeats }: &Undo) -> bool {
         self.senders.contains(sender)
-            && self.senders.iter().all(|it| it == sender || repeats.contains(it))
+            && self
+                .senders
+                .iter()
+                .all(|it| it == sender || repeats.contains(it))
             && !self.is_reported
             && !self.is_retracted()
     }
@@ -189,8 +216,14 @@ impl Expiry {
     /// When one of them expires.
     pub fn of(&self, entry: &Entry) -> i64 {
         let (from, life) = match (entry.kind().try_into(), self.linked.get(&entry.id)) {
-            (Ok(kind), None) => (entry.observed_at, interlock_rules::limits::activity_kept(kind)),
-            (_, added_at) => (entry.observed_at.max(added_at.map_or(0, |it| *it)), LINK_LIFE),
+            (Ok(kind), None) => (
+                entry.observed_at,
+                interlock_rules::limits::activity_kept(kind),
+            ),
+            (_, added_at) => (
+                entry.observed_at.max(added_at.map_or(0, |it| *it)),
+                LINK_LIFE,
+            ),
         };
         from.saturating_add(life.micros())
     }
@@ -198,6 +231,7 @@ impl Expiry {
 
 impl WithdrawCause {
     fn retracts(self) -> bool {
-        self.try_into().is_ok_and(interlock_rules::evidence::retracts)
+        self.try_into()
+            .is_ok_and(interlock_rules::evidence::retracts)
     }
 }

@@ -27,7 +27,9 @@ pub trait Diagnose: Display {
 
 /// The values of a sentence field and of its `_diagnostic` field. Both are empty for `None`.
 pub fn sentence_and_code(value: Option<&impl Diagnose>) -> (String, Option<Diagnostic>) {
-    value.map_or_else(Default::default, |value| (value.to_string(), Some(value.diagnostic())))
+    value.map_or_else(Default::default, |value| {
+        (value.to_string(), Some(value.diagnostic()))
+    })
 }
 
 impl Code {
@@ -49,7 +51,10 @@ impl Code {
 
 impl From<Code> for Diagnostic {
     fn from(code: Code) -> Self {
-        Self { code: code.into(), args: BTreeMap::new() }
+        Self {
+            code: code.into(),
+            args: BTreeMap::new(),
+        }
     }
 }
 
@@ -86,28 +91,40 @@ impl Diagnose for NotSigning {
             code.with("sequence", head.sequence).with("record", head.id)
         };
         let waiting = |code: Code, fallback: Option<RemainingWait>| match fallback {
-            Some(it) => {
-                code.with("more_groups", it.more_groups).with("wait_seconds", it.wait_seconds)
-            }
+            Some(it) => code
+                .with("more_groups", it.more_groups)
+                .with("wait_seconds", it.wait_seconds),
             None => Diagnostic::from(code),
         };
         match self {
-            Self::FeedRetired { feed, charter_version } => {
-                Code::FeedRetired.with("feed", feed).with("charter_version", charter_version)
-            }
-            Self::FeedForked { feed, sequence } => {
-                Code::FeedForked.with("feed", feed).with("sequence", sequence)
-            }
+            Self::FeedRetired {
+                feed,
+                charter_version,
+            } => Code::FeedRetired
+                .with("feed", feed)
+                .with("charter_version", charter_version),
+            Self::FeedForked { feed, sequence } => Code::FeedForked
+                .with("feed", feed)
+                .with("sequence", sequence),
             Self::KeyInUse(head) => record(Code::KeyInUse, head),
             Self::OwnRecordReplaced(head) => record(Code::OwnRecordReplaced, head),
-            Self::OwnRecordsMissing(MissingHead { head, shown_by, ledger_ends }) => {
+            Self::OwnRecordsMissing(MissingHead {
+                head,
+                shown_by,
+                ledger_ends,
+            }) => {
                 let missing = record(Code::OwnRecordsMissing, head).with("stored", ledger_ends);
                 match shown_by {
                     Some(peer) => missing.with("peer", peer),
                     None => missing,
                 }
             }
-            Self::OwnRecordsClaimed { peer, sequence, stored, until } => Code::OwnRecordsClaimed
+            Self::OwnRecordsClaimed {
+                peer,
+                sequence,
+                stored,
+                until,
+            } => Code::OwnRecordsClaimed
                 .with("peer", peer)
                 .with("sequence", sequence)
                 .with("stored", stored)
@@ -116,16 +133,19 @@ impl Diagnose for NotSigning {
                 let members: Vec<String> = members.iter().map(ToString::to_string).collect();
                 waiting(Code::AwaitingAllMembers, *fallback).with("members", members.join(","))
             }
-            Self::AwaitingPeers { answered, needed, groups, fallback } => {
-                waiting(Code::AwaitingPeers, *fallback)
-                    .with("answered", answered)
-                    .with("needed", needed)
-                    .with("groups", groups.join(","))
-            }
+            Self::AwaitingPeers {
+                answered,
+                needed,
+                groups,
+                fallback,
+            } => waiting(Code::AwaitingPeers, *fallback)
+                .with("answered", answered)
+                .with("needed", needed)
+                .with("groups", groups.join(",")),
             Self::Clock(problem) => problem.diagnostic(),
-            Self::LastRecordInFuture { now, until } => {
-                Code::LastRecordInFuture.with("now", now).with("until", until)
-            }
+            Self::LastRecordInFuture { now, until } => Code::LastRecordInFuture
+                .with("now", now)
+                .with("until", until),
         }
     }
 }
@@ -135,9 +155,9 @@ impl Diagnose for ReviewCaveat {
         match self {
             Self::NoCustomers => Code::ReviewNoCustomers.into(),
             Self::UnjudgedApplicants(count) => Code::ReviewUnjudgedApplicants.with("count", count),
-            Self::ChangedChecks { stricter, milder } => {
-                Code::ReviewChangedChecks.with("stricter", stricter).with("milder", milder)
-            }
+            Self::ChangedChecks { stricter, milder } => Code::ReviewChangedChecks
+                .with("stricter", stricter)
+                .with("milder", milder),
             Self::Simulated => Code::ReviewSimulated.into(),
             Self::NewPepper => Code::ReviewNewPepper.into(),
             Self::Counter => Code::ReviewCounter.into(),
@@ -153,15 +173,20 @@ impl Diagnose for IdentifierError {
             Self::Length { id_type, length } => {
                 (Code::IdentifierLength.with("length", length), id_type)
             }
-            Self::Character { id_type, position } => {
-                (Code::IdentifierCharacter.with("position", position), id_type)
-            }
+            Self::Character { id_type, position } => (
+                Code::IdentifierCharacter.with("position", position),
+                id_type,
+            ),
             Self::CheckDigit { id_type } => (Code::IdentifierCheckDigit.into(), id_type),
             Self::Date { id_type } => (Code::IdentifierDate.into(), id_type),
             Self::Impossible { id_type } => (Code::IdentifierImpossible.into(), id_type),
             Self::Country { id_type } => (Code::IdentifierCountry.into(), id_type),
             Self::Placeholder { id_type } => (Code::IdentifierPlaceholder.into(), id_type),
-            Self::Foreign { id_type, country, fault } => {
+            Self::Foreign {
+                id_type,
+                country,
+                fault,
+            } => {
                 let diagnostic = match fault {
                     NumberFault::Length(length) => Code::IdentifierLength.with("length", length),
                     NumberFault::Character(at) => Code::IdentifierCharacter.with("position", at),
@@ -176,7 +201,12 @@ impl Diagnose for IdentifierError {
             }
             Self::Rules { id_type, rules } => {
                 let required = id_type.since_rules();
-                (Code::IdentifierRules.with("rules", rules).with("required", required), id_type)
+                (
+                    Code::IdentifierRules
+                        .with("rules", rules)
+                        .with("required", required),
+                    id_type,
+                )
             }
         };
         diagnostic.with("id_type", id_type)
@@ -186,17 +216,23 @@ impl Diagnose for IdentifierError {
 impl Diagnose for Difference {
     fn diagnostic(&self) -> Diagnostic {
         match self {
-            Self::Record { arrival, why } => {
-                Code::RecordInvalid.with("arrival", arrival).with("error", why)
-            }
-            Self::Head { feed, kept, recomputed } => Code::HeadDiffers
+            Self::Record { arrival, why } => Code::RecordInvalid
+                .with("arrival", arrival)
+                .with("error", why),
+            Self::Head {
+                feed,
+                kept,
+                recomputed,
+            } => Code::HeadDiffers
                 .with("feed", feed)
                 .with("stored", kept)
                 .with("recomputed", recomputed),
             Self::Evidence { .. } => Code::EvidenceDiffers.into(),
-            Self::Decision { kept, recomputed, .. } => {
-                Code::DecisionDiffers.with("stored", kept).with("recomputed", recomputed)
-            }
+            Self::Decision {
+                kept, recomputed, ..
+            } => Code::DecisionDiffers
+                .with("stored", kept)
+                .with("recomputed", recomputed),
         }
     }
 }

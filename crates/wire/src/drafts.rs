@@ -11,8 +11,18 @@ use crate::{BadFrame, charter_signature, peer, v1};
 
 impl From<&CharterSignature> for v1::CharterSignature {
     fn from(signed: &CharterSignature) -> Self {
-        let peer::CharterSignature { member, role, key, signature } = signed.into();
-        Self { member, role, key, signature }
+        let peer::CharterSignature {
+            member,
+            role,
+            key,
+            signature,
+        } = signed.into();
+        Self {
+            member,
+            role,
+            key,
+            signature,
+        }
     }
 }
 
@@ -54,13 +64,22 @@ impl From<&DraftOffer> for peer::OfferDraftsRequest {
                 role: it.role.name().to_owned(),
                 key: it.key.as_bytes().to_vec(),
             });
-            peer::Draft { document: draft.charter.text.clone(), signers: signers.collect() }
+            peer::Draft {
+                document: draft.charter.text.clone(),
+                signers: signers.collect(),
+            }
         });
-        let votes = offer.votes.iter().map(|(draft, signature)| peer::DraftVote {
-            draft: draft.0.to_vec(),
-            signature: Some(signature.into()),
-        });
-        Self { drafts: drafts.collect(), votes: votes.collect() }
+        let votes = offer
+            .votes
+            .iter()
+            .map(|(draft, signature)| peer::DraftVote {
+                draft: draft.0.to_vec(),
+                signature: Some(signature.into()),
+            });
+        Self {
+            drafts: drafts.collect(),
+            votes: votes.collect(),
+        }
     }
 }
 
@@ -70,7 +89,10 @@ impl TryFrom<peer::OfferDraftsRequest> for DraftOffer {
     fn try_from(request: peer::OfferDraftsRequest) -> Result<Self, BadFrame> {
         if request.drafts.len() > MAX_DRAFTS_PER_NODE
             || request.votes.len() > MAX_VOTES_PER_NODE
-            || request.drafts.iter().any(|it| it.signers.len() > MAX_SIGNATURES)
+            || request
+                .drafts
+                .iter()
+                .any(|it| it.signers.len() > MAX_SIGNATURES)
         {
             return Err(BadFrame("fewer drafts, signers or votes"));
         }
@@ -81,15 +103,27 @@ impl TryFrom<peer::OfferDraftsRequest> for DraftOffer {
                 offer.has_unreadable_draft = true;
                 continue;
             };
-            let signers = draft.signers.iter().map(|it| signer_key(&it.member, &it.role, &it.key));
+            let signers = draft
+                .signers
+                .iter()
+                .map(|it| signer_key(&it.member, &it.role, &it.key));
             let signers = signers.collect::<Result<_, _>>()?;
-            offer.drafts.push(OfferedDraft { charter: Arc::new(charter), signers });
+            offer.drafts.push(OfferedDraft {
+                charter: Arc::new(charter),
+                signers,
+            });
         }
         for vote in request.votes {
             let draft = Digest::from_slice(&vote.draft).ok_or(BadFrame("a hash of 32 bytes"))?;
-            let peer::CharterSignature { member, role, key, signature } =
-                vote.signature.unwrap_or_default();
-            offer.votes.push((draft, charter_signature(&member, &role, &key, &signature)?));
+            let peer::CharterSignature {
+                member,
+                role,
+                key,
+                signature,
+            } = vote.signature.unwrap_or_default();
+            offer
+                .votes
+                .push((draft, charter_signature(&member, &role, &key, &signature)?));
         }
         Ok(offer)
     }

@@ -151,7 +151,11 @@ error_reasons! {
 
 impl From<String> for ErrorReason {
     fn from(name: String) -> Self {
-        Self::ALL.iter().find(|known| known.name() == name).cloned().unwrap_or(Self::Other(name))
+        Self::ALL
+            .iter()
+            .find(|known| known.name() == name)
+            .cloned()
+            .unwrap_or(Self::Other(name))
     }
 }
 

@@ -30,9 +30,11 @@ impl Batch {
     /// A leaf for each item. Its label covers the options of the call that change the item's meaning.
     pub fn leaves(&self) -> Vec<Hash> {
         match self {
-            Self::ReportLoans(it) => {
-                [loan_leaves("loan", &it.loans), loan_leaves("backfill", &it.backfill)].concat()
-            }
+            Self::ReportLoans(it) => [
+                loan_leaves("loan", &it.loans),
+                loan_leaves("backfill", &it.backfill),
+            ]
+            .concat(),
             Self::RecordActivity(it) => leaves("activity", &it.activities),
             Self::CloseActivity(it) => leaves(&format!("close {}", it.cause), &it.activities),
             Self::AddCustomers(it) => customer_leaves(&it.customers, it.correction),
@@ -51,7 +53,9 @@ impl ItemTree {
                 .map(|pair| pair.get(1).map_or(pair[0], |other| parent(&pair[0], other)));
             (level.len() > 1).then(|| pairs.collect())
         };
-        Self { levels: std::iter::successors(Some(leaves), above).collect() }
+        Self {
+            levels: std::iter::successors(Some(leaves), above).collect(),
+        }
     }
 
     /// How many items it covers.
@@ -61,12 +65,18 @@ impl ItemTree {
 
     /// The root; zeros if there are no items.
     pub fn root(&self) -> Hash {
-        self.levels.last().and_then(|top| top.first()).copied().unwrap_or_default()
+        self.levels
+            .last()
+            .and_then(|top| top.first())
+            .copied()
+            .unwrap_or_default()
     }
 
     /// The hashes that lead from a leaf to the root; empty for a leaf that is not in the tree.
     pub fn proof(&self, leaf: &Hash) -> Vec<u8> {
-        let Ok(index) = self.levels[0].binary_search(leaf) else { return Vec::new() };
+        let Ok(index) = self.levels[0].binary_search(leaf) else {
+            return Vec::new();
+        };
         let siblings = self
             .levels
             .iter()
@@ -78,7 +88,10 @@ impl ItemTree {
 
 /// The root to which all of a batch's proofs lead, in a tree over `items` items.
 pub fn proven_root(batch: &Batch, proofs: &[Vec<u8>], items: u64) -> Option<Hash> {
-    let (leaves, height) = (batch.leaves(), items.checked_next_power_of_two()?.ilog2() as usize);
+    let (leaves, height) = (
+        batch.leaves(),
+        items.checked_next_power_of_two()?.ilog2() as usize,
+    );
     let mut roots = leaves.iter().zip(proofs).map(|(leaf, proof)| {
         let (siblings, rest) = proof.as_chunks();
         (rest.is_empty() && siblings.len() <= height)
@@ -90,7 +103,14 @@ pub fn proven_root(batch: &Batch, proofs: &[Vec<u8>], items: u64) -> Option<Hash
 
 /// The leaves of customers to register.
 pub fn customer_leaves(customers: &[Customer], is_correction: bool) -> Vec<Hash> {
-    leaves(if is_correction { "correction" } else { "customer" }, customers)
+    leaves(
+        if is_correction {
+            "correction"
+        } else {
+            "customer"
+        },
+        customers,
+    )
 }
 
 /// Leaves out `application`, which affects no measure: nodes up to 0.3.0 drop that field before they hash a report.
@@ -98,8 +118,10 @@ pub fn customer_leaves(customers: &[Customer], is_correction: bool) -> Vec<Hash>
 fn loan_leaves(label: &str, reports: &[LoanReport]) -> Vec<Hash> {
     let encodings = reports.iter().map(|report| {
         // A copy of the whole report would leave its raw identifiers in memory.
-        let last_field =
-            LoanReport { application: report.application.clone(), ..LoanReport::default() };
+        let last_field = LoanReport {
+            application: report.application.clone(),
+            ..LoanReport::default()
+        };
         let (mut bytes, suffix) = (report.encode_to_vec(), last_field.encode_to_vec());
         if bytes.ends_with(&suffix) {
             bytes.truncate(bytes.len() - suffix.len());
@@ -114,10 +136,17 @@ fn leaves(label: &str, items: &[impl Message]) -> Vec<Hash> {
 }
 
 fn hash_each(label: &str, encodings: impl Iterator<Item = Vec<u8>>) -> Vec<Hash> {
-    let labelled = Sha256::new().chain_update([0]).chain_update(label).chain_update([0]);
+    let labelled = Sha256::new()
+        .chain_update([0])
+        .chain_update(label)
+        .chain_update([0]);
     // The encoding contains raw identifiers.
     let leaf = |bytes| {
-        labelled.clone().chain_update(&*zeroize::Zeroizing::<Vec<u8>>::new(bytes)).finalize().into()
+        labelled
+            .clone()
+            .chain_update(&*zeroize::Zeroizing::<Vec<u8>>::new(bytes))
+            .finalize()
+            .into()
     };
     encodings.map(leaf).collect()
 }
@@ -137,8 +166,10 @@ mod tests {
     use crate::v1;
 
     fn customers(numbers: std::ops::Range<u64>, correction: bool) -> Batch {
-        let customers =
-            numbers.map(|it| v1::Customer { reference: format!("C-{it}"), ..Default::default() });
+        let customers = numbers.map(|it| v1::Customer {
+            reference: format!("C-{it}"),
+            ..Default::default()
+        });
         Batch::AddCustomers(v1::AddCustomersRequest {
             customers: customers.collect(),
             correction,
@@ -148,10 +179,22 @@ mod tests {
 
     #[test]
     fn a_node_that_drops_the_application_gets_the_same_leaf() {
-        let plain = LoanReport { overdue_amount: "5".to_owned(), ..LoanReport::default() };
-        let named = LoanReport { application: "A-1".to_owned(), ..plain.clone() };
-        let request = v1::ReportLoansRequest { loans: vec![named], ..Default::default() };
-        assert_eq!(Batch::ReportLoans(request).leaves(), leaves("loan", &[plain]));
+        let plain = LoanReport {
+            overdue_amount: "5".to_owned(),
+            ..LoanReport::default()
+        };
+        let named = LoanReport {
+            application: "A-1".to_owned(),
+            ..plain.clone()
+        };
+        let request = v1::ReportLoansRequest {
+            loans: vec![named],
+            ..Default::default()
+        };
+        assert_eq!(
+            Batch::ReportLoans(request).leaves(),
+            leaves("loan", &[plain])
+        );
     }
 
     #[test]
@@ -162,10 +205,23 @@ mod tests {
             let proofs: Vec<_> = all.leaves().iter().map(|leaf| tree.proof(leaf)).collect();
             let root = Some(tree.root());
             assert_eq!(proven_root(&all, &proofs, count), root);
-            assert_ne!(proven_root(&customers(0..count, true), &proofs, count), root);
-            assert_ne!(proven_root(&customers(1..count + 1, false), &proofs, count), root);
-            assert_ne!(proven_root(&customers(0..count + 1, false), &proofs, count), root);
-            assert_eq!(proven_root(&all, &proofs, 1) == root, count == 1, "an understated size");
+            assert_ne!(
+                proven_root(&customers(0..count, true), &proofs, count),
+                root
+            );
+            assert_ne!(
+                proven_root(&customers(1..count + 1, false), &proofs, count),
+                root
+            );
+            assert_ne!(
+                proven_root(&customers(0..count + 1, false), &proofs, count),
+                root
+            );
+            assert_eq!(
+                proven_root(&all, &proofs, 1) == root,
+                count == 1,
+                "an understated size"
+            );
         }
     }
 }

@@ -62,9 +62,12 @@ fn count_down(
 ) -> Result<usize, CountError> {
     while !bytes.is_empty() {
         let (number, content) = next_field(&mut bytes).ok_or(CountError::Malformed)?;
-        let Some(field) = fields.iter().find(|it| it.number == number) else { continue };
-        left =
-            left.checked_sub(usize::from(field.is_list)).ok_or(CountError::TooMany(field.name))?;
+        let Some(field) = fields.iter().find(|it| it.number == number) else {
+            continue;
+        };
+        left = left
+            .checked_sub(usize::from(field.is_list))
+            .ok_or(CountError::TooMany(field.name))?;
         if !field.nested.is_empty() {
             left = count_down(content, field.nested, left).map_err(|fault| match fault {
                 CountError::TooMany(_) => CountError::TooMany(field.name),
@@ -95,11 +98,20 @@ mod tests {
     use crate::v1::{self, ReportLoansRequest};
 
     fn loans(count: usize, identifiers: usize) -> Vec<u8> {
-        let identifier =
-            v1::Identifier { id_type: 1, by: Some(v1::identifier::By::Tag(vec![7; 8])) };
-        let mut loan = v1::LoanReport { days_overdue: 65, ..Default::default() };
+        let identifier = v1::Identifier {
+            id_type: 1,
+            by: Some(v1::identifier::By::Tag(vec![7; 8])),
+        };
+        let mut loan = v1::LoanReport {
+            days_overdue: 65,
+            ..Default::default()
+        };
         loan.borrower.get_or_insert_default().identifiers = vec![identifier; identifiers];
-        ReportLoansRequest { loans: vec![loan; count], ..Default::default() }.encode_to_vec()
+        ReportLoansRequest {
+            loans: vec![loan; count],
+            ..Default::default()
+        }
+        .encode_to_vec()
     }
 
     #[test]
@@ -107,7 +119,10 @@ mod tests {
         let (bytes, fields) = (loans(1_000, 65), ReportLoansRequest::FIELDS);
         assert!(check(&bytes, fields, ReportLoansRequest::LIMIT).is_ok());
         assert_eq!(count_down(&bytes, fields, 1_000), Ok(0));
-        assert_eq!(count_down(&bytes, fields, 999), Err(CountError::TooMany("loans")));
+        assert_eq!(
+            count_down(&bytes, fields, 999),
+            Err(CountError::TooMany("loans"))
+        );
         let cut = check(&bytes[..bytes.len() - 1], fields, ReportLoansRequest::LIMIT);
         assert_eq!(cut.map_err(|it| it.code()), Err(tonic::Code::Internal));
     }
@@ -119,13 +134,23 @@ mod tests {
             v1::send_import_batch_request::Batch::RemoveCustomers(v1::RemoveCustomersRequest {
                 references,
             });
-        let request =
-            v1::SendImportBatchRequest { id: 1, proofs: vec![vec![7]], batch: Some(batch) };
+        let request = v1::SendImportBatchRequest {
+            id: 1,
+            proofs: vec![vec![7]],
+            batch: Some(batch),
+        };
         assert_eq!(
-            count_down(&request.encode_to_vec(), v1::SendImportBatchRequest::FIELDS, 3),
+            count_down(
+                &request.encode_to_vec(),
+                v1::SendImportBatchRequest::FIELDS,
+                3
+            ),
             Ok(0)
         );
-        for fields in [v1::WatchJournalRequest::FIELDS, v1::StreamLookupRequest::FIELDS] {
+        for fields in [
+            v1::WatchJournalRequest::FIELDS,
+            v1::StreamLookupRequest::FIELDS,
+        ] {
             assert!(fields.is_empty());
         }
     }

@@ -18,7 +18,10 @@ pub struct BadFrame(pub &'static str);
 
 fn feed(member: &str, number: u32) -> Result<FeedId, BadFrame> {
     let member = member.parse().map_err(|_| BadFrame("a member id"))?;
-    Ok(FeedId { member, number: FeedNumber(number) })
+    Ok(FeedId {
+        member,
+        number: FeedNumber(number),
+    })
 }
 
 impl From<&HeadClaim> for peer::Head {
@@ -75,7 +78,10 @@ pub fn signed_header(head: &peer::Head) -> Result<Option<SignedHeader>, BadFrame
     }
     let signature = Signature::from_slice(&head.signature);
     let signature = signature.ok_or(BadFrame("a signature of 64 bytes"))?;
-    Ok(Some(SignedHeader { header: head.header.clone(), signature }))
+    Ok(Some(SignedHeader {
+        header: head.header.clone(),
+        signature,
+    }))
 }
 
 /// What [`peer::Range::missing`] multiplies a record's offset by.
@@ -93,7 +99,10 @@ impl From<&RequestedRange> for peer::Range {
             first: range.first,
             last: range.last,
             head: range.head.map(|head| head.0.to_vec()).unwrap_or_default(),
-            last_id: missing.as_ref().map(|it| it.last_id.0.to_vec()).unwrap_or_default(),
+            last_id: missing
+                .as_ref()
+                .map(|it| it.last_id.0.to_vec())
+                .unwrap_or_default(),
             missing: statements.map(place).collect(),
         }
     }
@@ -103,13 +112,20 @@ impl TryFrom<&peer::Range> for RequestedRange {
     type Error = BadFrame;
 
     fn try_from(range: &peer::Range) -> Result<Self, BadFrame> {
-        let &peer::Range { first, last, ref missing, .. } = range;
+        let &peer::Range {
+            first,
+            last,
+            ref missing,
+            ..
+        } = range;
         if first == 0 || first > last {
             return Err(BadFrame("a range with 1 <= first <= last"));
         }
         let id = |bytes: &[u8]| match bytes {
             [] => Ok(None),
-            id => RecordId::from_slice(id).map(Some).ok_or(BadFrame("a record id of 32 bytes")),
+            id => RecordId::from_slice(id)
+                .map(Some)
+                .ok_or(BadFrame("a record id of 32 bytes")),
         };
         let (head, last_id) = (id(&range.head)?, id(&range.last_id)?);
         let is_inside =
@@ -120,12 +136,25 @@ impl TryFrom<&peer::Range> for RequestedRange {
             ));
         }
         let statements = missing.iter().map(|place| {
-            (first + place / STATEMENTS_PER_RECORD, (place % STATEMENTS_PER_RECORD) as u32)
+            (
+                first + place / STATEMENTS_PER_RECORD,
+                (place % STATEMENTS_PER_RECORD) as u32,
+            )
         });
-        let missing =
-            last_id.map(|last_id| MissingContent { last_id, statements: statements.collect() });
+        let missing = last_id.map(|last_id| MissingContent {
+            last_id,
+            statements: statements.collect(),
+        });
         let feed = feed(&range.member, range.feed)?;
-        Ok(Self { range: PullRange { feed, first, last, head }, missing })
+        Ok(Self {
+            range: PullRange {
+                feed,
+                first,
+                last,
+                head,
+            },
+            missing,
+        })
     }
 }
 
@@ -148,7 +177,10 @@ pub fn frame_times(times: &peer::FrameTimes) -> Option<FrameTimes> {
             arrived: Time::from_micros(times.last_arrived)?,
         }),
     };
-    Some(FrameTimes { sent: Time::from_micros(times.sent)?, last })
+    Some(FrameTimes {
+        sent: Time::from_micros(times.sent)?,
+        last,
+    })
 }
 
 /// The sender's charters as a frontier describes them, if it does.
@@ -160,7 +192,10 @@ pub fn charter_claim(frontier: &peer::Frontier) -> Result<Option<CharterClaim>, 
         return Ok(None);
     }
     let known = Digest::from_slice(&frontier.charters).ok_or(BadFrame("a digest of 32 bytes"))?;
-    Ok(Some(CharterClaim { version: frontier.charter_version, known }))
+    Ok(Some(CharterClaim {
+        version: frontier.charter_version,
+        known,
+    }))
 }
 
 impl From<&CharterSignature> for peer::CharterSignature {
@@ -177,7 +212,10 @@ impl From<&CharterSignature> for peer::CharterSignature {
 impl From<&SignedCharter> for peer::FetchChartersResponse {
     fn from(charter: &SignedCharter) -> Self {
         let signatures = charter.signatures.iter().map(peer::CharterSignature::from);
-        Self { document: charter.document.clone().into_bytes(), signatures: signatures.collect() }
+        Self {
+            document: charter.document.clone().into_bytes(),
+            signatures: signatures.collect(),
+        }
     }
 }
 
@@ -191,7 +229,11 @@ impl TryFrom<peer::FetchChartersResponse> for SignedCharter {
         Ok(Self {
             document: String::from_utf8(charter.document)
                 .map_err(|_| BadFrame("a charter in UTF-8"))?,
-            signatures: charter.signatures.into_iter().map(signature).collect::<Result<_, _>>()?,
+            signatures: charter
+                .signatures
+                .into_iter()
+                .map(signature)
+                .collect::<Result<_, _>>()?,
         })
     }
 }
@@ -208,7 +250,12 @@ pub fn charter_signature(
 ) -> Result<CharterSignature, BadFrame> {
     let SignerKey { member, role, key } = signer_key(member, role, key)?;
     let signature = Signature::from_slice(signature).ok_or(BadFrame("a signature of 64 bytes"))?;
-    Ok(CharterSignature { member, role, key, signature })
+    Ok(CharterSignature {
+        member,
+        role,
+        key,
+        signature,
+    })
 }
 
 pub(crate) fn signer_key(member: &str, role: &str, key: &[u8]) -> Result<SignerKey, BadFrame> {

@@ -51,7 +51,11 @@ pub fn refusal(reason: ErrorReason, message: impl Display) -> Status {
 
 /// An error of the peer protocol. Most of its reasons are the engine's codes for rejected records.
 pub fn peer_refusal(code: Code, reason: &str, message: impl Display) -> Status {
-    bounded_status(code, message, ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()))
+    bounded_status(
+        code,
+        message,
+        ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()),
+    )
 }
 
 /// A status for an action that was not performed because of the request for approval `id`.
@@ -62,7 +66,12 @@ pub fn refusal_for_approval(reason: ErrorReason, message: impl Display, id: u64)
 
 /// The id in a status from [`refusal_for_approval`].
 pub fn approval_id(status: &Status) -> Option<u64> {
-    status.get_details_error_info()?.metadata.get(APPROVAL_KEY)?.parse().ok()
+    status
+        .get_details_error_info()?
+        .metadata
+        .get(APPROVAL_KEY)?
+        .parse()
+        .ok()
 }
 
 /// A status with a stable reason that tells the caller to send the same request again after `delay`.
@@ -92,8 +101,9 @@ pub fn first_violation(status: &Status) -> Option<Diagnostic> {
     let violation = details.bad_request()?.field_violations.first()?;
     let mut args = details.error_info()?.metadata.clone();
     let code = DiagnosticCode::from_name(&args.remove(CODE_KEY)?)?;
-    let mut diagnostic =
-        code.with("field", &violation.field).with("description", &violation.description);
+    let mut diagnostic = code
+        .with("field", &violation.field)
+        .with("description", &violation.description);
     diagnostic.args.extend(args);
     Some(diagnostic)
 }
@@ -189,7 +199,9 @@ impl Violations {
             message += &rest(named);
         }
         self.first.truncate(named);
-        let diagnostic = self.diagnostic.unwrap_or_else(|| DiagnosticCode::InvalidField.into());
+        let diagnostic = self
+            .diagnostic
+            .unwrap_or_else(|| DiagnosticCode::InvalidField.into());
         let mut metadata =
             HashMap::from([(CODE_KEY.to_owned(), diagnostic.code().name().to_owned())]);
         metadata.extend(diagnostic.args);
@@ -215,7 +227,11 @@ fn encoded_bytes(text: &str) -> usize {
 
 /// How many bytes percent-encoding makes of one.
 fn encoded_byte(byte: u8) -> usize {
-    if byte.is_ascii_graphic() && !br##""#%<>`?{}"##.contains(&byte) { 1 } else { 3 }
+    if byte.is_ascii_graphic() && !br##""#%<>`?{}"##.contains(&byte) {
+        1
+    } else {
+        3
+    }
 }
 
 /// The text, or its beginning and an ellipsis, so that it takes at most `most` bytes when it is
@@ -245,6 +261,12 @@ mod tests {
     fn a_tiny_delay_is_not_rounded_to_none() {
         let status = refusal_for_now(ErrorReason::TooManyCalls, "", Duration::from_nanos(300));
         assert_eq!(retry_delay(&status), Some(Duration::from_millis(1)));
-        assert_eq!(status.metadata().get(PUSHBACK).and_then(|it| it.to_str().ok()), Some("1"));
+        assert_eq!(
+            status
+                .metadata()
+                .get(PUSHBACK)
+                .and_then(|it| it.to_str().ok()),
+            Some("1")
+        );
     }
 }

@@ -69,7 +69,10 @@ impl SignerRequest {
                 let domain = words.next().and_then(Domain::parse);
                 let domain = domain.ok_or(BadLine("a domain that is known"))?;
                 let payload = words.next().and_then(unhex);
-                Self::Sign { domain, payload: payload.ok_or(BadLine("hexadecimal digits"))? }
+                Self::Sign {
+                    domain,
+                    payload: payload.ok_or(BadLine("hexadecimal digits"))?,
+                }
             }
             _ => return Err(BadLine("public or sign")),
         };
@@ -107,7 +110,9 @@ impl SignerResponse {
             Ok((code.to_owned(), single_line(text)))
         };
         match word {
-            "ok" => unhex(rest).map(Self::Ok).ok_or(BadLine("hexadecimal digits after ok")),
+            "ok" => unhex(rest)
+                .map(Self::Ok)
+                .ok_or(BadLine("hexadecimal digits after ok")),
             "refused" => code_and_text().map(|(code, text)| Self::Refused { code, text }),
             "failed" => code_and_text().map(|(code, text)| Self::Failed { code, text }),
             _ => Err(BadLine("ok, refused or failed")),
@@ -127,7 +132,10 @@ impl fmt::Display for SignerResponse {
 
 /// The text without control characters, and cut to [`MAX_TEXT_BYTES`].
 fn single_line(text: &str) -> String {
-    let mut line: String = text.chars().map(|it| if it.is_control() { ' ' } else { it }).collect();
+    let mut line: String = text
+        .chars()
+        .map(|it| if it.is_control() { ' ' } else { it })
+        .collect();
     while line.len() > MAX_TEXT_BYTES {
         line.pop();
     }
@@ -140,7 +148,9 @@ fn single_line(text: &str) -> String {
 /// When the stream fails, or the line is too long or no text.
 pub fn read_line(reader: &mut impl BufRead) -> io::Result<Option<String>> {
     let mut bytes = Vec::new();
-    reader.take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut bytes)?;
+    reader
+        .take(MAX_LINE_BYTES as u64)
+        .read_until(b'\n', &mut bytes)?;
     let bad = |what| Err(io::Error::new(io::ErrorKind::InvalidData, what));
     match bytes.pop() {
         None => Ok(None),
@@ -164,22 +174,37 @@ mod tests {
         let long = vec![0xee; 1_024];
         for question in [
             SignerRequest::Public,
-            SignerRequest::Sign { domain: Domain::Record, payload: vec![1, 2, 3] },
-            SignerRequest::Sign { domain: Domain::Transport, payload: long },
+            SignerRequest::Sign {
+                domain: Domain::Record,
+                payload: vec![1, 2, 3],
+            },
+            SignerRequest::Sign {
+                domain: Domain::Transport,
+                payload: long,
+            },
         ] {
             assert_eq!(SignerRequest::parse(&question.to_string()), Ok(question));
         }
         let text = || "a reason, in words".to_owned();
         for answer in [
             SignerResponse::Ok(vec![7; 64]),
-            SignerResponse::Refused { code: "ALREADY_SIGNED".into(), text: text() },
-            SignerResponse::Failed { code: "DISK".into(), text: text() },
+            SignerResponse::Refused {
+                code: "ALREADY_SIGNED".into(),
+                text: text(),
+            },
+            SignerResponse::Failed {
+                code: "DISK".into(),
+                text: text(),
+            },
         ] {
             assert_eq!(SignerResponse::parse(&answer.to_string()), Ok(answer));
         }
         assert_eq!(
             SignerResponse::parse("refused NO"),
-            Ok(SignerResponse::Refused { code: "NO".into(), text: String::new() })
+            Ok(SignerResponse::Refused {
+                code: "NO".into(),
+                text: String::new()
+            })
         );
     }
 
@@ -201,7 +226,15 @@ mod tests {
         ] {
             assert!(SignerRequest::parse(line).is_err(), "{line:?}");
         }
-        for line in ["", "yes", "ok xx", "ok 0", "refused", "refused lower case", "failed  X"] {
+        for line in [
+            "",
+            "yes",
+            "ok xx",
+            "ok 0",
+            "refused",
+            "refused lower case",
+            "failed  X",
+        ] {
             assert!(SignerResponse::parse(line).is_err(), "{line:?}");
         }
     }
@@ -209,7 +242,11 @@ mod tests {
     #[test]
     fn an_answer_s_text_stays_in_its_line() {
         let text = format!("a\nok 00\u{1b}[31m{}", "x".repeat(9_000));
-        let answer = SignerResponse::Refused { code: "NO".into(), text }.to_string();
+        let answer = SignerResponse::Refused {
+            code: "NO".into(),
+            text,
+        }
+        .to_string();
         assert!(!answer.contains(['\n', '\u{1b}']) && answer.len() < MAX_LINE_BYTES);
         assert!(answer.starts_with("refused NO a ok 00 [31mxx"));
     }
@@ -218,7 +255,12 @@ mod tests {
     fn lines_are_bounded() {
         let longest = format!("{}\n", "x".repeat(MAX_LINE_BYTES - 1));
         let mut reader = longest.as_bytes();
-        assert_eq!(read_line(&mut reader).expect("it fits").map(|line| line.len()), Some(4_095));
+        assert_eq!(
+            read_line(&mut reader)
+                .expect("it fits")
+                .map(|line| line.len()),
+            Some(4_095)
+        );
         assert_eq!(read_line(&mut reader).expect("the end"), None);
         for wrong in [format!("x{longest}").as_bytes(), b"no end", b"\xff\n"] {
             assert!(read_line(&mut &*wrong).is_err());

@@ -42,20 +42,37 @@ mod tests {
 
     #[test]
     fn instants_survive_the_wire() {
-        for text in
-            ["1969-12-31T23:59:59.999999Z", "0001-01-01T00:00:00Z", "9999-12-31T23:59:59.999999Z"]
-        {
+        for text in [
+            "1969-12-31T23:59:59.999999Z",
+            "0001-01-01T00:00:00Z",
+            "9999-12-31T23:59:59.999999Z",
+        ] {
             let at: Time = text.parse().expect(text);
             let Timestamp { seconds, nanos } = timestamp(at);
             assert_eq!(time(&Timestamp { seconds, nanos }), Ok(at));
-            assert_eq!(time(&Timestamp { seconds, nanos: nanos + 999 }), Ok(at));
+            assert_eq!(
+                time(&Timestamp {
+                    seconds,
+                    nanos: nanos + 999
+                }),
+                Ok(at)
+            );
         }
     }
 
     #[test]
     fn what_is_no_instant_is_refused() {
-        for (seconds, nanos) in [(0, -1_000), (0, 1_000_000_000), (i64::MAX, 0), (i64::MIN, 0)] {
-            assert_eq!(time(&Timestamp { seconds, nanos }), Err(BadTimestamp), "{seconds} {nanos}");
+        for (seconds, nanos) in [
+            (0, -1_000),
+            (0, 1_000_000_000),
+            (i64::MAX, 0),
+            (i64::MIN, 0),
+        ] {
+            assert_eq!(
+                time(&Timestamp { seconds, nanos }),
+                Err(BadTimestamp),
+                "{seconds} {nanos}"
+            );
         }
     }
 }

@@ -17,7 +17,9 @@ const RELEASED: [&[u8]; 5] = [
 /// What a program may rely on, by name: methods with their types, fields by number with their name and type, values of
 /// vocabularies.
 fn promises(descriptors: &[u8]) -> BTreeMap<String, String> {
-    let files = FileDescriptorSet::decode(descriptors).expect("descriptors").file;
+    let files = FileDescriptorSet::decode(descriptors)
+        .expect("descriptors")
+        .file;
     let mut promises = BTreeMap::new();
     for file in files.iter().filter(|file| file.package() == "interlock.v1") {
         for service in &file.service {
@@ -28,8 +30,12 @@ fn promises(descriptors: &[u8]) -> BTreeMap<String, String> {
                 promises.insert(name, format!("{types:?} {streams:?}"));
             }
         }
-        file.message_type.iter().for_each(|message| of_message("", message, &mut promises));
-        file.enum_type.iter().for_each(|kind| of_enum("", kind, &mut promises));
+        file.message_type
+            .iter()
+            .for_each(|message| of_message("", message, &mut promises));
+        file.enum_type
+            .iter()
+            .for_each(|kind| of_enum("", kind, &mut promises));
     }
     promises
 }
@@ -37,13 +43,28 @@ fn promises(descriptors: &[u8]) -> BTreeMap<String, String> {
 fn of_message(within: &str, message: &DescriptorProto, promises: &mut BTreeMap<String, String>) {
     let name = format!("{within}{}", message.name());
     for field in &message.field {
-        let kind = (field.r#type(), field.type_name(), field.label(), field.proto3_optional());
-        let kind = format!("{} {kind:?} {:?}", field.name(), field.oneof_index.is_some());
+        let kind = (
+            field.r#type(),
+            field.type_name(),
+            field.label(),
+            field.proto3_optional(),
+        );
+        let kind = format!(
+            "{} {kind:?} {:?}",
+            field.name(),
+            field.oneof_index.is_some()
+        );
         promises.insert(format!("{name}.{}", field.number()), kind);
     }
     let inner = format!("{name}.");
-    message.nested_type.iter().for_each(|message| of_message(&inner, message, promises));
-    message.enum_type.iter().for_each(|kind| of_enum(&inner, kind, promises));
+    message
+        .nested_type
+        .iter()
+        .for_each(|message| of_message(&inner, message, promises));
+    message
+        .enum_type
+        .iter()
+        .for_each(|kind| of_enum(&inner, kind, promises));
 }
 
 fn of_enum(within: &str, kind: &EnumDescriptorProto, promises: &mut BTreeMap<String, String>) {
@@ -63,6 +84,10 @@ fn nothing_of_the_released_api_is_gone_or_changed() {
             .filter(|(name, promise)| today.get(*name) != Some(promise))
             .map(|(name, promise)| format!("{name}: {promise}, now {:?}", today.get(name)))
             .collect();
-        assert!(broken.is_empty(), "programs may rely on this:\n{}", broken.join("\n"));
+        assert!(
+            broken.is_empty(),
+            "programs may rely on this:\n{}",
+            broken.join("\n")
+        );
     }
 }

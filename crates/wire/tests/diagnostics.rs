@@ -13,18 +13,42 @@ const PROTO: &str = include_str!("../../../proto/interlock/v1/diagnostic.proto")
 #[test]
 fn arguments_are_as_documented() {
     let peer = "bolt".parse().expect("valid member id");
-    let feed = FeedId { member: peer, number: FeedNumber(1) };
-    let head = SignedHead { sequence: 3, id: RecordId([7; 32]) };
+    let feed = FeedId {
+        member: peer,
+        number: FeedNumber(1),
+    };
+    let head = SignedHead {
+        sequence: 3,
+        id: RecordId([7; 32]),
+    };
     let (until, id_type) = (Time::MAX, IdType::Passport);
-    let fallback = Some(RemainingWait { more_groups: 1, wait_seconds: 10 });
+    let fallback = Some(RemainingWait {
+        more_groups: 1,
+        wait_seconds: 10,
+    });
     let problems: &[&dyn Diagnose] = &[
-        &NotSigning::FeedRetired { feed, charter_version: 2 },
+        &NotSigning::FeedRetired {
+            feed,
+            charter_version: 2,
+        },
         &NotSigning::FeedForked { feed, sequence: 3 },
         &NotSigning::KeyInUse(head),
         &NotSigning::OwnRecordReplaced(head),
-        &NotSigning::OwnRecordsMissing(MissingHead { head, shown_by: Some(peer), ledger_ends: 1 }),
-        &NotSigning::OwnRecordsClaimed { peer, sequence: 3, stored: 1, until },
-        &NotSigning::AwaitingAllMembers { members: vec![peer], fallback },
+        &NotSigning::OwnRecordsMissing(MissingHead {
+            head,
+            shown_by: Some(peer),
+            ledger_ends: 1,
+        }),
+        &NotSigning::OwnRecordsClaimed {
+            peer,
+            sequence: 3,
+            stored: 1,
+            until,
+        },
+        &NotSigning::AwaitingAllMembers {
+            members: vec![peer],
+            fallback,
+        },
         &NotSigning::AwaitingPeers {
             answered: 0,
             needed: 1,
@@ -32,12 +56,25 @@ fn arguments_are_as_documented() {
             fallback,
         },
         &NotSigning::Clock(ClockProblem::Apart(-1)),
-        &NotSigning::LastRecordInFuture { now: Time::MIN, until },
+        &NotSigning::LastRecordInFuture {
+            now: Time::MIN,
+            until,
+        },
         &IdentifierError::Length { id_type, length: 1 },
-        &IdentifierError::Character { id_type, position: 1 },
+        &IdentifierError::Character {
+            id_type,
+            position: 1,
+        },
         &IdentifierError::Rules { id_type, rules: 1 },
-        &Difference::Record { arrival: 1, why: String::new() },
-        &Difference::Head { feed, kept: 1, recomputed: 2 },
+        &Difference::Record {
+            arrival: 1,
+            why: String::new(),
+        },
+        &Difference::Head {
+            feed,
+            kept: 1,
+            recomputed: 2,
+        },
     ];
     for problem in problems {
         let diagnostic = problem.diagnostic();
@@ -46,7 +83,11 @@ fn arguments_are_as_documented() {
         let entry = entry.expect("every code is defined");
         let mut documented: Vec<_> = entry.split('`').skip(1).step_by(2).collect();
         documented.sort_unstable();
-        assert_eq!(diagnostic.args.keys().collect::<Vec<_>>(), documented, "{problem}");
+        assert_eq!(
+            diagnostic.args.keys().collect::<Vec<_>>(),
+            documented,
+            "{problem}"
+        );
     }
 }
 
@@ -55,17 +96,26 @@ fn a_status_has_the_code_of_its_first_violation() {
     let first = |violations: Violations| {
         first_violation(&violations.finish::<()>(None).expect_err("invalid"))
     };
-    let problem = IdentifierError::Length { id_type: IdType::Phone, length: 3 };
+    let problem = IdentifierError::Length {
+        id_type: IdType::Phone,
+        length: 3,
+    };
 
     let mut violations = Violations::default();
     violations.add_coded("subject", &problem);
     violations.add("limit", "too large");
-    let expected = problem.diagnostic().with("field", "subject").with("description", problem);
+    let expected = problem
+        .diagnostic()
+        .with("field", "subject")
+        .with("description", problem);
     assert_eq!(first(violations), Some(expected));
 
     let mut violations = Violations::default();
     violations.add("limit", "too large");
     violations.add_coded("subject", &problem);
     let expected = DiagnosticCode::InvalidField.with("field", "limit");
-    assert_eq!(first(violations), Some(expected.with("description", "too large")));
+    assert_eq!(
+        first(violations),
+        Some(expected.with("description", "too large"))
+    );
 }

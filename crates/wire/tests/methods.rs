@@ -6,7 +6,9 @@ use prost_types::FileDescriptorSet;
 
 #[test]
 fn every_row_matches_the_proto_files() {
-    let files = FileDescriptorSet::decode(interlock_wire::DESCRIPTORS).expect("descriptors").file;
+    let files = FileDescriptorSet::decode(interlock_wire::DESCRIPTORS)
+        .expect("descriptors")
+        .file;
     let files = || files.iter().filter(|file| file.package() == "interlock.v1");
     let has_field = |message: &str, field: &str| {
         let all = files().flat_map(|file| &file.message_type);
@@ -19,7 +21,10 @@ fn every_row_matches_the_proto_files() {
             let path = format!("/interlock.v1.{}/{}", service.name(), rpc.name());
             let method = Method::from_path(&path).expect("every RPC is in the table");
             let spec = method.spec();
-            assert_eq!((method.path(), method.is_stream()), (&*path, rpc.server_streaming()));
+            assert_eq!(
+                (method.path(), method.is_stream()),
+                (&*path, rpc.server_streaming())
+            );
             let has_key = has_field(rpc.input_type(), "idempotency_key");
             assert_eq!(
                 spec.retry == Retry::Keyed,
@@ -32,15 +37,20 @@ fn every_row_matches_the_proto_files() {
             );
             let marks = ["freshness", "readiness", "source"];
             assert!(
-                !matches!(spec.placement, Placement::Current | Placement::LeaderOrLocal)
-                    || marks.iter().any(|mark| has_field(rpc.output_type(), mark)),
+                !matches!(
+                    spec.placement,
+                    Placement::Current | Placement::LeaderOrLocal
+                ) || marks.iter().any(|mark| has_field(rpc.output_type(), mark)),
                 "{path} may answer stale, and cannot say so"
             );
             let is_buffered = matches!(
                 spec.placement,
                 Placement::Leader | Placement::LeaderOrLocal | Placement::LeaderOrWarned
             );
-            assert!(!(is_buffered && rpc.client_streaming()), "{path} cannot be forwarded");
+            assert!(
+                !(is_buffered && rpc.client_streaming()),
+                "{path} cannot be forwarded"
+            );
             methods.push(method);
         }
     }
@@ -49,10 +59,16 @@ fn every_row_matches_the_proto_files() {
 
 #[test]
 fn a_write_needs_a_role_and_reaches_the_leader() {
-    for method in Method::ALL.iter().filter(|it| it.spec().effect == Effect::Write) {
+    for method in Method::ALL
+        .iter()
+        .filter(|it| it.spec().effect == Effect::Write)
+    {
         let spec = method.spec();
         assert_ne!(spec.audit, Audit::Unaudited, "{method:?}");
-        assert!(matches!(spec.callers, Callers::Roles([_, ..]) | Callers::Owner), "{method:?}");
+        assert!(
+            matches!(spec.callers, Callers::Roles([_, ..]) | Callers::Owner),
+            "{method:?}"
+        );
         assert!(
             matches!(spec.placement, Placement::Leader | Placement::LeaderOrLocal),
             "{method:?}"
@@ -65,6 +81,9 @@ fn an_audited_call_runs_at_the_leader() {
     // A standby passes on the audit entry of a backup, and no other.
     for method in Method::ALL.iter().filter(|it| **it != Method::MakeBackup) {
         let spec = method.spec();
-        assert!(spec.audit != Audit::Audited || spec.placement == Placement::Leader, "{method:?}");
+        assert!(
+            spec.audit != Audit::Audited || spec.placement == Placement::Leader,
+            "{method:?}"
+        );
     }
 }

@@ -10,7 +10,11 @@ use crate::doctoring::doctor_output;
 use crate::node::{Node, program};
 
 fn set_country(node: &Node, code: &str) {
-    node.edit("node.toml", "member =", &format!("country = \"{code}\"\nmember ="));
+    node.edit(
+        "node.toml",
+        "member =",
+        &format!("country = \"{code}\"\nmember ="),
+    );
 }
 
 #[tokio::test]
@@ -21,40 +25,104 @@ async fn a_kenyan_lender_and_one_without_a_country_agree_on_a_borrower() {
     let mut consortium = consortium.run(2).await;
     lock(&consortium, "--id-number KEN:20261130").await;
     lock(&consortium, "--phone +254700000002").await;
-    let [acme, bolt] = &mut consortium.nodes[..] else { panic!("two nodes") };
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        panic!("two nodes")
+    };
     register(acme, "C-1,,20261130,0700 000003");
     for who in [LOCAL, "--phone 0700000002", "--customer C-1"] {
         assert_applies(acme, who, "LOCK");
     }
 
     // The borrower's number is also a date, which other people's references may contain.
-    cli(acme, &[FLAG, "--id-number 99000002 --case-ref L-20261130 --why due:20261130"]);
-    cli(acme, &[FLAG, LOCAL, "--id-number 99000003 --why list:2026-11-30"]);
+    cli(
+        acme,
+        &[
+            FLAG,
+            "--id-number 99000002 --case-ref L-20261130 --why due:20261130",
+        ],
+    );
+    cli(
+        acme,
+        &[FLAG, LOCAL, "--id-number 99000003 --why list:2026-11-30"],
+    );
     // This amount would be a mobile number in China.
-    cli(acme, &[FLAG, LOCAL, "--why KSh:15000000000 --rule-version 15000000000"]);
-    cli(acme, &["override --device d --measure REVIEW --until 1d --by li --why KSh:15000000000"]);
+    cli(
+        acme,
+        &[
+            FLAG,
+            LOCAL,
+            "--why KSh:15000000000 --rule-version 15000000000",
+        ],
+    );
+    cli(
+        acme,
+        &["override --device d --measure REVIEW --until 1d --by li --why KSh:15000000000"],
+    );
     let lift = "override --until 1d --by li --measure NONE --why id:20261130";
     let record = "activity record --kind GRANTED";
     for (node, command, expected) in [
-        (&*acme, [FLAG, LOCAL, "--case-ref L-20261130"], "expected no identifier"),
-        (&*acme, [FLAG, LOCAL, "--why id:20261130"], "expected no identifier"),
-        (&*acme, [FLAG, LOCAL, "--rule-version 20261130"], "expected no identifier"),
-        (&*acme, [record, "--customer C-1", "--case-ref 20261130/1"], "expected no identifier"),
-        (&*acme, [lift, "--customer C-1", ""], "expected no identifier"),
-        (&*acme, ["cure --kind REPAID", LOCAL, "--id-number 99000002"], "got several"),
-        (&*acme, [FLAG, "--id-number 999999199001010016", ""], "Kenya"),
         (
             &*acme,
-            ["explain", "--id-number KEN:99000002", "--id-number UGA:99000002"],
+            [FLAG, LOCAL, "--case-ref L-20261130"],
+            "expected no identifier",
+        ),
+        (
+            &*acme,
+            [FLAG, LOCAL, "--why id:20261130"],
+            "expected no identifier",
+        ),
+        (
+            &*acme,
+            [FLAG, LOCAL, "--rule-version 20261130"],
+            "expected no identifier",
+        ),
+        (
+            &*acme,
+            [record, "--customer C-1", "--case-ref 20261130/1"],
+            "expected no identifier",
+        ),
+        (
+            &*acme,
+            [lift, "--customer C-1", ""],
+            "expected no identifier",
+        ),
+        (
+            &*acme,
+            ["cure --kind REPAID", LOCAL, "--id-number 99000002"],
+            "got several",
+        ),
+        (
+            &*acme,
+            [FLAG, "--id-number 999999199001010016", ""],
+            "Kenya",
+        ),
+        (
+            &*acme,
+            [
+                "explain",
+                "--id-number KEN:99000002",
+                "--id-number UGA:99000002",
+            ],
             "got several",
         ),
         (&*acme, [FLAG, "--id-number 1990-03-12", ""], "Kenya"),
-        (&*acme, [FLAG, "--phone +25470000002", ""], "got a length of 11"),
-        (&*bolt, [FLAG, "--device d", "--why KSh:15000000000"], "expected no identifier"),
+        (
+            &*acme,
+            [FLAG, "--phone +25470000002", ""],
+            "got a length of 11",
+        ),
+        (
+            &*bolt,
+            [FLAG, "--device d", "--why KSh:15000000000"],
+            "expected no identifier",
+        ),
         (&*bolt, [FLAG, LOCAL, ""], "China"),
     ] {
         let refused = attempt(node, &command);
-        assert!(refused.code != Some(0) && refused.stderr.contains(expected), "{refused:?}");
+        assert!(
+            refused.code != Some(0) && refused.stderr.contains(expected),
+            "{refused:?}"
+        );
     }
 
     warns_until_the_country_is_set(bolt).await;
@@ -73,17 +141,29 @@ async fn lenders_find_a_pan_and_a_bvn() {
     set_country(&consortium.nodes[0], "IN");
     set_country(&consortium.nodes[1], "NG");
     let consortium = consortium.run(2).await;
-    let [indian, nigerian] = &consortium.nodes[..] else { panic!("two nodes") };
-    for (node, country, label, number) in
-        [(indian, "IND", "", "ZZZPZ0001Z"), (nigerian, "NGA", "BVN:", "99000000901")]
-    {
-        lock(&consortium, &format!("--id-number {country}:{label}{number}")).await;
+    let [indian, nigerian] = &consortium.nodes[..] else {
+        panic!("two nodes")
+    };
+    for (node, country, label, number) in [
+        (indian, "IND", "", "ZZZPZ0001Z"),
+        (nigerian, "NGA", "BVN:", "99000000901"),
+    ] {
+        lock(
+            &consortium,
+            &format!("--id-number {country}:{label}{number}"),
+        )
+        .await;
         register(node, &format!("C-1,,{label}{number},+234 0803 000 0001"));
         for who in [&format!("--id-number {label}{number}"), "--customer C-1"] {
             assert_applies(node, who, "LOCK");
-            let refused =
-                attempt(node, &["activity record --kind GRANTED", who, "--case-ref", number]);
-            assert!(refused.stderr.contains("expected no identifier"), "{refused:?}");
+            let refused = attempt(
+                node,
+                &["activity record --kind GRANTED", who, "--case-ref", number],
+            );
+            assert!(
+                refused.stderr.contains("expected no identifier"),
+                "{refused:?}"
+            );
         }
     }
     assert_applies(nigerian, "--id-number 99000000901", "NONE");
@@ -102,7 +182,10 @@ async fn a_restored_node_questions_its_country() {
     set_country(node, "KE");
     node.start();
     node.answers().await;
-    assert!(node.log().contains("check that this one was made with country = KEN"));
+    assert!(
+        node.log()
+            .contains("check that this one was made with country = KEN")
+    );
     node.edit("node.toml", "\"KE\"", "\"BR\"");
     node.restart().await;
     assert!(node.log().contains("country has changed from KEN to BRA"));
@@ -118,12 +201,22 @@ async fn a_watched_list_is_read_in_the_nodes_country() {
     // A spreadsheet has dropped this CPF's leading zero.
     std::fs::write(&list, "id_number\n9900000013\n").expect("writable");
     let mut watch = program()
-        .args(["watch", "-o", "json", "--id-number", "-", "--node", &node.api()])
+        .args([
+            "watch",
+            "-o",
+            "json",
+            "--id-number",
+            "-",
+            "--node",
+            &node.api(),
+        ])
         .stdin(std::fs::File::open(&list).expect("readable"))
         .stdout(Stdio::piped())
         .spawn()
         .expect("it runs");
-    let first = BufReader::new(watch.stdout.take().expect("piped")).lines().next();
+    let first = BufReader::new(watch.stdout.take().expect("piped"))
+        .lines()
+        .next();
     watch.kill().and_then(|()| watch.wait()).expect("it ends");
     assert!(first.is_some_and(|line| line.is_ok_and(|it| it.contains("\"kind\""))));
 }
@@ -135,9 +228,17 @@ async fn warns_until_the_country_is_set(node: &mut Node) {
             assert_eq!(done.code, Some(0), "{done:?}");
             done.stderr.contains("landline in China")
         });
-        [lookup, flag, doctor_output(node).1.contains("COUNTRY_UNSET")]
+        [
+            lookup,
+            flag,
+            doctor_output(node).1.contains("COUNTRY_UNSET"),
+        ]
     };
-    node.edit("node.toml", "member =", "time_zone = \"Asia/Jakarta\"\nmember =");
+    node.edit(
+        "node.toml",
+        "member =",
+        "time_zone = \"Asia/Jakarta\"\nmember =",
+    );
     assert_eq!(warnings(node), [true; 3]);
     set_country(node, "CN");
     node.restart().await;

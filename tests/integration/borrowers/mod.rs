@@ -37,7 +37,11 @@ pub(crate) fn policy() -> String {
 /// Two lenders, of which the first caps the group `good` at OBSERVE.
 pub(crate) fn found(policy: &str) -> Consortium {
     let consortium = Consortium::found_governed_with(&["acme", "bolt"], policy, |_| String::new());
-    consortium.nodes[0].edit("node.toml", "[api]\n", "[local.groups]\ngood = \"OBSERVE\"\n[api]\n");
+    consortium.nodes[0].edit(
+        "node.toml",
+        "[api]\n",
+        "[local.groups]\ngood = \"OBSERVE\"\n[api]\n",
+    );
     consortium
 }
 
@@ -76,14 +80,34 @@ async fn lock(consortium: &Consortium, who: &str) {
 /// Asserts that the look-up, the explanation and the notice all have this measure.
 #[track_caller]
 fn assert_applies(node: &Node, who: &str, measure: &str) {
-    assert_eq!(cli(node, &["lookup --person", who])["person"]["apply"], measure, "look-up {who}");
-    assert_eq!(cli(node, &["explain", who])["decision"]["apply"], measure, "explanation {who}");
-    assert_eq!(cli(node, &["explain --borrower", who])["measure"], measure, "notice {who}");
+    assert_eq!(
+        cli(node, &["lookup --person", who])["person"]["apply"],
+        measure,
+        "look-up {who}"
+    );
+    assert_eq!(
+        cli(node, &["explain", who])["decision"]["apply"],
+        measure,
+        "explanation {who}"
+    );
+    assert_eq!(
+        cli(node, &["explain --borrower", who])["measure"],
+        measure,
+        "notice {who}"
+    );
 }
 
 #[track_caller]
 fn set_override(node: &Node, who: &str, measure: &str) {
-    let done = cli(node, &["override --until 1d --by li --why test", who, "--measure", measure]);
+    let done = cli(
+        node,
+        &[
+            "override --until 1d --by li --why test",
+            who,
+            "--measure",
+            measure,
+        ],
+    );
     assert_eq!(done["decision"]["apply"], measure);
 }
 
@@ -96,7 +120,9 @@ fn lift(node: &Node, who: &str) {
 fn by_tag(node: &Node, who: &str) -> String {
     format!(
         "--tag {}",
-        cli(node, &["lookup", who])["decisions"][0]["subject"].as_str().expect("a tag")
+        cli(node, &["lookup", who])["decisions"][0]["subject"]
+            .as_str()
+            .expect("a tag")
     )
 }
 
@@ -118,7 +144,10 @@ async fn watch(node: &Node, subjects: Vec<v1::Subject>) -> (Watching, Vec<Measur
         ..Default::default()
     };
     let (watching, state, _) = node.watch_with_state(request).await;
-    (watching, state.iter().map(v1::SubjectDecision::apply).collect())
+    (
+        watching,
+        state.iter().map(v1::SubjectDecision::apply).collect(),
+    )
 }
 
 /// Reads the customer stream until it gives a customer this measure.

@@ -7,7 +7,10 @@ use crate::consortium::Consortium;
 use crate::node::Node;
 
 fn raise(node: &Node, who: &str, case: &str) -> String {
-    cli(node, &[FLAG, who, "--case-ref", case])["statements"][0].as_str().expect("an id").to_owned()
+    cli(node, &[FLAG, who, "--case-ref", case])["statements"][0]
+        .as_str()
+        .expect("an id")
+        .to_owned()
 }
 
 #[tokio::test]
@@ -16,9 +19,11 @@ async fn a_dispute_in_another_persons_name_is_refused() {
     let acme = &consortium.nodes[0];
     register(acme, "C-2,,932682198501010017,13900139001");
     let [on_id, on_phone] = [ID, PHONE].map(|who| raise(acme, who, "L-1"));
-    for (flag, who) in
-        [(&on_id, OTHER_ID), (&on_id, "--customer C-2"), (&on_phone, "--phone 13900139001")]
-    {
+    for (flag, who) in [
+        (&on_id, OTHER_ID),
+        (&on_id, "--customer C-2"),
+        (&on_phone, "--phone 13900139001"),
+    ] {
         let done = attempt(acme, &["dispute open", flag, who]);
         assert!(
             done.code == Some(5) && done.stderr.contains("another identifier"),
@@ -58,7 +63,10 @@ async fn a_cure_without_a_case_spares_another_customer_on_the_same_phone() {
     }
     let done = attempt(acme, &["cure --kind REPAID", ID]);
     assert_eq!(["L-1", "L-2"].map(counts), [false, true]);
-    assert!(done.code == Some(0) && done.stderr.contains("someone else also uses"), "{done:?}");
+    assert!(
+        done.code == Some(0) && done.stderr.contains("someone else also uses"),
+        "{done:?}"
+    );
     assert_eq!(done.json["outcomes"][0]["open_cases"], json!(["L-2"]));
     cli(acme, &["cure --kind REPAID", PHONE]);
     assert!(!counts("L-2"));
@@ -70,12 +78,19 @@ async fn a_cure_without_a_case_names_the_flags_that_may_be_another_persons() {
     let acme = &consortium.nodes[0];
     let why = |who: &[&str]| {
         let cured = cli(acme, &[&["cure --kind REPAID"], who].concat());
-        cured["outcomes"][0]["why"].as_str().unwrap_or_default().to_owned()
+        cured["outcomes"][0]["why"]
+            .as_str()
+            .unwrap_or_default()
+            .to_owned()
     };
     for (who, case) in [(ID, "L-1"), (PHONE, "L-1")] {
         raise(acme, who, case);
     }
-    assert_eq!(why(&[ID, PHONE]), "", "the case is also on the borrower's document");
+    assert_eq!(
+        why(&[ID, PHONE]),
+        "",
+        "the case is also on the borrower's document"
+    );
     raise(acme, PHONE, "L-2");
     assert!(why(&[ID, PHONE]).contains("another person's (\"L-2\")"));
     raise(acme, PHONE, "L-3");
@@ -117,7 +132,11 @@ async fn clearing_a_victims_loan_keeps_the_fraudsters_device_flagged() {
     );
     let is_flagged = |who| {
         let flags = cli(acme, &["flag get", who])["flags"].clone();
-        flags.as_array().expect("a list").iter().any(|it| it["standing"] != "TAKEN_BACK")
+        flags
+            .as_array()
+            .expect("a list")
+            .iter()
+            .any(|it| it["standing"] != "TAKEN_BACK")
     };
     assert_eq!([ID, PHONE, DEVICE].map(is_flagged), [false, false, true]);
 }

@@ -18,17 +18,30 @@ const NEW: &str = "--passport USA910239249";
 #[track_caller]
 fn import(node: &Node, rows: &str, options: &str) -> CommandOutput {
     let path = node.path("customers.csv");
-    std::fs::write(&path, format!("reference,id_number,passport,phone\n{rows}\n"))
-        .expect("writable");
+    std::fs::write(
+        &path,
+        format!("reference,id_number,passport,phone\n{rows}\n"),
+    )
+    .expect("writable");
     let done = attempt(node, &["customers import", word(&path), options]);
     assert_eq!(done.code, Some(0), "{done:?}");
     done
 }
 
 async fn moves(node: &Node) -> Vec<String> {
-    let log = node.review().await.list_audit(v1::ListAuditRequest { from: 1, limit: 1_000 }).await;
+    let log = node
+        .review()
+        .await
+        .list_audit(v1::ListAuditRequest {
+            from: 1,
+            limit: 1_000,
+        })
+        .await;
     let entries = log.expect("it answers").into_inner().entries.into_iter();
-    entries.map(|it| it.act).filter(|act| act.starts_with("ACTION_")).collect()
+    entries
+        .map(|it| it.act)
+        .filter(|act| act.starts_with("ACTION_"))
+        .collect()
 }
 
 #[tokio::test]
@@ -64,8 +77,15 @@ async fn a_lock_survives_all_new_documents_and_a_correction_releases_the_old_one
     set_override(acme, C1, "LOCK");
     for options in ["--dry-run", ""] {
         let done = import(acme, "C-1,,USA910239249,", options);
-        assert_eq!(done.stderr.matches("stays with this customer").count(), 1, "{done:?}");
-        assert!(!done.json["measures"].to_string().contains("LOCK"), "{done:?}");
+        assert_eq!(
+            done.stderr.matches("stays with this customer").count(),
+            1,
+            "{done:?}"
+        );
+        assert!(
+            !done.json["measures"].to_string().contains("LOCK"),
+            "{done:?}"
+        );
     }
     for who in [C1, OLD, NEW] {
         assert_applies(acme, who, "LOCK");
@@ -74,7 +94,10 @@ async fn a_lock_survives_all_new_documents_and_a_correction_releases_the_old_one
     assert_eq!(state, [Measure::Lock]);
 
     let done = import(acme, "C-1,,USA910239249,", "--correction");
-    assert!(done.stderr.contains("identifiers that were wrong"), "{done:?}");
+    assert!(
+        done.stderr.contains("identifiers that were wrong"),
+        "{done:?}"
+    );
     assert_applies(acme, OLD, "NONE");
     assert_applies(acme, C1, "LOCK");
     assert_eq!(moves(acme).await, ["ACTION_MOVED", "ACTION_RELEASED"]);
@@ -84,14 +107,19 @@ async fn a_lock_survives_all_new_documents_and_a_correction_releases_the_old_one
 
 #[tokio::test]
 async fn an_easing_action_follows_only_while_a_document_is_kept() {
-    let consortium = Consortium::found_with(&["acme", "bolt"], &policy()).run(2).await;
+    let consortium = Consortium::found_with(&["acme", "bolt"], &policy())
+        .run(2)
+        .await;
     let acme = &consortium.nodes[0];
     lock(&consortium, ID).await;
     for action in ["exempt --greatest OBSERVE", "override --measure OBSERVE"] {
         import(acme, "C-1,,USA910239248,13912345678", "");
         cli(acme, &[action, C1, "--until 1d --by li --why test"]);
         let done = import(acme, "C-1,11010519491231002X,,13912345678", "");
-        assert!(done.stderr.contains("no longer applies to this customer"), "{done:?}");
+        assert!(
+            done.stderr.contains("no longer applies to this customer"),
+            "{done:?}"
+        );
         assert_applies(acme, C1, "LOCK");
     }
     import(acme, "C-1,,USA910239248,", "");
@@ -117,10 +145,18 @@ async fn an_override_on_a_bare_tag_follows_its_customer() {
 async fn a_correction_leaves_a_lock_that_may_be_another_customers() {
     let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &consortium.nodes[0];
-    import(acme, "C-1,11010519491231002X,,\nC-2,11010519491231002X,,", "");
+    import(
+        acme,
+        "C-1,11010519491231002X,,\nC-2,11010519491231002X,,",
+        "",
+    );
     set_override(acme, "--customer C-2", "LOCK");
     let done = import(acme, "C-1,932682198501010017,,", "--correction");
-    assert!(done.stderr.contains("still applies to the wrong identifier"), "{done:?}");
+    assert!(
+        done.stderr
+            .contains("still applies to the wrong identifier"),
+        "{done:?}"
+    );
     lift(acme, C1);
     assert_applies(acme, C1, "NONE");
     assert_applies(acme, "--customer C-2", "LOCK");
@@ -130,10 +166,17 @@ async fn a_correction_leaves_a_lock_that_may_be_another_customers() {
 async fn a_lock_does_not_move_to_a_phone_that_another_customer_has() {
     let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &consortium.nodes[0];
-    import(acme, "C-1,11010519491231002X,,13912345678\nC-2,,,13912345678", "");
+    import(
+        acme,
+        "C-1,11010519491231002X,,13912345678\nC-2,,,13912345678",
+        "",
+    );
     set_override(acme, C1, "LOCK");
     let done = import(acme, "C-1,,,13912345678", "");
-    assert!(done.stderr.contains("no longer applies to this customer"), "{done:?}");
+    assert!(
+        done.stderr.contains("no longer applies to this customer"),
+        "{done:?}"
+    );
     assert_applies(acme, "--customer C-2", "NONE");
 }
 
@@ -153,7 +196,11 @@ async fn a_correction_warns_of_the_flags_under_the_wrong_document() {
             );
         }
         let done = import(acme, "C-1,11010519491231002X,,", "--correction");
-        assert_eq!(done.stderr.contains("your flags still count"), is_flagged, "{done:?}");
+        assert_eq!(
+            done.stderr.contains("your flags still count"),
+            is_flagged,
+            "{done:?}"
+        );
     }
 }
 
@@ -175,7 +222,10 @@ async fn an_added_document_loses_its_lock_only_with_a_warning_and_never_under_fo
             let rows = format!("{account},999999199001010016,,\n{account},11010519491231002X,,");
             for options in ["--dry-run", ""] {
                 let said = import(acme, &rows, options).stderr;
-                assert!(said.contains(warning) && said.contains("several ID numbers"), "{said}");
+                assert!(
+                    said.contains(warning) && said.contains("several ID numbers"),
+                    "{said}"
+                );
             }
             assert_applies(acme, ID, measure);
             assert_applies(acme, &format!("--customer {account}"), measure);
@@ -199,7 +249,10 @@ async fn a_lock_on_a_shared_phone_follows_only_its_own_customer_to_a_document() 
         let done = import(acme, "C-2,11010519491231002X,,13912345678", "");
         assert_applies(acme, ID, "NONE");
         assert_applies(acme, "--customer C-2", "NONE");
-        assert!(done.stderr.contains("no longer applies to this customer"), "{done:?}");
+        assert!(
+            done.stderr.contains("no longer applies to this customer"),
+            "{done:?}"
+        );
         assert_applies(acme, C1, "LOCK");
         import(acme, "C-3,,,13912345678\nC-1,,USA910239248,13912345678", "");
         assert_applies(acme, OLD, "LOCK");
@@ -210,7 +263,10 @@ async fn a_lock_on_a_shared_phone_follows_only_its_own_customer_to_a_document() 
 #[tokio::test]
 async fn overrides_stay_with_their_customers_when_swapped_documents_are_corrected() {
     const C2: &str = "--customer C-2";
-    const ROWS: [&str; 2] = ["C-1,,USA910239249,13912345678", "C-2,,USA910239248,13912345679"];
+    const ROWS: [&str; 2] = [
+        "C-1,,USA910239249,13912345678",
+        "C-2,,USA910239248,13912345679",
+    ];
     let consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &consortium.nodes[0];
     for other in [None, Some("NONE"), Some("FREEZE")] {
@@ -218,7 +274,11 @@ async fn overrides_stay_with_their_customers_when_swapped_documents_are_correcte
             let both = format!("{first}\n{second}");
             for requests in [&[both.as_str()][..], &[first, first, second]] {
                 println!("{other:?}, {requests:?}");
-                import(acme, "C-1,,USA910239248,13912345678\nC-2,,USA910239249,13912345679", "");
+                import(
+                    acme,
+                    "C-1,,USA910239248,13912345678\nC-2,,USA910239249,13912345679",
+                    "",
+                );
                 set_override(acme, C1, "LOCK");
                 if let Some(measure) = other {
                     set_override(acme, C2, measure);
@@ -265,15 +325,26 @@ async fn a_displaced_override_applies_once_the_more_severe_one_expires() {
     let consortium = Consortium::found_with(&["acme"], &policy());
     let clock = "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"\n[api]";
     consortium.nodes[0].edit("node.toml", "[api]", clock);
-    let consortium = consortium.configure("seen_every = \"36500d\"\n").run(1).await;
+    let consortium = consortium
+        .configure("seen_every = \"36500d\"\n")
+        .run(1)
+        .await;
     let acme = &consortium.nodes[0];
     import(acme, "C-1,,USA910239248,\nC-2,,USA910239249,", "");
-    for (who, terms) in [(C1, "LOCK --until 2090-01-05"), (NEW, "FREEZE --until 2090-01-15")] {
-        cli(acme, &["override --by li --why test", who, "--measure", terms]);
+    for (who, terms) in [
+        (C1, "LOCK --until 2090-01-05"),
+        (NEW, "FREEZE --until 2090-01-15"),
+    ] {
+        cli(
+            acme,
+            &["override --by li --why test", who, "--measure", terms],
+        );
     }
     import(acme, "C-1,,USA910239249,", "--correction");
     for (day, measure) in [("02", "LOCK"), ("10", "FREEZE"), ("20", "NONE")] {
-        step(acme, &format!("2090-01-{day}T00:00:00Z")).await.expect("a later day");
+        step(acme, &format!("2090-01-{day}T00:00:00Z"))
+            .await
+            .expect("a later day");
         assert_applies(acme, NEW, measure);
     }
 }
@@ -289,8 +360,16 @@ async fn under_four_eyes_a_swap_warns_until_each_override_is_set_again() {
     for (who, measure) in overrides {
         set_override(acme, who, measure);
     }
-    let said = import(acme, "C-1,,USA910239249,\nC-2,,USA910239248,", "--correction").stderr;
-    assert!(said.contains("set theirs again") && !said.contains("no longer applies"), "{said}");
+    let said = import(
+        acme,
+        "C-1,,USA910239249,\nC-2,,USA910239248,",
+        "--correction",
+    )
+    .stderr;
+    assert!(
+        said.contains("set theirs again") && !said.contains("no longer applies"),
+        "{said}"
+    );
     for (who, measure) in overrides {
         set_override(acme, who, measure);
     }

@@ -9,7 +9,9 @@ use crate::released::releases::RELEASE_C1959F6;
 #[tokio::test]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn a_released_node_works_or_fails_clearly_and_its_rows_survive() {
-    let Some(released) = RELEASE_C1959F6.program() else { return };
+    let Some(released) = RELEASE_C1959F6.program() else {
+        return;
+    };
     let mut consortium =
         Consortium::found(&["acme"]).rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
     let acme = &mut consortium.nodes[0];
@@ -31,7 +33,10 @@ async fn a_released_node_works_or_fails_clearly_and_its_rows_survive() {
         "lift override --by li --why test",
     ] {
         let done = attempt(acme, &[command, "--customer C-1"]);
-        assert!(done.code == Some(5) && done.stderr.contains("upgrade"), "{command}: {done:?}");
+        assert!(
+            done.code == Some(5) && done.stderr.contains("upgrade"),
+            "{command}: {done:?}"
+        );
     }
 
     acme.terminate().await;

@@ -19,25 +19,46 @@ async fn strict() -> Consortium {
 
 #[tokio::test]
 async fn the_order_of_documents_does_not_split_an_applicant() {
-    let consortium =
-        Consortium::found_with(&["acme", "bolt", "coil", "dune"], &policy()).run(4).await;
-    for (node, who) in consortium.nodes.iter().zip([ID, "--travel-permit H76543210"]) {
-        cli(node, &["activity record --kind GRANTED --case-ref L-1", who]);
+    let consortium = Consortium::found_with(&["acme", "bolt", "coil", "dune"], &policy())
+        .run(4)
+        .await;
+    for (node, who) in consortium
+        .nodes
+        .iter()
+        .zip([ID, "--travel-permit H76543210"])
+    {
+        cli(
+            node,
+            &["activity record --kind GRANTED --case-ref L-1", who],
+        );
     }
     let mut identifiers = vec![id_number(), identifier(IdType::TravelPermit, "H76543210")];
     let mut last = v1::CheckApplicationResponse::default();
     for node in &consortium.nodes {
         consortium.agreed().await;
         identifiers.reverse();
-        let applicant =
-            Some(v1::Applicant { identifiers: identifiers.clone(), ..Default::default() });
-        let request =
-            v1::CheckApplicationRequest { applicant, case_ref: "A-1".into(), ..Default::default() };
-        last =
-            node.activities().await.check_application(request).await.expect("valid").into_inner();
+        let applicant = Some(v1::Applicant {
+            identifiers: identifiers.clone(),
+            ..Default::default()
+        });
+        let request = v1::CheckApplicationRequest {
+            applicant,
+            case_ref: "A-1".into(),
+            ..Default::default()
+        };
+        last = node
+            .activities()
+            .await
+            .check_application(request)
+            .await
+            .expect("valid")
+            .into_inner();
     }
     let counts = last.counts.unwrap_or_default();
-    assert_eq!((counts.lenders, counts.loans, last.apply()), (4, 2, v1::Measure::Review));
+    assert_eq!(
+        (counts.lenders, counts.loans, last.apply()),
+        (4, 2, v1::Measure::Review)
+    );
 }
 
 #[tokio::test]
@@ -58,11 +79,20 @@ async fn invalid_input_costs_no_more_than_it_must() {
         (&["explain --customer C-9"], "no customer is registered"),
         (&["explain --customer C-1", ID], "cannot be used with"),
         (&["cure --kind REPAID", ID, OTHER_ID], "got several"),
-        (&[FLAG, ID, "--observed-at 0001-01-01T00:00:00Z"], "unset value"),
-        (&[record, ID, "--observed-at 1970-01-01T00:00:00Z"], "unset value"),
+        (
+            &[FLAG, ID, "--observed-at 0001-01-01T00:00:00Z"],
+            "unset value",
+        ),
+        (
+            &[record, ID, "--observed-at 1970-01-01T00:00:00Z"],
+            "unset value",
+        ),
     ] {
         let done = attempt(acme, command);
-        assert!(done.code != Some(0) && done.stderr.contains(expected), "{command:?}: {done:?}");
+        assert!(
+            done.code != Some(0) && done.stderr.contains(expected),
+            "{command:?}: {done:?}"
+        );
     }
 }
 
@@ -73,20 +103,52 @@ async fn a_reference_is_refused_only_for_the_requests_own_identifiers() {
     let consortium = strict().await;
     let acme = &consortium.nodes[0];
     register(acme, &format!("{CUSTOMER}\n{LOAN},,,13900139001"));
-    let raised =
-        cli(acme, &[FLAG, ID, "--case-ref", LOAN, "--notice-ref", LOAN, "--idempotency-key", LOAN]);
+    let raised = cli(
+        acme,
+        &[
+            FLAG,
+            ID,
+            "--case-ref",
+            LOAN,
+            "--notice-ref",
+            LOAN,
+            "--idempotency-key",
+            LOAN,
+        ],
+    );
     let flag = raised["statements"][0].as_str().expect("an id");
-    cli(acme, &["flag withdraw --cause ERROR", flag, "--idempotency-key", &format!("undo-{LOAN}")]);
+    cli(
+        acme,
+        &[
+            "flag withdraw --cause ERROR",
+            flag,
+            "--idempotency-key",
+            &format!("undo-{LOAN}"),
+        ],
+    );
     assert_eq!(
-        attempt(acme, &[FLAG, &by_tag(acme, ID), "--id-type ID_NUMBER --case-ref", LOAN]).code,
+        attempt(
+            acme,
+            &[
+                FLAG,
+                &by_tag(acme, ID),
+                "--id-type ID_NUMBER --case-ref",
+                LOAN
+            ]
+        )
+        .code,
         Some(5)
     );
 
     let record = "activity record --kind GRANTED";
     for who in [&format!("{ID} {PHONE}"), "--customer C-1"] {
         cli(acme, &[record, who, "--case-ref", LOAN]);
-        for text in [NUMBER, "L110105-19491231-002x", "110105491231002", "L-１３９１２３４５６７８"]
-        {
+        for text in [
+            NUMBER,
+            "L110105-19491231-002x",
+            "110105491231002",
+            "L-１３９１２３４５６７８",
+        ] {
             for option in ["--case-ref", "--case-ref L-1 --idempotency-key"] {
                 let done = attempt(acme, &[record, who, option, text]);
                 assert!(
@@ -105,14 +167,24 @@ fn send_questionable_input(node: &Node) -> Vec<CommandOutput> {
     let commands: [&[&str]; 8] = [
         &["customers import", crate::governed::word(&path)],
         &["activity check", ID, PHONE, "--case-ref A-13912345678"],
-        &["activity record --kind GRANTED", PHONE, "--case-ref 13912345678-01"],
+        &[
+            "activity record --kind GRANTED",
+            PHONE,
+            "--case-ref 13912345678-01",
+        ],
         &[FLAG, PHONE, "--case-ref L-1 --notice-ref sms-13912345678"],
         &[FLAG, PHONE, "--case-ref L-2 --idempotency-key k13912345678"],
         &[FLAG, ID, "--case-ref L11010519491231002X"],
-        &[FLAG, "--device 7f3a9c51e08b42d6 --case-ref fraud-7f3a9c51e08b42d6"],
+        &[
+            FLAG,
+            "--device 7f3a9c51e08b42d6 --case-ref fraud-7f3a9c51e08b42d6",
+        ],
         &[FLAG, "--device dev-7 --observed-at 1970-01-01T00:00:00Z"],
     ];
-    commands.iter().map(|command| attempt(node, command)).collect()
+    commands
+        .iter()
+        .map(|command| attempt(node, command))
+        .collect()
 }
 
 #[tokio::test]
@@ -120,14 +192,23 @@ async fn what_c1959f6_accepted_gets_a_warning_unless_input_is_strict() {
     let mut consortium = Consortium::found_with(&["acme"], &policy()).run(1).await;
     let acme = &mut consortium.nodes[0];
     for done in send_questionable_input(acme) {
-        let warns =
-            ["stored as clear text", "unset value"].iter().any(|it| done.stderr.contains(it));
-        assert!(done.code == Some(0) && warns && !done.stderr.contains("1391234"), "{done:?}");
+        let warns = ["stored as clear text", "unset value"]
+            .iter()
+            .any(|it| done.stderr.contains(it));
+        assert!(
+            done.code == Some(0) && warns && !done.stderr.contains("1391234"),
+            "{done:?}"
+        );
     }
-    for refused in
-        [[ID, "--case-ref L-11010519491231002X"], [PHONE, "--idempotency-key k-13912345678"]]
-    {
-        assert_eq!(attempt(acme, &[FLAG, refused[0], refused[1]]).code, Some(5), "{refused:?}");
+    for refused in [
+        [ID, "--case-ref L-11010519491231002X"],
+        [PHONE, "--idempotency-key k-13912345678"],
+    ] {
+        assert_eq!(
+            attempt(acme, &[FLAG, refused[0], refused[1]]).code,
+            Some(5),
+            "{refused:?}"
+        );
     }
 
     acme.terminate().await;
@@ -138,14 +219,22 @@ async fn what_c1959f6_accepted_gets_a_warning_unless_input_is_strict() {
     for done in send_questionable_input(acme) {
         assert_eq!(done.code, Some(5), "{done:?}");
     }
-    let cured = cli(acme, &["cure --kind REPAID", ID, "--case-ref L11010519491231002X"]);
-    assert_ne!(cured["outcomes"][0]["nothing_matched"], true, "an accepted case stays curable");
+    let cured = cli(
+        acme,
+        &["cure --kind REPAID", ID, "--case-ref L11010519491231002X"],
+    );
+    assert_ne!(
+        cured["outcomes"][0]["nothing_matched"], true,
+        "an accepted case stays curable"
+    );
 }
 
 #[tokio::test]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn c1959f6_accepts_the_same_input() {
-    let Some(released) = RELEASE_C1959F6.program() else { return };
+    let Some(released) = RELEASE_C1959F6.program() else {
+        return;
+    };
     let mut consortium = Consortium::found_with(&["acme"], &policy())
         .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
     let acme = &mut consortium.nodes[0];

@@ -16,7 +16,10 @@ use crate::peppers::rotate;
 #[tokio::test]
 async fn reads_retries_counts_and_cures_cover_the_old_pepper() {
     let mut consortium = found(&policy()).run(2).await;
-    let write = ["activity record --kind GRANTED --case-ref L-1 --idempotency-key k", ID];
+    let write = [
+        "activity record --kind GRANTED --case-ref L-1 --idempotency-key k",
+        ID,
+    ];
     let first = cli(&consortium.nodes[0], &write);
     for node in &consortium.nodes {
         cli(node, &["activity check --case-ref A-1", ID]);
@@ -81,7 +84,13 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
     let doctor = |node: &Node| {
         let done = program()
-            .args(["doctor", "-o", "json", "--config", word(&node.path("node.toml"))])
+            .args([
+                "doctor",
+                "-o",
+                "json",
+                "--config",
+                word(&node.path("node.toml")),
+            ])
             .output();
         String::from_utf8(done.expect("the program starts").stdout).expect("text")
     };
@@ -93,34 +102,76 @@ async fn missing_peppers_and_outdated_customers_are_reported() {
         "cure --kind REPAID",
         "flag get",
         "protect --end",
-        &format!("decision export --out {}", word(&bolt.path("decision.proof"))),
+        &format!(
+            "decision export --out {}",
+            word(&bolt.path("decision.proof"))
+        ),
         "activity dispute",
         "activity close --case-ref L-1 --cause REPAID",
     ] {
         let done = attempt(bolt, &[command, ID]);
-        assert!(done.stderr.contains("lacks the pepper of epoch 1"), "{command}: {done:?}");
+        assert!(
+            done.stderr.contains("lacks the pepper of epoch 1"),
+            "{command}: {done:?}"
+        );
     }
-    assert_eq!(cli(bolt, &["lookup --person", ID])["person"]["complete"], false);
+    assert_eq!(
+        cli(bolt, &["lookup --person", ID])["person"]["complete"],
+        false
+    );
     assert_eq!(cli(bolt, &["status"])["missing_old_peppers"], json!([1]));
-    bolt.degraded(&[interlock_wire::v1::DegradedReason::MissingPepper]).await;
+    bolt.degraded(&[interlock_wire::v1::DegradedReason::MissingPepper])
+        .await;
     assert!(doctor(bolt).contains("earlier epoch 1 is missing"));
     assert!(!doctor(bolt).contains("cannot start"));
-    let request = WatchDecisionsRequest { subjects: vec![id_number()], ..Default::default() };
-    let stream = bolt.platform().await.watch_decisions(request).await.expect("a valid request");
-    let code = stream.metadata().get(WARNING_CODE_HEADER).expect("a warning");
+    let request = WatchDecisionsRequest {
+        subjects: vec![id_number()],
+        ..Default::default()
+    };
+    let stream = bolt
+        .platform()
+        .await
+        .watch_decisions(request)
+        .await
+        .expect("a valid request");
+    let code = stream
+        .metadata()
+        .get(WARNING_CODE_HEADER)
+        .expect("a warning");
     assert_eq!(code, "DIAGNOSTIC_CODE_OLD_PEPPER_MISSING");
     let identifier = json!({"idType": "ID_TYPE_ID_NUMBER", "value": NUMBER});
     let body = json!({"subject": {"identifier": identifier}}).to_string();
-    let answer = at_socket(bolt, "/interlock.v1.Platform/GetFlags", &["-H", JSON, "-d", &body]);
-    assert!(answer.headers.contains_key(WARNING_CODE_HEADER), "{answer:?}");
-    assert!(attempt(acme, &["flag get", ID]).stderr.contains("register the customer again"));
+    let answer = at_socket(
+        bolt,
+        "/interlock.v1.Platform/GetFlags",
+        &["-H", JSON, "-d", &body],
+    );
+    assert!(
+        answer.headers.contains_key(WARNING_CODE_HEADER),
+        "{answer:?}"
+    );
+    assert!(
+        attempt(acme, &["flag get", ID])
+            .stderr
+            .contains("register the customer again")
+    );
 
-    assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], false);
+    assert_eq!(
+        cli(acme, &["lookup --customer C-1"])["person"]["complete"],
+        false
+    );
     assert!(doctor(acme).contains("registered without a required pepper: 1"));
     let record = ["activity record --kind GRANTED --case-ref L-1 --customer C-1"];
-    assert!(attempt(acme, &record).stderr.contains("register the customer again"));
+    assert!(
+        attempt(acme, &record)
+            .stderr
+            .contains("register the customer again")
+    );
     register(acme, CUSTOMER);
-    assert_eq!(cli(acme, &["lookup --customer C-1"])["person"]["complete"], true);
+    assert_eq!(
+        cli(acme, &["lookup --customer C-1"])["person"]["complete"],
+        true
+    );
     cli(acme, &record);
     assert!(!attempt(acme, &["flag get", ID]).stderr.contains("warning"));
 }

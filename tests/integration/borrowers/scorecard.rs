@@ -9,7 +9,9 @@ use crate::governed::word;
 #[tokio::test]
 async fn attributes_keep_repaid_arrears_and_drop_mistakes() {
     let consortium = found(&policy()).run(2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!() };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        unreachable!()
+    };
     let attributes =
         |who| cli(acme, &["lookup --person --attributes", who])["person"]["attributes"].clone();
     let mistake = cli(bolt, &[FLAG, ID, "--case-ref L-9"])["statements"][0].clone();
@@ -19,14 +21,22 @@ async fn attributes_keep_repaid_arrears_and_drop_mistakes() {
         eventually("the attributes follow", async || {
             let found = attributes(ID);
             let got = [&found["overdue_lenders"], &found["overdue"][0]["lenders"]];
-            (got == [now, ever]).then_some(()).ok_or_else(|| found.to_string())
+            (got == [now, ever])
+                .then_some(())
+                .ok_or_else(|| found.to_string())
         })
         .await;
     };
     lenders(2, 2).await;
     cli(acme, &["cure --kind REPAID --case-ref L-1", ID]);
     lenders(1, 2).await;
-    cli(bolt, &["flag withdraw --cause ERROR", mistake.as_str().expect("an id")]);
+    cli(
+        bolt,
+        &[
+            "flag withdraw --cause ERROR",
+            mistake.as_str().expect("an id"),
+        ],
+    );
     lenders(0, 1).await;
 
     let window = json!({"months": 24, "lenders": 1, "overdue_months": 1, "calendar_months": 1, "worst_severity": "HIGH", "partial": true});
@@ -34,7 +44,10 @@ async fn attributes_keep_repaid_arrears_and_drop_mistakes() {
     assert_eq!(attributes(ID)["repaid_lenders"], 1);
     assert!(attributes(PHONE).is_null());
     assert!(cli(acme, &["lookup --person", ID])["person"]["attributes"].is_null());
-    let checked = cli(acme, &["activity check --attributes --case-ref A-1", ID, PHONE]);
+    let checked = cli(
+        acme,
+        &["activity check --attributes --case-ref A-1", ID, PHONE],
+    );
     assert_eq!(checked["attributes"]["applied"][0]["lenders"], 1);
     assert_eq!(checked["attributes"], attributes(ID));
 }
@@ -54,7 +67,13 @@ async fn a_preview_shows_who_moves_and_changes_nothing() {
     let found = preview(policy() + "[id_type.ID_NUMBER]\nceiling = \"REVIEW\"\n").json;
     let moved = json!({"from": "LOCK", "to": "REVIEW", "count": 1, "examples": ["C-1"]});
     assert_eq!(found["customers"], json!([moved]));
-    assert_eq!([&found["subjects"], &found["borrowers"][0]["count"]], [2, 2]);
-    assert_eq!(cli(acme, &["lookup --person", ID])["person"]["apply"], "LOCK");
+    assert_eq!(
+        [&found["subjects"], &found["borrowers"][0]["count"]],
+        [2, 2]
+    );
+    assert_eq!(
+        cli(acme, &["lookup --person", ID])["person"]["apply"],
+        "LOCK"
+    );
     assert_eq!(preview(policy() + "unknown = 1\n").code, Some(3));
 }

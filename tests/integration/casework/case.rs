@@ -19,17 +19,31 @@ const LOG: &str = "[lookups]\nlog = \"lookups\"\nrequire = [\"purpose\", \"conse
 
 fn ann() -> v1::Borrower {
     let by = Some(v1::identifier::By::Value("11010519491231002X".to_owned()));
-    let identifiers = vec![v1::Identifier { id_type: IdType::IdNumber.into(), by }];
-    v1::Borrower { identifiers, ..Default::default() }
+    let identifiers = vec![v1::Identifier {
+        id_type: IdType::IdNumber.into(),
+        by,
+    }];
+    v1::Borrower {
+        identifiers,
+        ..Default::default()
+    }
 }
 
 fn case_of(borrower: v1::Borrower) -> v1::GetCaseRequest {
     let (purpose, consent) = ("complaint".to_owned(), "call-7".to_owned());
-    v1::GetCaseRequest { borrower: Some(borrower), purpose, consent, notice_language: "en".into() }
+    v1::GetCaseRequest {
+        borrower: Some(borrower),
+        purpose,
+        consent,
+        notice_language: "en".into(),
+    }
 }
 
 fn decision(case: &v1::GetCaseResponse) -> &v1::SubjectDecision {
-    case.explanation.as_ref().and_then(|it| it.decision.as_ref()).expect("a decision")
+    case.explanation
+        .as_ref()
+        .and_then(|it| it.decision.as_ref())
+        .expect("a decision")
 }
 
 #[tokio::test]
@@ -37,17 +51,27 @@ async fn a_token_on_the_socket_is_not_the_owner() {
     let acme = Lender::start("auto", LOG).await;
     let token = create(acme.node(), "feed", &["--role", "watch"]);
     let mut client = acme.casework().await;
-    let caller = client.get_caller(with_token(v1::GetCallerRequest {}, &token)).await;
+    let caller = client
+        .get_caller(with_token(v1::GetCallerRequest {}, &token))
+        .await;
     let caller = caller.expect("any role will do").into_inner();
     let shown = caller.token.expect("a token");
-    assert_eq!((&*shown.name, shown.roles), ("feed", vec![v1::Role::Watch.into()]));
+    assert_eq!(
+        (&*shown.name, shown.roles),
+        ("feed", vec![v1::Role::Watch.into()])
+    );
     assert_eq!(caller.source.expect("a source").time_zone, "Asia/Shanghai");
     assert!(caller.member_names.contains_key("acme"));
     assert!(caller.consent_required && caller.lookups_logged && !caller.four_eyes);
 
-    let wrong = client.get_caller(with_token(v1::GetCallerRequest {}, "ilk_1")).await;
+    let wrong = client
+        .get_caller(with_token(v1::GetCallerRequest {}, "ilk_1"))
+        .await;
     assert_eq!(reason(&wrong.expect_err("an unknown token")), "BAD_TOKEN");
-    let owner = client.get_caller(v1::GetCallerRequest {}).await.expect("the owner");
+    let owner = client
+        .get_caller(v1::GetCallerRequest {})
+        .await
+        .expect("the owner");
     assert_eq!(owner.into_inner().token, None);
 }
 
@@ -55,7 +79,9 @@ async fn a_token_on_the_socket_is_not_the_owner() {
 async fn an_open_api_knows_no_token() {
     let consortium = Consortium::start(&["acme"], 1).await;
     let mut client = CaseworkClient::new(consortium.nodes[0].channel().await.expect("it answers"));
-    let caller = client.get_caller(with_token(v1::GetCallerRequest {}, "anything")).await;
+    let caller = client
+        .get_caller(with_token(v1::GetCallerRequest {}, "anything"))
+        .await;
     let caller = caller.expect("the API is open").into_inner();
     assert_eq!(
         (caller.token, caller.consent_required, caller.lookups_logged),
@@ -68,23 +94,48 @@ async fn a_reference_leads_to_the_whole_person() {
     let acme = Lender::start("auto", "").await;
     acme.register("reference,id_number,phone\nC-1,11010519491231002X,13800001111\n");
     acme.run(&format!("loan report C-1 {ANN} {AS_OF} --status CURRENT"));
-    acme.run(&format!("loan report L-2 {BOB} {PHONE} {AS_OF} --status CURRENT"));
+    acme.run(&format!(
+        "loan report L-2 {BOB} {PHONE} {AS_OF} --status CURRENT"
+    ));
     acme.flag(PHONE, "FRAUD_SUSPECTED");
     acme.on("01-02").await;
     let find = async |reference: &str| {
-        let request = v1::FindBorrowerRequest { reference: reference.to_owned() };
-        acme.casework().await.find_borrower(request).await.map(tonic::Response::into_inner)
+        let request = v1::FindBorrowerRequest {
+            reference: reference.to_owned(),
+        };
+        acme.casework()
+            .await
+            .find_borrower(request)
+            .await
+            .map(tonic::Response::into_inner)
     };
     let both = find("C-1").await.expect("an answer");
-    let customer = Some(v1::Borrower { customer: "C-1".to_owned(), ..Default::default() });
+    let customer = Some(v1::Borrower {
+        customer: "C-1".to_owned(),
+        ..Default::default()
+    });
     assert_eq!((&both.customer, &both.loan), (&customer, &customer));
-    assert_eq!(find("C-9").await.expect("an answer"), v1::FindBorrowerResponse::default());
-    assert_eq!(find("").await.expect_err("no reference").code(), Code::InvalidArgument);
+    assert_eq!(
+        find("C-9").await.expect("an answer"),
+        v1::FindBorrowerResponse::default()
+    );
+    assert_eq!(
+        find("").await.expect_err("no reference").code(),
+        Code::InvalidArgument
+    );
 
     let bob = find("L-2").await.expect("an answer");
     assert_eq!(bob.customer, None);
-    let case = acme.casework().await.get_case(case_of(bob.loan.expect("a borrower"))).await;
-    assert_eq!(decision(case.expect("a case").get_ref()).apply(), Measure::Lock, "by the phone");
+    let case = acme
+        .casework()
+        .await
+        .get_case(case_of(bob.loan.expect("a borrower")))
+        .await;
+    assert_eq!(
+        decision(case.expect("a case").get_ref()).apply(),
+        Measure::Lock,
+        "by the phone"
+    );
 }
 
 #[tokio::test]
@@ -92,8 +143,12 @@ async fn a_case_agrees_with_the_report_and_is_logged_once() {
     let acme = Lender::start("manual", LOG).await;
     acme.register("reference,id_number,phone\nC-1,11010519491231002X,13912345678\n");
     acme.run(&format!("loan report L-1 {ANN} {PHONE} {AS_OF} {OVERDUE}"));
-    acme.run(&format!("loan report L-BOB {BOB} {PHONE} {AS_OF} {OVERDUE}"));
-    acme.run(&format!("activity record --kind APPLIED {ANN} --case-ref A-1"));
+    acme.run(&format!(
+        "loan report L-BOB {BOB} {PHONE} {AS_OF} {OVERDUE}"
+    ));
+    acme.run(&format!(
+        "activity record --kind APPLIED {ANN} --case-ref A-1"
+    ));
     let disputed = acme.flag(PHONE, "ABNORMAL_OPERATION");
     acme.on("01-02").await;
     acme.run(&format!("dispute open {disputed}"));
@@ -104,34 +159,83 @@ async fn a_case_agrees_with_the_report_and_is_logged_once() {
     acme.on("01-03").await;
     let mut client = acme.casework().await;
 
-    let bare = v1::GetCaseRequest { consent: String::new(), ..case_of(ann()) };
-    let refused = client.get_case(bare).await.expect_err("consent is required");
+    let bare = v1::GetCaseRequest {
+        consent: String::new(),
+        ..case_of(ann())
+    };
+    let refused = client
+        .get_case(bare)
+        .await
+        .expect_err("consent is required");
     assert_eq!(refused.code(), Code::InvalidArgument);
     let token = create(acme.node(), "desk", &["--role", "lookup"]);
     let limited = client.get_case(with_token(case_of(ann()), &token)).await;
     let limited = limited.expect("a case").into_inner();
     let mut log = acme.node().review().await;
-    let log = log.list_lookups(v1::ListLookupsRequest::default()).await.expect("a log");
-    let logged = log.into_inner().message().await.expect("readable").expect("entries").lookups;
-    let logged: Vec<_> = logged.iter().filter(|it| it.purpose == "complaint").collect();
+    let log = log
+        .list_lookups(v1::ListLookupsRequest::default())
+        .await
+        .expect("a log");
+    let logged = log
+        .into_inner()
+        .message()
+        .await
+        .expect("readable")
+        .expect("entries")
+        .lookups;
+    let logged: Vec<_> = logged
+        .iter()
+        .filter(|it| it.purpose == "complaint")
+        .collect();
     assert!(matches!(logged[..], [it] if it.caller == "desk" && it.consent == "call-7"));
 
-    let case = client.get_case(case_of(ann())).await.expect("a case").into_inner();
-    assert_eq!((&*decision(&case).customers[0].reference, case.truncated), ("C-1", false));
+    let case = client
+        .get_case(case_of(ann()))
+        .await
+        .expect("a case")
+        .into_inner();
+    assert_eq!(
+        (&*decision(&case).customers[0].reference, case.truncated),
+        ("C-1", false)
+    );
     assert!(decision(&case).attributes.is_some());
     let language = "en".to_owned();
-    let request = v1::GetNoticeRequest { borrower: Some(ann()), language, ..Default::default() };
-    let notice = acme.node().platform().await.get_notice(request).await.expect("a notice");
+    let request = v1::GetNoticeRequest {
+        borrower: Some(ann()),
+        language,
+        ..Default::default()
+    };
+    let notice = acme
+        .node()
+        .platform()
+        .await
+        .get_notice(request)
+        .await
+        .expect("a notice");
     assert_eq!(case.notice, Some(notice.into_inner()));
-    assert!(case.queued.iter().any(|it| it.measure() == Measure::Lock), "{:?}", case.queued);
-    assert_eq!(case.loans.iter().map(|it| &it.loan).collect::<Vec<_>>(), ["L-1"]);
+    assert!(
+        case.queued.iter().any(|it| it.measure() == Measure::Lock),
+        "{:?}",
+        case.queued
+    );
+    assert_eq!(
+        case.loans.iter().map(|it| &it.loan).collect::<Vec<_>>(),
+        ["L-1"]
+    );
     assert_eq!((limited.actions.len(), limited.queued.len()), (0, 0));
     assert_eq!(limited.flags, case.flags);
     assert!(limited.loans.is_empty() && limited.activities.is_empty());
 
-    let request = v1::ReportPersonRequest { borrower: Some(ann()), ..Default::default() };
+    let request = v1::ReportPersonRequest {
+        borrower: Some(ann()),
+        ..Default::default()
+    };
     let mut reports = ReportsClient::new(acme.node().channel().await.expect("it answers"));
-    let mut parts = reports.report_person(request).await.expect("a report").into_inner();
+    let mut parts = reports
+        .report_person(request)
+        .await
+        .expect("a report")
+        .into_inner();
     let mut report = v1::ReportPersonResponse::default();
     while let Some(part) = parts.message().await.expect("a part") {
         report.flags.extend(part.flags);
@@ -139,11 +243,18 @@ async fn a_case_agrees_with_the_report_and_is_logged_once() {
         report.activities.extend(part.activities);
         report.actions.extend(part.actions);
     }
-    let own_entry = report.actions.pop().and_then(|it| it.entry).expect("the report's entry");
+    let own_entry = report
+        .actions
+        .pop()
+        .and_then(|it| it.entry)
+        .expect("the report's entry");
     assert_eq!(own_entry.number, case.audit_head + 1);
     assert!(case.actions.iter().any(|it| it.until.is_some()));
     assert_eq!(case.actions, report.actions);
-    assert_eq!((case.disputes, case.activities), (report.disputes, report.activities));
+    assert_eq!(
+        (case.disputes, case.activities),
+        (report.disputes, report.activities)
+    );
     assert_eq!(case.flags.len(), report.flags.len());
     assert!(case.flags.iter().all(|it| report.flags.contains(it)));
 }

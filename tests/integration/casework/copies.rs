@@ -18,10 +18,16 @@ pub(super) const WHO: &str = "--id-number 11010519491231002X --travel-permit H76
 pub(super) fn report(node: &Node, loan: &str, dates: &[&str]) -> String {
     for date in dates {
         let state = "--status OVERDUE --days-overdue 95 --applied-measure LOCK";
-        json(node, &format!("loan report {loan} {WHO} --as-of {date} {state}"));
+        json(
+            node,
+            &format!("loan report {loan} {WHO} --as-of {date} {state}"),
+        );
     }
     let flags = json(node, &format!("flag get --case-ref {loan}"))["flags"].clone();
-    let first = flags.as_array().and_then(|flags| flags.last()).expect("a flag");
+    let first = flags
+        .as_array()
+        .and_then(|flags| flags.last())
+        .expect("a flag");
     first["statement"].as_str().expect("an id").to_owned()
 }
 
@@ -38,17 +44,26 @@ fn length(list: &Value) -> usize {
 
 pub(super) async fn overview(node: &Node) -> v1::GetOverviewResponse {
     let mut casework = CaseworkClient::new(node.channel().await.expect("the node answers"));
-    casework.get_overview(v1::GetOverviewRequest {}).await.expect("an overview").into_inner()
+    casework
+        .get_overview(v1::GetOverviewRequest {})
+        .await
+        .expect("an overview")
+        .into_inner()
 }
 
 /// The disputes of the first member's flags, and how many it has upheld.
 async fn member_disputes(node: &Node) -> (u64, u64) {
     let casework = CaseworkClient::new(node.channel().await.expect("the node answers"));
     eventually("the members are counted", async || {
-        let listed = casework.clone().list_members(v1::ListMembersRequest {}).await;
+        let listed = casework
+            .clone()
+            .list_members(v1::ListMembersRequest {})
+            .await;
         let listed = listed.expect("a list").into_inner();
         let counts = (listed.members[0].disputes, listed.members[0].upheld);
-        (!listed.counting).then_some(counts).ok_or_else(|| "still counting".to_owned())
+        (!listed.counting)
+            .then_some(counts)
+            .ok_or_else(|| "still counting".to_owned())
     })
     .await
 }
@@ -62,12 +77,22 @@ async fn explanations_name_the_documents_and_the_history() {
     for command in [format!("explain {WHO}"), "flag list".to_owned()] {
         let shown = text(acme.node(), &command);
         let rows = |word: &str| {
-            shown.lines().filter(|it| it.contains("OVERDUE") && it.contains(word)).count()
+            shown
+                .lines()
+                .filter(|it| it.contains("OVERDUE") && it.contains(word))
+                .count()
         };
-        assert_eq!(["ID_NUMBER", "TRAVEL_PERMIT", "HISTORY"].map(rows), [3, 3, 4], "{shown}");
+        assert_eq!(
+            ["ID_NUMBER", "TRAVEL_PERMIT", "HISTORY"].map(rows),
+            [3, 3, 4],
+            "{shown}"
+        );
     }
     let shown = text(acme.node(), &format!("explain {WHO} --lang en"));
-    assert!(shown.contains("Travel permit") && shown.contains("past arrears"), "{shown}");
+    assert!(
+        shown.contains("Travel permit") && shown.contains("past arrears"),
+        "{shown}"
+    );
 
     let hints = |word: &str| {
         let hints = acme.run(&format!("explain {WHO}"))["hints"].to_string();
@@ -88,28 +113,46 @@ async fn the_issuer_counts_each_loan_and_dispute_once() {
         acme.run(&format!("dispute open {flag}"));
     }
     acme.on("01-02").await;
-    assert_eq!(metric(&metrics, "interlock_disputes_to_answer").await.as_deref(), Some("2"));
+    assert_eq!(
+        metric(&metrics, "interlock_disputes_to_answer")
+            .await
+            .as_deref(),
+        Some("2")
+    );
     assert_eq!(overview(acme.node()).await.own_disputes, 2);
     for who in [WHO, "--travel-permit H76543210"] {
         for command in ["explain --borrower", "report person --by li --why access"] {
-            assert_eq!(length(&acme.run(&format!("{command} {who}"))["disputes"]), 2, "{command}");
+            assert_eq!(
+                length(&acme.run(&format!("{command} {who}"))["disputes"]),
+                2,
+                "{command}"
+            );
         }
     }
 
     acme.run(&format!("dispute resolve {} --outcome UPHELD", flags[0]));
-    acme.run(&format!("loan report L-3 {WHO} --as-of 2090-01-01 --status SETTLED"));
+    acme.run(&format!(
+        "loan report L-3 {WHO} --as-of 2090-01-01 --status SETTLED"
+    ));
     acme.on("01-03").await;
     let month = acme.run("report month 2090-01 --by li --why regulator");
     let counts = ["received", "upheld", "open"].map(|key| &month["dispute_counts"][key]);
     assert_eq!(json!([counts, month["repayments"]]), json!([[2, 1, 1], 1]));
-    assert_eq!((length(&month["disputes"]), length(&month["mistakes"])), (2, 1));
+    assert_eq!(
+        (length(&month["disputes"]), length(&month["mistakes"])),
+        (2, 1)
+    );
     assert_eq!(member_disputes(acme.node()).await, (2, 1));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn another_member_counts_each_dispute_once() {
-    let consortium = Consortium::found_with(&["acme", "bolt"], SAMPLE).run(2).await;
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two members") };
+    let consortium = Consortium::found_with(&["acme", "bolt"], SAMPLE)
+        .run(2)
+        .await;
+    let [acme, bolt] = &consortium.nodes[..] else {
+        unreachable!("two members")
+    };
     let [here, there] = ["L-1", "L-2"].map(|loan| report(acme, loan, &["10d", "40d"]));
     consortium.agreed().await;
     json(bolt, &format!("dispute open {there}"));
@@ -117,12 +160,17 @@ async fn another_member_counts_each_dispute_once() {
     eventually("all copies are disputed", async || {
         let flags = json(bolt, &format!("explain {WHO}"))["flags"].clone();
         let mut all = flags.as_array().into_iter().flatten();
-        all.all(|it| it["disputed_since"].is_string()).then_some(()).ok_or(flags.to_string())
+        all.all(|it| it["disputed_since"].is_string())
+            .then_some(())
+            .ok_or(flags.to_string())
     })
     .await;
     assert_eq!(length(&json(bolt, "dispute list")["disputes"]), 2);
     assert_eq!(overview(bolt).await.other_disputes, 2);
-    assert_eq!(length(&json(bolt, &format!("explain {WHO} --borrower"))["disputes"]), 2);
+    assert_eq!(
+        length(&json(bolt, &format!("explain {WHO} --borrower"))["disputes"]),
+        2
+    );
     assert_eq!(member_disputes(bolt).await, (2, 0));
 }
 
@@ -135,13 +183,20 @@ async fn a_customer_is_queued_once_for_all_documents() {
     acme.on("01-02").await;
     assert_eq!(length(&acme.run("review list")["items"]), 1);
     assert_eq!(overview(acme.node()).await.queued, 1);
-    assert_eq!(metric(&metrics, "interlock_review_waiting").await.as_deref(), Some("1"));
+    assert_eq!(
+        metric(&metrics, "interlock_review_waiting")
+            .await
+            .as_deref(),
+        Some("1")
+    );
 
     // A tag stands only for itself, so the other document is next.
     for _ in 0..2 {
         let item = acme.run("review list")["items"][0].clone();
         let tag = item["subject"].as_str().expect("a tag");
-        acme.run(&format!("review confirm --tag {tag} --measure LOCK --by li --why checked"));
+        acme.run(&format!(
+            "review confirm --tag {tag} --measure LOCK --by li --why checked"
+        ));
     }
     assert_eq!(length(&acme.run("review list")["items"]), 0);
 }

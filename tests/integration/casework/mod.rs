@@ -49,13 +49,19 @@ impl Lender {
 
     /// Steps the clock to midnight UTC of a day, given as `MM-DD`.
     async fn on(&self, day: &str) {
-        step(self.node(), &format!("2090-{day}T00:00:00Z")).await.expect("a later day");
+        step(self.node(), &format!("2090-{day}T00:00:00Z"))
+            .await
+            .expect("a later day");
     }
 
     async fn restart(&mut self, day: &str) {
         let node = &mut self.0.nodes[0];
         assert!(node.terminate().await.success());
-        node.edit("node.toml", "stands_at = ", &format!("stands_at = \"2090-{day}T00:00:00Z\" #"));
+        node.edit(
+            "node.toml",
+            "stands_at = ",
+            &format!("stands_at = \"2090-{day}T00:00:00Z\" #"),
+        );
         node.start();
         node.answers().await;
     }

@@ -17,7 +17,9 @@ async fn a_moot_dispute_is_neither_waiting_nor_lapsed() {
             overview(acme.node()).await.own_disputes,
             metric(&metrics, "interlock_disputes_to_answer").await,
             deadline.is_some(),
-            acme.run(&format!("explain {WHO}"))["hints"].to_string().contains("must answer"),
+            acme.run(&format!("explain {WHO}"))["hints"]
+                .to_string()
+                .contains("must answer"),
             acme.run("dispute list")["disputes"][0]["moot"] == true,
             acme.run(&format!("lookup {WHO} --attributes"))["decisions"][0]["attributes"]["open_disputes"],
         ])
@@ -32,13 +34,17 @@ async fn a_moot_dispute_is_neither_waiting_nor_lapsed() {
 
     // The loan's history is still in dispute.
     let withdrawn = acme.run(&format!("flag withdraw {flag} --cause ERROR"));
-    assert!(!withdrawn.to_string().contains("DISPUTE_MOOT"), "{withdrawn}");
+    assert!(
+        !withdrawn.to_string().contains("DISPUTE_MOOT"),
+        "{withdrawn}"
+    );
     acme.on("01-02").await;
     assert_eq!(waiting().await, json!([1, "1", true, true, false, 1]));
     assert!(letter().contains("The answer is due"));
 
-    let error =
-        acme.run(&format!("loan report L-1 {WHO} --as-of 2090-01-01 --status REPORTED_IN_ERROR"));
+    let error = acme.run(&format!(
+        "loan report L-1 {WHO} --as-of 2090-01-01 --status REPORTED_IN_ERROR"
+    ));
     assert!(error.to_string().contains("stays open until"), "{error}");
     acme.on("01-03").await;
     assert_eq!(waiting().await, json!([0, "0", false, false, true, 0]));
@@ -46,7 +52,10 @@ async fn a_moot_dispute_is_neither_waiting_nor_lapsed() {
         acme.on(day).await;
         assert_eq!(month(), json!([1, 0, 0, 1]), "on {day}");
         let letter = letter();
-        assert!(letter.contains("no longer counts") && !letter.contains("answer"), "{letter}");
+        assert!(
+            letter.contains("no longer counts") && !letter.contains("answer"),
+            "{letter}"
+        );
     }
 }
 
@@ -60,5 +69,8 @@ async fn a_new_flag_makes_a_moot_dispute_wait_again() {
     acme.flag("--device device-1", "OVERDUE");
     assert_eq!(overview(acme.node()).await.own_disputes, 1);
     acme.on("01-25").await;
-    assert_eq!(acme.run("report month 2090-01 --by li --why x")["dispute_counts"]["lapsed"], 1);
+    assert_eq!(
+        acme.run("report month 2090-01 --by li --why x")["dispute_counts"]["lapsed"],
+        1
+    );
 }

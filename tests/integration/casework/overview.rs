@@ -11,7 +11,11 @@ use crate::tokens::{create, with_token};
 
 impl Lender {
     async fn overview(&self) -> v1::GetOverviewResponse {
-        let overview = self.casework().await.get_overview(v1::GetOverviewRequest {}).await;
+        let overview = self
+            .casework()
+            .await
+            .get_overview(v1::GetOverviewRequest {})
+            .await;
         let overview = overview.expect("an overview").into_inner();
         assert!(!overview.counting);
         overview
@@ -19,7 +23,11 @@ impl Lender {
 
     /// Flags, mistakes, disputes and upheld disputes.
     async fn record(&self) -> [u64; 4] {
-        let members = self.casework().await.list_members(v1::ListMembersRequest {}).await;
+        let members = self
+            .casework()
+            .await
+            .list_members(v1::ListMembersRequest {})
+            .await;
         let members = members.expect("the members").into_inner();
         assert!(!members.counting);
         let own = &members.members[0];
@@ -28,8 +36,17 @@ impl Lender {
 
     /// The reason of the refusal, if there is one.
     async fn remedy(&self, id: u64) -> Option<String> {
-        let request = v1::MarkRemediedRequest { id, by: "li".to_owned(), why: "refund".to_owned() };
-        self.casework().await.mark_remedied(request).await.err().map(|status| reason(&status))
+        let request = v1::MarkRemediedRequest {
+            id,
+            by: "li".to_owned(),
+            why: "refund".to_owned(),
+        };
+        self.casework()
+            .await
+            .mark_remedied(request)
+            .await
+            .err()
+            .map(|status| reason(&status))
     }
 }
 
@@ -46,23 +63,44 @@ fn wrongful(overview: &v1::GetOverviewResponse) -> Vec<(String, Measure, EndedBe
 }
 
 fn locks(rows: &[(&str, EndedBecause)]) -> Vec<(String, Measure, EndedBecause)> {
-    rows.iter().map(|(name, because)| ((*name).to_owned(), Measure::Lock, *because)).collect()
+    rows.iter()
+        .map(|(name, because)| ((*name).to_owned(), Measure::Lock, *because))
+        .collect()
 }
 
 /// Each customer is named after what happens to their lock.
-const CUSTOMERS: [&str; 8] =
-    ["capped", "disputed", "exempted", "lapsed", "mistake", "recalled", "rejected", "repaid"];
+const CUSTOMERS: [&str; 8] = [
+    "capped", "disputed", "exempted", "lapsed", "mistake", "recalled", "rejected", "repaid",
+];
 
 #[tokio::test]
 async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() {
     let mut acme = Lender::start("auto", "").await;
-    let rows = CUSTOMERS.iter().chain(&["watched"]).map(|it| format!("{it},{it}-1\n"));
-    acme.register(&format!("reference,device\n{}", rows.collect::<Vec<_>>().concat()));
-    let [capped, disputed, exempted, lapsed, mistake, recalled, rejected, repaid] =
-        CUSTOMERS.map(|name| {
-            let reason = if name == "capped" { "FRAUD_SUSPECTED" } else { "OVERDUE" };
-            acme.flag(&format!("--device {name}-1 --rule-version {name}"), reason)
-        });
+    let rows = CUSTOMERS
+        .iter()
+        .chain(&["watched"])
+        .map(|it| format!("{it},{it}-1\n"));
+    acme.register(&format!(
+        "reference,device\n{}",
+        rows.collect::<Vec<_>>().concat()
+    ));
+    let [
+        capped,
+        disputed,
+        exempted,
+        lapsed,
+        mistake,
+        recalled,
+        rejected,
+        repaid,
+    ] = CUSTOMERS.map(|name| {
+        let reason = if name == "capped" {
+            "FRAUD_SUSPECTED"
+        } else {
+            "OVERDUE"
+        };
+        acme.flag(&format!("--device {name}-1 --rule-version {name}"), reason)
+    });
     let watched = acme.flag("--device watched-1", "MULTI_PLATFORM_BORROWING");
     let stranger = acme.flag("--device stranger-1", "OVERDUE");
     acme.on("01-02").await;
@@ -79,7 +117,10 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     );
     acme.on("01-03").await;
     let early = acme.overview().await;
-    assert_eq!(wrongful(&early), locks(&[("mistake", Mistake), ("recalled", Mistake)]));
+    assert_eq!(
+        wrongful(&early),
+        locks(&[("mistake", Mistake), ("recalled", Mistake)])
+    );
     assert_eq!((early.own_disputes, early.other_disputes), (4, 0));
 
     acme.run(&format!("dispute resolve {capped} --outcome UPHELD"));
@@ -98,11 +139,23 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     assert_eq!(wrongful(&late), all);
     for ending in late.wrongful.iter().filter_map(|it| it.ending.as_ref()) {
         let [since, end] = [ending.since, ending.at].map(|at| instant(at).to_string());
-        assert!(since.starts_with("2090-01-01") && end.starts_with("2090-01-02"), "{since} {end}");
+        assert!(
+            since.starts_with("2090-01-01") && end.starts_with("2090-01-02"),
+            "{since} {end}"
+        );
     }
-    let days = late.days.iter().map(|it| [it.begun, it.lifted, it.lifted_as_wrong]);
-    assert_eq!(days.skip(10).collect::<Vec<_>>(), [[9, 0, 0], [0, 9, 6], [1, 0, 0], [0, 0, 0]]);
-    assert_eq!(instant(late.days[13].start).to_string(), "2090-01-03T16:00:00Z");
+    let days = late
+        .days
+        .iter()
+        .map(|it| [it.begun, it.lifted, it.lifted_as_wrong]);
+    assert_eq!(
+        days.skip(10).collect::<Vec<_>>(),
+        [[9, 0, 0], [0, 9, 6], [1, 0, 0], [0, 0, 0]]
+    );
+    assert_eq!(
+        instant(late.days[13].start).to_string(),
+        "2090-01-03T16:00:00Z"
+    );
     assert_eq!(acme.record().await, [10, 5, 4, 2]);
 
     // Reading the journal afresh gives what following it gave.
@@ -111,7 +164,9 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     assert_eq!(acme.record().await, [10, 5, 4, 2]);
 
     // Erasing the evidence cancels no remedy.
-    for flag in [&capped, &disputed, &exempted, &mistake, &recalled, &repaid, &stranger] {
+    for flag in [
+        &capped, &disputed, &exempted, &mistake, &recalled, &repaid, &stranger,
+    ] {
         acme.run(&format!("erase {flag} --ground LAW"));
     }
     assert_eq!(acme.record().await, [10, 1, 2, 0]);
@@ -122,9 +177,16 @@ async fn only_restrictions_of_customers_that_rested_on_a_mistake_are_wrongful() 
     let all = wrongful(&acme.overview().await);
     assert_eq!(all.len(), 4);
     acme.on("02-01").await;
-    assert_eq!(wrongful(&acme.overview().await), all, "a lapse proves no mistake");
+    assert_eq!(
+        wrongful(&acme.overview().await),
+        all,
+        "a lapse proves no mistake"
+    );
     acme.on("04-10").await;
-    assert_eq!((wrongful(&acme.overview().await), acme.record().await), (vec![], [0; 4]));
+    assert_eq!(
+        (wrongful(&acme.overview().await), acme.record().await),
+        (vec![], [0; 4])
+    );
 }
 
 #[tokio::test]
@@ -136,7 +198,11 @@ async fn a_customer_needs_one_remedy_which_is_marked_once() {
     acme.on("01-02").await;
     acme.run(&format!("flag withdraw {first} --cause ERROR"));
     acme.on("01-03").await;
-    assert_eq!(wrongful(&acme.overview().await), [], "the phone keeps the lock");
+    assert_eq!(
+        wrongful(&acme.overview().await),
+        [],
+        "the phone keeps the lock"
+    );
     acme.flag("--device device-1", "OVERDUE");
     acme.on("01-04").await;
     acme.run("flag recall --reason OVERDUE --cause ERROR");
@@ -145,12 +211,18 @@ async fn a_customer_needs_one_remedy_which_is_marked_once() {
     assert_eq!(wrongful(&overview), locks(&[("C-1", Mistake)]));
 
     let id = overview.wrongful[0].id;
-    assert_eq!(acme.remedy(id + 1_000).await.as_deref(), Some("UNKNOWN_MEASURE"));
+    assert_eq!(
+        acme.remedy(id + 1_000).await.as_deref(),
+        Some("UNKNOWN_MEASURE")
+    );
     let mut answers = <[_; 2]>::from(tokio::join!(acme.remedy(id), acme.remedy(id)));
     answers.sort();
     assert_eq!(answers, [None, Some("ALREADY_REMEDIED".to_owned())]);
     let entry = audit_log(acme.node()).await.pop().expect("an entry");
-    assert_eq!((&*entry.act, &*entry.by, &*entry.why), ("REMEDIED", "li", "refund"));
+    assert_eq!(
+        (&*entry.act, &*entry.by, &*entry.why),
+        ("REMEDIED", "li", "refund")
+    );
     acme.restart("01-05").await;
     assert_eq!(acme.remedy(id).await.as_deref(), Some("ALREADY_REMEDIED"));
     assert_eq!(wrongful(&acme.overview().await), []);
@@ -167,7 +239,9 @@ async fn a_wrongful_measure_survives_many_later_changes_and_an_erasure() {
     for day in 3..8 {
         acme.on(&format!("01-0{day}")).await;
         let until = format!("--until 2090-01-0{day}T12:00:00Z");
-        acme.run(&format!("override --customer C-1 --measure LOCK {until} --by li --why x"));
+        acme.run(&format!(
+            "override --customer C-1 --measure LOCK {until} --by li --why x"
+        ));
     }
     acme.on("01-08").await;
     acme.run(&format!("erase {flag} --ground ERROR"));
@@ -219,7 +293,12 @@ async fn what_was_never_enforced_is_not_wrongful() {
         acme.on("01-02").await;
         let token = create(acme.node(), "desk", &["--role", "dispute"]);
         let request = with_token(v1::GetOverviewRequest {}, &token);
-        let limited = acme.casework().await.get_overview(request).await.expect("dispute counts");
+        let limited = acme
+            .casework()
+            .await
+            .get_overview(request)
+            .await
+            .expect("dispute counts");
         assert_eq!(limited.into_inner(), v1::GetOverviewResponse::default());
         assert_eq!(acme.overview().await.queued, u64::from(confirm == "manual"));
 

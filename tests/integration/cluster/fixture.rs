@@ -72,7 +72,11 @@ impl Node {
         self.answers().await;
         eventually(&format!("{} reports {what}", self.name), async || {
             let status = self.cluster_status().await;
-            if holds(&status) { Ok(status) } else { Err(format!("{status:?}")) }
+            if holds(&status) {
+                Ok(status)
+            } else {
+                Err(format!("{status:?}"))
+            }
         })
         .await
     }
@@ -88,7 +92,9 @@ impl Node {
 
     /// Makes the backup of its store fail, if that has this id and is at one of these steps.
     pub(crate) fn block_backup(&self, cursor: &str, steps: std::ops::RangeInclusive<u64>) {
-        let (store, _) = cursor.split_once('.').expect("a cursor starts with the store's id");
+        let (store, _) = cursor
+            .split_once('.')
+            .expect("a cursor starts with the store's id");
         for step in steps {
             let path = self.path(&format!("discarded-{store}-{step}.backup"));
             std::fs::create_dir(path).expect("directory is writable");
@@ -96,9 +102,13 @@ impl Node {
     }
 
     pub(crate) async fn cluster_status(&self) -> v1::ClusterStatus {
-        let channel = self.channel().await.unwrap_or_else(|_| panic!("{}", self.log()));
-        let status =
-            ClusterClient::new(channel).get_cluster_status(v1::GetClusterStatusRequest {}).await;
+        let channel = self
+            .channel()
+            .await
+            .unwrap_or_else(|_| panic!("{}", self.log()));
+        let status = ClusterClient::new(channel)
+            .get_cluster_status(v1::GetClusterStatusRequest {})
+            .await;
         status.expect("it answers").into_inner()
     }
 }
@@ -114,7 +124,10 @@ impl CommandOutput {
     /// Asserts that the command failed with this in its message.
     #[track_caller]
     pub(crate) fn fails_with(self, text: &str) {
-        assert!(self.code != Some(0) && self.stderr.contains(text), "expected {text:?}: {self:?}");
+        assert!(
+            self.code != Some(0) && self.stderr.contains(text),
+            "expected {text:?}: {self:?}"
+        );
     }
 }
 
@@ -136,9 +149,14 @@ impl Cluster {
     pub(crate) fn configure(first: Node) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let postgres = Postgres::start(dir.path()).expect("PostgreSQL starts");
-        postgres.create_database(DATABASE).expect("the database is created");
-        let homes =
-            [first.home.clone(), first.home.with_extension("b"), first.home.with_extension("c")];
+        postgres
+            .create_database(DATABASE)
+            .expect("the database is created");
+        let homes = [
+            first.home.clone(),
+            first.home.with_extension("b"),
+            first.home.with_extension("c"),
+        ];
         for home in &homes[1..] {
             std::fs::create_dir(home).expect("directory is writable");
             for file in ["node.toml", "charter.toml", "feed.key", "pepper.key"] {
@@ -185,7 +203,11 @@ impl Cluster {
             node.answers().await;
             eventually("there is a leader", async || {
                 let status = node.cluster_status().await;
-                if status.leader.is_empty() { Err(format!("{status:?}")) } else { Ok(()) }
+                if status.leader.is_empty() {
+                    Err(format!("{status:?}"))
+                } else {
+                    Ok(())
+                }
             })
             .await;
         }
@@ -199,11 +221,18 @@ impl Cluster {
             members: parse(&node.address),
             metrics: parse(&it.metrics),
         };
-        let backends: Vec<_> = self.nodes.iter().zip(&self.addresses).map(backend).collect();
+        let backends: Vec<_> = self
+            .nodes
+            .iter()
+            .zip(&self.addresses)
+            .map(backend)
+            .collect();
         let (api, members) = (parse(&self.api_address), parse(&self.members_address));
         let haproxy =
             haproxy::start(&self.nodes[0].home, api, members, &backends).expect("HAProxy starts");
-        haproxy.wait_for("HAProxy listens", || std::net::TcpStream::connect(api).ok()).await;
+        haproxy
+            .wait_for("HAProxy listens", || std::net::TcpStream::connect(api).ok())
+            .await;
         haproxy
     }
 
@@ -232,7 +261,10 @@ impl Cluster {
                 let cluster = status.cluster.clone().unwrap_or_default();
                 let is_eligible = |name: &str| {
                     name == cluster.leader
-                        || cluster.nodes.iter().any(|it| it.name == name && it.eligible)
+                        || cluster
+                            .nodes
+                            .iter()
+                            .any(|it| it.name == name && it.eligible)
                 };
                 let is_settled = status.not_signing.is_empty()
                     && status.readiness.as_ref().is_some_and(is_expected)
@@ -246,13 +278,17 @@ impl Cluster {
                 leaders.push(cluster.leader);
             }
             let leader = nodes().find(|(_, node)| leaders.iter().all(|name| *name == node.name));
-            leader.map(|(index, _)| index).ok_or_else(|| format!("{leaders:?}"))
+            leader
+                .map(|(index, _)| index)
+                .ok_or_else(|| format!("{leaders:?}"))
         })
         .await
     }
 
     pub(crate) fn sql(&self, query: &str) -> String {
-        self.postgres.sql(DATABASE, query).expect("the query succeeds")
+        self.postgres
+            .sql(DATABASE, query)
+            .expect("the query succeeds")
     }
 
     /// Rebuilds all nodes from one's backup, and returns the leader. The loss is not yet acknowledged.
@@ -266,12 +302,16 @@ impl Cluster {
         assert!(node.refused().await.stderr.contains("--replace"));
         node.offline(&["cluster", "init", "--replace"]).success();
         node.start();
-        self.settled_except(&[first], &[v1::DegradedReason::DataLoss]).await;
+        self.settled_except(&[first], &[v1::DegradedReason::DataLoss])
+            .await;
         for index in (0..3).filter(|it| *it != first) {
-            self.nodes[index].offline(&["cluster", "join", "--replace"]).success();
+            self.nodes[index]
+                .offline(&["cluster", "join", "--replace"])
+                .success();
             self.nodes[index].start();
         }
-        self.settled_except(&[0, 1, 2], &[v1::DegradedReason::DataLoss]).await
+        self.settled_except(&[0, 1, 2], &[v1::DegradedReason::DataLoss])
+            .await
     }
 
     pub(crate) fn dump(&self) -> String {

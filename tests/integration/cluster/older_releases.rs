@@ -10,7 +10,9 @@ use crate::released::releases::{RELEASE_0AC3781C, RELEASE_6E89E7C, RELEASE_C1959
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn an_older_node_keeps_its_data_in_a_cluster_and_after_it() {
     for release in [RELEASE_C1959F6, RELEASE_0AC3781C] {
-        let Some(released) = release.program() else { return };
+        let Some(released) = release.program() else {
+            return;
+        };
         into_a_cluster_and_out_again(&released).await;
     }
 }
@@ -18,8 +20,12 @@ async fn an_older_node_keeps_its_data_in_a_cluster_and_after_it() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn older_releases_refuse_a_clustered_store() {
-    let Some(first) = RELEASE_6E89E7C.program() else { return };
-    let Some(second) = RELEASE_C1959F6.program() else { return };
+    let Some(first) = RELEASE_6E89E7C.program() else {
+        return;
+    };
+    let Some(second) = RELEASE_C1959F6.program() else {
+        return;
+    };
     let mut consortium = with_rules(1);
     let mut cluster = Cluster::start(&mut consortium).await;
     cluster.haproxy = None;
@@ -29,7 +35,9 @@ async fn older_releases_refuse_a_clustered_store() {
     node.configure("acme", "");
     for released in [first, second] {
         let mut command = program_at(&released);
-        command.args(["node", "run", "--config"]).arg(node.path("node.toml"));
+        command
+            .args(["node", "run", "--config"])
+            .arg(node.path("node.toml"));
         let process = Process::spawn(&mut command, node.path("released.log"));
         let is_refused = !process.exited().await.success() && process.log().contains("format");
         assert!(is_refused, "{}", process.log());

@@ -20,7 +20,10 @@ use crate::succession::decides;
 async fn awaits_bolt(node: &Node) {
     node.reports("that it leads", |it| it.is_leader).await;
     let status = node.status().await;
-    assert!(!status.not_signing.is_empty() && status.awaited_members == ["bolt"], "{status:?}");
+    assert!(
+        !status.not_signing.is_empty() && status.awaited_members == ["bolt"],
+        "{status:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -33,11 +36,17 @@ async fn a_leader_asks_the_other_members_again_only_if_the_database_may_have_los
     let (leader, [next, last]) = cluster.roles().await;
     cluster.nodes[leader].terminate().await;
     cluster.nodes[last].terminate().await;
-    cluster.nodes[next].reports("that it leads", |it| it.is_leader).await;
-    cluster.nodes[next].raise(flag(tag(2), Severity::High)).await;
+    cluster.nodes[next]
+        .reports("that it leads", |it| it.is_leader)
+        .await;
+    cluster.nodes[next]
+        .raise(flag(tag(2), Severity::High))
+        .await;
 
     cluster.postgres.stop();
-    cluster.nodes[next].reports("that it no longer leads", |it| !it.is_leader).await;
+    cluster.nodes[next]
+        .reports("that it no longer leads", |it| !it.is_leader)
+        .await;
     cluster.postgres.restart().expect("it starts");
     awaits_bolt(&cluster.nodes[next]).await;
 }
@@ -47,7 +56,9 @@ async fn a_leader_asks_the_other_members_again_only_if_the_database_may_have_los
 async fn a_rolled_back_cluster_waits_for_half_of_the_others_and_does_not_fork() {
     let mut consortium = Consortium::found(&["acme", "bolt", "cato", "dune", "echo"]);
     let mut cluster = Cluster::start(&mut consortium).await;
-    let [bolt, cato, dune, echo] = &mut consortium.nodes[..] else { unreachable!("four others") };
+    let [bolt, cato, dune, echo] = &mut consortium.nodes[..] else {
+        unreachable!("four others")
+    };
     cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
     for node in cluster.nodes.iter_mut().rev() {
         node.terminate().await;
@@ -65,7 +76,10 @@ async fn a_rolled_back_cluster_waits_for_half_of_the_others_and_does_not_fork() 
 
     cluster.nodes[0].kill();
     cluster.nodes.iter().for_each(roll_back);
-    cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+    cluster
+        .postgres
+        .restore(DATABASE, &dump)
+        .expect("the dump is restored");
     cluster.postgres.stop();
     cluster.postgres.restart().expect("it starts");
     bolt.start();
@@ -74,7 +88,9 @@ async fn a_rolled_back_cluster_waits_for_half_of_the_others_and_does_not_fork() 
     node.answers().await;
     eventually("bolt, which lacks the record, is not enough", async || {
         let why = node.status().await.not_signing;
-        why.contains("10 s after all members of 1 more group").then_some(()).ok_or(why)
+        why.contains("10 s after all members of 1 more group")
+            .then_some(())
+            .ok_or(why)
     })
     .await;
     cato.start();
@@ -90,7 +106,9 @@ async fn force_sign_lapses_once_another_node_leads() {
     let mut consortium = Consortium::found(&["acme", "bolt"]);
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, [forced, other]) = cluster.roles().await;
-    cluster.nodes[leader].raise(flag(tag(1), Severity::High)).await;
+    cluster.nodes[leader]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     for index in [forced, other] {
         cluster.nodes[index].terminate().await;
     }
@@ -111,21 +129,33 @@ async fn a_former_leader_that_is_restored_alone_does_not_trust_its_last_signed()
     let mut consortium = Consortium::found(&["acme", "bolt", "cato", "dune"]);
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, [next, _]) = cluster.roles().await;
-    cluster.nodes[leader].raise(flag(tag(1), Severity::High)).await;
+    cluster.nodes[leader]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     // Only at the start of a term does a node note its last record in `last-signed`.
     for index in [next, leader] {
         let name = &cluster.nodes[index].name;
-        cluster.nodes[leader].online(&["cluster", "step-down", "--to", name]).success();
+        cluster.nodes[leader]
+            .online(&["cluster", "step-down", "--to", name])
+            .success();
         cluster.roles().await;
     }
-    let (backup, term) =
-        (consortium.path("old.backup"), cluster.nodes[leader].cluster_status().await.term);
-    cluster.nodes[leader].online(&["backup", "--out", word(&backup)]).success();
+    let (backup, term) = (
+        consortium.path("old.backup"),
+        cluster.nodes[leader].cluster_status().await.term,
+    );
+    cluster.nodes[leader]
+        .online(&["backup", "--out", word(&backup)])
+        .success();
     // Only bolt gets the record that the next leader signs. The two others are a quorum without it.
     consortium.nodes[1..].iter_mut().for_each(Node::kill);
     cluster.nodes[leader].terminate().await;
-    cluster.nodes[next].reports("a new leader", |it| it.term > term && !it.leader.is_empty()).await;
-    cluster.nodes[next].raise(flag(tag(2), Severity::High)).await;
+    cluster.nodes[next]
+        .reports("a new leader", |it| it.term > term && !it.leader.is_empty())
+        .await;
+    cluster.nodes[next]
+        .raise(flag(tag(2), Severity::High))
+        .await;
     decides(&consortium.nodes[0], 2, Measure::Review).await;
     consortium.nodes[0].kill();
     cluster.haproxy = None;
@@ -133,7 +163,13 @@ async fn a_former_leader_that_is_restored_alone_does_not_trust_its_last_signed()
     cluster.nodes.clear();
 
     std::fs::remove_dir_all(node.path("data")).expect("the store exists");
-    said(&["restore", "--from", word(&backup), "--data", word(&node.path("data"))]);
+    said(&[
+        "restore",
+        "--from",
+        word(&backup),
+        "--data",
+        word(&node.path("data")),
+    ]);
     node.reconfigure(|config| drop((config.remove("cluster"), config.remove("listen"))));
     consortium.nodes[1..].iter_mut().for_each(Node::start);
     node.start();
@@ -141,7 +177,9 @@ async fn a_former_leader_that_is_restored_alone_does_not_trust_its_last_signed()
     eventually("only bolt is awaited", async || {
         let status = node.status().await;
         let is_waiting = !status.not_signing.is_empty() && status.awaited_members == ["bolt"];
-        is_waiting.then_some(()).ok_or_else(|| format!("{status:?}"))
+        is_waiting
+            .then_some(())
+            .ok_or_else(|| format!("{status:?}"))
     })
     .await;
     assert!(node.status().await.not_signing.contains("last-signed"));
@@ -160,8 +198,14 @@ async fn a_second_node_with_the_same_name_is_refused() {
     let twin = &mut cluster.nodes[2];
     twin.terminate().await;
     twin.reconfigure(|config| config["cluster"]["name"] = "a".into());
-    assert!(twin.refused().await.stderr.contains("a node named a is running"));
-    twin.offline(&["cluster", "join", "--replace"]).fails_with("a node named a is running");
+    assert!(
+        twin.refused()
+            .await
+            .stderr
+            .contains("a node named a is running")
+    );
+    twin.offline(&["cluster", "join", "--replace"])
+        .fails_with("a node named a is running");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -174,19 +218,26 @@ async fn a_node_that_returns_after_the_log_has_passed_its_lost_writes_raises_the
     cluster.nodes[1].kill();
     let dump = cluster.dump();
     let a = &mut cluster.nodes[0];
-    a.ask("override --device dev-1 --measure LOCK --until 1d --by li --why fraud").success();
+    a.ask("override --device dev-1 --measure LOCK --until 1d --by li --why fraud")
+        .success();
     let step = a.cluster_status().await.applied_step;
     a.kill();
-    cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+    cluster
+        .postgres
+        .restore(DATABASE, &dump)
+        .expect("the dump is restored");
     cluster.sql("DELETE FROM interlock_nodes");
     cluster.nodes[1].start();
     cluster.settled(&[1]).await;
     for number in 1..=8 {
-        cluster.nodes[1].raise(flag(tag(number), Severity::High)).await;
+        cluster.nodes[1]
+            .raise(flag(tag(number), Severity::High))
+            .await;
     }
     eventually("the log is pruned", async || {
-        let left =
-            cluster.sql(&format!("SELECT count(*) FROM interlock_steps WHERE step <= {step} + 1"));
+        let left = cluster.sql(&format!(
+            "SELECT count(*) FROM interlock_steps WHERE step <= {step} + 1"
+        ));
         (left == "0").then_some(()).ok_or(left)
     })
     .await;
@@ -195,7 +246,10 @@ async fn a_node_that_returns_after_the_log_has_passed_its_lost_writes_raises_the
         cluster.nodes[1].status().await.loss.ok_or_else(String::new)
     })
     .await;
-    assert!(cluster.nodes[0].log().contains(".backup"), "the old store is kept");
+    assert!(
+        cluster.nodes[0].log().contains(".backup"),
+        "the old store is kept"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -210,7 +264,9 @@ async fn a_standby_that_cannot_reach_the_leader_leaves_the_balancer() {
     node.start();
     cluster.roles().await;
     let name = &cluster.nodes[leader].name;
-    cluster.nodes[standby].online(&["cluster", "step-down", "--to", name]).success();
+    cluster.nodes[standby]
+        .online(&["cluster", "step-down", "--to", name])
+        .success();
     cluster.nodes[standby].probes_as(503).await;
     refuses_writes(&cluster.nodes[standby]).await;
     cluster.nodes[leader].probes_as(200).await;
@@ -221,7 +277,9 @@ async fn a_standby_that_cannot_reach_the_leader_leaves_the_balancer() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy: runs in `scripts/test full`"]
 async fn the_feed_of_a_released_node_is_known_while_it_runs() {
-    let Some(released) = RELEASE_2D1D4D7F.program() else { return };
+    let Some(released) = RELEASE_2D1D4D7F.program() else {
+        return;
+    };
     let mut consortium = with_rules(2);
     let mut cluster = Cluster::start(&mut consortium).await;
     cluster.nodes[2].terminate().await;
@@ -232,9 +290,16 @@ async fn the_feed_of_a_released_node_is_known_while_it_runs() {
         "c"
     );
     cluster.nodes[0]
-        .reports("every feed", |it| it.nodes.iter().all(|node| node.feed == Some(1)))
+        .reports("every feed", |it| {
+            it.nodes.iter().all(|node| node.feed == Some(1))
+        })
         .await;
     cluster.nodes[2].kill();
-    cluster.nodes[0].reports("an unknown feed", |it| it.nodes[2].feed.is_none()).await;
-    assert_eq!(cluster.nodes[0].ask("cluster status").success()["nodes"][1]["feed"], json!(1));
+    cluster.nodes[0]
+        .reports("an unknown feed", |it| it.nodes[2].feed.is_none())
+        .await;
+    assert_eq!(
+        cluster.nodes[0].ask("cluster status").success()["nodes"][1]["feed"],
+        json!(1)
+    );
 }

@@ -39,7 +39,12 @@ impl Api {
         match value {
             Value::Array(items) => items.iter_mut().for_each(|it| self.fill(type_name, it)),
             Value::Object(fields) => {
-                for field in self.messages.get(type_name).into_iter().flat_map(|it| &it.field) {
+                for field in self
+                    .messages
+                    .get(type_name)
+                    .into_iter()
+                    .flat_map(|it| &it.field)
+                {
                     self.fill(
                         field.type_name(),
                         fields.entry(field.json_name()).or_insert(Value::Null),
@@ -52,13 +57,17 @@ impl Api {
 
     fn decode(descriptors: &[u8]) -> Self {
         let mut api = Self::default();
-        let files = FileDescriptorSet::decode(descriptors).expect("valid descriptors").file;
+        let files = FileDescriptorSet::decode(descriptors)
+            .expect("valid descriptors")
+            .file;
         for file in files.iter().filter(|file| file.package() == PACKAGE) {
             for service in &file.service {
                 for method in &service.method {
                     let path = format!("/{PACKAGE}.{}/{}", service.name(), method.name());
-                    api.methods
-                        .insert(method.name().to_owned(), (path, method.output_type().to_owned()));
+                    api.methods.insert(
+                        method.name().to_owned(),
+                        (path, method.output_type().to_owned()),
+                    );
                 }
             }
             api.add_types(&format!(".{PACKAGE}"), &file.message_type, &file.enum_type);
@@ -74,14 +83,19 @@ impl Api {
     ) {
         for kind in enums {
             let values = kind.value.iter().map(|it| it.name().to_owned());
-            self.variants.insert(format!("{scope}.{}", kind.name()), values.collect());
+            self.variants
+                .insert(format!("{scope}.{}", kind.name()), values.collect());
         }
         for message in messages {
             let name = format!("{scope}.{}", message.name());
             for (index, oneof) in (0..).zip(&message.oneof_decl) {
-                let fields = message.field.iter().filter(|it| it.oneof_index == Some(index));
+                let fields = message
+                    .field
+                    .iter()
+                    .filter(|it| it.oneof_index == Some(index));
                 let fields = fields.map(|it| it.name().to_owned());
-                self.variants.insert(format!("{name}.{}", oneof.name()), fields.collect());
+                self.variants
+                    .insert(format!("{name}.{}", oneof.name()), fields.collect());
             }
             self.add_types(&name, &message.nested_type, &message.enum_type);
             if message.options.as_ref().is_none_or(|it| !it.map_entry()) {
@@ -93,7 +107,10 @@ impl Api {
     fn variants_added_since(&self, older: &Self) -> Vec<String> {
         let mut added = Vec::new();
         for (name, variants) in older.variants.iter().filter(|(name, _)| *name != OPEN_ENUM) {
-            let newer = self.variants.get(name).unwrap_or_else(|| panic!("{name} is gone"));
+            let newer = self
+                .variants
+                .get(name)
+                .unwrap_or_else(|| panic!("{name} is gone"));
             added.extend(newer.difference(variants).map(|it| format!("{name}.{it}")));
         }
         added
@@ -103,18 +120,32 @@ impl Api {
 #[test]
 fn released_enums_and_oneofs_gain_no_variants() {
     let added = Api::decode(interlock_wire::DESCRIPTORS).variants_added_since(&Api::released());
-    assert!(added.is_empty(), "use a new field or a diagnostic code instead of {added:#?}");
+    assert!(
+        added.is_empty(),
+        "use a new field or a diagnostic code instead of {added:#?}"
+    );
 }
 
 #[test]
 fn an_added_variant_is_found() {
     let mut older = Api::released();
-    for name in [".interlock.v1.Outcome", ".interlock.v1.Subject.by", OPEN_ENUM] {
-        older.variants.get_mut(name).expect("it was released").pop_last();
+    for name in [
+        ".interlock.v1.Outcome",
+        ".interlock.v1.Subject.by",
+        OPEN_ENUM,
+    ] {
+        older
+            .variants
+            .get_mut(name)
+            .expect("it was released")
+            .pop_last();
     }
     assert_eq!(
         Api::released().variants_added_since(&older),
-        [".interlock.v1.Outcome.OUTCOME_UPHELD", ".interlock.v1.Subject.by.tag"]
+        [
+            ".interlock.v1.Outcome.OUTCOME_UPHELD",
+            ".interlock.v1.Subject.by.tag"
+        ]
     );
 }
 
@@ -122,5 +153,8 @@ fn an_added_variant_is_found() {
 fn unset_fields_are_added_at_any_depth() {
     let mut response = json!({ "outcomes": [{}] });
     Api::released().add_unset_fields("RaiseFlags", &mut response);
-    assert_eq!(response.pointer("/outcomes/0/whyDiagnostic"), Some(&Value::Null));
+    assert_eq!(
+        response.pointer("/outcomes/0/whyDiagnostic"),
+        Some(&Value::Null)
+    );
 }

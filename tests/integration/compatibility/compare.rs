@@ -16,7 +16,11 @@ pub(super) fn report(
     [released, today]: &[Vec<Exchange>; 2],
     table: &[Permitted],
 ) -> String {
-    assert_eq!(released.len(), today.len(), "both programs ran the same script");
+    assert_eq!(
+        released.len(),
+        today.len(),
+        "both programs ran the same script"
+    );
     let mut lines = Vec::new();
     for (released, today) in released.iter().zip(today) {
         let extent = |difference: &Difference| {
@@ -38,8 +42,15 @@ pub(super) fn report(
         if !found.is_empty() {
             lines.push(format!("{} {}\n", released.place, released.call));
         }
-        for Difference { path, released, today } in found {
-            lines.push(format!("  {path}\n    released: {released:.MAX_SHOWN_CHARS$}\n"));
+        for Difference {
+            path,
+            released,
+            today,
+        } in found
+        {
+            lines.push(format!(
+                "  {path}\n    released: {released:.MAX_SHOWN_CHARS$}\n"
+            ));
             lines.push(format!("    today:    {today:.MAX_SHOWN_CHARS$}\n"));
         }
     }
@@ -48,9 +59,14 @@ pub(super) fn report(
 
 /// Whether the whole text matches a pattern in which `*` stands for any text.
 pub(super) fn matches(pattern: &str, text: &str) -> bool {
-    let Some((prefix, pattern)) = pattern.split_once('*') else { return pattern == text };
+    let Some((prefix, pattern)) = pattern.split_once('*') else {
+        return pattern == text;
+    };
     text.strip_prefix(prefix).is_some_and(|text| {
-        (0..=text.len()).rev().filter_map(|at| text.get(at..)).any(|rest| matches(pattern, rest))
+        (0..=text.len())
+            .rev()
+            .filter_map(|at| text.get(at..))
+            .any(|rest| matches(pattern, rest))
     })
 }
 
@@ -74,7 +90,11 @@ fn differences(path: &str, released: Option<&Value>, today: Option<&Value>) -> V
         _ => {
             let [released, today] =
                 [released, today].map(|it| it.map_or(NOTHING.to_owned(), Value::to_string));
-            vec![Difference { path: path.to_owned(), released, today }]
+            vec![Difference {
+                path: path.to_owned(),
+                released,
+                today,
+            }]
         }
     }
 }
@@ -109,20 +129,45 @@ fn reported(released: &Value, today: &Value, table: &[Permitted]) -> Vec<String>
         vec![exchange("li Withdraw {}"), exchange("wang Withdraw {}")]
     });
     let report = report("flags.strict", &transcripts, table);
-    report.lines().filter_map(|line| line.strip_prefix("  /")).map(str::to_owned).collect()
+    report
+        .lines()
+        .filter_map(|line| line.strip_prefix("  /"))
+        .map(str::to_owned)
+        .collect()
 }
 
 #[test]
 fn every_change_but_a_new_field_is_reported() {
     let released = json!({ "exit": 0, "stdout": [{ "until": null }, "done"] });
     for (today, paths) in [
-        (json!({ "exit": 0, "stdout": [{ "until": null, "new": 1 }, "done"] }), &[][..]),
-        (json!({ "exit": 9, "stdout": [{ "until": null }, "waits"] }), &["exit", "stdout/1"]),
-        (json!({ "exit": 0, "stdout": [{}, "done"] }), &["stdout/0/until"]),
-        (json!({ "exit": 0, "stdout": [{ "until": 1 }, "done"] }), &["stdout/0/until"]),
-        (json!({ "exit": 0, "stdout": ["note", { "until": null }, "done"] }), &["stdout/0"]),
-        (json!({ "exit": 0, "stdout": [{ "until": null }] }), &["stdout/1"]),
-        (json!({ "exit": 0, "stdout": ["done", { "until": null }] }), &["stdout/0", "stdout/1"]),
+        (
+            json!({ "exit": 0, "stdout": [{ "until": null, "new": 1 }, "done"] }),
+            &[][..],
+        ),
+        (
+            json!({ "exit": 9, "stdout": [{ "until": null }, "waits"] }),
+            &["exit", "stdout/1"],
+        ),
+        (
+            json!({ "exit": 0, "stdout": [{}, "done"] }),
+            &["stdout/0/until"],
+        ),
+        (
+            json!({ "exit": 0, "stdout": [{ "until": 1 }, "done"] }),
+            &["stdout/0/until"],
+        ),
+        (
+            json!({ "exit": 0, "stdout": ["note", { "until": null }, "done"] }),
+            &["stdout/0"],
+        ),
+        (
+            json!({ "exit": 0, "stdout": [{ "until": null }] }),
+            &["stdout/1"],
+        ),
+        (
+            json!({ "exit": 0, "stdout": ["done", { "until": null }] }),
+            &["stdout/0", "stdout/1"],
+        ),
     ] {
         assert_eq!(reported(&released, &today, &[]), paths.repeat(2), "{today}");
     }
@@ -130,8 +175,10 @@ fn every_change_but_a_new_field_is_reported() {
 
 #[test]
 fn an_entry_permits_only_what_it_names() {
-    let (released, today) =
-        (json!({ "body": 1, "status": 200 }), json!({ "body": 2, "status": 400 }));
+    let (released, today) = (
+        json!({ "body": 1, "status": 200 }),
+        json!({ "body": 2, "status": 400 }),
+    );
     let entry = Permitted {
         corrects: "An example.",
         run: "*.strict",
@@ -143,13 +190,55 @@ fn an_entry_permits_only_what_it_names() {
     };
     for (entry, left) in [
         (entry, 3),
-        (Permitted { extent: Extent::Answer, ..entry }, 2),
-        (Permitted { extent: Extent::RestOfRun, ..entry }, 0),
-        (Permitted { run: "flags", ..entry }, 4),
-        (Permitted { call: "* Recall *", ..entry }, 4),
-        (Permitted { path: "/exit", ..entry }, 4),
-        (Permitted { released: "20", ..entry }, 4),
-        (Permitted { today: "5*", ..entry }, 4),
+        (
+            Permitted {
+                extent: Extent::Answer,
+                ..entry
+            },
+            2,
+        ),
+        (
+            Permitted {
+                extent: Extent::RestOfRun,
+                ..entry
+            },
+            0,
+        ),
+        (
+            Permitted {
+                run: "flags",
+                ..entry
+            },
+            4,
+        ),
+        (
+            Permitted {
+                call: "* Recall *",
+                ..entry
+            },
+            4,
+        ),
+        (
+            Permitted {
+                path: "/exit",
+                ..entry
+            },
+            4,
+        ),
+        (
+            Permitted {
+                released: "20",
+                ..entry
+            },
+            4,
+        ),
+        (
+            Permitted {
+                today: "5*",
+                ..entry
+            },
+            4,
+        ),
     ] {
         assert_eq!(reported(&released, &today, &[entry]).len(), left);
     }

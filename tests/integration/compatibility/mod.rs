@@ -101,11 +101,23 @@ async fn check(
     let [only, program] = ["SCRIPT", "INTERLOCK_PROGRAM"].map(|name| std::env::var(name).ok());
     let node = Path::new(program.as_deref().unwrap_or(PROGRAM));
     let today = match commands {
-        Commands::Today => Programs { node, commands: node },
-        Commands::Released => Programs { node, commands: &released },
+        Commands::Today => Programs {
+            node,
+            commands: node,
+        },
+        Commands::Released => Programs {
+            node,
+            commands: &released,
+        },
     };
-    let released = Programs { node: &released, commands: &released };
-    let prefix = program.as_ref().map(|it| format!("INTERLOCK_PROGRAM={it} ")).unwrap_or_default();
+    let released = Programs {
+        node: &released,
+        commands: &released,
+    };
+    let prefix = program
+        .as_ref()
+        .map(|it| format!("INTERLOCK_PROGRAM={it} "))
+        .unwrap_or_default();
     let runs = SCRIPTS.iter().flat_map(|(name, in_ci)| {
         let modes = if test.starts_with("ci::") && only.is_none() {
             std::slice::from_ref(in_ci)
@@ -135,7 +147,10 @@ async fn check(
                 runner::run(today, &script, &api).await,
             ]);
             reached.add(name, &script, &transcripts[0]);
-            let saved = save(&format!("{}/{run}.{seed}", test.replace("::", "-")), &transcripts);
+            let saved = save(
+                &format!("{}/{run}.{seed}", test.replace("::", "-")),
+                &transcripts,
+            );
             let report = compare::report(&run, &transcripts, PERMITTED);
             if !report.is_empty() {
                 let saved = saved.display();
@@ -156,11 +171,14 @@ async fn check(
 
 /// Writes both transcripts below the target directory, and returns where.
 fn save(name: &str, transcripts: &[Vec<Exchange>; 2]) -> PathBuf {
-    let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("compatibility").join(name);
+    let dir = Path::new(env!("CARGO_TARGET_TMPDIR"))
+        .join("compatibility")
+        .join(name);
     std::fs::create_dir_all(&dir).expect("the target directory is writable");
     for (file, transcript) in ["released.txt", "today.txt"].iter().zip(transcripts) {
-        let lines =
-            transcript.iter().map(|it| format!("{} {}\n  {}", it.place, it.call, it.answer));
+        let lines = transcript
+            .iter()
+            .map(|it| format!("{} {}\n  {}", it.place, it.call, it.answer));
         std::fs::write(dir.join(file), lines.collect::<Vec<_>>().join("\n"))
             .expect("the target directory is writable");
     }
@@ -178,14 +196,24 @@ struct ScriptCoverage {
 
 impl ScriptCoverage {
     fn add(&mut self, name: &'static str, script: &Script, transcript: &[Exchange]) {
-        self.expected.extend(script.reaches.iter().map(|word| (name, word.clone())));
-        for Exchange { place, call, answer } in transcript {
+        self.expected
+            .extend(script.reaches.iter().map(|word| (name, word.clone())));
+        for Exchange {
+            place,
+            call,
+            answer,
+        } in transcript
+        {
             if answer["status"] == 200 || answer["error"]["reason"] == "APPROVAL_PENDING" {
-                self.succeeded.extend(call.split(' ').nth(1).map(str::to_owned));
+                self.succeeded
+                    .extend(call.split(' ').nth(1).map(str::to_owned));
             }
             let text = answer.to_string();
             let is_malformed = answer["exit"] == 2 || text.contains(r#""field":"body""#);
-            assert!(!is_malformed || name == "invalid", "{place} is malformed: {call}\n{text}");
+            assert!(
+                !is_malformed || name == "invalid",
+                "{place} is malformed: {call}\n{text}"
+            );
             let seen = script.reaches.iter().filter(|word| text.contains(*word));
             self.seen.extend(seen.map(|word| (name, word.clone())));
         }

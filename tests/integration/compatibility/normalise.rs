@@ -91,7 +91,11 @@ impl Ids {
         }
         let digits = id_in_hex(id).unwrap_or_else(|| id.to_owned());
         let flag = self.flags.iter().find(|(id, _)| id.starts_with(&digits));
-        format!("<{}/{}>", flag.map_or("random", |(_, description)| description), id.len())
+        format!(
+            "<{}/{}>",
+            flag.map_or("random", |(_, description)| description),
+            id.len()
+        )
     }
 }
 
@@ -99,7 +103,14 @@ impl Ids {
 fn flag(account: &Value) -> Option<(String, String)> {
     let text = |name| account.get(name)?.as_str();
     let (id, subject) = (id_in_hex(text("statement")?)?, text("subject")?);
-    Some((id, format!("flag {} {} on {subject:.4}", text("time")?, text("caseRef")?)))
+    Some((
+        id,
+        format!(
+            "flag {} {} on {subject:.4}",
+            text("time")?,
+            text("caseRef")?
+        ),
+    ))
 }
 
 fn ids_in(text: &str) -> impl Iterator<Item = &str> {
@@ -108,7 +119,10 @@ fn ids_in(text: &str) -> impl Iterator<Item = &str> {
     let is_id = |word: &&str| {
         ID_DIGITS.contains(&word.len()) && word.bytes().all(|it| it.is_ascii_hexdigit())
     };
-    id_in_hex(text).map(|_| text).into_iter().chain(words.into_iter().flatten().filter(is_id))
+    id_in_hex(text)
+        .map(|_| text)
+        .into_iter()
+        .chain(words.into_iter().flatten().filter(is_id))
 }
 
 fn rewrite(call: &str, value: &mut Value, name: &dyn Fn(&str) -> String) {
@@ -121,7 +135,10 @@ fn rewrite(call: &str, value: &mut Value, name: &dyn Fn(&str) -> String) {
         }
         // The text form of `next_at` and `done_at`.
         Value::String(text) if text.contains("More will fit by") => {
-            *text = text.split_inclusive(' ').filter(|word| !word.contains('Z')).collect();
+            *text = text
+                .split_inclusive(' ')
+                .filter(|word| !word.contains('Z'))
+                .collect();
         }
         Value::String(text) => {
             *text = ids_in(text).fold(text.clone(), |text, id| text.replacen(id, &name(id), 1));
@@ -130,10 +147,15 @@ fn rewrite(call: &str, value: &mut Value, name: &dyn Fn(&str) -> String) {
         Value::Object(fields) => {
             // An error's detail encodes a map in random order. `debug` has the same content.
             if fields.contains_key("debug") {
-                fields.entry("value").and_modify(|it| *it = json!("<volatile>"));
+                fields
+                    .entry("value")
+                    .and_modify(|it| *it = json!("<volatile>"));
             }
             for (key, field) in fields {
-                if VOLATILE.iter().any(|(name, calls)| name == key && matches(calls, call)) {
+                if VOLATILE
+                    .iter()
+                    .any(|(name, calls)| name == key && matches(calls, call))
+                {
                     *field = json!("<volatile>");
                 }
                 rewrite(call, field, name);
@@ -152,9 +174,17 @@ fn rewrite(call: &str, value: &mut Value, name: &dyn Fn(&str) -> String) {
 fn random_ids_are_equal_unless_they_name_different_flags() {
     let transcript = |first: u8, withdrawn: u8| {
         let flag = |id: u8, case: &str| json!({ "statement": STANDARD.encode([id; 32]), "subject": "tag", "time": "now", "caseRef": case });
-        let line = format!("withdrew {} in {}", hex(&[withdrawn; 32]), hex(&[first + 2; 32]));
+        let line = format!(
+            "withdrew {} in {}",
+            hex(&[withdrawn; 32]),
+            hex(&[first + 2; 32])
+        );
         let answer = json!([flag(first, "A"), flag(first + 1, "B"), line]);
-        vec![Exchange { place: String::new(), call: String::new(), answer }]
+        vec![Exchange {
+            place: String::new(),
+            call: String::new(),
+            answer,
+        }]
     };
     let [released, today] = both([transcript(10, 10), transcript(20, 20)]);
     assert_eq!(released[0].answer, today[0].answer);

@@ -119,7 +119,11 @@ pub(super) enum Extent {
 #[test]
 fn every_entry_names_the_wrong_result_and_a_place() {
     for entry in PERMITTED {
-        assert!(!entry.corrects.is_empty(), "{}: which result was wrong?", entry.call);
+        assert!(
+            !entry.corrects.is_empty(),
+            "{}: which result was wrong?",
+            entry.call
+        );
         assert!(entry.path.starts_with('/'), "too broad: {}", entry.corrects);
     }
 }

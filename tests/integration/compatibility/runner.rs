@@ -23,8 +23,12 @@ use crate::process::reserve_address;
 use crate::{DEADLINE, eventually};
 
 /// The response headers that are compared.
-const HEADERS: [&str; 4] =
-    ["content-type", "retry-after", "interlock-warning", "interlock-warning-code"];
+const HEADERS: [&str; 4] = [
+    "content-type",
+    "retry-after",
+    "interlock-warning",
+    "interlock-warning-code",
+];
 
 #[derive(Clone, Copy)]
 pub(super) struct Programs<'a> {
@@ -46,7 +50,11 @@ pub(super) async fn run(programs: Programs<'_>, script: &Script, api: &Api) -> V
     let mut transcript: Vec<Exchange> = Vec::new();
     for step in &script.steps {
         match step {
-            Step::Call { place, call, repeat_while } => {
+            Step::Call {
+                place,
+                call,
+                repeat_while,
+            } => {
                 let answer = eventually(call, async || {
                     let answer = runner.answer(call).unwrap_or(json!("left out"));
                     match repeat_while {
@@ -55,12 +63,20 @@ pub(super) async fn run(programs: Programs<'_>, script: &Script, api: &Api) -> V
                     }
                 })
                 .await;
-                transcript.push(Exchange { place: place.clone(), call: call.clone(), answer });
+                transcript.push(Exchange {
+                    place: place.clone(),
+                    call: call.clone(),
+                    answer,
+                });
             }
             Step::Keep { name, pointer } => {
-                let value = transcript.last().and_then(|it| it.answer.pointer(pointer)?.as_str());
+                let value = transcript
+                    .last()
+                    .and_then(|it| it.answer.pointer(pointer)?.as_str());
                 runner.kept.remove(name);
-                runner.kept.extend(value.map(|it| (name.clone(), it.to_owned())));
+                runner
+                    .kept
+                    .extend(value.map(|it| (name.clone(), it.to_owned())));
             }
             Step::AdvanceTo(time) => runner.advance(*time).await,
             Step::File { name, text } => {
@@ -93,11 +109,23 @@ impl<'a> Runner<'a> {
             "clock.stands_at = '{}'\ntime_zone = 'UTC'\nseen_every = '36500d'\nretention_every = '36500d'\n",
             script.start
         );
-        let members = script.members.iter().map(|it| it.split_at(it.find(',').unwrap_or(it.len())));
+        let members = script
+            .members
+            .iter()
+            .map(|it| it.split_at(it.find(',').unwrap_or(it.len())));
         let (policy, options) = (script::read("policy.toml"), ["--name", "test"]);
-        let mut nodes = found_nodes(programs.node, dir.path(), &policy, &options, members, &common);
-        let own =
-            format!("{}\nmetrics.listen = '{metrics_address}'\napi.", script.config.join("\n"));
+        let mut nodes = found_nodes(
+            programs.node,
+            dir.path(),
+            &policy,
+            &options,
+            members,
+            &common,
+        );
+        let own = format!(
+            "{}\nmetrics.listen = '{metrics_address}'\napi.",
+            script.config.join("\n")
+        );
         nodes[0].edit("node.toml", "[api]\n", &own);
         for node in &mut nodes {
             node.start_program(programs.node);
@@ -119,7 +147,10 @@ impl<'a> Runner<'a> {
         let (caller, call) = split_word(call);
         let (node, token) = match self.nodes.iter().find(|node| node.name == caller) {
             Some(node) => (node, None),
-            None => (&self.nodes[0], Some(self.kept.get(caller).expect(caller).as_str())),
+            None => (
+                &self.nodes[0],
+                Some(self.kept.get(caller).expect(caller).as_str()),
+            ),
         };
         let kept = |name: &str| self.kept.get(name).cloned();
         Some(match split_word(call) {
@@ -133,24 +164,39 @@ impl<'a> Runner<'a> {
     }
 
     fn call(&self, node: &Node, token: Option<&str>, method: &str, body: &str) -> Value {
-        let path =
-            self.api.path(method).unwrap_or_else(|| panic!("the release has no method {method}"));
-        let token = token.map(|it| format!("authorization: Bearer {it}\r\n")).unwrap_or_default();
+        let path = self
+            .api
+            .path(method)
+            .unwrap_or_else(|| panic!("the release has no method {method}"));
+        let token = token
+            .map(|it| format!("authorization: Bearer {it}\r\n"))
+            .unwrap_or_default();
         // A person must give a reason for an undo, whose request has no field for it.
-        let reason =
-            if method == "UndoImport" { "interlock-reason-bin: bWlzdGFrZQ\r\n" } else { "" };
+        let reason = if method == "UndoImport" {
+            "interlock-reason-bin: bWlzdGFrZQ\r\n"
+        } else {
+            ""
+        };
         let request = format!(
             "POST {path} HTTP/1.0\r\n{token}{reason}content-type: application/json\r\ncontent-length: {}\r\n\r\n{body}",
             body.len()
         );
         let socket = UnixStream::connect(node.path("interlock.sock")).expect("the node listens");
-        socket.set_read_timeout(Some(DEADLINE)).expect("the timeout is not zero");
+        socket
+            .set_read_timeout(Some(DEADLINE))
+            .expect("the timeout is not zero");
         let (head, body) = http(socket, &request);
         let status: Option<u16> = head.split(' ').nth(1).and_then(|it| it.parse().ok());
-        let header =
-            |name| head.lines().filter_map(move |it| it.strip_prefix(name)?.strip_prefix(": "));
+        let header = |name| {
+            head.lines()
+                .filter_map(move |it| it.strip_prefix(name)?.strip_prefix(": "))
+        };
         let headers = BTreeMap::from(HEADERS.map(|name| (name, header(name).collect::<Vec<_>>())));
-        let mut body = if head.contains("ndjson") { lines(&body) } else { parse(&body) };
+        let mut body = if head.contains("ndjson") {
+            lines(&body)
+        } else {
+            parse(&body)
+        };
         let mut answer =
             json!({ "status": status, "headers": headers, "body": null, "error": null });
         if status == Some(200) {
@@ -166,11 +212,17 @@ impl<'a> Runner<'a> {
         let mut command = program_at(self.commands);
         // Messages name the node, so its address is relative.
         let address = format!("unix:{}/interlock.sock", node.name);
-        command.current_dir(&self.dir).env_clear().env("TZ", "UTC").env("INTERLOCK_NODE", address);
+        command
+            .current_dir(&self.dir)
+            .env_clear()
+            .env("TZ", "UTC")
+            .env("INTERLOCK_NODE", address);
         command.envs(token.map(|it| ("INTERLOCK_TOKEN", it)));
         // Usage messages name the program.
         command.arg0("interlock");
-        let output = command.args(shlex::split(words).expect("quotes are balanced")).output();
+        let output = command
+            .args(shlex::split(words).expect("quotes are balanced"))
+            .output();
         let output = output.expect("the program starts");
         let [stdout, stderr] =
             [&output.stdout, &output.stderr].map(|it| lines(&String::from_utf8_lossy(it)));
@@ -180,7 +232,9 @@ impl<'a> Runner<'a> {
     /// Each metric's type, and each series without its values, as the keys of an object.
     fn metrics(&self) -> Value {
         let socket = TcpStream::connect(&self.metrics_address).expect("the node listens");
-        socket.set_read_timeout(Some(DEADLINE)).expect("the timeout is not zero");
+        socket
+            .set_read_timeout(Some(DEADLINE))
+            .expect("the timeout is not zero");
         let (_, text) = http(socket, "GET /metrics HTTP/1.0\r\n\r\n");
         let key = |line: &str| {
             if line.starts_with('#') {
@@ -189,14 +243,20 @@ impl<'a> Runner<'a> {
             // The values of labels are in quotes.
             Some(line.rsplit_once(' ')?.0.split('"').step_by(2).collect())
         };
-        text.lines().filter_map(key).map(|key| (key, "exported")).collect()
+        text.lines()
+            .filter_map(key)
+            .map(|key| (key, "exported"))
+            .collect()
     }
 
     async fn advance(&self, to: Timestamp) {
         let mut after = Vec::new();
         for node in self.nodes.iter().filter(|_| self.nodes.len() > 1) {
             let status = self.call(node, None, "GetStatus", "{}");
-            for head in status["body"]["frontier"].as_array().expect("the status has a frontier") {
+            for head in status["body"]["frontier"]
+                .as_array()
+                .expect("the status has a frontier")
+            {
                 after.push(
                     json!({ "member": head["member"], "feed": 1, "sequence": head["sequence"] }),
                 );
@@ -217,8 +277,9 @@ impl<'a> Runner<'a> {
 /// The head and the body of the response. Starting curl would cost more than most calls do.
 fn http(mut socket: impl Read + Write, request: &str) -> (String, String) {
     let mut response = String::new();
-    let result =
-        socket.write_all(request.as_bytes()).and_then(|()| socket.read_to_string(&mut response));
+    let result = socket
+        .write_all(request.as_bytes())
+        .and_then(|()| socket.read_to_string(&mut response));
     match (result, response.split_once("\r\n\r\n")) {
         (Ok(_), Some((head, body))) => (head.to_owned(), body.to_owned()),
         (result, _) => panic!("no response to {request}: {result:?}"),
@@ -231,6 +292,8 @@ fn lines(text: &str) -> Value {
 
 /// The JSON document, or else the text itself.
 fn parse(text: &str) -> Value {
-    let document = text.starts_with(['{', '[']).then(|| serde_json::from_str(text).ok());
+    let document = text
+        .starts_with(['{', '['])
+        .then(|| serde_json::from_str(text).ok());
     document.flatten().unwrap_or_else(|| text.into())
 }

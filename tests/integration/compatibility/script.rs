@@ -23,8 +23,10 @@ use interlock_trials::dice::Dice;
 use jiff::{SignedDuration, Timestamp};
 use sha2::{Digest as _, Sha256};
 
-const DIRECTORY: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/integration/compatibility/scripts");
+const DIRECTORY: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../tests/integration/compatibility/scripts"
+);
 
 #[derive(Default)]
 pub(super) struct Script {
@@ -37,10 +39,20 @@ pub(super) struct Script {
 }
 
 pub(super) enum Step {
-    Call { place: String, call: String, repeat_while: Option<String> },
-    Keep { name: String, pointer: String },
+    Call {
+        place: String,
+        call: String,
+        repeat_while: Option<String>,
+    },
+    Keep {
+        name: String,
+        pointer: String,
+    },
     AdvanceTo(Timestamp),
-    File { name: String, text: String },
+    File {
+        name: String,
+        text: String,
+    },
 }
 
 impl Script {
@@ -50,8 +62,14 @@ impl Script {
         let start = start.expect("the clock is set");
         let digest = Sha256::digest(format!("{name} {mode} {seed}"));
         let mut expander = Expander {
-            script: Self { seed, start, ..Self::default() },
-            dice: Dice::new(u64::from_le_bytes(*digest.first_chunk().expect("it has 32 bytes"))),
+            script: Self {
+                seed,
+                start,
+                ..Self::default()
+            },
+            dice: Dice::new(u64::from_le_bytes(
+                *digest.first_chunk().expect("it has 32 bytes"),
+            )),
             now: start,
             variables: [("mode".to_owned(), mode.to_owned())].into(),
             definitions: BTreeMap::new(),
@@ -69,7 +87,8 @@ pub(super) fn read(file: &str) -> String {
 
 /// The first word, and the rest.
 pub(super) fn split_word(text: &str) -> (&str, &str) {
-    text.split_once(' ').map_or((text, ""), |(word, rest)| (word, rest.trim_start()))
+    text.split_once(' ')
+        .map_or((text, ""), |(word, rest)| (word, rest.trim_start()))
 }
 
 /// Replaces each name that follows the sigil. Returns `None` if one has no value.
@@ -113,8 +132,12 @@ impl Expander {
         let mut lines = lines.into_iter();
         while let Some((number, line)) = lines.next() {
             if let Some((name, parameters)) = line.strip_prefix("def ").map(split_word) {
-                let body = lines.by_ref().map(|(_, line)| line).take_while(|line| line != "end");
-                self.definitions.insert(name.to_owned(), (parameters.to_owned(), body.collect()));
+                let body = lines
+                    .by_ref()
+                    .map(|(_, line)| line)
+                    .take_while(|line| line != "end");
+                self.definitions
+                    .insert(name.to_owned(), (parameters.to_owned(), body.collect()));
             } else {
                 self.line(&format!("{file}:{number}"), &line);
             }
@@ -134,18 +157,29 @@ impl Expander {
         let (verb, arguments) = split_word(&line);
         let [name, rest] = <[&str; 2]>::from(split_word(arguments)).map(str::to_owned);
         let words = arguments.split_whitespace().map(str::to_owned);
-        let call = |call, repeat_while| Step::Call { place: place.to_owned(), call, repeat_while };
+        let call = |call, repeat_while| Step::Call {
+            place: place.to_owned(),
+            call,
+            repeat_while,
+        };
         let steps = &mut self.script.steps;
         match verb {
             "let" => drop(self.variables.insert(name, rest)),
             "members" => self.script.members = words.collect(),
             "config" => self.script.config.push(arguments.to_owned()),
             "reaches" => self.script.reaches.extend(words),
-            "keep" => steps.push(Step::Keep { name, pointer: rest }),
-            "file" => steps.push(Step::File { name, text: rest.replace("; ", "\n") + "\n" }),
+            "keep" => steps.push(Step::Keep {
+                name,
+                pointer: rest,
+            }),
+            "file" => steps.push(Step::File {
+                name,
+                text: rest.replace("; ", "\n") + "\n",
+            }),
             "wait" => {
-                self.now +=
-                    arguments.parse::<SignedDuration>().expect("a duration, such as 3s or 72h");
+                self.now += arguments
+                    .parse::<SignedDuration>()
+                    .expect("a duration, such as 3s or 72h");
                 steps.push(Step::AdvanceTo(self.now));
             }
             "while" => steps.push(call(rest, Some(name))),

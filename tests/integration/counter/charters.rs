@@ -15,7 +15,9 @@ const VERSIONS: i64 = 18;
 
 async fn checks_succeed(rig: &Rig) {
     let check = async || try_check(rig.node(0), application(1, "A-1", &[])).await;
-    retry(Duration::from_secs(120), MAX_POLL, check).await.expect("the counter answers");
+    retry(Duration::from_secs(120), MAX_POLL, check)
+        .await
+        .expect("the counter answers");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -79,13 +81,20 @@ mod full {
         std::fs::write(rig.consortium.path("charter.toml"), &rig.options.charter)
             .expect("the directory is writable");
         write_secret(&rig.consortium.path("signing.key"), &SIGNING_KEY);
-        run(program_at(counter).args(["counter", "init", "--config"]).arg(&config))
-            .expect("the database is set up");
+        run(program_at(counter)
+            .args(["counter", "init", "--config"])
+            .arg(&config))
+        .expect("the database is set up");
         let _counter = Process::spawn(
-            program_at(counter).args(["counter", "run", "--config"]).arg(&config),
+            program_at(counter)
+                .args(["counter", "run", "--config"])
+                .arg(&config),
             rig.consortium.path("counter.log"),
         );
-        install(rig.node(0), &history(&rig.consortium.charter, VERSIONS, PADDING));
+        install(
+            rig.node(0),
+            &history(&rig.consortium.charter, VERSIONS, PADDING),
+        );
         rig.node(0).edit("node.toml", "\"30s\"", "\"200ms\"");
         rig.consortium = rig.consortium.run(1).await;
         checks_succeed(&rig).await;
@@ -100,7 +109,9 @@ mod full {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL and the released program"]
     async fn a_long_history_reaches_a_released_counter() {
-        let Some(released) = NEWEST_RELEASE.program() else { return };
+        let Some(released) = NEWEST_RELEASE.program() else {
+            return;
+        };
         Box::pin(offer_a_long_history_to(&released)).await;
     }
 }

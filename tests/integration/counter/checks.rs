@@ -19,10 +19,25 @@ const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
 
 /// These columns of the exported checks of a case.
 pub(super) fn exported(node: &Node, case: &str, columns: &[&str]) -> Value {
-    let text = run(&["export", "checks", "--format", "jsonl", "--node", &node.api()]);
-    let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
+    let text = run(&[
+        "export",
+        "checks",
+        "--format",
+        "jsonl",
+        "--node",
+        &node.api(),
+    ]);
+    let rows = text
+        .lines()
+        .map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let rows = rows.filter(|row| row["case_ref"] == case);
-    rows.map(|row| columns.iter().map(|name| row[*name].clone()).collect::<Value>()).collect()
+    rows.map(|row| {
+        columns
+            .iter()
+            .map(|name| row[*name].clone())
+            .collect::<Value>()
+    })
+    .collect()
 }
 
 /// For how long the first check of a case is kept.
@@ -33,13 +48,26 @@ fn kept_for(node: &Node, case: &str) -> Span {
 }
 
 async fn last_check(node: &Node, who: usize, at: Option<Timestamp>) -> Option<v1::LastCheck> {
-    let request = v1::ExplainRequest { subject: Some(document(who)), at, ..Default::default() };
-    owner(node).call(&request).await.expect("it answers").last_check
+    let request = v1::ExplainRequest {
+        subject: Some(document(who)),
+        at,
+        ..Default::default()
+    };
+    owner(node)
+        .call(&request)
+        .await
+        .expect("it answers")
+        .last_check
 }
 
 pub(super) async fn letter(node: &Node, who: usize, at: Option<Timestamp>) -> String {
     let (subject, language) = (Some(document(who)), "en".to_owned());
-    let request = v1::GetNoticeRequest { subject, language, at, ..Default::default() };
+    let request = v1::GetNoticeRequest {
+        subject,
+        language,
+        at,
+        ..Default::default()
+    };
     owner(node).call(&request).await.expect("it answers").text
 }
 
@@ -49,7 +77,8 @@ async fn an_answer_outlasts_new_settings_a_second_check_and_an_outage() {
     for who in 1..=7 {
         check(rig.node(0), who, &DEVICE).await;
     }
-    rig.node(0).reconfigure(|config| config["counter"]["review_people"] = 10.into());
+    rig.node(0)
+        .reconfigure(|config| config["counter"]["review_people"] = 10.into());
     rig.consortium.nodes[0].restart().await;
     rig.consortium.connected(2).await;
     let acme = rig.node(0);
@@ -57,25 +86,45 @@ async fn an_answer_outlasts_new_settings_a_second_check_and_an_outage() {
     assert_eq!(first.measure(), Measure::Review);
 
     check(acme, 7, &[]).await;
-    assert_eq!(last_check(acme, 7, None).await.map(|it| it.measure()), Some(Measure::None));
+    assert_eq!(
+        last_check(acme, 7, None).await.map(|it| it.measure()),
+        Some(Measure::None)
+    );
     assert_eq!(
         exported(acme, "A-7", &["apply", "reasons"]),
         json!([["REVIEW", ["DEVICE"]], ["NONE", []]])
     );
     assert_eq!(kept_for(acme, "A-7"), Span::from_days(180));
     let listed = &about(acme, 7, "report person")["checks"];
-    assert_eq!([&listed[0]["apply"], &listed[1]["apply"]], ["REVIEW", "NONE"]);
+    assert_eq!(
+        [&listed[0]["apply"], &listed[1]["apply"]],
+        ["REVIEW", "NONE"]
+    );
     assert_eq!(listed[0]["expires_at"], listed[1]["expires_at"]);
     assert!(listed[0]["attributes"].is_object());
 
     rig.stop_counter().await;
     let text = letter(rig.node(0), 7, first.at).await;
-    assert!(text.contains("by other people") && text.contains("any disputes"), "{text}");
-    let request =
-        v1::CheckApplicationRequest { allow_unknown_counts: true, ..application(7, "B-7", &[]) };
-    try_check(rig.node(0), request).await.expect("it is answered");
-    assert_eq!(exported(rig.node(0), "B-7", &["complete", "lenders"]), json!([[false, null]]));
-    assert!(last_check(rig.node(0), 7, None).await.is_some_and(|it| it.counts.is_some()));
+    assert!(
+        text.contains("by other people") && text.contains("any disputes"),
+        "{text}"
+    );
+    let request = v1::CheckApplicationRequest {
+        allow_unknown_counts: true,
+        ..application(7, "B-7", &[])
+    };
+    try_check(rig.node(0), request)
+        .await
+        .expect("it is answered");
+    assert_eq!(
+        exported(rig.node(0), "B-7", &["complete", "lenders"]),
+        json!([[false, null]])
+    );
+    assert!(
+        last_check(rig.node(0), 7, None)
+            .await
+            .is_some_and(|it| it.counts.is_some())
+    );
 
     rig.start_counter().await;
     eventually("the counter answers", async || {
@@ -88,33 +137,50 @@ async fn an_answer_outlasts_new_settings_a_second_check_and_an_outage() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_ring_counts_as_own_evidence_if_the_lender_has_seen_enough_of_it() {
     let rig = Rig::new(found(2), Backing::Memory);
-    rig.node(0).reconfigure(|config| config["counter"]["review_defaulted"] = 1.into());
+    rig.node(0)
+        .reconfigure(|config| config["counter"]["review_defaulted"] = 1.into());
     let rig = rig.run().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
     let measures = async |node: &Node, who: usize, device: &str| {
         check(node, who, &[(IdType::Device, device)]).await;
         let rows = exported(node, &format!("A-{who}"), &["apply", "own_measure"]);
-        rows.as_array().and_then(|it| it.last().cloned()).expect("it is stored")
+        rows.as_array()
+            .and_then(|it| it.last().cloned())
+            .expect("it is stored")
     };
     for who in 1..=6 {
         check(acme, who, &DEVICE).await;
     }
-    about(acme, 9, "review exempt --greatest NONE --until 30d --by li --why test");
+    about(
+        acme,
+        9,
+        "review exempt --greatest NONE --until 30d --by li --why test",
+    );
     for (node, who, expected) in [
         (bolt, 7, ["REVIEW", "NONE"]),
         (acme, 6, ["REVIEW", "NONE"]),
         (acme, 8, ["REVIEW", "REVIEW"]),
         (acme, 9, ["NONE", "NONE"]),
     ] {
-        assert_eq!(measures(node, who, DEVICE[0].1).await, json!(expected), "{who}");
+        assert_eq!(
+            measures(node, who, DEVICE[0].1).await,
+            json!(expected),
+            "{who}"
+        );
     }
 
     // bolt's applicants displace acme's from the links that the counter reads.
     for who in 100..230 {
         check(bolt, who, &DEVICE).await;
     }
-    assert_eq!(measures(acme, 10, DEVICE[0].1).await, json!(["REVIEW", null]));
-    assert_eq!(measures(bolt, 230, DEVICE[0].1).await, json!(["REVIEW", "REVIEW"]));
+    assert_eq!(
+        measures(acme, 10, DEVICE[0].1).await,
+        json!(["REVIEW", null])
+    );
+    assert_eq!(
+        measures(bolt, 230, DEVICE[0].1).await,
+        json!(["REVIEW", "REVIEW"])
+    );
 
     // In a smaller ring, it depends on who has reported the default.
     for who in 11..=13 {
@@ -124,7 +190,11 @@ async fn a_ring_counts_as_own_evidence_if_the_lender_has_seen_enough_of_it() {
         report(lender, 11, "WRITTEN_OFF --applied-measure LOCK");
         eventually("the default counts", async || {
             let got = measures(acme, 14, "tablet-8").await;
-            if got == json!(["REVIEW", alone]) { Ok(()) } else { Err(got.to_string()) }
+            if got == json!(["REVIEW", alone]) {
+                Ok(())
+            } else {
+                Err(got.to_string())
+            }
         })
         .await;
     }
@@ -141,8 +211,17 @@ pub(super) async fn close_as_error(
         ..Default::default()
     };
     let (activities, cause) = (vec![case], v1::WithdrawCause::Error.into());
-    let request = v1::CloseActivityRequest { activities, cause, ..Default::default() };
-    node.activities().await.close_activity(request).await.map(drop).map_err(|it| it.to_string())
+    let request = v1::CloseActivityRequest {
+        activities,
+        cause,
+        ..Default::default()
+    };
+    node.activities()
+        .await
+        .close_activity(request)
+        .await
+        .map(drop)
+        .map_err(|it| it.to_string())
 }
 
 /// Checks an application under a passport and again with an identity number, and closes it as a mistake.
@@ -152,14 +231,21 @@ async fn a_mistake_loses_all_of_its_checks(node: &Node) {
         identifiers: vec![identifier(passport.0, passport.1)],
         ..Default::default()
     };
-    let request =
-        v1::CheckApplicationRequest { applicant: Some(applicant), ..application(9, "A-9", &[]) };
+    let request = v1::CheckApplicationRequest {
+        applicant: Some(applicant),
+        ..application(9, "A-9", &[])
+    };
     try_check(node, request).await.expect("it is answered");
     check(node, 9, &[passport]).await;
-    assert_eq!(exported(node, "A-9", &["apply"]), json!([["NONE"], ["NONE"]]));
+    assert_eq!(
+        exported(node, "A-9", &["apply"]),
+        json!([["NONE"], ["NONE"]])
+    );
     assert_eq!(kept_for(node, "A-9"), Span::from_days(90));
     check(node, 9, &[passport]).await;
-    close_as_error(node, borrower(9, &[passport]), "A-9").await.expect("it is closed");
+    close_as_error(node, borrower(9, &[passport]), "A-9")
+        .await
+        .expect("it is closed");
     assert_eq!(exported(node, "A-9", &["apply"]), json!([]));
 }
 
@@ -170,31 +256,64 @@ async fn checks_leave_the_disk_with_their_application_and_lost_ones_are_rebuilt(
     let acme = rig.node(0);
     a_mistake_loses_all_of_its_checks(acme).await;
 
-    let id = try_check(acme, application(1, CASE, &[])).await.expect("it is answered").activity;
+    let id = try_check(acme, application(1, CASE, &[]))
+        .await
+        .expect("it is answered")
+        .activity;
     let is_stored = async |expected: bool| {
         let found = stores(acme, CASE.as_bytes());
-        if found == expected { Ok(()) } else { Err(format!("stored: {found}")) }
+        if found == expected {
+            Ok(())
+        } else {
+            Err(format!("stored: {found}"))
+        }
     };
     eventually("it is written unasked", async || is_stored(true).await).await;
-    run(&["store", "backup", "--node", &acme.api(), "--out", word(&acme.path("backup"))]);
-    acme.ask(&format!("erase {} --ground LAW", hex(&id))).success();
-    eventually("neither the store nor the backup has it", async || is_stored(false).await).await;
+    run(&[
+        "store",
+        "backup",
+        "--node",
+        &acme.api(),
+        "--out",
+        word(&acme.path("backup")),
+    ]);
+    acme.ask(&format!("erase {} --ground LAW", hex(&id)))
+        .success();
+    eventually("neither the store nor the backup has it", async || {
+        is_stored(false).await
+    })
+    .await;
 
     check(acme, 3, &[]).await;
     about(rig.node(1), 3, "activity dispute");
-    close_as_error(acme, borrower(3, &[]), "A-3").await.expect("it is closed");
+    close_as_error(acme, borrower(3, &[]), "A-3")
+        .await
+        .expect("it is closed");
     check(acme, 2, &[]).await;
     rig.consortium.nodes[0].terminate().await;
-    run(&["store", "forget-checks", "--config", word(&rig.node(0).path("node.toml"))]);
+    run(&[
+        "store",
+        "forget-checks",
+        "--config",
+        word(&rig.node(0).path("node.toml")),
+    ]);
     rig.consortium.nodes[0].start();
     rig.consortium.connected(2).await;
     assert!(last_check(rig.node(0), 2, None).await.is_some());
     eventually("it is rebuilt from the counter", async || {
         let rows = exported(rig.node(0), "A-2", &["apply", "lenders"]);
-        if rows == json!([[null, 1]]) { Ok(()) } else { Err(rows.to_string()) }
+        if rows == json!([[null, 1]]) {
+            Ok(())
+        } else {
+            Err(rows.to_string())
+        }
     })
     .await;
-    assert_eq!(exported(rig.node(0), "A-3", &["apply"]), json!([]), "a disputed mistake is not");
+    assert_eq!(
+        exported(rig.node(0), "A-3", &["apply"]),
+        json!([]),
+        "a disputed mistake is not"
+    );
 }
 
 /// What the first member is told about a proposed policy.
@@ -202,8 +321,15 @@ async fn review_and_preview(consortium: &Consortium, file: &std::path::Path) -> 
     let acme = &consortium.nodes[0];
     let (draft, _) = consortium.propose(acme, &["--policy", word(file), "--effective-from", "+1h"]);
     let draft = std::fs::read_to_string(draft).expect("the program wrote it");
-    let review = owner(acme).review_charter(draft, |_| ()).await.expect("a review");
-    [json!(review), acme.ask(&format!("policy preview {}", word(file))).success()]
+    let review = owner(acme)
+        .review_charter(draft, |_| ())
+        .await
+        .expect("a review");
+    [
+        json!(review),
+        acme.ask(&format!("policy preview {}", word(file)))
+            .success(),
+    ]
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -215,15 +341,26 @@ async fn previews_and_reviews_apply_the_activity_rules_to_the_last_checks() {
         check(acme, who, &[]).await;
     }
     for (from, to, moves, caveats) in [
-        ("\"REVIEW\"", "\"REDUCE_LIMIT\"", json!([["REVIEW", "REDUCE_LIMIT", 1]]), 0),
-        ("lenders = 2", "lenders = 3", json!([["REVIEW", "NONE", 1]]), 0),
+        (
+            "\"REVIEW\"",
+            "\"REDUCE_LIMIT\"",
+            json!([["REVIEW", "REDUCE_LIMIT", 1]]),
+            0,
+        ),
+        (
+            "lenders = 2",
+            "lenders = 3",
+            json!([["REVIEW", "NONE", 1]]),
+            0,
+        ),
         ("\"7d\"", "\"3d\"", json!([]), 1),
     ] {
         std::fs::write(&file, POLICY.replace(from, to)).expect("it is writable");
         for answer in review_and_preview(&rig.consortium, &file).await {
             let listed = answer["borrowers"].as_array().expect("a list").iter();
-            let listed: Value =
-                listed.map(|it| json!([it["from"], it["to"], it["count"]])).collect();
+            let listed: Value = listed
+                .map(|it| json!([it["from"], it["to"], it["count"]]))
+                .collect();
             let notes = answer["caveats"].to_string();
             assert_eq!(
                 (&listed, notes.matches("flags count: 1").count()),
@@ -256,28 +393,56 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
     ] {
         consortium.agreed().await;
         check(node, 1, &[]).await;
-        assert_eq!(exported(node, "A-1", &["apply", "own_measure"]), json!([expected]));
+        assert_eq!(
+            exported(node, "A-1", &["apply", "own_measure"]),
+            json!([expected])
+        );
     }
-    eventually("the account's measure applies, and the letter gives the reason once", async || {
-        let text = letter(acme, 1, None).await;
-        if text.contains("When we checked") { Err(text) } else { Ok(()) }
-    })
+    eventually(
+        "the account's measure applies, and the letter gives the reason once",
+        async || {
+            let text = letter(acme, 1, None).await;
+            if text.contains("When we checked") {
+                Err(text)
+            } else {
+                Ok(())
+            }
+        },
+    )
     .await;
     about(bolt, 1, "activity close --case-ref A-1 --cause ERROR");
     consortium.agreed().await;
     let text = letter(acme, 1, None).await;
-    assert!(text.contains("When we checked") && text.contains("at 2 lenders"), "{text}");
-    assert!(!letter(simulating, 1, None).await.contains("When we checked"));
+    assert!(
+        text.contains("When we checked") && text.contains("at 2 lenders"),
+        "{text}"
+    );
+    assert!(
+        !letter(simulating, 1, None)
+            .await
+            .contains("When we checked")
+    );
     let explained = about(acme, 1, "explain");
     assert_eq!(
-        [&explained["seen"]["lenders"], &explained["last_check"]["seen"]["lenders"]],
+        [
+            &explained["seen"]["lenders"],
+            &explained["last_check"]["seen"]["lenders"]
+        ],
         [1, 2]
     );
 
     let file = consortium.path("proposed.toml");
     for (from, to, note) in [
-        ("\"REVIEW\"", "\"REDUCE_LIMIT\"", "stricter for 1 and milder for 0"),
-        ("lenders = 2", "lenders = 3", "stricter for 0 and milder for 1"),
+        (
+            "\"REVIEW\"",
+            "\"REDUCE_LIMIT\"",
+            "stricter for 1 and milder for 0",
+        ),
+        (
+            "lenders = 2",
+            "lenders = 3",
+            "stricter for 0 and milder for 1",
+        ),
     ] {
         std::fs::write(&file, policy.replace(from, to)).expect("it is writable");
         for answer in review_and_preview(&consortium, &file).await {
@@ -287,10 +452,15 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
 
     let signed = "--until 30d --by li --why test";
     about(acme, 1, &format!("review override --measure LOCK {signed}"));
-    assert!(letter(acme, 1, None).await.contains("When we checked"), "a lock hides no reason");
+    assert!(
+        letter(acme, 1, None).await.contains("When we checked"),
+        "a lock hides no reason"
+    );
     about(bolt, 1, &format!("review exempt --greatest NONE {signed}"));
     for (node, measure) in [(acme, "LOCK"), (bolt, "NONE")] {
-        try_check(node, application(1, "B-1", &[])).await.expect("it is answered");
+        try_check(node, application(1, "B-1", &[]))
+            .await
+            .expect("it is answered");
         assert_eq!(exported(node, "B-1", &["own_measure"]), json!([[measure]]));
     }
 }
@@ -298,24 +468,37 @@ async fn without_a_counter_a_check_is_kept_with_what_the_lenders_own_flags_gave(
 #[tokio::test(flavor = "multi_thread")]
 async fn partial_counts_are_stored_as_partial() {
     let rig = Rig::new(found(2), Backing::Memory);
-    rig.node(1).reconfigure(|config| drop(config.remove("counter")));
+    rig.node(1)
+        .reconfigure(|config| drop(config.remove("counter")));
     let rig = rig.run().await;
     for node in [rig.node(0), rig.node(1)] {
         eventually("it notices", async || {
-            node.status().await.counts_partial.then_some(()).ok_or_else(String::new)
+            node.status()
+                .await
+                .counts_partial
+                .then_some(())
+                .ok_or_else(String::new)
         })
         .await;
-        assert_eq!(about(node, 1, "activity check --case-ref A-1")["counts_partial"], true);
-        assert_eq!(exported(node, "A-1", &["complete", "counts_partial"]), json!([[true, true]]));
+        assert_eq!(
+            about(node, 1, "activity check --case-ref A-1")["counts_partial"],
+            true
+        );
+        assert_eq!(
+            exported(node, "A-1", &["complete", "counts_partial"]),
+            json!([[true, true]])
+        );
         let (person, page) = (crate::importing::person(1), node.path("person.html"));
         let explained = about(node, 1, "explain");
         let has_counts = explained["counter"].is_null();
         assert_eq!(explained["last_check_partial"], true);
         assert_eq!(explained["counts_partial"] == true, has_counts);
         for language in [&[][..], &["--lang", "en"]] {
-            let text =
-                run(&[&["explain", "--id-number", &person, "--node", &node.api()], language]
-                    .concat());
+            let text = run(&[
+                &["explain", "--id-number", &person, "--node", &node.api()],
+                language,
+            ]
+            .concat());
             assert_eq!(
                 text.matches("may be too low").count(),
                 1 + usize::from(has_counts),
@@ -343,7 +526,10 @@ async fn partial_counts_are_stored_as_partial() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_check_during_a_recovery_is_stored_as_incomplete_and_partial() {
     let mut rig = Rig::new(found(2), Backing::Memory);
-    rig.options.initialise_after_loss().await.expect("the store is set up");
+    rig.options
+        .initialise_after_loss()
+        .await
+        .expect("the store is set up");
     rig.start_counter().await;
     // The counter keeps waiting for the second member.
     rig.consortium = rig.consortium.run(1).await;
@@ -371,6 +557,9 @@ mod ci {
         }
         cluster.settled(&[last]).await;
         cluster.nodes[last].signs().await;
-        assert_eq!(exported(&cluster.nodes[last], "A-1", &["apply"]), json!([["NONE"], ["NONE"]]));
+        assert_eq!(
+            exported(&cluster.nodes[last], "A-1", &["apply"]),
+            json!([["NONE"], ["NONE"]])
+        );
     }
 }

@@ -13,7 +13,11 @@ async fn doctor_counts_running_loans_until_they_are_shared_or_end() {
     let acme = rig.node(0);
     eventually("the counter is usable", async || {
         let problem = acme.status().await.counter.unwrap_or_default().problem;
-        if problem.is_empty() { Ok(()) } else { Err(problem) }
+        if problem.is_empty() {
+            Ok(())
+        } else {
+            Err(problem)
+        }
     })
     .await;
     let borrower = format!("--id-number {}", person(1));
@@ -22,7 +26,11 @@ async fn doctor_counts_running_loans_until_they_are_shared_or_end() {
         eventually("doctor has the count", async || {
             let warning = warnings(acme, "UNSHARED_LOANS").pop();
             let found = warning.as_deref().and_then(|it| it.split(": ").nth(1));
-            if found == counts { Ok(()) } else { Err(format!("{warning:?}")) }
+            if found == counts {
+                Ok(())
+            } else {
+                Err(format!("{warning:?}"))
+            }
         })
         .await;
     };
@@ -32,7 +40,10 @@ async fn doctor_counts_running_loans_until_they_are_shared_or_end() {
     expect(Some("3 of 3")).await;
     report("L-1 --status CURRENT --as-of 1d --record-activity --granted-at 9d");
     expect(Some("2 of 3")).await;
-    ask(acme, &format!("activity record --kind GRANTED --case-ref L-2 {borrower}"));
+    ask(
+        acme,
+        &format!("activity record --kind GRANTED --case-ref L-2 {borrower}"),
+    );
     expect(Some("1 of 3")).await;
     report("L-3 --status SETTLED --as-of 1d");
     expect(None).await;

@@ -30,8 +30,9 @@ async fn close_by_first_document(node: &Node) {
         node.ask(&record).success();
         report(node, who, &format!("CURRENT --passport {passport}"));
         node.ask(&record).success();
-        let stranger =
-            node.ask(&format!("activity close --case-ref L-{who} --passport USA910239249"));
+        let stranger = node.ask(&format!(
+            "activity close --case-ref L-{who} --passport USA910239249"
+        ));
         assert_eq!(stranger.json["closed"], 0);
         assert_eq!(loans().await, 1);
 
@@ -40,14 +41,21 @@ async fn close_by_first_document(node: &Node) {
             case_ref: format!("L-{who}"),
             ..Default::default()
         }];
-        let request = v1::PreviewActivityRequest { close, ..Default::default() };
+        let request = v1::PreviewActivityRequest {
+            close,
+            ..Default::default()
+        };
         let preview = owner(node).call(&request).await.expect("it is answered");
         assert_eq!(preview.previews[0].state(), v1::ActivityState::Open);
 
         let close = format!("activity close --cause {cause} {loan}");
         // In the feeds, ERROR also retracts the statement that the report has replaced.
         let has_counter = node.status().await.counter.is_some();
-        let closed = if cause == "ERROR" && !has_counter { 2 } else { 1 };
+        let closed = if cause == "ERROR" && !has_counter {
+            2
+        } else {
+            1
+        };
         assert_eq!(node.ask(&close).success()["closed"], closed);
         assert_eq!(loans().await, 0);
         assert_eq!(node.ask(&close).json["closed"], 0);

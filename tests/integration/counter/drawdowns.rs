@@ -48,7 +48,9 @@ async fn ask(
     request: v1::CheckDrawdownRequest,
 ) -> Result<v1::CheckApplicationResponse, String> {
     let answer = node.activities().await.check_drawdown(request).await;
-    answer.map(tonic::Response::into_inner).map_err(|it| reason(&it))
+    answer
+        .map(tonic::Response::into_inner)
+        .map_err(|it| reason(&it))
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -72,7 +74,11 @@ async fn requires_a_loan(acme: &Node, bolt: &Node) {
         assert_eq!(answer.counts.map(|it| (it.lenders, it.loans)), Some((0, 1)));
         assert!(answer.complete && answer.recorded == Some(false) && answer.activity.is_empty());
     }
-    assert_eq!(counts(bolt, 1).await.0, 1, "only bolt's own application counts");
+    assert_eq!(
+        counts(bolt, 1).await.0,
+        1,
+        "only bolt's own application counts"
+    );
 
     about(acme, 2, "activity close --case-ref L-2");
     report(acme, 3, "CURRENT");
@@ -82,7 +88,10 @@ async fn requires_a_loan(acme: &Node, bolt: &Node) {
     about(
         acme,
         5,
-        &format!("loan report L-5 {current} --record-activity --granted-at {}", day(1_200)),
+        &format!(
+            "loan report L-5 {current} --record-activity --granted-at {}",
+            day(1_200)
+        ),
     );
     report(bolt, 6, "CURRENT");
     check(acme, 7, &[]).await;
@@ -103,7 +112,11 @@ async fn requires_a_loan(acme: &Node, bolt: &Node) {
             allow_unknown_counts: true,
             ..drawdown(who, &phone)
         };
-        assert_eq!(ask(acme, request).await.expect_err(what), expected, "{what}");
+        assert_eq!(
+            ask(acme, request).await.expect_err(what),
+            expected,
+            "{what}"
+        );
     }
 }
 
@@ -116,8 +129,10 @@ async fn only_the_identifiers_that_belong_to_the_borrower_are_counted() {
     for who in 2..=8 {
         check(bolt, who, &more[..1]).await;
     }
-    bolt.ask(&format!("activity record --kind GRANTED --case-ref P --passport {PASSPORT}"))
-        .success();
+    bolt.ask(&format!(
+        "activity record --kind GRANTED --case-ref P --passport {PASSPORT}"
+    ))
+    .success();
     report(acme, 1, "CURRENT");
     let seen = async || {
         let it = ask(acme, drawdown(1, &more)).await.expect("the loan runs");
@@ -129,8 +144,15 @@ async fn only_the_identifiers_that_belong_to_the_borrower_are_counted() {
         )
     };
     assert_eq!(seen().await, (Measure::None, 1, 0, true));
-    let command = format!("loan check L-1 --id-number {} --passport {PASSPORT}", person(1));
-    assert!(acme.ask(&command).stderr.contains("a document that the loan does not name"));
+    let command = format!(
+        "loan check L-1 --id-number {} --passport {PASSPORT}",
+        person(1)
+    );
+    assert!(
+        acme.ask(&command)
+            .stderr
+            .contains("a document that the loan does not name")
+    );
     check(acme, 1, &more[..1]).await;
     report(acme, 1, &format!("CURRENT --passport {PASSPORT}"));
     assert_eq!(seen().await, (Measure::Review, 2, 1, false));
@@ -140,7 +162,10 @@ async fn only_the_identifiers_that_belong_to_the_borrower_are_counted() {
     let mut request = drawdown(1, &[]);
     request.applicant.get_or_insert_default().identifiers =
         vec![identifier(IdType::Passport, PASSPORT)];
-    assert_eq!(ask(acme, request).await.map(|it| it.apply()), Ok(Measure::ReduceLimit));
+    assert_eq!(
+        ask(acme, request).await.map(|it| it.apply()),
+        Ok(Measure::ReduceLimit)
+    );
 }
 
 async fn drawdown_checks_leave_a_fifth_of_the_budget(backing: Backing) {
@@ -162,13 +187,24 @@ async fn drawdown_checks_leave_a_fifth_of_the_budget(backing: Backing) {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unknown_loan_costs_one_call_to_the_counter() {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
-    let monitor = rig.instances[0].monitor(None).await.expect("it binds no address");
+    let monitor = rig.instances[0]
+        .monitor(None)
+        .await
+        .expect("it binds no address");
     let acme = rig.node(0);
     has_copied(acme).await;
-    assert_eq!(ask(acme, drawdown(1, &[])).await.expect_err("it is unknown"), "NO_SUCH_ENTRY");
+    assert_eq!(
+        ask(acme, drawdown(1, &[]))
+            .await
+            .expect_err("it is unknown"),
+        "NO_SUCH_ENTRY"
+    );
 
     let metrics = monitor.text().await.expect("metrics");
-    assert!(metrics.contains(r#"call_seconds_count{operation="Drawdown"} 1"#), "{metrics}");
+    assert!(
+        metrics.contains(r#"call_seconds_count{operation="Drawdown"} 1"#),
+        "{metrics}"
+    );
     assert!(!metrics.contains(r#"operation="Get""#), "{metrics}");
 }
 
@@ -179,7 +215,15 @@ async fn a_terminal_names_the_threshold_and_piped_output_keeps_its_heading() {
     report(rig.node(1), 1, "CURRENT");
     let borrower = person(1);
     let api = rig.node(0).api();
-    let words = ["loan", "check", "L-1", "--id-number", &borrower, "--node", &api];
+    let words = [
+        "loan",
+        "check",
+        "L-1",
+        "--id-number",
+        &borrower,
+        "--node",
+        &api,
+    ];
     let shown = typing(terminal(&words), "").stdout;
     assert!(shown.contains("LENDERS  THRESHOLD  UNTIL"), "{shown}");
     let piped = run(&words);
@@ -196,20 +240,44 @@ async fn a_loan_that_has_ended_without_its_node_is_not_taken_for_an_outage() {
 
     // This stands for another node of acme's cluster.
     let sibling = Box::pin(Caller::connect(&rig, 0)).await;
-    let page = Box::pin(sibling.try_call(Operation::CopyFrom(Vec::new()))).await.expect("a page");
-    let id = page.copies.expect("copies").entries[0].read().expect("the loan").id;
-    let updates = vec![Update { id, action: Some(Action::Erase(true)), queued_at: 0 }];
-    let erase = Operation::Put(Put { updates, ..Put::default() });
-    Box::pin(sibling.try_call(erase)).await.expect("it is erased");
-    assert_eq!(ask(acme, drawdown(2, &[])).await.expect_err("it is erased"), "NO_SUCH_ENTRY");
+    let page = Box::pin(sibling.try_call(Operation::CopyFrom(Vec::new())))
+        .await
+        .expect("a page");
+    let id = page.copies.expect("copies").entries[0]
+        .read()
+        .expect("the loan")
+        .id;
+    let updates = vec![Update {
+        id,
+        action: Some(Action::Erase(true)),
+        queued_at: 0,
+    }];
+    let erase = Operation::Put(Put {
+        updates,
+        ..Put::default()
+    });
+    Box::pin(sibling.try_call(erase))
+        .await
+        .expect("it is erased");
+    assert_eq!(
+        ask(acme, drawdown(2, &[])).await.expect_err("it is erased"),
+        "NO_SUCH_ENTRY"
+    );
 
     // Only the counter's clock moves, so the node's copy never shows that the dispute has lapsed.
     report(acme, 1, "CURRENT");
     all_sent(acme).await;
     about(rig.node(1), 1, "activity dispute --kind GRANTED");
-    ask(acme, drawdown(1, &[])).await.expect("a disputed loan runs");
+    ask(acme, drawdown(1, &[]))
+        .await
+        .expect("a disputed loan runs");
     rig.wait_days(20);
-    assert_eq!(ask(acme, drawdown(1, &[])).await.expect_err("it has lapsed"), "NO_SUCH_ENTRY");
+    assert_eq!(
+        ask(acme, drawdown(1, &[]))
+            .await
+            .expect_err("it has lapsed"),
+        "NO_SUCH_ENTRY"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -220,7 +288,9 @@ async fn a_loan_that_the_counter_lacks_for_now_is_not_refused_as_unknown() {
     rig.stop_counter().await;
     report(rig.node(0), 1, "CURRENT");
     assert_eq!(
-        ask(rig.node(0), drawdown(1, &[])).await.expect_err("an outage"),
+        ask(rig.node(0), drawdown(1, &[]))
+            .await
+            .expect_err("an outage"),
         "COUNTER_UNAVAILABLE"
     );
     let answer = about(rig.node(0), 1, "loan check L-1 --allow-unknown-counts");
@@ -232,7 +302,9 @@ async fn a_loan_that_the_counter_lacks_for_now_is_not_refused_as_unknown() {
     rig.start_counter().await;
     let is_answered = async || {
         let answer = ask(rig.node(0), drawdown(1, &[])).await;
-        answer.map(drop).inspect_err(|it| assert_eq!(it, "COUNTER_UNAVAILABLE"))
+        answer
+            .map(drop)
+            .inspect_err(|it| assert_eq!(it, "COUNTER_UNAVAILABLE"))
     };
     eventually("the outbox is sent", is_answered).await;
     has_copied(rig.node(0)).await;
@@ -248,11 +320,23 @@ async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
     report(rig.node(1), 1, "CURRENT");
     assert_eq!(about(acme, 1, "loan check L-1")["apply"], "REDUCE_LIMIT");
     let text = letter(acme, 1, None).await;
-    assert!(text.contains("When we checked your drawdown") && text.contains("dispute"), "{text}");
-    assert!(text.contains("Repaying helps") && !text.contains("this decision"), "{text}");
+    assert!(
+        text.contains("When we checked your drawdown") && text.contains("dispute"),
+        "{text}"
+    );
+    assert!(
+        text.contains("Repaying helps") && !text.contains("this decision"),
+        "{text}"
+    );
     assert_eq!(about(acme, 1, "explain")["last_check"]["drawdown"], true);
-    assert_eq!(about(acme, 1, "report person")["checks"][0]["drawdown"], true);
-    assert_eq!(exported(acme, "L-1", &["reasons"]), json!([[["DRAWDOWN", "GRANTED"]]]));
+    assert_eq!(
+        about(acme, 1, "report person")["checks"][0]["drawdown"],
+        true
+    );
+    assert_eq!(
+        exported(acme, "L-1", &["reasons"]),
+        json!([[["DRAWDOWN", "GRANTED"]]])
+    );
 
     // The next loan belongs to this application, although the drawdown check is later.
     check(acme, 1, &[]).await;
@@ -260,7 +344,10 @@ async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
     about(
         acme,
         1,
-        &format!("loan report L-2 --status CURRENT --as-of {0} --granted-at {0}", now()),
+        &format!(
+            "loan report L-2 --status CURRENT --as-of {0} --granted-at {0}",
+            now()
+        ),
     );
     let mut client =
         v1::reports_client::ReportsClient::new(acme.channel().await.expect("it listens"));
@@ -279,7 +366,10 @@ async fn the_borrower_gets_the_reasons_and_results_have_no_application() {
         .iter()
         .filter_map(|it| Some(it.loans.as_ref()?.immature.as_ref()?.count))
         .sum();
-    assert_eq!((applications, results.unusable_applications, matched), (1, 0, 1));
+    assert_eq!(
+        (applications, results.unusable_applications, matched),
+        (1, 0, 1)
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -296,19 +386,39 @@ async fn a_drawdown_ends_the_reasons_of_only_what_it_has_counted() {
         report(bolt, who, "CURRENT");
         assert_eq!(check(acme, who, more).await.apply(), Measure::ReduceLimit);
         report(bolt, who, "SETTLED");
-        assert_eq!(about(acme, who, &format!("loan check L-{who}"))["apply"], "NONE");
+        assert_eq!(
+            about(acme, who, &format!("loan check L-{who}"))["apply"],
+            "NONE"
+        );
     }
     let text = letter(acme, 1, None).await;
-    assert!(text.contains("by other people") && !text.contains("2 lenders"), "{text}");
+    assert!(
+        text.contains("by other people") && !text.contains("2 lenders"),
+        "{text}"
+    );
     assert_eq!(about(acme, 1, "explain")["last_check"]["measure"], "REVIEW");
     assert!(!letter(acme, 2, None).await.contains("When we checked"));
 
     for who in 3..=8 {
-        about(bolt, who, &format!("activity close --case-ref A-{who} --cause ERROR"));
+        about(
+            bolt,
+            who,
+            &format!("activity close --case-ref A-{who} --cause ERROR"),
+        );
     }
-    let answer = ask(acme, drawdown(1, &[(IdType::Device, "new-tablet"), device[0]])).await;
+    let answer = ask(
+        acme,
+        drawdown(1, &[(IdType::Device, "new-tablet"), device[0]]),
+    )
+    .await;
     let counted = answer.expect("the loan runs").shared_identifiers;
-    assert_eq!(counted.iter().map(|it| (it.index, it.review)).collect::<Vec<_>>(), [(1, false)]);
+    assert_eq!(
+        counted
+            .iter()
+            .map(|it| (it.index, it.review))
+            .collect::<Vec<_>>(),
+        [(1, false)]
+    );
     assert!(!letter(acme, 1, None).await.contains("When we checked"));
 }
 
@@ -324,10 +434,22 @@ async fn checks_are_destroyed_with_their_loan_at_the_counter() {
         borrower: Some(borrower(7, &[])),
         ..Default::default()
     };
-    let request = v1::RecordActivityRequest { activities: vec![loan], ..Default::default() };
-    let recorded = acme.activities().await.record_activity(request).await.expect("it is recorded");
+    let request = v1::RecordActivityRequest {
+        activities: vec![loan],
+        ..Default::default()
+    };
+    let recorded = acme
+        .activities()
+        .await
+        .record_activity(request)
+        .await
+        .expect("it is recorded");
     about(acme, 7, "loan check L-7");
-    acme.ask(&format!("erase {} --ground LAW", hex(&recorded.get_ref().statements[0]))).success();
+    acme.ask(&format!(
+        "erase {} --ground LAW",
+        hex(&recorded.get_ref().statements[0])
+    ))
+    .success();
     assert_eq!(exported(acme, "L-7", &["apply"]), json!([]));
 }
 
@@ -339,10 +461,30 @@ async fn checks_are_destroyed_with_their_loan_in_the_feeds() {
 
 async fn a_mistaken_loan_loses_its_checks(node: &Node) {
     for (who, named, command, kept) in [
-        (1, 1, "activity close --case-ref L-1 --kind GRANTED --cause ERROR", 0),
-        (2, 2, "loan report L-2 --as-of NOW --status REPORTED_IN_ERROR", 0),
-        (3, 9, "loan report L-3 --as-of NOW --status CURRENT --correction", 0),
-        (4, 4, "loan report L-4 --as-of NOW --status CURRENT --correction", 2),
+        (
+            1,
+            1,
+            "activity close --case-ref L-1 --kind GRANTED --cause ERROR",
+            0,
+        ),
+        (
+            2,
+            2,
+            "loan report L-2 --as-of NOW --status REPORTED_IN_ERROR",
+            0,
+        ),
+        (
+            3,
+            9,
+            "loan report L-3 --as-of NOW --status CURRENT --correction",
+            0,
+        ),
+        (
+            4,
+            4,
+            "loan report L-4 --as-of NOW --status CURRENT --correction",
+            2,
+        ),
         (5, 5, "activity close --case-ref L-5", 2),
     ] {
         let loan = format!("L-{who}");
@@ -352,7 +494,11 @@ async fn a_mistaken_loan_loses_its_checks(node: &Node) {
         assert_eq!(exported(node, &loan, &["apply"]), json!([["NONE"]]));
         ask(node, drawdown(who, &[])).await.expect("the loan runs");
         about(node, named, &command.replace("NOW", &now().to_string()));
-        assert_eq!(exported(node, &loan, &["apply"]), json!(vec![["NONE"]; kept]), "{command}");
+        assert_eq!(
+            exported(node, &loan, &["apply"]),
+            json!(vec![["NONE"]; kept]),
+            "{command}"
+        );
     }
 }
 
@@ -383,7 +529,8 @@ async fn only_undone_loans_lose_their_checks(node: &Node) {
     // This application has the number of a loan.
     about(node, 4, "activity record --kind GRANTED --case-ref L-4");
     about(node, 4, "loan check L-4");
-    node.ask(&import(node, 4, "activity import --kind APPLIED")).success();
+    node.ask(&import(node, 4, "activity import --kind APPLIED"))
+        .success();
 
     let loan_import = format!("loan import --record-activity --as-of {}", now());
     for (who, command) in [(1, "activity import"), (2, loan_import.as_str())] {
@@ -396,26 +543,46 @@ async fn only_undone_loans_lose_their_checks(node: &Node) {
         node.ask(&undo).success();
         eventually("the checks are destroyed", async || {
             let left = exported(node, &loan, &["apply"]);
-            if left == json!([]) { Ok(()) } else { Err(format!("{command}: {left}")) }
+            if left == json!([]) {
+                Ok(())
+            } else {
+                Err(format!("{command}: {left}"))
+            }
         })
         .await;
     }
     for loan in ["L-3", "L-4"] {
-        assert_eq!(exported(node, loan, &["apply"]), json!([["NONE"]]), "{loan}");
+        assert_eq!(
+            exported(node, loan, &["apply"]),
+            json!([["NONE"]]),
+            "{loan}"
+        );
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_node_and_the_counter_log_a_drawdown_check() {
     let rig = Rig::new(found(1), Backing::Memory);
-    rig.node(0).reconfigure(|config| config["lookups"]["log"] = "lookups".into());
+    rig.node(0)
+        .reconfigure(|config| config["lookups"]["log"] = "lookups".into());
     let rig = rig.run().await;
     let acme = rig.node(0);
     report(acme, 1, "CURRENT");
-    let request = v1::CheckDrawdownRequest { purpose: "pay-out".to_owned(), ..drawdown(1, &[]) };
-    let tag = ask(acme, request).await.expect("the loan runs").identifiers.remove(0).subject;
+    let request = v1::CheckDrawdownRequest {
+        purpose: "pay-out".to_owned(),
+        ..drawdown(1, &[])
+    };
+    let tag = ask(acme, request)
+        .await
+        .expect("the loan runs")
+        .identifiers
+        .remove(0)
+        .subject;
 
-    let request = v1::ListLookupsRequest { borrower: Some(borrower(1, &[])), ..Default::default() };
+    let request = v1::ListLookupsRequest {
+        borrower: Some(borrower(1, &[])),
+        ..Default::default()
+    };
     let mut parts = owner(acme).call(&request).await.expect("it begins");
     let mut purposes = Vec::new();
     while let Some(part) = parts.message().await.expect("it continues") {
@@ -423,5 +590,8 @@ async fn the_node_and_the_counter_log_a_drawdown_check() {
     }
     assert_eq!(purposes, ["pay-out"]);
     let logged = access_report(&rig, &tag).await.questions;
-    assert_eq!(logged.iter().map(|it| it.call.as_str()).collect::<Vec<_>>(), ["DRAWDOWN"]);
+    assert_eq!(
+        logged.iter().map(|it| it.call.as_str()).collect::<Vec<_>>(),
+        ["DRAWDOWN"]
+    );
 }

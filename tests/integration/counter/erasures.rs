@@ -24,24 +24,47 @@ async fn preview(node: &Node, request: v1::PreviewActivityRequest) -> v1::Activi
 /// The preview of closing a case that has no entry shows its state in the feeds.
 pub(super) async fn assert_withdrawn_from_feeds(node: &Node, who: usize, case: &str) {
     let (subject, case_ref) = (Some(document(who)), case.to_owned());
-    let close = vec![v1::ActivityCase { subject, case_ref, ..Default::default() }];
-    let found = preview(node, v1::PreviewActivityRequest { close, ..Default::default() }).await;
-    assert_eq!((found.state(), found.history), (v1::ActivityState::Withdrawn, false), "{case}");
+    let close = vec![v1::ActivityCase {
+        subject,
+        case_ref,
+        ..Default::default()
+    }];
+    let found = preview(
+        node,
+        v1::PreviewActivityRequest {
+            close,
+            ..Default::default()
+        },
+    )
+    .await;
+    assert_eq!(
+        (found.state(), found.history),
+        (v1::ActivityState::Withdrawn, false),
+        "{case}"
+    );
 }
 
 fn record(node: &Node, who: usize) -> serde_json::Value {
-    about(node, who, &format!("activity record --kind GRANTED --case-ref L-{who}"))
+    about(
+        node,
+        who,
+        &format!("activity record --kind GRANTED --case-ref L-{who}"),
+    )
 }
 
 fn warns(answer: &serde_json::Value) -> bool {
-    answer.to_string().contains("erased at the counter, for withdrawn consent")
+    answer
+        .to_string()
+        .contains("erased at the counter, for withdrawn consent")
 }
 
 /// The index of erasures in a stopped node's store.
 fn erasure_index(node: &Node) -> Vec<Row> {
     let store = Store::open(&node.path("data"), [0; 8]).expect("the store opens");
     let (from, to) = (CopyKey::Erasure.prefix(), CopyKey::Erasure.of(&[0xff; 33]));
-    store.range(Column::Retention, from, &to, 100).expect("the store is readable")
+    store
+        .range(Column::Retention, from, &to, 100)
+        .expect("the store is readable")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -49,31 +72,54 @@ async fn an_erased_loan_stays_unshared_until_a_later_correction() {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
     report(acme, 1, "CURRENT");
-    let earlier = format!("--as-of {} --record-activity --granted-at {}", now(), day(5));
+    let earlier = format!(
+        "--as-of {} --record-activity --granted-at {}",
+        now(),
+        day(5)
+    );
     for (who, ground) in (1..).zip(["CONSENT_WITHDRAWN", "LAW", "RETENTION", "ERROR", "OTHER"]) {
         erase(acme, who, ground).await;
         let old = format!("loan report L-{who} {earlier} --status CURRENT --correction");
-        for answer in [about(acme, who, &old), report(acme, who, "CURRENT"), record(acme, who)] {
+        for answer in [
+            about(acme, who, &old),
+            report(acme, who, "CURRENT"),
+            record(acme, who),
+        ] {
             assert!(warns(&answer), "{ground}: {answer}");
         }
         assert_eq!(counts(acme, who).await.1, 0);
     }
     let overdue = report(acme, 3, "OVERDUE --days-overdue 40 --applied-measure NONE");
-    assert!(warns(&overdue), "another remark does not hide it: {overdue}");
+    assert!(
+        warns(&overdue),
+        "another remark does not hide it: {overdue}"
+    );
     let record = vec![v1::ActivityDraft {
         subject: Some(document(1)),
         kind: v1::ActivityKind::Granted.into(),
         case_ref: "L-1".into(),
         ..Default::default()
     }];
-    let found = preview(acme, v1::PreviewActivityRequest { record, ..Default::default() }).await;
+    let found = preview(
+        acme,
+        v1::PreviewActivityRequest {
+            record,
+            ..Default::default()
+        },
+    )
+    .await;
     assert!(found.state() == v1::ActivityState::Ended && warns(&found.why.as_str().into()));
     let file = acme.path("book.csv");
-    let book = format!("loan,id_number,granted_at,status\nL-4,{},{},CURRENT\n", person(4), day(5));
+    let book = format!(
+        "loan,id_number,granted_at,status\nL-4,{},{},CURRENT\n",
+        person(4),
+        day(5)
+    );
     std::fs::write(&file, book).expect("it is writable");
-    for import in
-        ["activity import".to_owned(), format!("loan import --record-activity --as-of {}", now())]
-    {
+    for import in [
+        "activity import".to_owned(),
+        format!("loan import --record-activity --as-of {}", now()),
+    ] {
         let output = acme.ask(&format!("{import} {}", file.display()));
         assert!(warns(&format!("{output:?}").into()), "{output:?}");
     }
@@ -104,13 +150,24 @@ async fn a_close_covers_a_report_from_a_clock_that_is_ahead_and_ends_with_a_corr
     let rig = Rig::new(consortium, Backing::Memory).run().await;
     let acme = rig.node(0);
     let send = |who: usize, as_of: Time, words: &str| {
-        about(acme, who, &format!("loan report L-{who} --as-of {as_of} --status CURRENT {words}"));
+        about(
+            acme,
+            who,
+            &format!("loan report L-{who} --as-of {as_of} --status CURRENT {words}"),
+        );
     };
     let (shared, at) = (format!("--record-activity --granted-at {}", day(5)), now());
-    for (who, as_of) in [(6, at.plus(Span::from_secs(1_800))), (7, at.minus(Span::from_secs(3)))] {
+    for (who, as_of) in [
+        (6, at.plus(Span::from_secs(1_800))),
+        (7, at.minus(Span::from_secs(3))),
+    ] {
         send(who, as_of, &shared);
         assert_eq!(counts(acme, who).await.1, 1);
-        about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
+        about(
+            acme,
+            who,
+            &format!("activity close --case-ref L-{who} --cause ERROR"),
+        );
         assert_eq!(counts(acme, who).await.1, 0);
     }
     send(7, at.minus(Span::from_secs(3)), "--correction");
@@ -129,7 +186,11 @@ async fn a_restored_node_sends_only_the_writes_that_never_arrived() {
     rig.start_counter().await;
     all_sent(rig.node(0)).await;
     erase(rig.node(0), 1, "LAW").await;
-    about(rig.node(0), 2, "activity close --case-ref L-2 --cause ERROR");
+    about(
+        rig.node(0),
+        2,
+        "activity close --case-ref L-2 --cause ERROR",
+    );
     report(rig.node(0), 3, "SETTLED");
     rig.stop_counter().await;
 
@@ -148,11 +209,14 @@ async fn a_restored_node_sends_only_the_writes_that_never_arrived() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn what_the_released_program_has_erased_stays_erased() {
-    let Some(released) = RELEASE_0AC3781C.program() else { return };
+    let Some(released) = RELEASE_0AC3781C.program() else {
+        return;
+    };
     let mut rig = Rig::new(found(1), Backing::Memory);
     rig.options.limits.history = false;
     rig.start_counter().await;
-    rig.node(0).reconfigure(|config| drop(config.remove("counter")));
+    rig.node(0)
+        .reconfigure(|config| drop(config.remove("counter")));
     // The same activity goes to the feeds, and then to the counter.
     for is_switched in [false, true] {
         if is_switched {
@@ -167,15 +231,22 @@ async fn what_the_released_program_has_erased_stays_erased() {
         record(acme, 1);
     }
     let acme = rig.node(0);
-    acme.ask(&format!("erase {} --ground LAW", hex(&check(acme, 0, &[]).await.activity))).success();
+    acme.ask(&format!(
+        "erase {} --ground LAW",
+        hex(&check(acme, 0, &[]).await.activity)
+    ))
+    .success();
     for who in 1..=2 {
         erase(acme, who, "CONSENT_WITHDRAWN").await;
     }
     record(acme, 2);
     // This one returns under another document.
     let passport = "--passport DE:C01X00T47";
-    let recorded =
-        acme.ask(&format!("activity record --kind GRANTED --case-ref L-3 {passport}")).success();
+    let recorded = acme
+        .ask(&format!(
+            "activity record --kind GRANTED --case-ref L-3 {passport}"
+        ))
+        .success();
     let id = recorded["statements"][0].as_str().expect("an id");
     acme.ask(&format!("erase {id} --ground LAW")).success();
     report(acme, 3, &format!("CURRENT {passport}"));
@@ -185,8 +256,15 @@ async fn what_the_released_program_has_erased_stays_erased() {
 
     rig.consortium.nodes[0].restart().await;
     eventually("the loans that had returned are erased again", async || {
-        let loans = [counts(rig.node(0), 2).await.1, counts(rig.node(0), 3).await.1];
-        if loans == [0, 0] { Ok(()) } else { Err(format!("{loans:?}")) }
+        let loans = [
+            counts(rig.node(0), 2).await.1,
+            counts(rig.node(0), 3).await.1,
+        ];
+        if loans == [0, 0] {
+            Ok(())
+        } else {
+            Err(format!("{loans:?}"))
+        }
     })
     .await;
     rig.stop_counter().await;
@@ -200,7 +278,11 @@ async fn what_the_released_program_has_erased_stays_erased() {
     assert_withdrawn_from_feeds(acme, 1, "L-1").await;
     assert!(!check(acme, 0, &[]).await.known);
     for (who, loans) in (1..).zip([0, 0, 0, 1]) {
-        assert_eq!(warns(&report(acme, who, "CURRENT")), loans == 0, "person {who}");
+        assert_eq!(
+            warns(&report(acme, who, "CURRENT")),
+            loans == 0,
+            "person {who}"
+        );
         assert_eq!(counts(acme, who).await.1, loans);
     }
     report(acme, 1, "CURRENT --correction");
@@ -214,11 +296,22 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     rig.options.limits.history = false;
     let mut rig = rig.run().await;
     let shared = format!("--record-activity --granted-at {}", day(5));
-    about(rig.node(0), 7, &format!("loan report L-7 --as-of {} --status CURRENT", now()));
+    about(
+        rig.node(0),
+        7,
+        &format!("loan report L-7 --as-of {} --status CURRENT", now()),
+    );
     let (file, imported_at) = (rig.node(0).path("book.csv"), now());
-    let book = format!("loan,id_number,granted_at,status\nL-7,{},{},CURRENT\n", person(7), day(5));
+    let book = format!(
+        "loan,id_number,granted_at,status\nL-7,{},{},CURRENT\n",
+        person(7),
+        day(5)
+    );
     std::fs::write(&file, book).expect("it is writable");
-    let import = format!("loan import --record-activity --as-of {imported_at} {}", file.display());
+    let import = format!(
+        "loan import --record-activity --as-of {imported_at} {}",
+        file.display()
+    );
     let imported = rig.node(0).ask(&import).success();
     report(rig.node(0), 1, "CURRENT");
     report(rig.node(0), 6, "CURRENT");
@@ -232,10 +325,15 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     has_copied(acme).await;
     let first = now();
     erase(acme, 6, "LAW").await;
-    acme.ask(&format!("imports undo {}", imported["import"])).success();
+    acme.ask(&format!("imports undo {}", imported["import"]))
+        .success();
     let second = now();
     let send = |node: &Node, who: usize, as_of: Time, is_correction: bool| {
-        let status = if is_correction { "CURRENT --correction" } else { "CURRENT" };
+        let status = if is_correction {
+            "CURRENT --correction"
+        } else {
+            "CURRENT"
+        };
         about(
             node,
             who,
@@ -244,10 +342,21 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     };
     for who in 1..=4 {
         send(acme, who, first, who == 3);
-        about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
+        about(
+            acme,
+            who,
+            &format!("activity close --case-ref L-{who} --cause ERROR"),
+        );
     }
     send(acme, 5, first, false);
-    about(acme, 5, &format!("loan report L-5 --as-of {} --status REPORTED_IN_ERROR", now()));
+    about(
+        acme,
+        5,
+        &format!(
+            "loan report L-5 --as-of {} --status REPORTED_IN_ERROR",
+            now()
+        ),
+    );
     let later = now();
     all_sent(acme).await;
     rig.stop_counter().await;
@@ -265,7 +374,11 @@ async fn a_report_that_is_resent_to_a_restored_node_revives_no_mistake() {
     acme.ask("store acknowledge --why resent").success();
     all_sent(acme).await;
     for who in 1..=7 {
-        assert_eq!(counts(acme, who).await.1, u32::from(who == 6), "person {who}");
+        assert_eq!(
+            counts(acme, who).await.1,
+            u32::from(who == 6),
+            "person {who}"
+        );
     }
     for (who, as_of) in [(1, later), (2, later), (3, later), (5, later), (7, first)] {
         send(acme, who, as_of, [2, 3].contains(&who));
@@ -280,14 +393,22 @@ async fn a_resent_correction_reopens_no_loan_and_warns() {
     let (backup, first) = (back_up(acme, "backup"), now());
     let correct = |node: &Node, who: usize, words: &str| {
         let shared = format!("--record-activity --granted-at {} --correction", day(5));
-        about(node, who, &format!("loan report L-{who} --as-of {first} {shared} --status {words}"))
-            .to_string()
+        about(
+            node,
+            who,
+            &format!("loan report L-{who} --as-of {first} {shared} --status {words}"),
+        )
+        .to_string()
     };
     let causes = [Some("REPAID"), Some("OTHER"), Some("ERROR"), None];
     for (who, cause) in (1..).zip(causes) {
         correct(acme, who, "CURRENT");
         if let Some(cause) = cause {
-            about(acme, who, &format!("activity close --case-ref L-{who} --cause {cause}"));
+            about(
+                acme,
+                who,
+                &format!("activity close --case-ref L-{who} --cause {cause}"),
+            );
         } else {
             correct(acme, who, "SETTLED");
         }
@@ -298,11 +419,18 @@ async fn a_resent_correction_reopens_no_loan_and_warns() {
     for who in 1..=causes.len() {
         for words in ["CURRENT --dry-run", "CURRENT"] {
             let answer = correct(acme, who, words);
-            assert!(answer.contains("not counted") && !answer.contains("ACTIVITY"), "{answer}");
+            assert!(
+                answer.contains("not counted") && !answer.contains("ACTIVITY"),
+                "{answer}"
+            );
         }
         all_sent(acme).await;
         assert_eq!(counts(acme, who).await.1, 0, "person {who}");
-        assert!(!report(acme, who, "CURRENT --correction").to_string().contains("not counted"));
+        assert!(
+            !report(acme, who, "CURRENT --correction")
+                .to_string()
+                .contains("not counted")
+        );
         all_sent(acme).await;
         assert_eq!(counts(acme, who).await.1, 1, "person {who}");
     }

@@ -13,26 +13,49 @@ async fn outage(backing: Backing) {
     rig.stop_counter().await;
     let (acme, client) = (rig.node(0), owner(rig.node(0)));
     assert_eq!(refusal(acme).await, "COUNTER_UNAVAILABLE");
-    let request =
-        v1::CheckApplicationRequest { allow_unknown_counts: true, ..application(1, "A-1", &[]) };
+    let request = v1::CheckApplicationRequest {
+        allow_unknown_counts: true,
+        ..application(1, "A-1", &[])
+    };
     let it = try_check(acme, request).await.expect("it is answered");
     assert_eq!(
-        (it.counts_unknown, it.recorded, it.complete, it.counts, it.attributes),
+        (
+            it.counts_unknown,
+            it.recorded,
+            it.complete,
+            it.counts,
+            it.attributes
+        ),
         (true, Some(false), false, None, None)
     );
 
     let lookup = client
-        .call(&v1::LookupRequest { subjects: vec![document(1)], ..Default::default() })
+        .call(&v1::LookupRequest {
+            subjects: vec![document(1)],
+            ..Default::default()
+        })
         .await
         .expect("it answers");
     assert_eq!(lookup.decisions[0].apply(), Measure::None);
-    assert!(lookup.freshness.and_then(|it| it.readiness).is_some_and(|it| it.reasons.is_empty()));
+    assert!(
+        lookup
+            .freshness
+            .and_then(|it| it.readiness)
+            .is_some_and(|it| it.reasons.is_empty())
+    );
     let notice = v1::GetNoticeRequest {
         subject: Some(document(1)),
         language: "en".into(),
         ..Default::default()
     };
-    assert!(client.call(&notice).await.expect("it answers").text.contains("cannot retrieve"));
+    assert!(
+        client
+            .call(&notice)
+            .await
+            .expect("it answers")
+            .text
+            .contains("cannot retrieve")
+    );
     assert!(acme.ask("dispute list").stderr.contains("may be missing"));
     report(acme, 1, "SETTLED");
     report(acme, 2, "WRITTEN_OFF --applied-measure LOCK");
@@ -43,7 +66,10 @@ async fn outage(backing: Backing) {
     rig.start_counter().await;
     rig.node(0).answers().await;
     all_sent(rig.node(0)).await;
-    assert_eq!([counts(rig.node(1), 1).await, counts(rig.node(1), 2).await], [(1, 0), (1, 1)]);
+    assert_eq!(
+        [counts(rig.node(1), 1).await, counts(rig.node(1), 2).await],
+        [(1, 0), (1, 1)]
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -86,7 +112,11 @@ mod ci {
         let close = async |acme: &Node| {
             let (subject, case_ref) = (Some(super::document(1)), "A-1".to_owned());
             let request = v1::CloseActivityRequest {
-                activities: vec![v1::ActivityCase { subject, case_ref, ..Default::default() }],
+                activities: vec![v1::ActivityCase {
+                    subject,
+                    case_ref,
+                    ..Default::default()
+                }],
                 cause: v1::WithdrawCause::Error.into(),
                 idempotency_key: "once".into(),
             };
@@ -95,7 +125,11 @@ mod ci {
         };
         stall(&rig);
         for attempt in ["the close", "its retry"] {
-            assert_eq!(close(rig.node(0)).await, Err(tonic::Code::Unavailable), "{attempt}");
+            assert_eq!(
+                close(rig.node(0)).await,
+                Err(tonic::Code::Unavailable),
+                "{attempt}"
+            );
         }
 
         let acme = &mut rig.consortium.nodes[0];
@@ -103,7 +137,9 @@ mod ci {
         acme.restart().await;
         let answer = async |who| {
             let request = application(who, &format!("A-{who}"), &[]);
-            try_check(acme, request).await.map_err(|it| it.message().to_owned())
+            try_check(acme, request)
+                .await
+                .map_err(|it| it.message().to_owned())
         };
         eventually("another application is checked", async || answer(2).await).await;
         assert_eq!(
@@ -127,7 +163,9 @@ mod ci {
             rig.options.limits.history = history;
             rig.start_counter().await;
             let (postgres, files) = rig.postgres.as_ref().expect("a database");
-            postgres.lose_session_settings(DATABASE).expect("the triggers are created");
+            postgres
+                .lose_session_settings(DATABASE)
+                .expect("the triggers are created");
             let consortium = rig.consortium.run(1).await;
             for who in 0..3 {
                 check(&consortium.nodes[0], who, &[]).await;
@@ -164,13 +202,17 @@ mod ci {
             tempfile::tempdir().expect("a temporary directory"),
         );
         let (mut primary, _files) = rig.postgres.take().expect("a database");
-        let standby =
-            primary.standby(directory.path(), Replication::Synchronous).expect("it starts");
+        let standby = primary
+            .standby(directory.path(), Replication::Synchronous)
+            .expect("it starts");
         let url = Postgres::url_of(&[primary.port(), standby.port()], DATABASE);
         let instances = [0, 1].map(|index| start_process(&rig, index, &url));
         let consortium = rig.consortium.run(2).await;
         let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
-        let (answered, is_over) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
+        let (answered, is_over) = (
+            Arc::new(AtomicUsize::new(0)),
+            Arc::new(AtomicBool::new(false)),
+        );
         let applying = tokio::spawn({
             let (mut client, answered, is_over) =
                 (acme.activities().await, answered.clone(), is_over.clone());
@@ -194,7 +236,11 @@ mod ci {
             }
             let goal = answered.load(SeqCst) + 10;
             eventually("checks go on", async || {
-                if answered.load(SeqCst) >= goal { Ok(()) } else { Err(instances[1].log()) }
+                if answered.load(SeqCst) >= goal {
+                    Ok(())
+                } else {
+                    Err(instances[1].log())
+                }
             })
             .await;
         }
@@ -207,7 +253,10 @@ mod ci {
             .list_activity(v1::ListActivityRequest::default())
             .await
             .expect("it lists");
-        assert_eq!(listed.into_inner().activities.len(), answered.load(SeqCst) + 3);
+        assert_eq!(
+            listed.into_inner().activities.len(),
+            answered.load(SeqCst) + 3
+        );
         for who in 0..4 {
             assert_eq!(counts(bolt, who).await, (2, u32::from(who < 3)));
         }
@@ -226,14 +275,25 @@ mod ci {
             .expect("the file exists")
             .trim()
             .to_owned();
-        let texts =
-            ["application-", "journey-one", "tablet-7", "987654.32", &crate::importing::person(1)]
-                .map(|it| [it.to_owned(), hex(it.as_bytes())]);
-        let kept =
-            [standby.dump(DATABASE).expect("a dump"), instances[0].log(), instances[1].log()]
-                .concat();
+        let texts = [
+            "application-",
+            "journey-one",
+            "tablet-7",
+            "987654.32",
+            &crate::importing::person(1),
+        ]
+        .map(|it| [it.to_owned(), hex(it.as_bytes())]);
+        let kept = [
+            standby.dump(DATABASE).expect("a dump"),
+            instances[0].log(),
+            instances[1].log(),
+        ]
+        .concat();
         assert!(kept.contains(&hex(b"acme")), "the dump shows entries");
-        for secret in tags.chain([pepper, hex(&KEY)]).chain(texts.into_iter().flatten()) {
+        for secret in tags
+            .chain([pepper, hex(&KEY)])
+            .chain(texts.into_iter().flatten())
+        {
             assert!(!kept.contains(&secret), "{secret}");
         }
     }
@@ -251,7 +311,11 @@ mod ci {
         report(&cluster.nodes[leader], 1, "SETTLED");
         cluster.nodes[leader].kill();
         rig.start_counter().await;
-        let tag = check(&cluster.nodes[standbys[0]], 2, &[]).await.identifiers.remove(0).subject;
+        let tag = check(&cluster.nodes[standbys[0]], 2, &[])
+            .await
+            .identifiers
+            .remove(0)
+            .subject;
         all_sent(&cluster.nodes[cluster.settled(&standbys).await]).await;
         assert_eq!(counts(rig.node(0), 1).await, (2, 0));
         assert!(!stores(rig.node(0), &tag));
@@ -269,13 +333,21 @@ mod ci {
         cluster.nodes[new].restart().await;
         cluster.settled(&[0, 1, 2]).await;
         let name = cluster.nodes[new].name.clone();
-        cluster.nodes[old].ask(&format!("cluster step-down --to {name}")).success();
+        cluster.nodes[old]
+            .ask(&format!("cluster step-down --to {name}"))
+            .success();
         report(&cluster.nodes[new], 2, "CURRENT");
-        let tag = check(&cluster.nodes[new], 1, &[]).await.identifiers.remove(0).subject;
+        let tag = check(&cluster.nodes[new], 1, &[])
+            .await
+            .identifiers
+            .remove(0)
+            .subject;
         assert_eq!(cluster.nodes[old].status().await.cluster_rules, Some(4));
         cluster.nodes[new].terminate().await;
         cluster.nodes[old]
-            .reports("another node leads", |it| !it.leader.is_empty() && it.leader != name)
+            .reports("another node leads", |it| {
+                !it.leader.is_empty() && it.leader != name
+            })
             .await;
         cluster.nodes[old].signs().await;
         assert_eq!(refusal(&cluster.nodes[old]).await, "COUNTER_UNAVAILABLE");
@@ -283,7 +355,9 @@ mod ci {
         cluster.nodes[new].start();
         cluster.nodes[new].answers().await;
         cluster.nodes[new]
-            .reports("the node with the setting takes over", |it| it.leader == name)
+            .reports("the node with the setting takes over", |it| {
+                it.leader == name
+            })
             .await;
         all_sent(&cluster.nodes[new]).await;
         assert_eq!(counts(&cluster.nodes[new], 1).await, (1, 1));

@@ -60,40 +60,63 @@ async fn the_switch_keeps_journeys_and_ends_and_can_be_repeated() {
     report(acme, 6, "CURRENT");
     about(acme, 7, "activity record --kind GRANTED --case-ref L-7");
     report(acme, 7, "SETTLED");
-    acme.ask("activity switch").fails_with("COUNTER_UNAVAILABLE");
+    acme.ask("activity switch")
+        .fails_with("COUNTER_UNAVAILABLE");
     use_counter(&mut rig).await;
 
     let (acme, bolt) = (rig.node(0), rig.node(1));
     // It succeeds although only the feed has the loan.
     about(acme, 5, "activity close --case-ref L-5 --cause ERROR");
     let moved = acme.ask("activity switch").success();
-    assert_eq!(moved, json!({ "applications": 1, "loans": 5, "disputes": 0, "skipped": 2 }));
+    assert_eq!(
+        moved,
+        json!({ "applications": 1, "loans": 5, "disputes": 0, "skipped": 2 })
+    );
     assert!(bolt.status().await.awaits_activity_move);
     for is_repeat in [false, true] {
         let output = bolt.ask("activity switch");
-        assert_eq!(output.stderr.contains("already switched"), is_repeat, "{output:?}");
+        assert_eq!(
+            output.stderr.contains("already switched"),
+            is_repeat,
+            "{output:?}"
+        );
         output.success();
     }
     let answer = check(acme, 1, &[]).await;
-    assert_eq!((answer.known, answer.counts.map(|it| it.lenders)), (true, Some(1)));
+    assert_eq!(
+        (answer.known, answer.counts.map(|it| it.lenders)),
+        (true, Some(1))
+    );
     for (who, loans) in (2..).zip([1, 0, 0, 0, 1, 0]) {
         assert_eq!(counts(bolt, who).await.1, loans, "person {who}");
     }
-    acme.ask(&format!("erase {} --ground LAW", hex(&answer.activity))).success();
+    acme.ask(&format!("erase {} --ground LAW", hex(&answer.activity)))
+        .success();
     erase(acme, 2, "CONSENT_WITHDRAWN").await;
-    assert!(report(acme, 2, "CURRENT").to_string().contains("LOAN_ERASED"));
+    assert!(
+        report(acme, 2, "CURRENT")
+            .to_string()
+            .contains("LOAN_ERASED")
+    );
     assert_withdrawn_from_feeds(acme, 1, "A-1").await;
     assert_withdrawn_from_feeds(acme, 2, "L-2").await;
     assert_eq!(acme.ask("activity switch").success()["skipped"], 8);
     counts_partial(acme, false).await;
-    let shared = format!("--record-activity --granted-at {}", crate::importing::day(5));
+    let shared = format!(
+        "--record-activity --granted-at {}",
+        crate::importing::day(5)
+    );
     about(
         acme,
         4,
         &format!("loan report L-4 --as-of {before_close} {shared} --status CURRENT --correction"),
     );
     all_sent(acme).await;
-    assert_eq!(counts(bolt, 4).await.1, 1, "a correction reverses a close from the feeds");
+    assert_eq!(
+        counts(bolt, 4).await.1,
+        1,
+        "a correction reverses a close from the feeds"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -113,15 +136,25 @@ async fn a_dispute_that_spans_the_switch_keeps_its_deadline_and_takes_one_answer
 
     let (counted, published) = queues(acme).await;
     let terms = |it: &v1::OpenDispute| (it.since, it.deadline, it.ground);
-    assert!(counted.iter().map(terms).eq(published.iter().map(terms)), "{counted:?} {published:?}");
+    assert!(
+        counted.iter().map(terms).eq(published.iter().map(terms)),
+        "{counted:?} {published:?}"
+    );
     for queue in [published, counted] {
         for (dispute, outcome) in
-            queue.iter().zip([Outcome::Upheld, Outcome::Upheld, Outcome::Rejected])
+            queue
+                .iter()
+                .zip([Outcome::Upheld, Outcome::Upheld, Outcome::Rejected])
         {
-            resolve(acme, &dispute.flag, outcome).await.expect("it is accepted");
+            resolve(acme, &dispute.flag, outcome)
+                .await
+                .expect("it is accepted");
         }
         assert_eq!(open_disputes(acme).await, []);
-        assert_eq!([counts(bolt, 1).await, counts(bolt, 2).await], [(1, 0), (1, 1)]);
+        assert_eq!(
+            [counts(bolt, 1).await, counts(bolt, 2).await],
+            [(1, 0), (1, 1)]
+        );
     }
 }
 
@@ -133,24 +166,47 @@ async fn a_large_record_is_moved_in_pages_and_unnumbered_loans_follow_the_feed()
         kind: v1::ActivityKind::Granted.into(),
         ..Default::default()
     });
-    let request =
-        v1::RecordActivityRequest { activities: activities.collect(), ..Default::default() };
-    let recorded = rig.node(0).activities().await.record_activity(request).await;
-    let first = recorded.expect("it is signed").into_inner().statements.remove(0);
+    let request = v1::RecordActivityRequest {
+        activities: activities.collect(),
+        ..Default::default()
+    };
+    let recorded = rig
+        .node(0)
+        .activities()
+        .await
+        .record_activity(request)
+        .await;
+    let first = recorded
+        .expect("it is signed")
+        .into_inner()
+        .statements
+        .remove(0);
     use_counter(&mut rig).await;
     let acme = rig.node(0);
     let moved = acme.ask("activity switch").success();
-    assert_eq!(moved, json!({ "applications": 0, "loans": 520, "disputes": 0, "skipped": 0 }));
-    acme.ask(&format!("flag withdraw {} --cause ERROR", hex(&first))).success();
+    assert_eq!(
+        moved,
+        json!({ "applications": 0, "loans": 520, "disputes": 0, "skipped": 0 })
+    );
+    acme.ask(&format!("flag withdraw {} --cause ERROR", hex(&first)))
+        .success();
     assert_eq!([counts(acme, 0).await.1, counts(acme, 519).await.1], [0, 1]);
     // The dispute shows the entry's id, and ends with both of its copies.
     about(acme, 518, "activity dispute");
     let (counted, published) = queues(acme).await;
     assert_eq!((counted.len(), published.len()), (1, 1));
-    acme.ask(&format!("erase {} --ground LAW", hex(&counted[0].flag))).success();
+    acme.ask(&format!("erase {} --ground LAW", hex(&counted[0].flag)))
+        .success();
     assert_eq!(open_disputes(acme).await, []);
-    let request = v1::MoveActivityRequest { page_token: "1/x/0".into() };
-    let refused = acme.activities().await.move_activity(request).await.expect_err("a wrong token");
+    let request = v1::MoveActivityRequest {
+        page_token: "1/x/0".into(),
+    };
+    let refused = acme
+        .activities()
+        .await
+        .move_activity(request)
+        .await
+        .expect_err("a wrong token");
     assert_eq!(refused.code(), tonic::Code::InvalidArgument);
 }
 
@@ -164,14 +220,21 @@ async fn without_history_the_switch_is_refused_but_an_upheld_dispute_ends_the_en
     rig.connect(rig.node(0), 0);
     rig.consortium.nodes[0].restart().await;
     let acme = rig.node(0);
-    acme.ask("activity switch").fails_with("COUNTER_UNAVAILABLE");
+    acme.ask("activity switch")
+        .fails_with("COUNTER_UNAVAILABLE");
     report(acme, 1, "CURRENT");
     about(rig.node(1), 1, "activity dispute");
     rig.consortium.agreed().await;
     all_sent(acme).await;
-    assert_eq!(queues(acme).await.0, [], "an older counter would have refused the dispute");
+    assert_eq!(
+        queues(acme).await.0,
+        [],
+        "an older counter would have refused the dispute"
+    );
     assert_eq!(counts(acme, 1).await.1, 1);
-    resolve(acme, &queues(acme).await.1[0].flag, Outcome::Upheld).await.expect("it is open");
+    resolve(acme, &queues(acme).await.1[0].flag, Outcome::Upheld)
+        .await
+        .expect("it is open");
     assert_eq!(counts(acme, 1).await.1, 0);
     assert!(doctor_output(acme).1.contains("COUNTER_HISTORY"));
     assert!(acme.status().await.awaits_activity_move);
@@ -201,7 +264,12 @@ async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_
         ground: v1::EraseGround::Law.into(),
         ..Default::default()
     };
-    let refused = acme.governance().await.erase(request).await.expect_err("it cannot sign");
+    let refused = acme
+        .governance()
+        .await
+        .erase(request)
+        .await
+        .expect_err("it cannot sign");
     assert_eq!(crate::hostile::reason(&refused), "NOT_SIGNING", "{refused}");
     all_sent(acme).await;
     assert!(check(acme, 1, &[]).await.known);
@@ -212,12 +280,24 @@ async fn a_list_repays_a_recorded_loan_as_it_does_in_the_feeds() {
     for (uses_counter, history) in [(false, false), (true, false), (true, true)] {
         let mut rig = Rig::new(found(1), Backing::Memory);
         rig.options.limits.history = history;
-        let rig = if uses_counter { rig.run().await } else { through_feeds(rig).await };
+        let rig = if uses_counter {
+            rig.run().await
+        } else {
+            through_feeds(rig).await
+        };
         let (acme, [recorded, closed, unknown]) = (rig.node(0), [1, 2, 3]);
         for who in [recorded, closed] {
-            about(acme, who, &format!("activity record --kind GRANTED --case-ref L-{who}"));
+            about(
+                acme,
+                who,
+                &format!("activity record --kind GRANTED --case-ref L-{who}"),
+            );
         }
-        about(acme, closed, &format!("activity close --case-ref L-{closed}"));
+        about(
+            acme,
+            closed,
+            &format!("activity close --case-ref L-{closed}"),
+        );
         let rows =
             [recorded, closed, unknown].map(|who| format!("L-{who},{},SETTLED\n", person(who)));
         let file = acme.path("list.csv");
@@ -225,9 +305,17 @@ async fn a_list_repays_a_recorded_loan_as_it_does_in_the_feeds() {
             .expect("it is writable");
         let as_of = interlock_node::system::clock::now();
         for option in [" --dry-run", ""] {
-            let done =
-                acme.ask(&format!("loan import {} --as-of {as_of}{option}", word(&file))).success();
-            assert_eq!((&done["repayments"], &done["others"]), (&json!(1), &json!(2)), "{done}");
+            let done = acme
+                .ask(&format!(
+                    "loan import {} --as-of {as_of}{option}",
+                    word(&file)
+                ))
+                .success();
+            assert_eq!(
+                (&done["repayments"], &done["others"]),
+                (&json!(1), &json!(2)),
+                "{done}"
+            );
         }
         assert_eq!(counts(acme, recorded).await.1, 0);
     }
@@ -254,18 +342,30 @@ async fn a_report_lists_a_withdrawal_exactly_if_it_ends_a_recorded_loan() {
             all_sent(acme).await;
             ask(&format!("activity check --case-ref A-0 {passport}"))["seen"]["loans"] == 1
         };
-        ask(&format!("activity record --kind GRANTED --case-ref L-{who} {passport}"));
+        ask(&format!(
+            "activity record --kind GRANTED --case-ref L-{who} {passport}"
+        ));
         for (status, documents) in history {
             let number = format!("--id-number {}", person(who));
-            let named = documents.chars().map(|it| if it == 'p' { &*passport } else { &*number });
-            let (named, now) =
-                (named.collect::<Vec<_>>().join(" "), interlock_node::system::clock::now());
+            let named = documents
+                .chars()
+                .map(|it| if it == 'p' { &*passport } else { &*number });
+            let (named, now) = (
+                named.collect::<Vec<_>>().join(" "),
+                interlock_node::system::clock::now(),
+            );
             let was_running = is_running().await;
             let listed = [" --dry-run", ""].map(|option| {
                 let report = format!("loan report L-{who} --status {status} --as-of {now} {named}");
-                ask(&format!("{report}{option}")).to_string().contains("WITHDRAWAL")
+                ask(&format!("{report}{option}"))
+                    .to_string()
+                    .contains("WITHDRAWAL")
             });
-            assert_eq!(listed, [was_running && !is_running().await; 2], "{history:?}: {status}");
+            assert_eq!(
+                listed,
+                [was_running && !is_running().await; 2],
+                "{history:?}: {status}"
+            );
         }
     }
 }
@@ -276,7 +376,14 @@ async fn a_piped_plan_without_measures_keeps_its_released_words() {
     let (acme, file) = (rig.node(0), rig.node(0).path("book.csv"));
     let rows = format!("loan,id_number,granted_at\nL-1,{},{}\n", person(1), day(5));
     std::fs::write(&file, rows).expect("it is writable");
-    let plan = run(&["activity", "import", word(&file), "--dry-run", "--node", &acme.api()]);
+    let plan = run(&[
+        "activity",
+        "import",
+        word(&file),
+        "--dry-run",
+        "--node",
+        &acme.api(),
+    ]);
     let released = "Measures: unknown; the node is too old, or the token may not look borrowers up";
     assert!(plan.lines().any(|it| it == released), "{plan}");
 }
@@ -295,8 +402,16 @@ mod ci {
         acme.ask("activity switch").success();
         stall(&rig);
         let cause = v1::WithdrawCause::Error.into();
-        let request = v1::WithdrawRequest { statement, cause, ..Default::default() };
-        acme.platform().await.withdraw(request).await.expect("it is signed");
+        let request = v1::WithdrawRequest {
+            statement,
+            cause,
+            ..Default::default()
+        };
+        acme.platform()
+            .await
+            .withdraw(request)
+            .await
+            .expect("it is signed");
         assert!(!resume_during(&rig, check(acme, 1, &[])).await.known);
         assert!(check(acme, 1, &[]).await.known);
     }
@@ -312,8 +427,16 @@ mod ci {
         report(acme, 2, "CURRENT");
         stall(&rig);
         let now = interlock_node::system::clock::now();
-        about(acme, 2, &format!("loan report L-2 --status REPORTED_IN_ERROR --as-of {now}"));
-        let outcome = about(acme, 1, &format!("loan report L-1 --status SETTLED --as-of {now}"));
+        about(
+            acme,
+            2,
+            &format!("loan report L-2 --status REPORTED_IN_ERROR --as-of {now}"),
+        );
+        let outcome = about(
+            acme,
+            1,
+            &format!("loan report L-1 --status SETTLED --as-of {now}"),
+        );
         assert!(outcome.to_string().contains("WITHDRAWAL"), "{outcome}");
         assert_ne!(acme.status().await.counter.expect("a counter").unsent, 0);
     }

@@ -17,8 +17,14 @@ use crate::node::Node;
 
 /// Does what `interlock counter confirm` does.
 pub(super) async fn confirm(rig: &Rig, member: &str) {
-    let confirmed = rig.options.confirm_member(member.parse().expect("a member id")).await;
-    assert!(confirmed.expect("the store works"), "{member} had nothing to confirm");
+    let confirmed = rig
+        .options
+        .confirm_member(member.parse().expect("a member id"))
+        .await;
+    assert!(
+        confirmed.expect("the store works"),
+        "{member} had nothing to confirm"
+    );
 }
 
 async fn gaps(rig: &Rig) -> Vec<String> {
@@ -36,7 +42,10 @@ async fn doctor_says(node: &Node, text: &str) {
 async fn empty_database(rig: &mut Rig) {
     rig.stop_counter().await;
     database(rig).restore(&Memory::default());
-    rig.options.initialise_after_loss().await.expect("the store is set up");
+    rig.options
+        .initialise_after_loss()
+        .await
+        .expect("the store is set up");
     rig.start_counter().await;
 }
 
@@ -73,7 +82,11 @@ async fn what_a_node_had_not_copied_stays_marked_until_the_operator_confirms_it(
     confirm(&rig, "acme").await;
     eventually("acme forgets the gap", async || {
         let status = rig.node(0).status().await.counter.expect("a counter");
-        if status.own_entries_missing { Err(format!("{status:?}")) } else { Ok(()) }
+        if status.own_entries_missing {
+            Err(format!("{status:?}"))
+        } else {
+            Ok(())
+        }
     })
     .await;
     assert!(!check(rig.node(1), 1, &[]).await.counts_partial);
@@ -92,7 +105,10 @@ async fn a_member_that_has_left_is_a_gap() {
     empty_database(&mut rig).await;
     counts_partial(rig.node(0), true).await;
     confirm(&rig, "cato").await;
-    rig.options.initialise_after_loss().await.expect("the store works");
+    rig.options
+        .initialise_after_loss()
+        .await
+        .expect("the store works");
     assert_eq!(gaps(&rig).await, ["cato"]);
 }
 
@@ -115,10 +131,15 @@ async fn an_undo_covers_the_entries_that_are_still_to_be_resent() {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     has_copied(rig.node(0)).await;
     // More than one page of a resend.
-    let rows: Vec<_> = (0..300).map(|it| format!("L-{it},{},{}\n", person(it), day(5))).collect();
+    let rows: Vec<_> = (0..300)
+        .map(|it| format!("L-{it},{},{}\n", person(it), day(5)))
+        .collect();
     let file = rig.consortium.path("book.csv");
-    std::fs::write(&file, format!("loan,id_number,granted_at\n{}", rows.concat()))
-        .expect("it is writable");
+    std::fs::write(
+        &file,
+        format!("loan,id_number,granted_at\n{}", rows.concat()),
+    )
+    .expect("it is writable");
     let import = format!("activity import {}", word(&file));
     let id = rig.node(0).ask(&import).success()["import"].take();
     all_sent(rig.node(0)).await;
@@ -127,13 +148,17 @@ async fn an_undo_covers_the_entries_that_are_still_to_be_resent() {
     let acme = rig.node(0);
     acme.ask(&format!("imports undo {id}")).success();
     counts_partial(acme, false).await;
-    assert_eq!(acme.ask(&format!("{import} --dry-run")).success()["known"], 0);
+    assert_eq!(
+        acme.ask(&format!("{import} --dry-run")).success()["known"],
+        0
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn activity_that_a_restored_node_gets_back_from_its_peers_awaits_the_move() {
     let rig = Rig::new(found(2), Backing::Memory);
-    rig.node(0).reconfigure(|config| drop(config.remove("counter")));
+    rig.node(0)
+        .reconfigure(|config| drop(config.remove("counter")));
     let mut rig = rig.run().await;
     let mut backup = back_up(rig.node(0), "before");
     check(rig.node(0), 1, &[]).await;
@@ -160,9 +185,12 @@ mod full {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL, HAProxy and an older release"]
     async fn a_standby_marks_its_counts_under_a_leader_of_0_3_0() {
-        let Some(released) = RELEASE_0AC3781C.program() else { return };
+        let Some(released) = RELEASE_0AC3781C.program() else {
+            return;
+        };
         let mut rig = Rig::new(found(2), Backing::Memory);
-        rig.node(1).reconfigure(|config| drop(config.remove("counter")));
+        rig.node(1)
+            .reconfigure(|config| drop(config.remove("counter")));
         rig.start_counter().await;
         let mut cluster = Cluster::start(&mut rig.consortium).await;
         check(rig.node(0), 1, &[]).await;
@@ -172,7 +200,9 @@ mod full {
         cluster.settled(&[0, 1, 2]).await;
         let lead = async |index: usize| {
             let name = &cluster.nodes[index].name;
-            cluster.nodes[leader].ask(&format!("cluster step-down --to {name}")).success();
+            cluster.nodes[leader]
+                .ask(&format!("cluster step-down --to {name}"))
+                .success();
             assert_eq!(cluster.settled(&[0, 1, 2]).await, index);
         };
         lead(old).await;

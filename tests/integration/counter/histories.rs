@@ -43,9 +43,14 @@ async fn perform(
     (action, _, [case, first, second]): Step,
     (start, at): (Time, Time),
 ) -> String {
-    let (client, subject, case_ref) =
-        (owner(node), Some(document(who)), format!("C-{who}-{}", case % 2));
-    let observed_at = Some(timestamp(start.minus(Span::from_days([0, 3, 20, 45][first % 4]))));
+    let (client, subject, case_ref) = (
+        owner(node),
+        Some(document(who)),
+        format!("C-{who}-{}", case % 2),
+    );
+    let observed_at = Some(timestamp(
+        start.minus(Span::from_days([0, 3, 20, 45][first % 4])),
+    ));
     let journey = ["", "", "market-1", "market-2"][second % 4].to_owned();
     match action {
         0..4 => {
@@ -57,7 +62,14 @@ async fn perform(
             let it = try_check(node, request).await.expect("it is answered");
             format!(
                 "{:?}",
-                (it.apply, it.decided_by, it.counts, it.known, it.recorded, it.attributes)
+                (
+                    it.apply,
+                    it.decided_by,
+                    it.counts,
+                    it.known,
+                    it.recorded,
+                    it.attributes
+                )
             )
         }
         4 => {
@@ -69,21 +81,33 @@ async fn perform(
                 ..Default::default()
             };
             let it = client
-                .call(&v1::RecordActivityRequest { activities: vec![draft], ..Default::default() })
+                .call(&v1::RecordActivityRequest {
+                    activities: vec![draft],
+                    ..Default::default()
+                })
                 .await;
             format!(
                 "{:?}",
-                it.map(|it| (it.outcomes[0].effect(), it.simulated)).expect("it is recorded")
+                it.map(|it| (it.outcomes[0].effect(), it.simulated))
+                    .expect("it is recorded")
             )
         }
         5 => {
-            let activities = vec![v1::ActivityCase { subject, case_ref, ..Default::default() }];
+            let activities = vec![v1::ActivityCase {
+                subject,
+                case_ref,
+                ..Default::default()
+            }];
             let cause = [WithdrawCause::Repaid, WithdrawCause::Error][first % 2].into();
             // The feed keeps a further statement for each time that a loan was reopened.
             format!(
                 "{:?}",
                 client
-                    .call(&v1::CloseActivityRequest { activities, cause, ..Default::default() })
+                    .call(&v1::CloseActivityRequest {
+                        activities,
+                        cause,
+                        ..Default::default()
+                    })
                     .await
                     .expect("it closes")
                     .unknown
@@ -92,7 +116,11 @@ async fn perform(
         6 => {
             let kind = [ActivityKind::Applied, ActivityKind::Granted][first % 2].into();
             client
-                .call(&v1::DisputeActivityRequest { subject, kind, ..Default::default() })
+                .call(&v1::DisputeActivityRequest {
+                    subject,
+                    kind,
+                    ..Default::default()
+                })
                 .await
                 .expect("it disputes")
                 .disputed
@@ -131,11 +159,16 @@ async fn perform(
                 ..Default::default()
             };
             let it = client
-                .call(&v1::ReportLoansRequest { loans: vec![loan], ..Default::default() })
+                .call(&v1::ReportLoansRequest {
+                    loans: vec![loan],
+                    ..Default::default()
+                })
                 .await
                 .expect("it is stored");
             let stored = client
-                .call(&v1::GetLoansRequest { loans: vec![case_ref] })
+                .call(&v1::GetLoansRequest {
+                    loans: vec![case_ref],
+                })
                 .await
                 .expect("it answers");
             format!("{:?}", (it.outcomes[0].result(), stored.loans[0].running))
@@ -145,8 +178,10 @@ async fn perform(
 
 async fn random_histories_give_the_answers_of_the_feeds(backing: Backing) {
     let (rig, feeds) = tokio::join!(Rig::new(found(4), backing).run(), found(4).run(4));
-    let (first, start) =
-        (std::env::var("SEED").map_or(0, |it| it.parse().expect("a number")), now());
+    let (first, start) = (
+        std::env::var("SEED").map_or(0, |it| it.parse().expect("a number")),
+        now(),
+    );
     for who in (first..).take(if backing == Backing::Memory { 2 } else { 12 }) {
         let runner = &mut TestRunner::new(Config {
             rng_seed: RngSeed::Fixed(who as u64),
@@ -171,8 +206,10 @@ async fn random_histories_give_the_answers_of_the_feeds(backing: Backing) {
             feeds.agreed().await;
         }
         for (consortium, is_public) in [(&rig.consortium, false), (&feeds, true)] {
-            let tag =
-                &check(&consortium.nodes[lender(&steps[0])], who, &[]).await.identifiers[0].subject;
+            let tag = &check(&consortium.nodes[lender(&steps[0])], who, &[])
+                .await
+                .identifiers[0]
+                .subject;
             consortium.agreed().await;
             assert_eq!(stores(&consortium.nodes[stranger], tag), is_public);
         }
@@ -180,8 +217,10 @@ async fn random_histories_give_the_answers_of_the_feeds(backing: Backing) {
 }
 
 async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
-    let (mut rig, device) =
-        (Rig::new(found(2), backing).run().await, [(IdType::Device, "tablet-7")]);
+    let (mut rig, device) = (
+        Rig::new(found(2), backing).run().await,
+        [(IdType::Device, "tablet-7")],
+    );
     for who in 1..=3 {
         check(rig.node(0), who, &device).await;
     }
@@ -194,7 +233,10 @@ async fn counts_and_links_survive_a_pepper_rotation(backing: Backing) {
     report(acme, 1, "WRITTEN_OFF --applied-measure LOCK");
     assert_eq!(counts(bolt, 1).await, (2, 1));
     let users = check(bolt, 4, &device).await.shared_identifiers[0].windows[0].counts;
-    assert_eq!(users.map(|it| (it.people, it.lenders, it.defaulted)), Some((3, 2, 1)));
+    assert_eq!(
+        users.map(|it| (it.people, it.lenders, it.defaulted)),
+        Some((3, 2, 1))
+    );
     report(acme, 1, "SETTLED");
     assert_eq!(counts(bolt, 1).await, (2, 0));
 }
@@ -204,7 +246,10 @@ async fn simultaneous_applications_count_each_other(backing: Backing) {
         .map(|it| format!("lender{it}"))
         .collect();
     let rig = Rig::new(
-        Consortium::found_with(&names.iter().map(String::as_str).collect::<Vec<_>>(), POLICY),
+        Consortium::found_with(
+            &names.iter().map(String::as_str).collect::<Vec<_>>(),
+            POLICY,
+        ),
         backing,
     )
     .run()
@@ -234,11 +279,18 @@ async fn simultaneous_applications_count_each_other(backing: Backing) {
 async fn an_undo_finds_all_batches_of_a_file_that_was_saved_again(backing: Backing) {
     let rig = Rig::new(found(2), backing).run().await;
     let file = rig.consortium.path("book.csv");
-    let rows: Vec<_> = (0..1_500).map(|it| format!("L-{it},{},{}", person(it), day(5))).collect();
+    let rows: Vec<_> = (0..1_500)
+        .map(|it| format!("L-{it},{},{}", person(it), day(5)))
+        .collect();
     let import = |title: &str, options: &str| {
-        std::fs::write(&file, format!("{title},id_number,granted_at\n{}\n", rows.join("\n")))
-            .expect("it is writable");
-        rig.node(0).ask(&format!("activity import {}{options}", word(&file))).success()
+        std::fs::write(
+            &file,
+            format!("{title},id_number,granted_at\n{}\n", rows.join("\n")),
+        )
+        .expect("it is writable");
+        rig.node(0)
+            .ask(&format!("activity import {}{options}", word(&file)))
+            .success()
     };
     assert_eq!(import("loan", "")["recorded"], 1_500);
     assert_eq!(import("case_ref", " --undo --dry-run")["closed"], 1_500);
@@ -248,49 +300,83 @@ async fn imports_are_repeatable_and_can_be_undone(backing: Backing) {
     let rig = Rig::new(found(2), backing).run().await;
     let (acme, bolt, file) = (rig.node(0), rig.node(1), rig.consortium.path("book.csv"));
     let write = |people: std::ops::Range<usize>| {
-        let rows: Vec<_> =
-            people.map(|it| format!("L-{it},{},{},CURRENT", person(it), day(5))).collect();
-        std::fs::write(&file, format!("loan,id_number,granted_at,status\n{}\n", rows.join("\n")))
-            .expect("it is writable");
+        let rows: Vec<_> = people
+            .map(|it| format!("L-{it},{},{},CURRENT", person(it), day(5)))
+            .collect();
+        std::fs::write(
+            &file,
+            format!("loan,id_number,granted_at,status\n{}\n", rows.join("\n")),
+        )
+        .expect("it is writable");
     };
-    let import =
-        |options: &str| acme.ask(&format!("activity import {}{options}", word(&file))).success();
+    let import = |options: &str| {
+        acme.ask(&format!("activity import {}{options}", word(&file)))
+            .success()
+    };
     write(0..300);
     assert_eq!([&import("")["recorded"], &import("")["known"]], [300, 300]);
-    assert!(!stores(bolt, &check(acme, 299, &[]).await.identifiers[0].subject));
+    assert!(!stores(
+        bolt,
+        &check(acme, 299, &[]).await.identifiers[0].subject
+    ));
     about(acme, 0, "activity record --kind GRANTED --case-ref L-0");
     write(298..302);
     let list = acme
-        .ask(&format!("loan import {} --as-of {} --record-activity", word(&file), day(1)))
+        .ask(&format!(
+            "loan import {} --as-of {} --record-activity",
+            word(&file),
+            day(1)
+        ))
         .success();
-    assert_eq!([counts(bolt, 298).await, counts(bolt, 301).await], [(1, 1); 2]);
+    assert_eq!(
+        [counts(bolt, 298).await, counts(bolt, 301).await],
+        [(1, 1); 2]
+    );
 
     // The same file gives other rows here, whose undo leaves the loans.
     write(0..300);
-    acme.ask(&format!("imports undo {}", import(" --kind APPLIED")["import"])).success();
+    acme.ask(&format!(
+        "imports undo {}",
+        import(" --kind APPLIED")["import"]
+    ))
+    .success();
     assert_eq!(import(" --undo")["closed"], 297);
     write(0..302);
     assert_eq!(import(" --dry-run")["known"], 5);
-    acme.ask(&format!("imports undo {}", list["import"])).success();
+    acme.ask(&format!("imports undo {}", list["import"]))
+        .success();
     assert_eq!(import(" --dry-run")["known"], 1);
     assert_eq!(
-        [counts(bolt, 0).await.1, counts(bolt, 298).await.1, counts(bolt, 301).await.1],
+        [
+            counts(bolt, 0).await.1,
+            counts(bolt, 298).await.1,
+            counts(bolt, 301).await.1
+        ],
         [1, 0, 0]
     );
 }
 
 async fn undoing_a_repeated_import_leaves_the_first_as_in_the_feeds(backing: Backing) {
-    let (rig, feeds) = (Rig::new(found(1), backing).run().await, found(1).run(1).await);
+    let (rig, feeds) = (
+        Rig::new(found(1), backing).run().await,
+        found(1).run(1).await,
+    );
     let [file, overlapping] = [0..3, 2..4].map(|people| {
         let file = rig.consortium.path(&format!("book-{}.csv", people.start));
-        let rows: Vec<_> = people.map(|it| format!("L-{it},{},{}\n", person(it), day(5))).collect();
-        std::fs::write(&file, format!("loan,id_number,granted_at\n{}", rows.concat()))
-            .expect("it is writable");
+        let rows: Vec<_> = people
+            .map(|it| format!("L-{it},{},{}\n", person(it), day(5)))
+            .collect();
+        std::fs::write(
+            &file,
+            format!("loan,id_number,granted_at\n{}", rows.concat()),
+        )
+        .expect("it is writable");
         file
     });
     for node in [&feeds.nodes[0], rig.node(0)] {
         let import = |options: &str| {
-            node.ask(&format!("activity import {}{options}", word(&file))).success()
+            node.ask(&format!("activity import {}{options}", word(&file)))
+                .success()
         };
         let first = import("");
         let mut repeats = Vec::new();
@@ -299,15 +385,19 @@ async fn undoing_a_repeated_import_leaves_the_first_as_in_the_feeds(backing: Bac
             repeats.push(import(""));
         }
         for (undone, left) in [(&repeats[1], 2), (&first, 0)] {
-            node.ask(&format!("imports undo {}", undone["import"])).success();
+            node.ask(&format!("imports undo {}", undone["import"]))
+                .success();
             assert_eq!(import(" --dry-run")["known"], left, "{undone}");
         }
 
         // A repeat does not keep a row that another file had too, once both files are undone.
         let (first, _) = (import(""), import(""));
-        let other = node.ask(&format!("activity import {}", word(&overlapping))).success();
+        let other = node
+            .ask(&format!("activity import {}", word(&overlapping)))
+            .success();
         for (undone, left) in [(first, 1), (other, 0)] {
-            node.ask(&format!("imports undo {}", undone["import"])).success();
+            node.ask(&format!("imports undo {}", undone["import"]))
+                .success();
             assert_eq!(import(" --dry-run")["known"], left, "{undone}");
         }
     }
@@ -320,13 +410,22 @@ async fn activity_from_before_the_switch_is_closed_but_not_added(backing: Backin
         day(2)
     );
     about(&consortium.nodes[0], 1, &loan);
-    about(&consortium.nodes[0], 1, "activity record --kind GRANTED --case-ref L-2");
-    let stolen = [&loan.replace("L-1", "L-3"), "activity record --kind GRANTED --case-ref L-4"];
+    about(
+        &consortium.nodes[0],
+        1,
+        "activity record --kind GRANTED --case-ref L-2",
+    );
+    let stolen = [
+        &loan.replace("L-1", "L-3"),
+        "activity record --kind GRANTED --case-ref L-4",
+    ];
     for command in stolen.into_iter().chain(["activity dispute"]) {
         about(&consortium.nodes[0], 2, command);
     }
     for dispute in open_disputes(&consortium.nodes[0]).await {
-        resolve(&consortium.nodes[0], &dispute.flag, Outcome::Upheld).await.expect("it is open");
+        resolve(&consortium.nodes[0], &dispute.flag, Outcome::Upheld)
+            .await
+            .expect("it is open");
     }
     let mut rig = Rig::new(consortium, backing);
     rig.start_counter().await;
@@ -337,14 +436,27 @@ async fn activity_from_before_the_switch_is_closed_but_not_added(backing: Backin
     for command in stolen {
         about(switched, 2, command);
     }
-    assert_eq!(counts(switched, 2).await, (1, 0), "upheld disputes still hold");
+    assert_eq!(
+        counts(switched, 2).await,
+        (1, 0),
+        "upheld disputes still hold"
+    );
     about(switched, 1, &loan);
-    assert_eq!([counts(switched, 1).await, counts(public, 1).await], [(1, 1), (1, 2)]);
+    assert_eq!(
+        [counts(switched, 1).await, counts(public, 1).await],
+        [(1, 1), (1, 2)]
+    );
 
-    assert_eq!(about(switched, 1, "activity close --case-ref L-2")["closed"], 1);
+    assert_eq!(
+        about(switched, 1, "activity close --case-ref L-2")["closed"],
+        1
+    );
     report(switched, 1, "SETTLED");
     rig.consortium.agreed().await;
-    assert_eq!([counts(switched, 1).await, counts(public, 1).await], [(1, 0); 2]);
+    assert_eq!(
+        [counts(switched, 1).await, counts(public, 1).await],
+        [(1, 0); 2]
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -359,8 +471,18 @@ async fn a_new_loan_that_a_batch_repeats_is_applied_once() {
         granted_at: Some(timestamp(now().minus(Span::from_days(5)))),
         ..Default::default()
     };
-    let request = v1::ReportLoansRequest { loans: vec![report; 2], ..Default::default() };
-    let outcomes = owner(rig.node(0)).call(&request).await.expect("it answers").outcomes;
+    let request = v1::ReportLoansRequest {
+        loans: vec![report; 2],
+        ..Default::default()
+    };
+    let outcomes = owner(rig.node(0))
+        .call(&request)
+        .await
+        .expect("it answers")
+        .outcomes;
     let results: Vec<_> = outcomes.iter().map(v1::LoanOutcome::result).collect();
-    assert_eq!(results, [v1::LoanResult::Applied, v1::LoanResult::Unchanged]);
+    assert_eq!(
+        results,
+        [v1::LoanResult::Applied, v1::LoanResult::Unchanged]
+    );
 }

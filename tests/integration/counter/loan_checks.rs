@@ -19,17 +19,26 @@ const CASE: &str = "Zq8-wXk4-Ju7p";
 fn answered(node: &Node) -> Vec<usize> {
     let has_answer = |who: &usize| {
         let report = about(node, *who, "report person");
-        report["checks"].as_array().into_iter().flatten().any(|it| it["apply"] == "NONE")
+        report["checks"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .any(|it| it["apply"] == "NONE")
     };
     (1..=6).filter(has_answer).collect()
 }
 
 fn import(node: &Node, who: usize, as_of: Time, granted_at: Option<Time>) {
     let (file, date) = (node.path("book.csv"), granted_at.map(|it| it.to_string()));
-    let row = format!("L-{who},{},{},CURRENT", person(who), date.unwrap_or_default());
+    let row = format!(
+        "L-{who},{},{},CURRENT",
+        person(who),
+        date.unwrap_or_default()
+    );
     std::fs::write(&file, format!("loan,id_number,granted_at,status\n{row}\n"))
         .expect("it is writable");
-    node.ask(&format!("loan import {} --as-of {as_of}", word(&file))).success();
+    node.ask(&format!("loan import {} --as-of {as_of}", word(&file)))
+        .success();
 }
 
 pub(super) async fn restore(node: &mut Node, backup: &Path) {
@@ -49,13 +58,20 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     rig.options.limits.history = false;
     let mut rig = rig.run().await;
     let acme = &mut rig.consortium.nodes[0];
-    let id = try_check(acme, application(1, CASE, &[])).await.expect("it is answered").activity;
+    let id = try_check(acme, application(1, CASE, &[]))
+        .await
+        .expect("it is answered")
+        .activity;
     for who in 2..=6 {
         check(acme, who, &[]).await;
     }
     let at = now();
     let report = |node: &Node, who: usize, words: &str| {
-        about(node, who, &format!("loan report {words} --as-of {at} --status CURRENT"));
+        about(
+            node,
+            who,
+            &format!("loan report {words} --as-of {at} --status CURRENT"),
+        );
     };
     for who in 1..=3 {
         report(acme, who, &format!("L-{who} --granted-at {at}"));
@@ -67,28 +83,51 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     // Release 0.3.0 sends no date, and its import is still recognised as the same.
     import(acme, 8, at, None);
     import(acme, 8, at, Some(at));
-    assert_eq!(acme.ask("imports list").success()["imports"].as_array().map(Vec::len), Some(2));
+    assert_eq!(
+        acme.ask("imports list").success()["imports"]
+            .as_array()
+            .map(Vec::len),
+        Some(2)
+    );
 
     // The daily scan also runs at a start.
     acme.terminate().await;
     acme.start();
     acme.answers().await;
     acme.signs().await;
-    assert_eq!(about(acme, 1, "report person")["checks"].as_array().map(Vec::len), Some(1));
+    assert_eq!(
+        about(acme, 1, "report person")["checks"]
+            .as_array()
+            .map(Vec::len),
+        Some(1)
+    );
     let backup = back_up(acme, "one.backup");
     restore(acme, &backup).await;
     assert_eq!(answered(acme), [1, 2, 3, 4, 6]);
 
-    acme.ask(&format!("erase {} --ground LAW", hex(&id))).success();
+    acme.ask(&format!("erase {} --ground LAW", hex(&id)))
+        .success();
     assert_eq!(answered(acme), [2, 3, 4, 6]);
     eventually("it is purged", async || {
-        if stores(acme, CASE.as_bytes()) { Err("it is stored".to_owned()) } else { Ok(()) }
+        if stores(acme, CASE.as_bytes()) {
+            Err("it is stored".to_owned())
+        } else {
+            Ok(())
+        }
     })
     .await;
     restore(acme, &backup).await;
-    assert_eq!(answered(acme), [2, 3, 4, 6], "the old backup has lost it too");
+    assert_eq!(
+        answered(acme),
+        [2, 3, 4, 6],
+        "the old backup has lost it too"
+    );
 
-    report(acme, 2, &format!("L-2 --correction --granted-at {}", day(60)));
+    report(
+        acme,
+        2,
+        &format!("L-2 --correction --granted-at {}", day(60)),
+    );
     report(acme, 7, &format!("L-3 --correction --granted-at {at}"));
     assert!(!about(acme, 7, "report person").to_string().contains("A-3"));
     // An expired application is as unknown as one that the counter has lost.
@@ -97,7 +136,10 @@ async fn an_unshared_loan_keeps_its_summary_until_a_correction_or_an_erasure() {
     rig.start_counter().await;
     let acme = rig.node(0);
     eventually("the counter answers", async || {
-        try_check(acme, application(9, "A-9", &[])).await.map(drop).map_err(|it| it.to_string())
+        try_check(acme, application(9, "A-9", &[]))
+            .await
+            .map(drop)
+            .map_err(|it| it.to_string())
     })
     .await;
     about(acme, 4, "activity close --case-ref A-4 --cause ERROR");

@@ -24,20 +24,33 @@ async fn only_the_first_report_of_an_unshared_running_loan_warns() {
         (4, "OVERDUE --days-overdue 3 --applied-measure LOCK", true),
         (8, "CURRENT", false),
     ] {
-        let outcome =
-            about(acme, who, &format!("loan report L-{who} --as-of {} --status {state}", now()));
+        let outcome = about(
+            acme,
+            who,
+            &format!("loan report L-{who} --as-of {} --status {state}", now()),
+        );
         assert_eq!(outcome["result"], "APPLIED");
         let code = outcome["why_diagnostic"]["code"].as_str();
-        assert_eq!(code, warns.then_some("LOAN_NOT_SHARED"), "{who} {state}: {outcome}");
+        assert_eq!(
+            code,
+            warns.then_some("LOAN_NOT_SHARED"),
+            "{who} {state}: {outcome}"
+        );
     }
 
     let file = acme.path("loans.csv");
-    let rows = [5, 6, 7].map(|who| format!("L-{who},{},CURRENT\n", person(who))).concat();
+    let rows = [5, 6, 7]
+        .map(|who| format!("L-{who},{},CURRENT\n", person(who)))
+        .concat();
     std::fs::write(&file, format!("loan,id_number,status\n{rows}")).expect("it is writable");
     for (age, warnings) in [(3, 1), (2, 0)] {
         let command = format!("loan import {} --as-of {}", file.display(), day(age));
         let summary = acme.ask(&command).success().to_string();
-        assert_eq!(summary.matches("--record-activity").count(), warnings, "{summary}");
+        assert_eq!(
+            summary.matches("--record-activity").count(),
+            warnings,
+            "{summary}"
+        );
     }
 }
 
@@ -47,16 +60,27 @@ async fn new_arrears_need_new_facts_unless_the_entry_was_disputed_as_repaid() {
     let acme = rig.node(0);
     for (who, ground, result) in [(1, "REPAID", "APPLIED"), (2, "NOT_MINE", "NOT_IN_EFFECT")] {
         report(acme, who, "CURRENT");
-        about(rig.node(1), who, &format!("activity dispute --ground {ground}"));
+        about(
+            rig.node(1),
+            who,
+            &format!("activity dispute --ground {ground}"),
+        );
         let entry = open_disputes(acme).await.remove(0).flag;
-        resolve(acme, &entry, Outcome::Upheld).await.expect("it is answered");
+        resolve(acme, &entry, Outcome::Upheld)
+            .await
+            .expect("it is answered");
         report(acme, who, "CURRENT");
         let loan = format!("L-{who} --id-number {} --as-of {}", person(who), now());
         let outcome = acme
-            .ask(&format!("loan report {loan} --status WRITTEN_OFF --applied-measure LOCK"))
+            .ask(&format!(
+                "loan report {loan} --status WRITTEN_OFF --applied-measure LOCK"
+            ))
             .json;
         assert_eq!(outcome["result"], result, "{outcome}");
-        assert_eq!(outcome.to_string().contains("--new-facts"), ground == "NOT_MINE");
+        assert_eq!(
+            outcome.to_string().contains("--new-facts"),
+            ground == "NOT_MINE"
+        );
     }
 }
 
@@ -72,7 +96,11 @@ async fn conceding_a_dispute_warns_if_the_flags_stay() {
     ] {
         report(acme, who, state);
         all_sent(acme).await;
-        about(rig.node(1), who, &format!("activity dispute --ground {ground}"));
+        about(
+            rig.node(1),
+            who,
+            &format!("activity dispute --ground {ground}"),
+        );
         let entry = open_disputes(acme).await.remove(0).flag;
         let answer = v1::ResolveDisputeRequest {
             flag: entry.clone(),
@@ -80,11 +108,20 @@ async fn conceding_a_dispute_warns_if_the_flags_stay() {
             ..Default::default()
         };
         let action = Some(v1::preview_action_request::Action::ResolveDispute(answer));
-        let request = v1::PreviewActionRequest { action, ..Default::default() };
+        let request = v1::PreviewActionRequest {
+            action,
+            ..Default::default()
+        };
         let preview = owner(acme).call(&request).await.expect("it answers");
         let warning = preview.effect.expect("an effect").warnings.pop();
-        assert_eq!(warning.and_then(|it| it.why_diagnostic), expected.map(Into::into), "{who}");
-        resolve(acme, &entry, Outcome::Upheld).await.expect("it is answered");
+        assert_eq!(
+            warning.and_then(|it| it.why_diagnostic),
+            expected.map(Into::into),
+            "{who}"
+        );
+        resolve(acme, &entry, Outcome::Upheld)
+            .await
+            .expect("it is answered");
     }
 
     // A close needs no right to withdraw flags. The remedy that it names removes the arrears.
@@ -92,8 +129,13 @@ async fn conceding_a_dispute_warns_if_the_flags_stay() {
     let case = format!("--id-number {} --case-ref L-4", person(4));
     let closed = acme.ask(&format!("activity close {case} --cause DISPUTE_UPHELD"));
     assert!(closed.stderr.contains("REPORTED_IN_ERROR"), "{closed:?}");
-    let arrears =
-        async || check(acme, 4, &[]).await.attributes.expect("attributes").days_since_overdue;
+    let arrears = async || {
+        check(acme, 4, &[])
+            .await
+            .attributes
+            .expect("attributes")
+            .days_since_overdue
+    };
     assert!(arrears().await.is_some());
     report(acme, 4, "REPORTED_IN_ERROR");
     assert_eq!(arrears().await, None);

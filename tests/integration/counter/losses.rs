@@ -16,14 +16,18 @@ use crate::eventually;
 use crate::node::Node;
 
 pub(super) fn database(rig: &Rig) -> Memory {
-    let Store::Memory(memory) = &rig.options.store else { panic!("a store in memory") };
+    let Store::Memory(memory) = &rig.options.store else {
+        panic!("a store in memory")
+    };
     memory.clone()
 }
 
 pub(crate) async fn has_copied(node: &Node) {
     eventually("the node has copied its entries", async || {
         let status = node.status().await.counter.expect("a counter");
-        (status.keeps_history && !status.copying).then_some(()).ok_or_else(|| format!("{status:?}"))
+        (status.keeps_history && !status.copying)
+            .then_some(())
+            .ok_or_else(|| format!("{status:?}"))
     })
     .await;
     all_sent(node).await;
@@ -51,10 +55,21 @@ pub(super) async fn erase(node: &Node, who: usize, ground: &str) {
         case_ref: format!("L-{who}"),
         ..Default::default()
     };
-    let request = v1::RecordActivityRequest { activities: vec![loan], ..Default::default() };
-    let recorded = node.activities().await.record_activity(request).await.expect("it answers");
-    node.ask(&format!("erase {} --ground {ground}", hex(&recorded.get_ref().statements[0])))
-        .success();
+    let request = v1::RecordActivityRequest {
+        activities: vec![loan],
+        ..Default::default()
+    };
+    let recorded = node
+        .activities()
+        .await
+        .record_activity(request)
+        .await
+        .expect("it answers");
+    node.ask(&format!(
+        "erase {} --ground {ground}",
+        hex(&recorded.get_ref().statements[0])
+    ))
+    .success();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -69,7 +84,9 @@ async fn a_restore_reverses_no_loan_repayment_dispute_or_erasure() {
     report(acme, 1, "CURRENT");
     report(acme, 2, "SETTLED");
     about(bolt, 3, "activity dispute");
-    resolve(acme, &open_disputes(acme).await[0].flag, Outcome::Upheld).await.expect("it is open");
+    resolve(acme, &open_disputes(acme).await[0].flag, Outcome::Upheld)
+        .await
+        .expect("it is open");
     erase(acme, 4, "LAW").await;
     about(acme, 5, "activity dispute");
     let open = open_disputes(acme).await.remove(0);
@@ -78,7 +95,14 @@ async fn a_restore_reverses_no_loan_repayment_dispute_or_erasure() {
     let again = open_disputes(acme).await.remove(0);
     assert_eq!((again.flag, again.deadline), (open.flag, open.deadline));
     heals(bolt, &[(1, 1), (1, 0), (1, 0), (1, 0), (1, 1)]).await;
-    assert!(acme.status().await.counter.expect("a counter").resent_entries >= 4);
+    assert!(
+        acme.status()
+            .await
+            .counter
+            .expect("a counter")
+            .resent_entries
+            >= 4
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -93,7 +117,10 @@ async fn an_empty_database_is_refilled_and_a_lost_entry_can_be_closed_at_once() 
     rig.options.store = Store::Memory(Memory::default());
     rig.start_counter().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
-    assert_eq!(about(acme, 2, "activity close --case-ref A-2 --cause ERROR")["closed"], 1);
+    assert_eq!(
+        about(acme, 2, "activity close --case-ref A-2 --cause ERROR")["closed"],
+        1
+    );
     heals(bolt, &[(2, 1), (1, 0), (2, 0), (2, 0)]).await;
     let users = check(bolt, 0, &device).await.shared_identifiers[0].windows[0].counts;
     assert_eq!(users.map(|it| it.people), Some(3));
@@ -127,7 +154,11 @@ async fn a_restored_node_does_no_harm_and_still_resends_its_reported_loans() {
         start_from_backup(acme, &backup).await;
         has_copied(acme).await;
         acme.signs().await;
-        about(acme, 3, &format!("loan report L-3 --as-of {before_erasure} --status CURRENT"));
+        about(
+            acme,
+            3,
+            &format!("loan report L-3 --as-of {before_erasure} --status CURRENT"),
+        );
         assert_eq!(acme.log().contains("only reported loans return"), is_lost);
         heals(rig.node(1), &expected.map(|loans| (1, loans))).await;
     }
@@ -136,19 +167,29 @@ async fn a_restored_node_does_no_harm_and_still_resends_its_reported_loans() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_signing_key_renews_the_copies_and_rejected_ones_are_not_confirmed() {
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
-    about(rig.node(0), 1, "activity record --kind GRANTED --case-ref L-1");
+    about(
+        rig.node(0),
+        1,
+        "activity record --kind GRANTED --case-ref L-1",
+    );
     has_copied(rig.node(0)).await;
     // The key is replaced, then the database is lost, then both, and then the operator accepts old copies.
-    for (key, is_lost, accepts, expected) in
-        [(1, false, false, 1), (1, true, false, 1), (2, true, false, 0), (2, false, true, 1)]
-    {
+    for (key, is_lost, accepts, expected) in [
+        (1, false, false, 1),
+        (1, true, false, 1),
+        (2, true, false, 0),
+        (2, false, true, 1),
+    ] {
         rig.consortium.nodes[0].terminate().await;
         rig.stop_counter().await;
         rig.options.signer = Arc::new(SigningKey::from_seed([key; 32]));
         rig.options.limits.accept_unproven = accepts;
         if is_lost {
             database(&rig).restore(&Memory::default());
-            rig.options.initialise_after_loss().await.expect("the store is set up");
+            rig.options
+                .initialise_after_loss()
+                .await
+                .expect("the store is set up");
         }
         rig.start_counter().await;
         rig.connect(rig.node(0), 0);
@@ -182,15 +223,27 @@ async fn withdrawn_consent_outlasts_a_restore_of_the_counter_and_then_of_the_nod
     start_from_backup(acme, &backup).await;
     acme.signs().await;
     has_copied(acme).await;
-    assert!(report(acme, 1, "CURRENT").to_string().contains("not counted"));
-    assert!(report(acme, 2, "CURRENT").to_string().contains("LOAN_ERASED"));
+    assert!(
+        report(acme, 1, "CURRENT")
+            .to_string()
+            .contains("not counted")
+    );
+    assert!(
+        report(acme, 2, "CURRENT")
+            .to_string()
+            .contains("LOAN_ERASED")
+    );
     about(acme, 2, "activity record --kind GRANTED --case-ref L-2");
     for who in [1, 2] {
         assert_eq!(counts(acme, who).await.1, 0);
         report(acme, who, "CURRENT --correction");
         assert_eq!(counts(acme, who).await.1, 1);
         // A later deletion bars nothing.
-        about(acme, who, &format!("activity close --case-ref L-{who} --cause ERROR"));
+        about(
+            acme,
+            who,
+            &format!("activity close --case-ref L-{who} --cause ERROR"),
+        );
         report(acme, who, "CURRENT");
         assert_eq!(counts(acme, who).await.1, 1);
     }

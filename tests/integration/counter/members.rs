@@ -56,10 +56,19 @@ fn transport(
     signer: Arc<dyn Signer>,
     roster: impl Roster + 'static,
 ) -> Transport<Tcp> {
-    let keys =
-        TransportKeys { consortium: roster.consortium(), feed, signer, clock: Clock::system() };
+    let keys = TransportKeys {
+        consortium: roster.consortium(),
+        feed,
+        signer,
+        clock: Clock::system(),
+    };
     let credentials = Arc::new(Credentials::new(keys.fresh().expect("it signs")));
-    Transport { network: Tcp, credentials, roster: Arc::new(roster), clock: keys.clock }
+    Transport {
+        network: Tcp,
+        credentials,
+        roster: Arc::new(roster),
+        clock: keys.clock,
+    }
 }
 
 /// Calls the first instance with a member's key, in place of its node.
@@ -76,11 +85,15 @@ impl Caller {
         else {
             panic!("a plain key")
         };
-        let feed =
-            FeedId { member: LENDERS[index].parse().expect("a member"), number: FeedNumber(1) };
+        let feed = FeedId {
+            member: LENDERS[index].parse().expect("a member"),
+            number: FeedNumber(1),
+        };
         let roster = OnlyKey(rig.consortium.id(), rig.options.signer.public());
         let transport = transport(feed, Arc::new(SigningKey::from_seed(*seed)), roster);
-        let dialled = transport.dial(&rig.addresses[0], counter::feed().member).await;
+        let dialled = transport
+            .dial(&rig.addresses[0], counter::feed().member)
+            .await;
         let request = CallRequest {
             key_check: CounterKey::new(&KEY).check().0.to_vec(),
             charter: rig.consortium.id().0.to_vec(),
@@ -88,22 +101,34 @@ impl Caller {
             keeps_copies: true,
             operation: None,
         };
-        Self { dialled: dialled.expect("it connects"), request }
+        Self {
+            dialled: dialled.expect("it connects"),
+            request,
+        }
     }
 
     pub(super) async fn try_call(&self, operation: Operation) -> Result<CallResponse, Status> {
-        let request = CallRequest { operation: Some(operation), ..self.request.clone() };
+        let request = CallRequest {
+            operation: Some(operation),
+            ..self.request.clone()
+        };
         let mut client = CounterClient::new(self.dialled.channel.clone())
             .max_decoding_message_size(counter::MAX_MESSAGE_BYTES);
-        Box::pin(client.call(request)).await.map(Response::into_inner)
+        Box::pin(client.call(request))
+            .await
+            .map(Response::into_inner)
     }
 }
 
 async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(backing: Backing) {
     let mut rig = Rig::new(found(3), backing).stepped();
-    rig.options.limits.budgets.insert("acme".parse().expect("a member"), 3);
+    rig.options
+        .limits
+        .budgets
+        .insert("acme".parse().expect("a member"), 3);
     write_secret(&rig.node(1).path("other.key"), &[1; 32]);
-    rig.node(1).reconfigure(|config| config["counter"]["key"] = "other.key".into());
+    rig.node(1)
+        .reconfigure(|config| config["counter"]["key"] = "other.key".into());
     let rig = rig.run().await;
     let (acme, bolt, cato) = (rig.node(0), rig.node(1), rig.node(2));
     assert_eq!(refusal(bolt).await, "COUNTER_WRONG_KEY");
@@ -117,17 +142,30 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     report(cato, 3, "CURRENT");
     let (mut desk, key) = rig.consortium.enrol("desk");
     std::fs::copy(acme.path("pepper.key"), desk.path("pepper.key")).expect("the file exists");
-    let (trustee, address) = (format!("cato/2=bolt:{key}"), format!("cato={}", desk.address));
+    let (trustee, address) = (
+        format!("cato/2=bolt:{key}"),
+        format!("cato={}", desk.address),
+    );
     rig.consortium.amend(
         acme,
-        &["--remove", "cato", "--trustee", &trustee, "--address", &address],
+        &[
+            "--remove",
+            "cato",
+            "--trustee",
+            &trustee,
+            "--address",
+            &address,
+        ],
         &["acme", "bolt"],
     );
     all_at(&[acme, bolt], 2).await;
     assert_eq!(counts(acme, 1).await.1, 1, "its entries still count");
     eventually("doctor reports on each instance", async || {
         let (_, lines) = doctor_output(acme);
-        lines.contains("COUNTER_INSTANCES").then_some(()).ok_or(lines)
+        lines
+            .contains("COUNTER_INSTANCES")
+            .then_some(())
+            .ok_or(lines)
     })
     .await;
     assert_eq!(refusal(cato).await, "COUNTER_NOT_A_MEMBER");
@@ -137,7 +175,8 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     rig.connect(&desk, 1);
     desk.start();
     desk.answers().await;
-    desk.ask("activity check --case-ref A-1 --device tablet-7").fails_with("NOT_ENTITLED");
+    desk.ask("activity check --case-ref A-1 --device tablet-7")
+        .fails_with("NOT_ENTITLED");
     desk.ask("activity record --kind GRANTED --case-ref L-2 --device tablet-7")
         .fails_with("NOT_ENTITLED");
     desk.ask("activity switch").fails_with("NOT_ENTITLED");
@@ -145,13 +184,20 @@ async fn a_wrong_key_a_used_budget_and_a_removed_member_are_refused_by_name(back
     assert_eq!(counts(acme, 1).await.1, 0);
     desk.signs().await;
     report(&desk, 3, "SETTLED");
-    assert_eq!(counts(acme, 3).await.1, 0, "a trustee's report closes the loan too");
+    assert_eq!(
+        counts(acme, 3).await.1,
+        0,
+        "a trustee's report closes the loan too"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_check_of_a_batch_is_charged_and_refused_by_itself() {
     let mut rig = Rig::new(found(2), Backing::Memory).stepped();
-    rig.options.limits.budgets.insert("acme".parse().expect("a member"), 41);
+    rig.options
+        .limits
+        .budgets
+        .insert("acme".parse().expect("a member"), 41);
     let rig = rig.run().await;
     check(rig.node(0), 0, &[]).await;
     let (client, mut checks) = (rig.node(0).activities().await, tokio::task::JoinSet::new());
@@ -160,20 +206,31 @@ async fn each_check_of_a_batch_is_charged_and_refused_by_itself() {
         checks.spawn(async move { client.check_application(application(who, "A-1", &[])).await });
     }
     let refused = checks.join_all().await.into_iter().filter_map(Result::err);
-    let reasons: Vec<_> =
-        refused.map(|it| it.get_details_error_info().expect("a reason").reason).collect();
+    let reasons: Vec<_> = refused
+        .map(|it| it.get_details_error_info().expect("a reason").reason)
+        .collect();
     assert_eq!(reasons, ["COUNTER_BUDGET_USED"; 24]);
 
     let caller = Caller::connect(&rig, 1).await;
     let mut client = CounterClient::new(caller.dialled.channel.clone());
     for (operation, count) in [
         (Operation::Put(Put::default()), 1),
-        (Operation::Check(counter::Check::default()), counter::MAX_BATCH + 1),
+        (
+            Operation::Check(counter::Check::default()),
+            counter::MAX_BATCH + 1,
+        ),
     ] {
-        let checks =
-            vec![CallRequest { operation: Some(operation), ..caller.request.clone() }; count];
-        let refused =
-            client.check_batch(CheckBatchRequest { checks }).await.expect_err("it is invalid");
+        let checks = vec![
+            CallRequest {
+                operation: Some(operation),
+                ..caller.request.clone()
+            };
+            count
+        ];
+        let refused = client
+            .check_batch(CheckBatchRequest { checks })
+            .await
+            .expect_err("it is invalid");
         assert_eq!(refused.code(), Code::InvalidArgument);
     }
 }
@@ -183,7 +240,8 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
     let (acme, bolt) = (rig.node(0), rig.node(1));
     let id = check(acme, 1, &[]).await.activity;
     about(acme, 1, "activity dispute");
-    bolt.ask(&format!("flag withdraw {} --cause ERROR", hex(&id))).fails_with("UNKNOWN_STATEMENT");
+    bolt.ask(&format!("flag withdraw {} --cause ERROR", hex(&id)))
+        .fails_with("UNKNOWN_STATEMENT");
 
     let caller = Caller::connect(&rig, 1).await;
     let call = async |operation| caller.try_call(operation).await;
@@ -193,13 +251,25 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
             position: None,
             updates: actions
                 .into_iter()
-                .map(|it| Update { id: id.clone(), action: Some(it), queued_at: 0 })
+                .map(|it| Update {
+                    id: id.clone(),
+                    action: Some(it),
+                    queued_at: 0,
+                })
                 .collect(),
         })
     };
-    let list = |of| Operation::List(List { of: Some(of), from: Vec::new() });
+    let list = |of| {
+        Operation::List(List {
+            of: Some(of),
+            from: Vec::new(),
+        })
+    };
     for operation in [
-        Operation::Get(Ids { ids: vec![id.clone()], with_tombstones: true }),
+        Operation::Get(Ids {
+            ids: vec![id.clone()],
+            with_tombstones: true,
+        }),
         list(Of::Prefix(Vec::new())),
         list(Of::Disputed(true)),
         list(Of::Opened(true)),
@@ -229,8 +299,13 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
         observed_at: i64::MAX,
         ..Default::default()
     };
-    call(put([2, 1].map(|it| Action::Record(draft(it))).into())).await.expect("they are recorded");
-    let read = call(Operation::Read(person.clone())).await.expect("it answers").entries;
+    call(put([2, 1].map(|it| Action::Record(draft(it))).into()))
+        .await
+        .expect("they are recorded");
+    let read = call(Operation::Read(person.clone()))
+        .await
+        .expect("it answers")
+        .entries;
     assert_eq!(
         read.iter().map(|it| it.id[0]).collect::<Vec<_>>(),
         [1, 2],
@@ -241,19 +316,27 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
         Operation::Check(counter::Check {
             exempt: Vec::new(),
             person: Some(person.clone()),
-            application: Some(counter::Draft { documents: vec![vec![9; 32]], ..draft(0) }),
+            application: Some(counter::Draft {
+                documents: vec![vec![9; 32]],
+                ..draft(0)
+            }),
             shared: Vec::new(),
         }),
         Operation::Dispute(counter::Dispute::default()),
         Operation::Read(counter::Person::default()),
-        Operation::Get(Ids { ids: vec![Vec::new()], with_tombstones: false }),
+        Operation::Get(Ids {
+            ids: vec![Vec::new()],
+            with_tombstones: false,
+        }),
         Operation::List(List::default()),
         Operation::Offer("{".into()),
         put(vec![Action::Record(counter::Draft::default())]),
         put(vec![Action::Loan(counter::Loan::default())]),
         put(vec![Action::Erase(true); 257]),
         put(vec![Action::Carry(counter::EntryDispute::default())]),
-        Operation::Fetch(counter::Fetch { subjects: vec![Vec::new()] }),
+        Operation::Fetch(counter::Fetch {
+            subjects: vec![Vec::new()],
+        }),
         Operation::CopyFrom(vec![0; 65]),
         Operation::Sync(counter::Sync {
             marks: vec![counter::Mark::default(); 4_097],
@@ -264,9 +347,15 @@ async fn a_member_reaches_only_its_own_entries_with_valid_calls(backing: Backing
             tombstones: vec![counter::Tombstone::default()],
         }),
     ] {
-        assert_eq!(call(operation).await.expect_err("it is refused").code(), Code::InvalidArgument);
+        assert_eq!(
+            call(operation).await.expect_err("it is refused").code(),
+            Code::InvalidArgument
+        );
     }
-    assert_eq!((counts(bolt, 1).await.0, open_disputes(acme).await.len()), (2, 1));
+    assert_eq!(
+        (counts(bolt, 1).await.0, open_disputes(acme).await.len()),
+        (2, 1)
+    );
 }
 
 struct Locking;
@@ -281,22 +370,39 @@ impl counter_server::Counter for Locking {
     }
 
     async fn call(&self, _: Request<CallRequest>) -> Result<Response<CallResponse>, Status> {
-        let account =
-            Some(v1::ActivityAccount { measure: Measure::Lock.into(), ..Default::default() });
+        let account = Some(v1::ActivityAccount {
+            measure: Measure::Lock.into(),
+            ..Default::default()
+        });
         let answer = Answer {
             counts: Some(v1::ActivityCounts::default()),
-            attributes: Some(v1::Attributes { risk_points: 100, ..Default::default() }),
-            rules: [0, 99].map(|identifier| MetRule { identifier, account }).into(),
+            attributes: Some(v1::Attributes {
+                risk_points: 100,
+                ..Default::default()
+            }),
+            rules: [0, 99]
+                .map(|identifier| MetRule {
+                    identifier,
+                    account,
+                })
+                .into(),
             ..Answer::default()
         };
-        Ok(Response::new(CallResponse { answer: Some(answer), ..CallResponse::default() }))
+        Ok(Response::new(CallResponse {
+            answer: Some(answer),
+            ..CallResponse::default()
+        }))
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_counter_can_lock_nobody_and_is_no_peer() {
     let rig = Rig::new(found(1), Backing::Memory);
-    let transport = transport(counter::feed(), rig.options.signer.clone(), rig.consortium.roster());
+    let transport = transport(
+        counter::feed(),
+        rig.options.signer.clone(),
+        rig.consortium.roster(),
+    );
     let refusals = Refusals::new(tokio::sync::mpsc::channel(1).0);
     let (_, incoming) = transport
         .listen(&rig.addresses[0], refusals, std::future::pending())
@@ -312,9 +418,16 @@ async fn a_counter_can_lock_nobody_and_is_no_peer() {
         (answer.apply(), answer.attributes.map(|it| it.risk_points)),
         (Measure::ReduceLimit, Some(0))
     );
-    let dialled =
-        transport.dial(&consortium.nodes[0].address, "acme".parse().expect("a member")).await;
-    assert_eq!(dialled.expect_err("it is refused").code(), "REFUSED_BY_PEER");
+    let dialled = transport
+        .dial(
+            &consortium.nodes[0].address,
+            "acme".parse().expect("a member"),
+        )
+        .await;
+    assert_eq!(
+        dialled.expect_err("it is refused").code(),
+        "REFUSED_BY_PEER"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -325,7 +438,10 @@ async fn a_node_that_has_used_a_counter_does_not_start_without_one() {
     acme.reconfigure(|config| drop(config.remove("counter")));
     for lost in ["data", "acme.uses-counter"] {
         std::fs::rename(acme.path(lost), acme.path("lost")).expect("it exists");
-        assert!(acme.refused().await.stderr.contains("has no [counter]"), "{lost}");
+        assert!(
+            acme.refused().await.stderr.contains("has no [counter]"),
+            "{lost}"
+        );
         drop(std::fs::remove_dir_all(acme.path(lost)));
         std::fs::rename(acme.path("lost"), acme.path(lost)).expect("it exists");
     }
@@ -333,28 +449,45 @@ async fn a_node_that_has_used_a_counter_does_not_start_without_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_released_node_decides_alike_and_refuses_a_switched_store() {
-    let Some(released) = RELEASE_2D1D4D7F.program() else { return };
+    let Some(released) = RELEASE_2D1D4D7F.program() else {
+        return;
+    };
     let mut rig = Rig::new(found(2), Backing::Memory);
     rig.start_counter().await;
-    rig.node(1).reconfigure(|config| drop(config.remove("counter")));
+    rig.node(1)
+        .reconfigure(|config| drop(config.remove("counter")));
     rig.consortium.nodes[0].start();
     rig.consortium.nodes[1].start_program(&released);
     rig.consortium.connected(2).await;
-    let tag = check(rig.node(0), 1, &[]).await.identifiers.remove(0).subject;
+    let tag = check(rig.node(0), 1, &[])
+        .await
+        .identifiers
+        .remove(0)
+        .subject;
     report(rig.node(0), 1, "WRITTEN_OFF --applied-measure LOCK");
     assert_eq!(counts(rig.node(1), 1).await, (1, 0));
     rig.consortium.agreed().await;
     let tag = interlock_record::SubjectTag::from_slice(&tag).expect("a tag");
-    assert_eq!(rig.node(0).decision(tag).await, rig.node(1).decision(tag).await);
+    assert_eq!(
+        rig.node(0).decision(tag).await,
+        rig.node(1).decision(tag).await
+    );
     let [new, old] = [0, 1].map(|it| about(rig.node(it), 1, "explain")["measures"].clone());
-    assert!(new == old && new.to_string().contains("\"points\":4"), "{new} {old}");
+    assert!(
+        new == old && new.to_string().contains("\"points\":4"),
+        "{new} {old}"
+    );
 
     let acme = &mut rig.consortium.nodes[0];
     acme.terminate().await;
     acme.reconfigure(|config| drop(config.remove("counter")));
     acme.start_program(&released);
     eventually("the old program refuses the store", async || {
-        if acme.log().contains("format") { Ok(()) } else { Err(acme.log()) }
+        if acme.log().contains("format") {
+            Ok(())
+        } else {
+            Err(acme.log())
+        }
     })
     .await;
     assert!(acme.channel().await.is_err());
@@ -370,12 +503,31 @@ async fn entries_over_the_daily_limit_wait_for_the_next_day() {
         kind: v1::ActivityKind::Granted.into(),
         ..Default::default()
     });
-    let request =
-        v1::RecordActivityRequest { activities: activities.collect(), ..Default::default() };
-    rig.node(0).activities().await.record_activity(request).await.expect("it is queued");
-    assert_eq!([counts(rig.node(0), 0).await.1, counts(rig.node(0), 399).await.1], [1, 0]);
+    let request = v1::RecordActivityRequest {
+        activities: activities.collect(),
+        ..Default::default()
+    };
+    rig.node(0)
+        .activities()
+        .await
+        .record_activity(request)
+        .await
+        .expect("it is queued");
+    assert_eq!(
+        [
+            counts(rig.node(0), 0).await.1,
+            counts(rig.node(0), 399).await.1
+        ],
+        [1, 0]
+    );
     assert!(
-        rig.node(0).status().await.counter.expect("a counter").problem.contains("daily_entries")
+        rig.node(0)
+            .status()
+            .await
+            .counter
+            .expect("a counter")
+            .problem
+            .contains("daily_entries")
     );
     assert_eq!(about(rig.node(0), 0, "activity dispute")["disputed"], 2);
     rig.wait_days(1);

@@ -113,8 +113,14 @@ struct Rig {
 
 /// The last two of four members are one group.
 fn found(members: usize) -> Consortium {
-    let group =
-        |name: &str| if LENDERS[2..].contains(&name) { ",group=cato" } else { "" }.to_owned();
+    let group = |name: &str| {
+        if LENDERS[2..].contains(&name) {
+            ",group=cato"
+        } else {
+            ""
+        }
+        .to_owned()
+    };
     let consortium = Consortium::found_governed_with(&LENDERS[..members], POLICY, group);
     for node in &consortium.nodes {
         node.edit("node.toml", crate::governed::SEEN_SOON, "");
@@ -132,15 +138,25 @@ impl Rig {
         let postgres = (backing == Backing::Postgres).then(|| {
             let directory = tempfile::tempdir().expect("a temporary directory");
             let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
-            postgres.create_database(DATABASE).expect("the database is created");
+            postgres
+                .create_database(DATABASE)
+                .expect("the database is created");
             (postgres, directory)
         });
         let store = postgres.as_ref().map_or_else(
             || Store::Memory(Memory::default()),
             |(postgres, _)| {
-                let settings =
-                    Settings { url: postgres.url(DATABASE), password: None, ca_pem: None };
-                Store::Postgres(Database::new(&settings).expect("a valid URL").session().into())
+                let settings = Settings {
+                    url: postgres.url(DATABASE),
+                    password: None,
+                    ca_pem: None,
+                };
+                Store::Postgres(
+                    Database::new(&settings)
+                        .expect("a valid URL")
+                        .session()
+                        .into(),
+                )
             },
         );
         let options = Options {
@@ -168,13 +184,19 @@ impl Rig {
     /// Adds `[counter]` to a node's configuration. Even and odd nodes prefer different instances.
     fn connect(&self, node: &Node, index: usize) {
         node.reconfigure(|config| {
-            let addresses: toml_edit::Array =
-                [index, index + 1].iter().map(|it| &self.addresses[it % 2]).collect();
+            let addresses: toml_edit::Array = [index, index + 1]
+                .iter()
+                .map(|it| &self.addresses[it % 2])
+                .collect();
             config["counter"]["addresses"] = toml_edit::value(addresses);
             config["counter"]["public_key"] =
                 Signer::public(&*self.options.signer).to_string().into();
-            config["counter"]["key"] =
-                self.consortium.path("counter.key").display().to_string().into();
+            config["counter"]["key"] = self
+                .consortium
+                .path("counter.key")
+                .display()
+                .to_string()
+                .into();
             config["counter"]["timeout"] = "30s".into();
         });
     }
@@ -198,11 +220,17 @@ impl Rig {
     }
 
     async fn start_counter(&mut self) {
-        self.options.initialise().await.expect("the store is set up");
+        self.options
+            .initialise()
+            .await
+            .expect("the store is set up");
         for address in &self.addresses {
             interlock_test_support::ports::closed(address).await;
-            self.instances
-                .push(Counter::start(self.options.clone(), address).await.expect("it starts"));
+            self.instances.push(
+                Counter::start(self.options.clone(), address)
+                    .await
+                    .expect("it starts"),
+            );
         }
     }
 
@@ -218,8 +246,13 @@ impl Rig {
 }
 
 fn identifier(id_type: IdType, value: &str) -> v1::Subject {
-    let raw = v1::RawIdentifier { id_type: id_type.into(), value: value.to_owned() };
-    v1::Subject { by: Some(v1::subject::By::Identifier(raw)) }
+    let raw = v1::RawIdentifier {
+        id_type: id_type.into(),
+        value: value.to_owned(),
+    };
+    v1::Subject {
+        by: Some(v1::subject::By::Identifier(raw)),
+    }
 }
 
 fn document(who: usize) -> v1::Subject {
@@ -227,7 +260,9 @@ fn document(who: usize) -> v1::Subject {
 }
 
 fn borrower(who: usize, more: &[(IdType, &str)]) -> v1::Borrower {
-    let more = more.iter().map(|(id_type, value)| identifier(*id_type, value));
+    let more = more
+        .iter()
+        .map(|(id_type, value)| identifier(*id_type, value));
     interlock_client::Borrower::new([document(who)].into_iter().chain(more)).into()
 }
 
@@ -239,7 +274,10 @@ fn application(who: usize, case: &str, more: &[(IdType, &str)]) -> v1::CheckAppl
         .chain([document(who)])
         .collect();
     v1::CheckApplicationRequest {
-        applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+        applicant: Some(v1::Applicant {
+            identifiers,
+            ..Default::default()
+        }),
         case_ref: case.to_owned(),
         allow_unrecorded: true,
         attributes: true,
@@ -251,21 +289,34 @@ async fn try_check(
     node: &Node,
     request: v1::CheckApplicationRequest,
 ) -> Result<v1::CheckApplicationResponse, Status> {
-    Ok(node.activities().await.check_application(request).await?.into_inner())
+    Ok(node
+        .activities()
+        .await
+        .check_application(request)
+        .await?
+        .into_inner())
 }
 
 async fn check(node: &Node, who: usize, more: &[(IdType, &str)]) -> v1::CheckApplicationResponse {
-    try_check(node, application(who, &format!("A-{who}"), more)).await.expect("it is answered")
+    try_check(node, application(who, &format!("A-{who}"), more))
+        .await
+        .expect("it is answered")
 }
 
 /// The lenders applied to, and the running loans.
 async fn counts(node: &Node, who: usize) -> (u32, u32) {
-    check(node, who, &[]).await.counts.map(|it| (it.lenders, it.loans)).expect("counts")
+    check(node, who, &[])
+        .await
+        .counts
+        .map(|it| (it.lenders, it.loans))
+        .expect("counts")
 }
 
 /// The reason for which a check is refused as unavailable.
 async fn refusal(node: &Node) -> String {
-    let error = try_check(node, application(1, "A-1", &[])).await.expect_err("it is refused");
+    let error = try_check(node, application(1, "A-1", &[]))
+        .await
+        .expect_err("it is refused");
     assert_eq!(error.code(), tonic::Code::Unavailable, "{error}");
     error.get_details_error_info().expect("a reason").reason
 }
@@ -273,7 +324,8 @@ async fn refusal(node: &Node) -> String {
 /// Runs a command about a person.
 #[track_caller]
 fn about(node: &Node, who: usize, command: &str) -> Value {
-    node.ask(&format!("{command} --id-number {}", person(who))).success()
+    node.ask(&format!("{command} --id-number {}", person(who)))
+        .success()
 }
 
 /// Reports the person's shared loan as of now.
@@ -291,8 +343,18 @@ fn report(node: &Node, who: usize, state: &str) -> Value {
 }
 
 async fn open_disputes(node: &Node) -> Vec<v1::OpenDispute> {
-    let request = v1::ListDisputesRequest { own_only: true, limit: 1_000, ..Default::default() };
-    node.review().await.list_disputes(request).await.expect("it answers").into_inner().disputes
+    let request = v1::ListDisputesRequest {
+        own_only: true,
+        limit: 1_000,
+        ..Default::default()
+    };
+    node.review()
+        .await
+        .list_disputes(request)
+        .await
+        .expect("it answers")
+        .into_inner()
+        .disputes
 }
 
 async fn resolve(node: &Node, flag: &[u8], outcome: v1::Outcome) -> Result<(), Status> {
@@ -301,18 +363,28 @@ async fn resolve(node: &Node, flag: &[u8], outcome: v1::Outcome) -> Result<(), S
         outcome: outcome.into(),
         ..Default::default()
     };
-    node.platform().await.resolve_dispute(request).await.map(drop)
+    node.platform()
+        .await
+        .resolve_dispute(request)
+        .await
+        .map(drop)
 }
 
 async fn all_sent(node: &Node) {
     eventually("the outbox is empty", async || {
         let status = node.status().await.counter.expect("a counter");
-        if status.unsent == 0 { Ok(()) } else { Err(format!("{status:?}")) }
+        if status.unsent == 0 {
+            Ok(())
+        } else {
+            Err(format!("{status:?}"))
+        }
     })
     .await;
 }
 
 /// Whether any of a node's files has these bytes.
 fn stores(node: &Node, bytes: &[u8]) -> bool {
-    crate::needles::files(&node.home).iter().any(|(_, file)| crate::needles::contains(file, bytes))
+    crate::needles::files(&node.home)
+        .iter()
+        .any(|(_, file)| crate::needles::contains(file, bytes))
 }

@@ -28,7 +28,8 @@ fn disconnect(node: &Node) {
 /// acme has `[counter]` and waits for the charter. bolt has none.
 async fn prepared() -> Rig {
     let rig = Rig::new(found(2), Backing::Memory);
-    rig.node(0).reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
+    rig.node(0)
+        .reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     disconnect(rig.node(1));
     let rig = rig.run().await;
     hears_instances(rig.node(0)).await;
@@ -37,8 +38,17 @@ async fn prepared() -> Rig {
 
 async fn hears_instances(node: &Node) {
     eventually("every instance has answered", async || {
-        let instances = node.status().await.configured_counter.expect("a counter").instances;
-        instances.iter().all(|it| it.newest_rules > 0).then_some(()).ok_or(format!("{instances:?}"))
+        let instances = node
+            .status()
+            .await
+            .configured_counter
+            .expect("a counter")
+            .instances;
+        instances
+            .iter()
+            .all(|it| it.newest_rules > 0)
+            .then_some(())
+            .ok_or(format!("{instances:?}"))
     })
     .await;
 }
@@ -46,27 +56,45 @@ async fn hears_instances(node: &Node) {
 /// Applies version 2, which names the counter.
 async fn name_counter(rig: &Rig, from: &str) {
     let key = rig.consortium.path("counter.key");
-    let words = ["--rules", "4", "--counter-key", word(&key), "--counter-from", from];
+    let words = [
+        "--rules",
+        "4",
+        "--counter-key",
+        word(&key),
+        "--counter-from",
+        from,
+    ];
     rig.consortium.amend(rig.node(0), &words, &BOTH);
     all_at(&[rig.node(1)], 2).await;
 }
 
 fn fetch(node: &Node) -> CommandOutput {
-    say(&["key", "fetch-counter-key", "--config", word(&node.path("node.toml"))])
+    say(&[
+        "key",
+        "fetch-counter-key",
+        "--config",
+        word(&node.path("node.toml")),
+    ])
 }
 
 #[track_caller]
 fn assert_refused(output: &CommandOutput, why: &str) {
-    assert!(output.code == Some(3) && output.stderr.contains(why), "{output:?}");
+    assert!(
+        output.code == Some(3) && output.stderr.contains(why),
+        "{output:?}"
+    );
 }
 
 pub(super) async fn counts_partial(node: &Node, expected: bool) {
-    eventually("the check says whether its counts are partial", async || {
-        let answer = check(node, 9, &[]).await;
-        (answer.complete && answer.counts_partial == expected)
-            .then_some(())
-            .ok_or(format!("{answer:?}"))
-    })
+    eventually(
+        "the check says whether its counts are partial",
+        async || {
+            let answer = check(node, 9, &[]).await;
+            (answer.complete && answer.counts_partial == expected)
+                .then_some(())
+                .ok_or(format!("{answer:?}"))
+        },
+    )
     .await;
 }
 
@@ -87,7 +115,10 @@ async fn a_member_without_the_settings_publishes_nothing_and_fetches_the_key() {
     assert_eq!(bolt.status().await.records, 0, "the loan is only queued");
     counts_partial(acme, true).await;
     eventually("acme remembers the switch", async || {
-        acme.path("acme.uses-counter").exists().then_some(()).ok_or(String::new())
+        acme.path("acme.uses-counter")
+            .exists()
+            .then_some(())
+            .ok_or(String::new())
     })
     .await;
 
@@ -100,7 +131,10 @@ async fn a_member_without_the_settings_publishes_nothing_and_fetches_the_key() {
     assert_refused(&fetch(rig.node(1)), "move it away");
     std::fs::remove_file(&key).expect("the file exists");
     assert_eq!(fetch(rig.node(1)).code, Some(0));
-    assert_eq!(key.metadata().expect("it was fetched").permissions().mode() & 0o777, 0o600);
+    assert_eq!(
+        key.metadata().expect("it was fetched").permissions().mode() & 0o777,
+        0o600
+    );
     rig.consortium.nodes[1].restart().await;
     all_sent(rig.node(1)).await;
     assert_eq!(counts(rig.node(1), 1).await, (2, 1));
@@ -111,11 +145,17 @@ async fn peers_get_the_key_and_a_new_hello_only_once_the_charter_names_the_count
     let rig = prepared().await;
     let (consortium, acme) = (&rig.consortium, rig.node(0));
     let transport = consortium.transport(&consortium.traitor());
-    let dialled = transport.dial(&acme.address, "acme".parse().expect("a member id")).await;
+    let dialled = transport
+        .dial(&acme.address, "acme".parse().expect("a member id"))
+        .await;
     let dialled = dialled.expect("bolt is a member");
     let key = async || {
-        let request = FetchPeppersRequest { consortium: consortium.id().0.to_vec() };
-        let response = PeppersClient::new(dialled.channel.clone()).fetch_peppers(request).await;
+        let request = FetchPeppersRequest {
+            consortium: consortium.id().0.to_vec(),
+        };
+        let response = PeppersClient::new(dialled.channel.clone())
+            .fetch_peppers(request)
+            .await;
         response.expect("it answers").into_inner().counter_key
     };
     assert_eq!(key().await.len(), 0);
@@ -125,13 +165,20 @@ async fn peers_get_the_key_and_a_new_hello_only_once_the_charter_names_the_count
     consortium.amend(acme, &["--counter-from", "+0s"], &BOTH);
     let announced = async {
         loop {
-            let reply = stream.answers.message().await.expect("no error").expect("an open stream");
+            let reply = stream
+                .answers
+                .message()
+                .await
+                .expect("no error")
+                .expect("an open stream");
             if matches!(reply.kind, Some(Kind::Hello(hello)) if hello.uses_counter == Some(true)) {
                 break;
             }
         }
     };
-    tokio::time::timeout(Duration::from_secs(30), announced).await.expect("acme reports its mode");
+    tokio::time::timeout(Duration::from_secs(30), announced)
+        .await
+        .expect("acme reports its mode");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -140,11 +187,18 @@ async fn join_fetches_the_counter_key_and_asks_for_the_settings() {
     name_counter(&rig, "+1d").await;
     let (consortium, acme) = (&rig.consortium, rig.node(0));
     let (mut coin, key) = consortium.enrol("coin");
-    consortium.amend(acme, &["--add-member", &consortium.candidate(&coin, &key)], &BOTH);
+    consortium.amend(
+        acme,
+        &["--add-member", &consortium.candidate(&coin, &key)],
+        &BOTH,
+    );
     std::fs::copy(acme.path("charter.toml"), coin.path("charter.toml")).expect("the file exists");
     coin.configure("coin", "");
     let joined = say(&["join", "--dir", word(&coin.home)]);
-    assert!(joined.stderr.contains("Add the [counter] table"), "{joined:?}");
+    assert!(
+        joined.stderr.contains("Add the [counter] table"),
+        "{joined:?}"
+    );
     assert!(joined.stderr.contains("wait_for_charter"), "{joined:?}");
     let fetched = std::fs::read_to_string(coin.path("counter.key")).expect("it was fetched");
     assert_eq!(fetched.trim(), hex(&KEY));
@@ -159,18 +213,41 @@ async fn join_fetches_the_counter_key_and_asks_for_the_settings() {
 async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
     let mut rig = prepared().await;
     name_counter(&rig, "+1d").await;
-    assert_eq!(doctoring::found(&doctor(rig.node(1)).1, "COUNTER_CHARTER")["state"], "WARNING");
+    assert_eq!(
+        doctoring::found(&doctor(rig.node(1)).1, "COUNTER_CHARTER")["state"],
+        "WARNING"
+    );
     let fetched = fetch(rig.node(1));
-    assert!(fetched.code == Some(0) && fetched.stderr.contains("wait_for_charter"), "{fetched:?}");
+    assert!(
+        fetched.code == Some(0) && fetched.stderr.contains("wait_for_charter"),
+        "{fetched:?}"
+    );
     rig.connect(rig.node(1), 1);
-    rig.node(1).reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
+    rig.node(1)
+        .reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     rig.consortium.nodes[1].restart().await;
     let (acme, bolt) = (rig.node(0), rig.node(1));
-    assert!(doctor_output(bolt).1.contains("the node switches to the counter at"));
+    assert!(
+        doctor_output(bolt)
+            .1
+            .contains("the node switches to the counter at")
+    );
     let (api, out) = (acme.api(), acme.path("draft.toml"));
-    let kept = say(&["charter", "propose", "--supersede", "--node", &api, "--out", word(&out)]);
-    assert!(kept.stderr.contains("does not cancel the counter"), "{kept:?}");
-    rig.consortium.amend(acme, &["--supersede", "--no-counter"], &BOTH);
+    let kept = say(&[
+        "charter",
+        "propose",
+        "--supersede",
+        "--node",
+        &api,
+        "--out",
+        word(&out),
+    ]);
+    assert!(
+        kept.stderr.contains("does not cancel the counter"),
+        "{kept:?}"
+    );
+    rig.consortium
+        .amend(acme, &["--supersede", "--no-counter"], &BOTH);
     all_at(&[bolt], 3).await;
     bolt.signs().await;
     let tag = check(bolt, 1, &[]).await.identifiers.remove(0).subject;
@@ -181,18 +258,33 @@ async fn nodes_keep_using_the_feeds_while_a_counter_is_pending_or_cancelled() {
 
     rig.connect(rig.node(1), 1);
     rig.consortium.nodes[1].restart().await;
-    assert!(rig.node(1).status().await.counter.is_some(), "only wait_for_charter makes it wait");
+    assert!(
+        rig.node(1).status().await.counter.is_some(),
+        "only wait_for_charter makes it wait"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_draft_is_checked_against_the_counter_and_its_review_names_the_losses() {
     let mut rig = prepared().await;
-    let (key, other) = (rig.consortium.path("counter.key"), rig.consortium.path("other.key"));
+    let (key, other) = (
+        rig.consortium.path("counter.key"),
+        rig.consortium.path("other.key"),
+    );
     write_secret(&other, &[1; 32]);
     let draft = rig.consortium.path("draft.toml");
     let propose = |node: &Node, words: &[&str]| {
         let api = node.api();
-        let command = ["charter", "propose", "--rules", "4", "--node", &api, "--out", word(&draft)];
+        let command = [
+            "charter",
+            "propose",
+            "--rules",
+            "4",
+            "--node",
+            &api,
+            "--out",
+            word(&draft),
+        ];
         say(&[&command[..], words].concat())
     };
     let (acme, bolt) = (rig.node(0), rig.node(1));
@@ -213,14 +305,22 @@ async fn a_draft_is_checked_against_the_counter_and_its_review_names_the_losses(
     assert_eq!(propose(acme, &naming).code, Some(0));
     let review = said(&["charter", "review", word(&draft), "--node", &bolt.api()]).to_string();
     assert!(review.contains("watchers lose them"), "{review}");
-    assert_refused(&say(&["charter", "apply", word(&draft), "--node", &acme.api()]), "--late");
+    assert_refused(
+        &say(&["charter", "apply", word(&draft), "--node", &acme.api()]),
+        "--late",
+    );
 
     let second = rig.instances.pop().expect("there are two");
     second.run_until(async {}).await.expect("it stops");
     rig.consortium.nodes[0].restart().await;
     let why = format!("{} cannot be checked", rig.addresses[1]);
     assert_refused(&rig.consortium.apply(rig.node(0), &draft, &BOTH), &why);
-    assert!(doctor(rig.node(0)).1.iter().any(|it| it["check"] == "COUNTER_INSTANCES"));
+    assert!(
+        doctor(rig.node(0))
+            .1
+            .iter()
+            .any(|it| it["check"] == "COUNTER_INSTANCES")
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -246,7 +346,10 @@ async fn a_started_counter_survives_a_conflict_and_a_late_cancellation() {
     document.remove("counter");
     document["issued_at"] = "2020-01-01T00:00:00Z".into();
     std::fs::write(&late, document.to_string()).expect("the file is writable");
-    assert_refused(&consortium.apply(acme, &late, &BOTH), "the counter has started");
+    assert_refused(
+        &consortium.apply(acme, &late, &BOTH),
+        "the counter has started",
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -276,16 +379,24 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     rig.consortium.connected(2).await;
     hears_instances(rig.node(0)).await;
     name_counter(&rig, "+1d").await;
-    rig.node(0).reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
+    rig.node(0)
+        .reconfigure(|config| config["counter"]["wait_for_charter"] = true.into());
     rig.consortium.nodes[0].restart().await;
-    assert!(rig.node(0).status().await.counter.is_some(), "it does not return to the feeds");
-    rig.consortium.amend(rig.node(0), &["--counter-from", "+0s"], &BOTH);
+    assert!(
+        rig.node(0).status().await.counter.is_some(),
+        "it does not return to the feeds"
+    );
+    rig.consortium
+        .amend(rig.node(0), &["--counter-from", "+0s"], &BOTH);
     all_at(&[rig.node(1)], 3).await;
     rig.consortium.nodes[1].terminate().await;
     rig.consortium.nodes[0].terminate().await;
     rig.consortium.nodes[0].start();
     rig.node(0).answers().await;
-    assert!(check(rig.node(0), 9, &[]).await.counts_partial, "bolt is out of reach");
+    assert!(
+        check(rig.node(0), 9, &[]).await.counts_partial,
+        "bolt is out of reach"
+    );
     rig.connect(rig.node(1), 1);
     rig.consortium.nodes[1].start();
     rig.node(1).answers().await;
@@ -294,10 +405,13 @@ async fn counts_are_partial_on_both_sides_until_every_member_has_moved() {
     assert!(doctor_output(bolt).1.contains("ACTIVITY_MOVE"));
     counts_partial(acme, true).await;
     counts_partial(bolt, true).await;
-    eventually("the counter keeps history, because the charter names it", async || {
-        let moved = say(&["activity", "switch", "--node", &bolt.api()]);
-        (moved.code == Some(0)).then_some(()).ok_or(moved.stderr)
-    })
+    eventually(
+        "the counter keeps history, because the charter names it",
+        async || {
+            let moved = say(&["activity", "switch", "--node", &bolt.api()]);
+            (moved.code == Some(0)).then_some(()).ok_or(moved.stderr)
+        },
+    )
     .await;
     counts_partial(acme, false).await;
     counts_partial(bolt, false).await;
@@ -321,12 +435,18 @@ async fn a_counter_follows_the_charters_key_and_keeps_history() {
     rig.options.store = interlock_counter::Store::Memory(interlock_counter::Memory::default());
     (rig.options.key_check.0, rig.options.limits.history) = ([1; 32], false);
     rig.start_counter().await;
-    assert_eq!(rig.options.health().await.expect("the store works").schema, 2);
+    assert_eq!(
+        rig.options.health().await.expect("the store works").schema,
+        2
+    );
     let mut acme = super::members::Caller::connect(&rig, 0).await;
     acme.request.key_check = vec![1; 32];
     let call = Operation::CopyFrom(Vec::new());
     let error = acme.try_call(call).await.expect_err("it is refused");
-    assert!(error.message().contains("not the one in the charter"), "{error}");
+    assert!(
+        error.message().contains("not the one in the charter"),
+        "{error}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -342,8 +462,13 @@ async fn a_restored_node_reports_no_move_before_it_has_its_records() {
     start_from_backup(acme, &backup).await;
     super::losses::has_copied(acme).await;
     let bolt = super::members::Caller::connect(&rig, 1).await;
-    let polled = bolt.try_call(Operation::Sync(interlock_wire::counter::Sync::default())).await;
-    assert_eq!(polled.expect("it answers").synced.map(|it| it.moved), Some(Vec::new()));
+    let polled = bolt
+        .try_call(Operation::Sync(interlock_wire::counter::Sync::default()))
+        .await;
+    assert_eq!(
+        polled.expect("it answers").synced.map(|it| it.moved),
+        Some(Vec::new())
+    );
 }
 
 mod full {
@@ -364,7 +489,10 @@ mod full {
         }
         let (_, [standby, _]) = cluster.roles().await;
         let standby = &cluster.nodes[standby];
-        assert!(check(standby, 1, &[]).await.counts_partial, "from the first check on");
+        assert!(
+            check(standby, 1, &[]).await.counts_partial,
+            "from the first check on"
+        );
         counts_partial(rig.node(0), true).await;
 
         rig.consortium.nodes[0].restart().await;

@@ -26,8 +26,12 @@ struct Book {
 impl Book {
     async fn start(members: usize) -> Self {
         let rig = Rig::new(found(members), Backing::Memory);
-        rig.node(0).reconfigure(|config| config["loans"]["renew_every"] = "14d".into());
-        let book = Self { rig: rig.run().await, granted_at: now().minus(Span::from_days(5)) };
+        rig.node(0)
+            .reconfigure(|config| config["loans"]["renew_every"] = "14d".into());
+        let book = Self {
+            rig: rig.run().await,
+            granted_at: now().minus(Span::from_days(5)),
+        };
         has_copied(book.node()).await;
         book.report([1, 2], now()).await;
         all_sent(book.node()).await;
@@ -49,7 +53,10 @@ impl Book {
             granted_at: Some(timestamp(self.granted_at)),
             ..Default::default()
         });
-        let request = v1::ReportLoansRequest { loans: loans.into(), ..Default::default() };
+        let request = v1::ReportLoansRequest {
+            loans: loans.into(),
+            ..Default::default()
+        };
         let mut client = LoansClient::new(self.node().channel().await.expect("the node runs"));
         let answer = client.report_loans(request).await.expect("it answers");
         std::array::from_fn(|index| format!("{:?}", answer.get_ref().outcomes[index]))
@@ -74,19 +81,45 @@ impl Book {
         all_sent(self.node()).await;
         self.rig.stop_counter().await;
         self.report([who], now()).await;
-        assert_eq!(self.node().status().await.counter.expect("a counter").unsent, 0);
+        assert_eq!(
+            self.node()
+                .status()
+                .await
+                .counter
+                .expect("a counter")
+                .unsent,
+            0
+        );
     }
 }
 
 /// Disputes the person's loan, because a dispute shows the tag that its entry has at the counter.
 async fn has_current_tag(node: &Node, who: usize) -> bool {
-    let request =
-        v1::DisputeActivityRequest { borrower: Some(borrower(who, &[])), ..Default::default() };
-    node.activities().await.dispute_activity(request).await.expect("it answers");
+    let request = v1::DisputeActivityRequest {
+        borrower: Some(borrower(who, &[])),
+        ..Default::default()
+    };
+    node.activities()
+        .await
+        .dispute_activity(request)
+        .await
+        .expect("it answers");
     let disputes = open_disputes(node).await;
-    let dispute = disputes.iter().find(|it| it.case_ref == format!("L-{who}")).expect("it is open");
-    let request = v1::LookupRequest { subjects: vec![document(who)], ..Default::default() };
-    let found = node.platform().await.lookup(request).await.expect("it answers").into_inner();
+    let dispute = disputes
+        .iter()
+        .find(|it| it.case_ref == format!("L-{who}"))
+        .expect("it is open");
+    let request = v1::LookupRequest {
+        subjects: vec![document(who)],
+        ..Default::default()
+    };
+    let found = node
+        .platform()
+        .await
+        .lookup(request)
+        .await
+        .expect("it answers")
+        .into_inner();
     dispute.subject == found.decisions[0].subject
 }
 
@@ -102,7 +135,10 @@ async fn the_first_report_after_a_rotation_moves_a_loan_to_the_new_pepper() {
     all_sent(book.node()).await;
     assert_eq!(counts(book.rig.node(1), 1).await.1, 1);
     assert!(has_current_tag(book.node(), 1).await);
-    assert!(!has_current_tag(book.node(), 2).await, "it has not been reported again");
+    assert!(
+        !has_current_tag(book.node(), 2).await,
+        "it has not been reported again"
+    );
     book.assert_repeat_is_left_out(3).await;
 }
 
@@ -119,7 +155,11 @@ async fn every_report_of_an_erased_loan_warns_even_after_a_restore() {
             book.restore(&backup).await;
         }
         let outcomes = book.report([3, 1, 2], now()).await;
-        assert_eq!(outcomes.map(|it| it.contains(ERASED)), [true, false, true], "night {night}");
+        assert_eq!(
+            outcomes.map(|it| it.contains(ERASED)),
+            [true, false, true],
+            "night {night}"
+        );
         book.assert_running([1, 0, 0]).await;
     }
     book.assert_repeat_is_left_out(1).await;
@@ -131,12 +171,19 @@ async fn every_report_that_precedes_a_forgotten_close_warns() {
     let first = now();
     let backup = back_up(book.node(), "backup");
     let second = now();
-    about(book.node(), 2, "activity close --case-ref L-2 --cause REPAID");
+    about(
+        book.node(),
+        2,
+        "activity close --case-ref L-2 --cause REPAID",
+    );
     book.restore(&backup).await;
 
     for as_of in [first, second] {
         let outcomes = book.report([1, 2, 3], as_of).await;
-        assert_eq!(outcomes.map(|it| it.contains(REFUSED)), [false, true, false]);
+        assert_eq!(
+            outcomes.map(|it| it.contains(REFUSED)),
+            [false, true, false]
+        );
         book.assert_running([1, 0, 1]).await;
     }
     let outcomes = book.report([1, 2, 3], now()).await;

@@ -54,14 +54,20 @@ impl Imports {
     async fn run(&mut self, node: &Node, steps: &str) -> Vec<String> {
         let (who, passport, mut answers) = (self.who, self.passport(), Vec::new());
         let ask = |command: &str| {
-            node.ask(&format!("activity {command} --passport {passport}")).success();
+            node.ask(&format!("activity {command} --passport {passport}"))
+                .success();
         };
         for step in steps.chars() {
             match step {
                 'f' | 'l' => {
-                    let id = self.ids.remove(if step == 'f' { 0 } else { self.ids.len() - 1 });
+                    let id = self
+                        .ids
+                        .remove(if step == 'f' { 0 } else { self.ids.len() - 1 });
                     let effect = undo(node, id).await;
-                    answers.push(format!("{} removed, {} kept", effect["items"], effect["kept"]));
+                    answers.push(format!(
+                        "{} removed, {} kept",
+                        effect["items"], effect["kept"]
+                    ));
                 }
                 'p' => {
                     let kept = self.preview(node, self.ids[0]).await.kept;
@@ -93,7 +99,10 @@ impl Imports {
     fn application(&self) -> v1::CheckApplicationRequest {
         let identifiers = vec![identifier(IdType::Passport, &self.passport())];
         v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+            applicant: Some(v1::Applicant {
+                identifiers,
+                ..Default::default()
+            }),
             case_ref: format!("L-{}", self.who),
             attributes: true,
             ..Default::default()
@@ -102,28 +111,51 @@ impl Imports {
 
     /// The counts by window show which date the application has.
     async fn check(&self, node: &Node) -> String {
-        let answer = try_check(node, self.application()).await.expect("it is answered");
-        format!("known: {}, {:?}", answer.known, answer.attributes.map(|it| it.applied))
+        let answer = try_check(node, self.application())
+            .await
+            .expect("it is answered");
+        format!(
+            "known: {}, {:?}",
+            answer.known,
+            answer.attributes.map(|it| it.applied)
+        )
     }
 
     async fn preview(&self, node: &Node, undo_import: u64) -> v1::ActivityPreview {
-        let documents = [identifier(IdType::Passport, &self.passport()), document(self.who)];
+        let documents = [
+            identifier(IdType::Passport, &self.passport()),
+            document(self.who),
+        ];
         let record = vec![v1::ActivityDraft {
             kind: self.kind.into(),
             case_ref: format!("L-{}", self.who),
             borrower: Some(interlock_client::Borrower::new(documents).into()),
             ..Default::default()
         }];
-        let request = v1::PreviewActivityRequest { record, undo_import, ..Default::default() };
-        let answer = node.activities().await.preview_activity(request).await.expect("it answers");
+        let request = v1::PreviewActivityRequest {
+            record,
+            undo_import,
+            ..Default::default()
+        };
+        let answer = node
+            .activities()
+            .await
+            .preview_activity(request)
+            .await
+            .expect("it answers");
         answer.into_inner().previews.remove(0)
     }
 
     /// The entry's state, and whether it is disputed.
     async fn state(&self, node: &Node) -> String {
-        let is_disputed =
-            open_disputes(node).await.iter().any(|it| it.case_ref == format!("L-{}", self.who));
-        format!("{:?}, disputed: {is_disputed}", self.preview(node, 0).await.state())
+        let is_disputed = open_disputes(node)
+            .await
+            .iter()
+            .any(|it| it.case_ref == format!("L-{}", self.who));
+        format!(
+            "{:?}, disputed: {is_disputed}",
+            self.preview(node, 0).await.state()
+        )
     }
 }
 
@@ -143,14 +175,23 @@ async fn files_that_are_imported_again_are_undone_as_if_nothing_had_been_lost() 
         let mut rig = Rig::new(found(1), Backing::Memory).run().await;
         let (acme, mut cases) = (&mut rig.consortium.nodes[0], Vec::new());
         for (who, (kind, steps)) in (1..).zip(histories) {
-            let mut imports = Imports { who, kind, ids: Vec::new() };
+            let mut imports = Imports {
+                who,
+                kind,
+                ids: Vec::new(),
+            };
             let answers = imports.run(acme, steps[0]).await;
             cases.push((imports, steps, answers));
         }
         if is_restored {
             let backup = back_up(acme, "backup");
             for (imports, steps, _) in &cases {
-                Imports { ids: imports.ids.clone(), ..*imports }.run(acme, steps[1]).await;
+                Imports {
+                    ids: imports.ids.clone(),
+                    ..*imports
+                }
+                .run(acme, steps[1])
+                .await;
             }
             eventually("an undone loan's key is destroyed", async || {
                 acme.log()
@@ -164,7 +205,12 @@ async fn files_that_are_imported_again_are_undone_as_if_nothing_had_been_lost() 
             acme.signs().await;
         }
         for (imports, steps, answers) in &mut cases {
-            imports.run(acme, steps[1].trim_end_matches(|it| is_restored && it == 'd')).await;
+            imports
+                .run(
+                    acme,
+                    steps[1].trim_end_matches(|it| is_restored && it == 'd'),
+                )
+                .await;
             answers.extend(imports.run(acme, steps[2]).await);
         }
         if is_restored {
@@ -174,15 +220,29 @@ async fn files_that_are_imported_again_are_undone_as_if_nothing_had_been_lost() 
         for (mut imports, steps, mut answers) in cases {
             answers.push(imports.state(acme).await);
             answers.extend(imports.run(acme, steps[3]).await);
-            results.push(format!("{steps:?}: {answers:?}, then {}", imports.state(acme).await));
+            results.push(format!(
+                "{steps:?}: {answers:?}, then {}",
+                imports.state(acme).await
+            ));
         }
     }
     let (expected, restored) = results.split_at(histories.len());
-    for outcome in ["Open, disputed: true", "kept: true", "1 removed", "then Unknown"] {
-        assert!(expected.iter().any(|it| it.contains(outcome)), "{outcome}: {expected:#?}");
+    for outcome in [
+        "Open, disputed: true",
+        "kept: true",
+        "1 removed",
+        "then Unknown",
+    ] {
+        assert!(
+            expected.iter().any(|it| it.contains(outcome)),
+            "{outcome}: {expected:#?}"
+        );
     }
-    let wrong: Vec<_> =
-        expected.iter().zip(restored).filter(|(expected, got)| expected != got).collect();
+    let wrong: Vec<_> = expected
+        .iter()
+        .zip(restored)
+        .filter(|(expected, got)| expected != got)
+        .collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
@@ -190,10 +250,16 @@ async fn files_that_are_imported_again_are_undone_as_if_nothing_had_been_lost() 
 fn import_with(node: &Node, identifiers: usize) -> u64 {
     let titles = ["phone", "passport", "id_number"][..identifiers].join(",");
     let values = ["13912345678", "DE:CF1X00001", &person(1)][..identifiers].join(",");
-    let rows = format!("loan,{titles},granted_at,status\nL-1,{values},{},CURRENT\n", DAYS[9]);
+    let rows = format!(
+        "loan,{titles},granted_at,status\nL-1,{values},{},CURRENT\n",
+        DAYS[9]
+    );
     let command = match identifiers {
         1 => "activity import".to_owned(),
-        _ => format!("loan import --record-activity --as-of {}", DAYS[5 - identifiers]),
+        _ => format!(
+            "loan import --record-activity --as-of {}",
+            DAYS[5 - identifiers]
+        ),
     };
     import(node, &command, &rows).expect("it has news")
 }
@@ -203,8 +269,11 @@ async fn entries_after_undos(node: &Node, imports: [u64; 3]) -> Vec<usize> {
     let mut entries = Vec::new();
     for id in imports {
         undo(node, id).await;
-        let listed =
-            node.activities().await.list_activity(v1::ListActivityRequest::default()).await;
+        let listed = node
+            .activities()
+            .await
+            .list_activity(v1::ListActivityRequest::default())
+            .await;
         let listed = listed.expect("it answers").into_inner().activities;
         entries.push(listed.iter().filter(|it| it.case_ref == "L-1").count());
     }
@@ -216,7 +285,8 @@ async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_
     let mut rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = &mut rig.consortium.nodes[0];
     let ask = |node: &Node, who: usize, command: &str| {
-        node.ask(&format!("{command} --passport DE:CF1X0000{who}")).success()
+        node.ask(&format!("{command} --passport DE:CF1X0000{who}"))
+            .success()
     };
     // The loans under the passport, and under the stranger's identity number.
     let loans = async |node: &Node, who: usize| {
@@ -225,26 +295,48 @@ async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_
         (own, counts(node, who).await.1)
     };
     let mistake = |node: &Node, who: usize| {
-        let row = format!("L-{who},DE:CF1X0000{who},{},{},CURRENT", person(who), DAYS[9]);
+        let row = format!(
+            "L-{who},DE:CF1X0000{who},{},{},CURRENT",
+            person(who),
+            DAYS[9]
+        );
         let rows = format!("loan,passport,id_number,granted_at,status\n{row}\n");
         let command = format!("loan import --record-activity --as-of {}", DAYS[2]);
         import(node, &command, &rows).expect("it has news")
     };
     for who in [1, 2] {
-        ask(acme, who, &format!("activity record --kind GRANTED --case-ref L-{who}"));
+        ask(
+            acme,
+            who,
+            &format!("activity record --kind GRANTED --case-ref L-{who}"),
+        );
     }
     let backup = back_up(acme, "backup");
     for is_replay in [false, true] {
-        ask(acme, 1, &format!("loan report L-1 --status CURRENT --as-of {}", DAYS[4]));
+        ask(
+            acme,
+            1,
+            &format!("loan report L-1 --status CURRENT --as-of {}", DAYS[4]),
+        );
         for who in [1, 2] {
             let id = mistake(acme, who);
-            assert_eq!(loans(acme, who).await, if is_replay { (Some(1), 0) } else { (Some(0), 1) });
+            assert_eq!(
+                loans(acme, who).await,
+                if is_replay {
+                    (Some(1), 0)
+                } else {
+                    (Some(0), 1)
+                }
+            );
             undo(acme, id).await;
         }
         if is_replay {
             acme.ask("store acknowledge --why resent").success();
         }
-        assert_eq!([loans(acme, 1).await, loans(acme, 2).await], [(Some(1), 0); 2]);
+        assert_eq!(
+            [loans(acme, 1).await, loans(acme, 2).await],
+            [(Some(1), 0); 2]
+        );
         if !is_replay {
             restore(acme, &backup).await;
         }
@@ -255,22 +347,35 @@ async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_
 async fn a_recorded_loan_outlasts_a_correction_of_its_identity_number() {
     let rig = Rig::new(found(1), Backing::Memory).run().await;
     let acme = rig.node(0);
-    let ask = |command: &str| acme.ask(&format!("{command} --passport DE:CF1X00001")).success();
+    let ask = |command: &str| {
+        acme.ask(&format!("{command} --passport DE:CF1X00001"))
+            .success()
+    };
     let report = format!("loan report L-1 --status CURRENT --as-of {}", DAYS[2]);
     ask("activity record --kind GRANTED --case-ref L-1");
-    ask(&format!("{report} --id-number {} --record-activity --granted-at {}", person(1), DAYS[9]));
+    ask(&format!(
+        "{report} --id-number {} --record-activity --granted-at {}",
+        person(1),
+        DAYS[9]
+    ));
     assert_eq!(counts(acme, 1).await.1, 1);
     ask(&format!("{report} --id-number {} --correction", person(2)));
     all_sent(acme).await;
     let own = ask("activity check --case-ref A-0")["seen"]["loans"].as_u64();
-    assert_eq!((own, counts(acme, 1).await.1, counts(acme, 2).await.1), (Some(1), 0, 0));
+    assert_eq!(
+        (own, counts(acme, 1).await.1, counts(acme, 2).await.1),
+        (Some(1), 0, 0)
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_imported_loan_stays_when_the_reports_that_moved_it_are_undone() {
     let rig = Rig::new(found(1), Backing::Memory).run().await;
     let [first, second, third] = [1, 2, 3].map(|it| import_with(rig.node(0), it));
-    assert_eq!(entries_after_undos(rig.node(0), [third, second, first]).await, [1, 1, 0]);
+    assert_eq!(
+        entries_after_undos(rig.node(0), [third, second, first]).await,
+        [1, 1, 0]
+    );
 }
 
 /// The counter's backup knows the first move, so only a chain of tombstones leads to the entry.
@@ -309,8 +414,11 @@ mod ci {
         let mut cluster = Cluster::start(&mut rig.consortium).await;
         let (leader, _) = cluster.roles().await;
         let backup = back_up(&cluster.nodes[leader], "backup");
-        let mut cases =
-            [1, 2].map(|who| Imports { who, kind: v1::ActivityKind::Applied, ids: Vec::new() });
+        let mut cases = [1, 2].map(|who| Imports {
+            who,
+            kind: v1::ActivityKind::Applied,
+            ids: Vec::new(),
+        });
         for case in &mut cases {
             case.run(&cluster.nodes[leader], "1e1").await;
         }
@@ -322,7 +430,10 @@ mod ci {
 
         stall(&rig);
         let first_attempt = try_check(standby, cases[0].application()).await;
-        assert_eq!(first_attempt.map_err(|it| it.code()), Err(tonic::Code::Unavailable));
+        assert_eq!(
+            first_attempt.map_err(|it| it.code()),
+            Err(tonic::Code::Unavailable)
+        );
         // Neither attempt of a hedged check may overtake the close.
         let hedged = async { tokio::join!(cases[0].check(standby), cases[0].check(leader)) };
         let mut attempts = <[String; 2]>::from(resume_during(&rig, hedged).await);
@@ -346,9 +457,16 @@ mod ci {
     async fn a_check_follows_the_repeated_undo_of_a_long_import() {
         let mut rig = Rig::new(found(1), Backing::Postgres).run().await;
         let acme = &mut rig.consortium.nodes[0];
-        let case = |who| Imports { who, kind: v1::ActivityKind::Applied, ids: Vec::new() };
+        let case = |who| Imports {
+            who,
+            kind: v1::ActivityKind::Applied,
+            ids: Vec::new(),
+        };
         let rows = (1..=1_400).map(|who| format!("L-{who},{},{}", case(who).passport(), DAYS[5]));
-        let rows = format!("loan,passport,granted_at\n{}\n", rows.collect::<Vec<_>>().join("\n"));
+        let rows = format!(
+            "loan,passport,granted_at\n{}\n",
+            rows.collect::<Vec<_>>().join("\n")
+        );
         let import = |node: &Node| {
             import(node, "activity import --kind APPLIED", &rows).expect("it has news")
         };

@@ -33,7 +33,10 @@ fn days_ago(days: u16) -> Time {
 
 async fn check_dated(node: &Node, days: u16, request: v1::CheckApplicationRequest) {
     let observed_at = Some(timestamp(days_ago(days)));
-    let request = v1::CheckApplicationRequest { observed_at, ..request };
+    let request = v1::CheckApplicationRequest {
+        observed_at,
+        ..request
+    };
     try_check(node, request).await.expect("it is answered");
 }
 
@@ -42,10 +45,24 @@ async fn as_customer(
     node: &Node,
     mut request: v1::CheckApplicationRequest,
 ) -> v1::CheckApplicationRequest {
-    let by_reference = v1::Applicant { customer: "C-1".to_owned(), identifiers: Vec::new() };
-    let identifiers = request.applicant.replace(by_reference).expect("an applicant").identifiers;
-    let customer = v1::Customer { reference: "C-1".to_owned(), identifiers, group: String::new() };
-    let add = v1::AddCustomersRequest { customers: vec![customer], ..Default::default() };
+    let by_reference = v1::Applicant {
+        customer: "C-1".to_owned(),
+        identifiers: Vec::new(),
+    };
+    let identifiers = request
+        .applicant
+        .replace(by_reference)
+        .expect("an applicant")
+        .identifiers;
+    let customer = v1::Customer {
+        reference: "C-1".to_owned(),
+        identifiers,
+        group: String::new(),
+    };
+    let add = v1::AddCustomersRequest {
+        customers: vec![customer],
+        ..Default::default()
+    };
     owner(node).call(&add).await.expect("a valid customer");
     request
 }
@@ -60,7 +77,11 @@ async fn a_default_counts_from_when_it_began_and_a_backfill_creates_none(backing
     let overdue = |days| format!("OVERDUE --days-overdue {days} --applied-measure LOCK");
     let send = |who: usize, age: u16, state: &str, kind: &str| {
         let as_of = days_ago(age);
-        about(acme, who, &format!("loan report L-{who} --as-of {as_of} --status {state} {kind}"));
+        about(
+            acme,
+            who,
+            &format!("loan report L-{who} --as-of {as_of} --status {state} {kind}"),
+        );
     };
     send(1, 0, &overdue(109), &shared);
     send(2, 0, &overdue(111), &shared);
@@ -75,10 +96,18 @@ async fn a_default_counts_from_when_it_began_and_a_backfill_creates_none(backing
 
     send(5, 150, &overdue(95), "--backfill");
     all_sent(acme).await;
-    assert_eq!(users(acme).await, Some((5, 1, 2)), "person 5 defaulted before the use");
+    assert_eq!(
+        users(acme).await,
+        Some((5, 1, 2)),
+        "person 5 defaulted before the use"
+    );
     send(5, 120, "CURRENT", "--backfill");
     all_sent(acme).await;
-    assert_eq!(users(acme).await, Some((5, 1, 2)), "a back-fill raises no count");
+    assert_eq!(
+        users(acme).await,
+        Some((5, 1, 2)),
+        "a back-fill raises no count"
+    );
 }
 
 async fn a_default_waits_under_a_document_without_entries(backing: Backing) {
@@ -88,8 +117,11 @@ async fn a_default_waits_under_a_document_without_entries(backing: Backing) {
         let passport = format!("DE:C01X00T4{who}");
         report(acme, who, &format!("{WRITTEN_OFF} --passport {passport}"));
         let mut request = application(who, "A-1", &DEVICE);
-        request.applicant.as_mut().expect("an applicant").identifiers[1] =
-            identifier(IdType::Passport, &passport);
+        request
+            .applicant
+            .as_mut()
+            .expect("an applicant")
+            .identifiers[1] = identifier(IdType::Passport, &passport);
         check_dated(acme, 10, request).await;
     }
     assert_eq!(users(acme).await, Some((3, 1, 3)));
@@ -107,7 +139,12 @@ async fn backdated_checks_and_new_users_count_across_a_pepper_rotation(backing: 
 
     let (acme, bolt) = (rig.node(0), rig.node(1));
     check_dated(bolt, 10, application(1, "A-1", &DEVICE)).await;
-    check_dated(bolt, 10, as_customer(bolt, application(2, "A-2", &DEVICE)).await).await;
+    check_dated(
+        bolt,
+        10,
+        as_customer(bolt, application(2, "A-2", &DEVICE)).await,
+    )
+    .await;
     check(bolt, 3, &DEVICE).await;
     assert_eq!(users(acme).await, Some((3, 1, 2)));
     assert!(check(bolt, 1, &DEVICE).await.known);
@@ -125,16 +162,26 @@ async fn backdated_checks_and_new_users_count_across_a_pepper_rotation(backing: 
 
 async fn answer_all(node: &Node, outcome: Outcome) {
     for dispute in open_disputes(node).await {
-        resolve(node, &dispute.flag, outcome).await.expect("it is open");
+        resolve(node, &dispute.flag, outcome)
+            .await
+            .expect("it is open");
     }
 }
 
 /// Flags a person's application, and upholds a `NOT_MINE` dispute of that flag.
 async fn uphold_not_mine(node: &Node, who: usize) {
-    about(node, who, &format!("loan report A-{who} --as-of {} --status {WRITTEN_OFF}", now()));
+    about(
+        node,
+        who,
+        &format!(
+            "loan report A-{who} --as-of {} --status {WRITTEN_OFF}",
+            now()
+        ),
+    );
     let explained = about(node, who, "explain");
     let flag = explained["flags"][0]["statement"].as_str().expect("a flag");
-    node.ask(&format!("dispute open {flag} --ground NOT_MINE")).success();
+    node.ask(&format!("dispute open {flag} --ground NOT_MINE"))
+        .success();
     answer_all(node, Outcome::Upheld).await;
 }
 
@@ -154,16 +201,27 @@ async fn a_thiefs_device_keeps_one_use_per_victim(backing: Backing) {
     report(bolt, 1, WRITTEN_OFF);
     assert_eq!(users(acme).await, Some((10, 2, 1)));
     for who in 1..=4 {
-        about(acme, who, "activity dispute --kind APPLIED --ground NOT_MINE");
+        about(
+            acme,
+            who,
+            "activity dispute --kind APPLIED --ground NOT_MINE",
+        );
     }
     answer_all(acme, Outcome::Upheld).await;
     answer_all(bolt, Outcome::Upheld).await;
     disown_flag(bolt, 5).await;
     check(bolt, 11, &DEVICE).await;
     // Nobody has claimed that this identity was stolen.
-    about(bolt, 11, "activity close --case-ref A-11 --cause DISPUTE_UPHELD");
+    about(
+        bolt,
+        11,
+        "activity close --case-ref A-11 --cause DISPUTE_UPHELD",
+    );
     let next = check(acme, 0, &DEVICE).await;
-    assert_eq!((next.apply(), windows(&next)[3]), (Measure::Review, Some((10, 2, 0))));
+    assert_eq!(
+        (next.apply(), windows(&next)[3]),
+        (Measure::Review, Some((10, 2, 0)))
+    );
     assert_eq!(windows(&check(acme, 0, &PHONE).await)[3], Some((5, 1, 0)));
 
     // A victim's check counts the nine others and person 0.
@@ -174,14 +232,24 @@ async fn a_thiefs_device_keeps_one_use_per_victim(backing: Backing) {
     answer_all(bolt, Outcome::Upheld).await;
     about(acme, 7, "activity dispute --ground NOT_MINE");
     answer_all(bolt, Outcome::Corrected).await;
-    assert_eq!(users(acme).await, Some((8, 2, 0)), "other disputes keep nothing");
+    assert_eq!(
+        users(acme).await,
+        Some((8, 2, 0)),
+        "other disputes keep nothing"
+    );
     about(bolt, 2, "activity close --case-ref A-2 --cause ERROR");
     assert_eq!(users(acme).await, Some((7, 2, 0)));
-    bolt.ask(&format!("erase {} --ground LAW", hex(&ids[2]))).success();
+    bolt.ask(&format!("erase {} --ground LAW", hex(&ids[2])))
+        .success();
     assert_eq!(users(acme).await, Some((6, 2, 0)));
     about(acme, 4, "activity dispute --shared --device tablet-7");
-    let link = open_disputes(bolt).await.into_iter().find(|it| it.case_ref == "A-4");
-    resolve(bolt, &link.expect("it is disputed").flag, Outcome::Upheld).await.expect("it is open");
+    let link = open_disputes(bolt)
+        .await
+        .into_iter()
+        .find(|it| it.case_ref == "A-4");
+    resolve(bolt, &link.expect("it is disputed").flag, Outcome::Upheld)
+        .await
+        .expect("it is open");
     assert_eq!(users(acme).await, Some((5, 2, 0)));
     about(bolt, 5, "activity close --case-ref A-5 --cause ERROR");
     assert_eq!(users(acme).await, Some((4, 2, 0)));
@@ -198,7 +266,10 @@ async fn write_off(node: &Node, people: std::ops::Range<usize>) {
         record_activity: true,
         ..Default::default()
     });
-    let request = v1::ReportLoansRequest { loans: loans.collect(), ..Default::default() };
+    let request = v1::ReportLoansRequest {
+        loans: loans.collect(),
+        ..Default::default()
+    };
     owner(node).call(&request).await.expect("they are stored");
 }
 
@@ -211,7 +282,11 @@ async fn a_growing_ring_keeps_its_defaults_and_lenders(backing: Backing) {
         check(if who == 60 { bolt } else { acme }, who, &DEVICE).await;
     }
     write_off(acme, 1..30).await;
-    assert_eq!(users(acme).await, Some((30, 2, 0)), "the released index has no defaults");
+    assert_eq!(
+        users(acme).await,
+        Some((30, 2, 0)),
+        "the released index has no defaults"
+    );
 
     rig.stop_counter().await;
     rig.options.limits.history = true;
@@ -220,7 +295,11 @@ async fn a_growing_ring_keeps_its_defaults_and_lenders(backing: Backing) {
     crate::eventually("the first copy has indexed the defaults", async || {
         let answer = try_check(acme, application(0, "A-0", &DEVICE)).await;
         let found = answer.ok().and_then(|it| windows(&it)[3]);
-        if found == Some((30, 2, 29)) { Ok(()) } else { Err(format!("{found:?}")) }
+        if found == Some((30, 2, 29)) {
+            Ok(())
+        } else {
+            Err(format!("{found:?}"))
+        }
     })
     .await;
     report(acme, 1, "REPORTED_IN_ERROR");
@@ -233,37 +312,65 @@ async fn a_growing_ring_keeps_its_defaults_and_lenders(backing: Backing) {
 pub(super) async fn access_report(rig: &Rig, tag: &[u8]) -> interlock_counter::report::Report {
     let pseudonym = CounterKey::new(&KEY).pseudonym(SubjectTag::from_slice(tag).expect("a tag"));
     let documents = vec![Digest(pseudonym.try_into().expect("32 bytes"))];
-    let asked = interlock_counter::report::Borrower { documents, shared: Vec::new() };
+    let asked = interlock_counter::report::Borrower {
+        documents,
+        shared: Vec::new(),
+    };
     rig.options.report(&asked).await.expect("a report")
 }
 
 async fn disputes_have_an_allowance_beyond_the_budget(backing: Backing) {
     let mut rig = Rig::new(found(1), backing).stepped();
-    (rig.options.limits.daily_budget, rig.options.limits.dispute_allowance) = (2, 1);
+    (
+        rig.options.limits.daily_budget,
+        rig.options.limits.dispute_allowance,
+    ) = (2, 1);
     let rig = rig.run().await;
     let (acme, client) = (rig.node(0), owner(rig.node(0)));
-    let dispute =
-        |who| v1::DisputeActivityRequest { subject: Some(document(who)), ..Default::default() };
+    let dispute = |who| v1::DisputeActivityRequest {
+        subject: Some(document(who)),
+        ..Default::default()
+    };
     let tag = check(acme, 1, &[]).await.identifiers.remove(0).subject;
-    client.call(&dispute(2)).await.expect("the budget covers it");
+    client
+        .call(&dispute(2))
+        .await
+        .expect("the budget covers it");
     assert_eq!(refusal(acme).await, "COUNTER_BUDGET_USED");
-    assert_eq!(client.call(&dispute(1)).await.expect("the allowance covers it").disputed, 1);
+    assert_eq!(
+        client
+            .call(&dispute(1))
+            .await
+            .expect("the allowance covers it")
+            .disputed,
+        1
+    );
     let refused = acme.activities().await.dispute_activity(dispute(1)).await;
-    assert_eq!(crate::hostile::reason(&refused.expect_err("both are used")), "COUNTER_BUDGET_USED");
+    assert_eq!(
+        crate::hostile::reason(&refused.expect_err("both are used")),
+        "COUNTER_BUDGET_USED"
+    );
 
     let logged = access_report(&rig, &tag).await.questions;
-    assert_eq!(logged.iter().map(|it| it.call.as_str()).collect::<Vec<_>>(), ["CHECK", "DISPUTE"]);
+    assert_eq!(
+        logged.iter().map(|it| it.call.as_str()).collect::<Vec<_>>(),
+        ["CHECK", "DISPUTE"]
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn hashed_placeholders_are_accepted_with_a_warning_and_link_nobody() {
     let rig = Rig::new(found(1), Backing::Memory);
-    rig.node(0).reconfigure(|config| config["api"]["strict_input"] = true.into());
+    rig.node(0)
+        .reconfigure(|config| config["api"]["strict_input"] = true.into());
     let rig = rig.run().await;
     let acme = rig.node(0);
     // The hashes are the MD5 of an empty string and of the all-zero advertising id.
-    let devices =
-        ["default", "D41D8CD98F00B204E9800998ECF8427E", "9f89c84a559f573636a47ff8daed0d33"];
+    let devices = [
+        "default",
+        "D41D8CD98F00B204E9800998ECF8427E",
+        "9f89c84a559f573636a47ff8daed0d33",
+    ];
     for (who, device) in devices.into_iter().enumerate() {
         let mut request = application(who, "A-1", &[(IdType::Device, device), PHONE[0]]);
         if who == 2 {
@@ -271,20 +378,32 @@ async fn hashed_placeholders_are_accepted_with_a_warning_and_link_nobody() {
         }
         let response = acme.activities().await.check_application(request).await;
         let (headers, answer, _) = response.expect("it is answered").into_parts();
-        let code = headers.get(WARNING_CODE_HEADER).and_then(|it| it.to_str().ok());
-        assert_eq!((code, answer.complete), (Some("DIAGNOSTIC_CODE_DEVICE_NOT_COUNTED"), true));
-        let listed = answer.shared_identifiers.iter().map(|it| (it.id_type(), it.windows.len()));
+        let code = headers
+            .get(WARNING_CODE_HEADER)
+            .and_then(|it| it.to_str().ok());
+        assert_eq!(
+            (code, answer.complete),
+            (Some("DIAGNOSTIC_CODE_DEVICE_NOT_COUNTED"), true)
+        );
+        let listed = answer
+            .shared_identifiers
+            .iter()
+            .map(|it| (it.id_type(), it.windows.len()));
         let mut listed: Vec<_> = listed.collect();
         listed.sort_unstable();
         assert_eq!(listed, [(IdType::Phone, 4), (IdType::Device, 4)]);
     }
     for who in 10..17 {
         let answer = check(acme, who, &[(IdType::Device, "default")]).await;
-        assert_eq!((answer.apply(), windows(&answer)), (Measure::None, vec![None; 4]));
+        assert_eq!(
+            (answer.apply(), windows(&answer)),
+            (Measure::None, vec![None; 4])
+        );
     }
     about(acme, 0, "activity dispute --shared --device default");
     assert_eq!(open_disputes(acme).await, [], "there is no link to dispute");
-    acme.ask("activity check --device default --case-ref A-2").success();
+    acme.ask("activity check --device default --case-ref A-2")
+        .success();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -295,8 +414,15 @@ async fn a_new_database_covers_the_time_since_the_charters_start() {
         format!("{text}\n[counter]\nkey_check = \"{key_check}\"\nfrom = \"{from}T00:00:00Z\"\n")
     });
     let rig = Rig::new(consortium, Backing::Memory).run().await;
-    let applied = check(rig.node(0), 1, &[]).await.attributes.expect("attributes").applied;
-    assert_eq!(applied.iter().map(|it| it.partial).collect::<Vec<_>>(), [false, false, true, true]);
+    let applied = check(rig.node(0), 1, &[])
+        .await
+        .attributes
+        .expect("attributes")
+        .applied;
+    assert_eq!(
+        applied.iter().map(|it| it.partial).collect::<Vec<_>>(),
+        [false, false, true, true]
+    );
 }
 
 mod backlog {
@@ -316,7 +442,10 @@ mod backlog {
             about(
                 acme,
                 2,
-                &format!("loan report L-2 --status REPORTED_IN_ERROR --as-of {}", now()),
+                &format!(
+                    "loan report L-2 --status REPORTED_IN_ERROR --as-of {}",
+                    now()
+                ),
             );
             uphold_not_mine(acme, 1).await;
             assert_eq!(resume_during(&rig, counts(acme, 1)).await.0, 0);

@@ -23,12 +23,18 @@ pub(super) fn stall(rig: &Rig) {
 
 /// Starts a call, and ends the stall only when the call has had the time to overtake the outbox.
 pub(super) async fn resume_during<T>(rig: &Rig, call: impl Future<Output = T>) -> T {
-    let refusals = || sql(rig, "SELECT last_value FROM refusals").parse::<u64>().expect("a number");
+    let refusals = || {
+        sql(rig, "SELECT last_value FROM refusals")
+            .parse::<u64>()
+            .expect("a number")
+    };
     let enough = refusals() + SEVERAL_ATTEMPTS;
     let resume = async {
         eventually("the node tries again", async || {
             let now = refusals();
-            (now >= enough).then_some(()).ok_or_else(|| format!("{now} of {enough} refusals"))
+            (now >= enough)
+                .then_some(())
+                .ok_or_else(|| format!("{now} of {enough} refusals"))
         })
         .await;
         sql(rig, "DROP FUNCTION refuse CASCADE; DROP SEQUENCE refusals");

@@ -39,10 +39,18 @@ async fn unreadable_writes_are_reported_and_block_no_other_loan() {
     {
         write(OutboxItem::key(number), bytes);
     }
-    write([&b"outbox-deferred/"[..], &1_u64.to_be_bytes()].concat(), b"\xff");
+    write(
+        [&b"outbox-deferred/"[..], &1_u64.to_be_bytes()].concat(),
+        b"\xff",
+    );
     // This one was set aside in 1970, and so expires.
-    write([&b"outbox-unreadable/"[..], &1_u64.to_be_bytes()].concat(), b"\xff");
-    store.commit(&draft.into_changes()).expect("the store is writable");
+    write(
+        [&b"outbox-unreadable/"[..], &1_u64.to_be_bytes()].concat(),
+        b"\xff",
+    );
+    store
+        .commit(&draft.into_changes())
+        .expect("the store is writable");
     drop(store);
 
     rig.start_counter().await;
@@ -52,10 +60,20 @@ async fn unreadable_writes_are_reported_and_block_no_other_loan() {
     let acme = rig.node(0);
     all_sent(acme).await;
     assert_eq!(counts(acme, 5).await.1, 1);
-    assert_eq!(acme.status().await.counter.expect("a counter").unreadable_writes, 5);
+    assert_eq!(
+        acme.status()
+            .await
+            .counter
+            .expect("a counter")
+            .unreadable_writes,
+        5
+    );
     assert_eq!(warnings(acme, "COUNTER_OUTBOX").len(), 1);
     eventually("the node logs the items", async || {
-        acme.log().contains("is set aside").then_some(()).ok_or_else(|| acme.log())
+        acme.log()
+            .contains("is set aside")
+            .then_some(())
+            .ok_or_else(|| acme.log())
     })
     .await;
 

@@ -34,7 +34,10 @@ fn with_database(members: &[&str]) -> (TempDir, Postgres, Site) {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let postgres = Postgres::start(dir.path()).expect("PostgreSQL starts");
     postgres.set("fsync", "on").expect("the setting exists");
-    let site = Site::new(Consortium::found_with(members, POLICY), &postgres.url("postgres"));
+    let site = Site::new(
+        Consortium::found_with(members, POLICY),
+        &postgres.url("postgres"),
+    );
     (dir, postgres, site)
 }
 
@@ -44,25 +47,37 @@ impl Site {
         self.switch_nodes(&stdout(&mut self.command("init")));
         let log = self.consortium.path("counter.log");
         let process = Process::spawn(self.command("run").envs(variables.iter().copied()), log);
-        process.wait_for("the counter is ready", || process.log().find("is ready")).await;
+        process
+            .wait_for("the counter is ready", || process.log().find("is ready"))
+            .await;
         process
     }
 
     /// The checks that `counter doctor` objects to, and its exit code.
     fn doctor(&self, variables: &[(&str, &str)]) -> Value {
-        let output =
-            self.command("doctor").envs(variables.iter().copied()).args(["-o", "json"]).output();
+        let output = self
+            .command("doctor")
+            .envs(variables.iter().copied())
+            .args(["-o", "json"])
+            .output();
         let output = output.expect("the program starts");
-        let findings =
-            serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>().flatten();
-        let checks = findings.filter(|it| it["fix"].is_string()).map(|it| it["check"].clone());
+        let findings = serde_json::Deserializer::from_slice(&output.stdout)
+            .into_iter::<Value>()
+            .flatten();
+        let checks = findings
+            .filter(|it| it["fix"].is_string())
+            .map(|it| it["check"].clone());
         checks.chain([json!(output.status.code())]).collect()
     }
 
     async fn shows(&self, name: &str, expected: &str) {
         eventually(name, async || {
             let value = metric(&self.metrics, &format!("interlock_counter_{name}")).await;
-            if value.as_deref() == Some(expected) { Ok(()) } else { Err(format!("{value:?}")) }
+            if value.as_deref() == Some(expected) {
+                Ok(())
+            } else {
+                Err(format!("{value:?}"))
+            }
         })
         .await;
     }
@@ -97,17 +112,29 @@ async fn only_init_creates_tables_and_a_counter_keeps_its_keys() {
     postgres.create_database("empty").expect("it is created");
     let empty = [("INTERLOCK__DATABASE", &*postgres.url("empty"))];
     assert_fails(site.command("run").envs(empty), 3, "interlock counter init");
-    assert_eq!(site.doctor(&empty), json!(["COUNTER_DATABASE", "RUNNING", 1]));
+    assert_eq!(
+        site.doctor(&empty),
+        json!(["COUNTER_DATABASE", "RUNNING", 1])
+    );
     let mut recover = site.command("init");
     recover.env("INTERLOCK__HISTORY", "false");
-    assert_fails(recover.arg("--recover").envs(empty), 3, "needs history = true");
+    assert_fails(
+        recover.arg("--recover").envs(empty),
+        3,
+        "needs history = true",
+    );
     assert_eq!(stdout(recover.env("INTERLOCK__HISTORY", "true")), table);
-    assert_eq!(stdout(recover.env_remove("INTERLOCK__HISTORY")), table, "the schema implies it");
+    assert_eq!(
+        stdout(recover.env_remove("INTERLOCK__HISTORY")),
+        table,
+        "the schema implies it"
+    );
     let awaited = "SELECT position('acme' IN value) > 0 FROM counter_index WHERE key = 'r'";
     assert_eq!(postgres.sql("empty", awaited).expect("it answers"), "t");
     for name in ["init", "run"] {
         assert_fails(
-            site.command(name).env("INTERLOCK__KEY_CHECK", "ab".repeat(32)),
+            site.command(name)
+                .env("INTERLOCK__KEY_CHECK", "ab".repeat(32)),
             3,
             "another key_check",
         );
@@ -115,7 +142,11 @@ async fn only_init_creates_tables_and_a_counter_keeps_its_keys() {
     let _taken = std::net::TcpListener::bind(&site.listen).expect("it is reserved");
     assert_fails(&mut site.command("run"), 8, "cannot listen");
     fs::remove_file(site.consortium.path("signing.key")).expect("init created it");
-    assert_fails(&mut site.command("init"), 3, "copy the key from another instance");
+    assert_fails(
+        &mut site.command("init"),
+        3,
+        "copy the key from another instance",
+    );
 }
 
 #[test]
@@ -127,18 +158,28 @@ fn a_charter_that_names_the_counter_implies_its_key_check_and_history() {
         let text = fs::read_to_string(&file).expect("it exists");
         fs::write(file, change(text)).expect("it is writable");
     };
-    edit("counter.toml", &|text| text.replace("key_check", "#key_check"));
-    assert_fails(&mut site.command("init"), 3, "the charter file names no counter");
+    edit("counter.toml", &|text| {
+        text.replace("key_check", "#key_check")
+    });
+    assert_fails(
+        &mut site.command("init"),
+        3,
+        "the charter file names no counter",
+    );
 
     let check = CounterKey::new(&site.secret("counter.key")).check();
     let terms = format!("[counter]\nkey_check = '{check}'\nfrom = '2020-01-01T00:00:00Z'\n");
-    edit("charter.toml", &|text| text.replace("rules = 3", "rules = 4") + &terms);
+    edit("charter.toml", &|text| {
+        text.replace("rules = 3", "rules = 4") + &terms
+    });
     let table = stdout(&mut site.command("init"));
     assert!(table.starts_with("[counter]\n"), "{table}");
     postgres.create_database("empty").expect("it is created");
     for database in ["postgres", "empty"] {
         let mut recover = site.command("init");
-        recover.arg("--recover").env("INTERLOCK__DATABASE", postgres.url(database));
+        recover
+            .arg("--recover")
+            .env("INTERLOCK__DATABASE", postgres.url(database));
         assert_eq!(stdout(&mut recover), table, "{database}");
     }
 }
@@ -155,24 +196,52 @@ async fn an_instance_is_ready_while_commits_succeed_and_tells_systemd() {
     }
     assert_eq!(
         site.doctor(&[]),
-        json!(["COUNTER_SYNCHRONOUS", "COUNTER_HISTORY", "COUNTER_GROUPS", 0])
+        json!([
+            "COUNTER_SYNCHRONOUS",
+            "COUNTER_HISTORY",
+            "COUNTER_GROUPS",
+            0
+        ])
     );
     counter.signal(Signal::HUP);
 
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let mut standby = postgres.standby(dir.path(), Replication::Synchronous).expect("it follows");
+    let mut standby = postgres
+        .standby(dir.path(), Replication::Synchronous)
+        .expect("it follows");
     site.shows("database_synchronous", "1").await;
-    assert_eq!(site.doctor(&[]), json!(["COUNTER_HISTORY", "COUNTER_GROUPS", 0]));
+    assert_eq!(
+        site.doctor(&[]),
+        json!(["COUNTER_HISTORY", "COUNTER_GROUPS", 0])
+    );
     postgres.set("fsync", "off").expect("the setting exists");
-    assert_eq!(site.doctor(&[]), json!(["DATABASE_FSYNC", "COUNTER_HISTORY", "COUNTER_GROUPS", 0]));
+    assert_eq!(
+        site.doctor(&[]),
+        json!(["DATABASE_FSYNC", "COUNTER_HISTORY", "COUNTER_GROUPS", 0])
+    );
     standby.stop();
     site.shows("database_up", "0").await;
-    assert_eq!([site.probe("/healthz").await, site.probe("/readyz").await], ["200", "503"]);
-    assert_eq!(metric(&site.metrics, "interlock_counter_groups").await, None);
+    assert_eq!(
+        [site.probe("/healthz").await, site.probe("/readyz").await],
+        ["200", "503"]
+    );
+    assert_eq!(
+        metric(&site.metrics, "interlock_counter_groups").await,
+        None
+    );
     site.consortium = site.consortium.run(1).await;
     eventually("the node knows, although reads succeed", async || {
-        let problem = site.consortium.nodes[0].status().await.counter.unwrap_or_default().problem;
-        if problem.contains("its database") { Ok(()) } else { Err(problem) }
+        let problem = site.consortium.nodes[0]
+            .status()
+            .await
+            .counter
+            .unwrap_or_default()
+            .problem;
+        if problem.contains("its database") {
+            Ok(())
+        } else {
+            Err(problem)
+        }
     })
     .await;
     standby.restart().expect("it starts");
@@ -189,18 +258,40 @@ async fn an_instance_is_ready_while_commits_succeed_and_tells_systemd() {
 async fn doctor_advises_no_plain_init_and_names_the_awaited_members() {
     let (_dir, postgres, site) = with_database(&["acme", "bolt"]);
     stdout(&mut site.command("init"));
-    postgres.sql("postgres", "DROP SCHEMA public CASCADE; CREATE SCHEMA public").expect("it runs");
+    postgres
+        .sql(
+            "postgres",
+            "DROP SCHEMA public CASCADE; CREATE SCHEMA public",
+        )
+        .expect("it runs");
     let findings = stdout(&mut site.command("doctor"));
-    assert!(findings.contains("--recover") && !findings.contains("init --config"), "{findings}");
-    stdout(site.command("init").arg("--recover").env("INTERLOCK__HISTORY", "true"));
+    assert!(
+        findings.contains("--recover") && !findings.contains("init --config"),
+        "{findings}"
+    );
+    stdout(
+        site.command("init")
+            .arg("--recover")
+            .env("INTERLOCK__HISTORY", "true"),
+    );
     assert_eq!(
         site.doctor(&[]),
-        json!(["COUNTER_SYNCHRONOUS", "COUNTER_RECOVERY", "COUNTER_GROUPS", "RUNNING", 1])
+        json!([
+            "COUNTER_SYNCHRONOUS",
+            "COUNTER_RECOVERY",
+            "COUNTER_GROUPS",
+            "RUNNING",
+            1
+        ])
     );
     assert!(stdout(&mut site.command("doctor")).contains("acme, bolt"));
     assert!(stdout(&mut site.command("doctor")).contains("nodes of 0.3.0"));
     for (member, code) in [("acme", 0), ("acme", 3), ("bolt", 0)] {
-        let output = site.command("confirm").arg(member).output().expect("it starts");
+        let output = site
+            .command("confirm")
+            .arg(member)
+            .output()
+            .expect("it starts");
         assert_eq!(output.status.code(), Some(code), "{output:?}");
     }
     assert!(!stdout(&mut site.command("doctor")).contains("has lost commits"));
@@ -232,8 +323,10 @@ async fn both_sides_see_a_budget_run_out() {
         )
         .await;
     }
-    site.shows(r#"call_seconds_count{operation="Check"}"#, "2").await;
-    site.shows(r#"member_budget_used{member="acme"}"#, "2").await;
+    site.shows(r#"call_seconds_count{operation="Check"}"#, "2")
+        .await;
+    site.shows(r#"member_budget_used{member="acme"}"#, "2")
+        .await;
     let expected = json!([
         "COUNTER_SYNCHRONOUS",
         "COUNTER_HISTORY",
@@ -247,7 +340,11 @@ async fn both_sides_see_a_budget_run_out() {
     let expected = json!({ "problem": null, "unsent": 0, "used": 2, "budget": 2, "groups": 1 });
     eventually("the node has polled", async || {
         let status = &ask(acme, "status")["counter"];
-        if *status == expected { Ok(()) } else { Err(status.to_string()) }
+        if *status == expected {
+            Ok(())
+        } else {
+            Err(status.to_string())
+        }
     })
     .await;
     let (_, findings) = doctor(acme);
@@ -258,7 +355,14 @@ async fn both_sides_see_a_budget_run_out() {
         let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let names = words.filter_map(|it| it.strip_prefix("interlock_counter_"));
         let series = ["_bucket", "_sum", "_count", "_total"];
-        names.map(|it| series.into_iter().fold(it, str::trim_end_matches).to_owned()).collect()
+        names
+            .map(|it| {
+                series
+                    .into_iter()
+                    .fold(it, str::trim_end_matches)
+                    .to_owned()
+            })
+            .collect()
     };
     let served = names(&http(&site.metrics, "GET /metrics").await.1);
     assert_eq!(served, names(REFERENCE));
@@ -272,7 +376,9 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
     let (_dir, _postgres, mut site) = with_database(&["acme", "bolt", "coin"]);
     let _counter = site.start(&[]).await;
     site.consortium = site.consortium.run(3).await;
-    let [acme, bolt, coin] = &site.consortium.nodes[..] else { unreachable!("three members") };
+    let [acme, bolt, coin] = &site.consortium.nodes[..] else {
+        unreachable!("three members")
+    };
     ask(acme, &format!("activity check {LI} {PHONE} --case-ref A-1"));
     ask(
         bolt,
@@ -280,9 +386,15 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
             "loan report L-1 {LI} --as-of 1d --status OVERDUE --days-overdue 95 --applied-measure FREEZE --record-activity --granted-at 200d"
         ),
     );
-    ask(acme, &format!("activity dispute {LI} --kind GRANTED --ground NOT_MINE"));
+    ask(
+        acme,
+        &format!("activity dispute {LI} --kind GRANTED --ground NOT_MINE"),
+    );
     ask(bolt, &format!("activity check {PHONE} --case-ref B-1"));
-    ask(coin, &format!("activity check {WANG} {PHONE} --case-ref C-1"));
+    ask(
+        coin,
+        &format!("activity check {WANG} {PHONE} --case-ref C-1"),
+    );
     ask(coin, &format!("activity dispute --shared {WANG} {PHONE}"));
 
     let [li, wang, phone] = [LI, WANG, PHONE].map(|it| site.pseudonym(it));
@@ -302,11 +414,16 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
     );
     assert_eq!(full["defaults"][0]["entry"], full["entries"][0]["id"]);
     assert_eq!(list(&full["disputes"], "ground"), "acme NOT_MINE");
-    assert_eq!(list(&full["questions"], "call"), "acme CHECK, acme DISPUTE, bolt CHECK");
+    assert_eq!(
+        list(&full["questions"], "call"),
+        "acme CHECK, acme DISPUTE, bolt CHECK"
+    );
     for text in [full.to_string(), stdout(site.command("report").args(words))] {
         assert!(text.contains("NOT_MINE"), "{text}");
         assert!(
-            ["coin", &li[..12], &wang[..12], &phone[..12]].iter().all(|it| !text.contains(it)),
+            ["coin", &li[..12], &wang[..12], &phone[..12]]
+                .iter()
+                .all(|it| !text.contains(it)),
             "{text}"
         );
     }
@@ -314,19 +431,42 @@ async fn a_report_has_all_of_one_person_and_nothing_of_the_phones_other_user() {
         list(&report(&["--document", &wang])["disputes"], "id_type"),
         "coin null, coin PHONE"
     );
-    assert_eq!(report(&["--document", &"ab".repeat(32)])["entries"], json!([]));
-    assert_fails(site.command("report").args(["--document", &phone]), 3, "not of a document");
+    assert_eq!(
+        report(&["--document", &"ab".repeat(32)])["entries"],
+        json!([])
+    );
+    assert_fails(
+        site.command("report").args(["--document", &phone]),
+        3,
+        "not of a document",
+    );
 
     let link_end = || report(&words)["entries"][2]["disproved_at"].clone();
     assert_eq!(link_end(), Value::Null);
-    ask(acme, &format!("activity close {LI} --case-ref A-1 --cause DISPUTE_UPHELD"));
-    assert!(link_end().is_string(), "a link ends with its last application");
+    ask(
+        acme,
+        &format!("activity close {LI} --case-ref A-1 --cause DISPUTE_UPHELD"),
+    );
+    assert!(
+        link_end().is_string(),
+        "a link ends with its last application"
+    );
 
     // Only the log still knows this device.
-    ask(coin, &format!("activity check {WANG} --device d-1 --case-ref C-2"));
-    ask(coin, &format!("activity close {WANG} --case-ref C-2 --cause ERROR"));
+    ask(
+        coin,
+        &format!("activity check {WANG} --device d-1 --case-ref C-2"),
+    );
+    ask(
+        coin,
+        &format!("activity close {WANG} --case-ref C-2 --cause ERROR"),
+    );
     let device = site.pseudonym("--device d-1");
-    assert_fails(site.command("report").args(["--document", &device]), 3, "not of a document");
+    assert_fails(
+        site.command("report").args(["--document", &device]),
+        3,
+        "not of a document",
+    );
 }
 
 #[test]
@@ -340,7 +480,10 @@ fn a_report_reads_every_page_of_a_long_log() {
     stdout(&mut site.command("init"));
     postgres.sql("postgres", FILL).expect("the table exists");
     let report =
-        outcome(site.command("report").args(["-o", "json", "--document", &"ab".repeat(32)]));
+        outcome(
+            site.command("report")
+                .args(["-o", "json", "--document", &"ab".repeat(32)]),
+        );
     assert_eq!(report.json["questions"].as_array().map(Vec::len), Some(151));
 }
 
@@ -363,11 +506,19 @@ async fn one_members_connections_are_limited_and_leave_room_for_the_others() {
     let _counter = site.start(&[]).await;
     let public_key = SigningKey::from_seed(site.secret("signing.key")).public();
     let roster = Arc::new(OnlyCounter(site.consortium.id(), public_key));
-    let bolt = Transport { roster, ..site.consortium.transport(&site.consortium.traitor()) };
+    let bolt = Transport {
+        roster,
+        ..site.consortium.transport(&site.consortium.traitor())
+    };
     let connect = async || {
-        let dialled =
-            bolt.dial(&site.listen, counter::feed().member).await.map_err(|it| it.to_string())?;
-        match CounterClient::new(dialled.channel.clone()).call(CallRequest::default()).await {
+        let dialled = bolt
+            .dial(&site.listen, counter::feed().member)
+            .await
+            .map_err(|it| it.to_string())?;
+        match CounterClient::new(dialled.channel.clone())
+            .call(CallRequest::default())
+            .await
+        {
             Err(refusal) if refusal.message().contains("counter.key") => Ok(dialled),
             other => Err(format!("{other:?}")),
         }
@@ -377,9 +528,16 @@ async fn one_members_connections_are_limited_and_leave_room_for_the_others() {
         open.push(connect().await.expect("it is within the limit"));
     }
     assert!(connect().await.is_err());
-    site.shows(r#"refused_connections_total{reason="TOO_MANY_CONNECTIONS"}"#, "1").await;
+    site.shows(
+        r#"refused_connections_total{reason="TOO_MANY_CONNECTIONS"}"#,
+        "1",
+    )
+    .await;
     site.consortium = site.consortium.run(1).await;
-    ask(&site.consortium.nodes[0], &format!("activity check {LI} --case-ref A-1"));
+    ask(
+        &site.consortium.nodes[0],
+        &format!("activity check {LI} --case-ref A-1"),
+    );
     open.pop();
     eventually("a closed connection frees its place", connect).await;
 }

@@ -27,7 +27,12 @@ struct Site {
 
 impl Site {
     fn new(consortium: Consortium, database: &str) -> Self {
-        let key_check = run(&["counter", "key", "--out", word(&consortium.path("counter.key"))]);
+        let key_check = run(&[
+            "counter",
+            "key",
+            "--out",
+            word(&consortium.path("counter.key")),
+        ]);
         let (listen, metrics) = (reserve_address(), reserve_address());
         let config = format!(
             "charter = 'charter.toml'\nsigning_key = 'signing.key'\nkey_check = '{}'\nlisten = '{listen}'\n\
@@ -35,26 +40,42 @@ impl Site {
             key_check.trim()
         );
         fs::write(consortium.path("counter.toml"), config).expect("the directory is writable");
-        Self { consortium, listen, metrics }
+        Self {
+            consortium,
+            listen,
+            metrics,
+        }
     }
 
     /// Nothing listens at its database's address.
     fn without_database(consortium: Consortium) -> Self {
-        Self::new(consortium, &format!("postgresql://nobody:sesame@{}/counter", reserve_address()))
+        Self::new(
+            consortium,
+            &format!("postgresql://nobody:sesame@{}/counter", reserve_address()),
+        )
     }
 
     fn command(&self, name: &str) -> Command {
         let mut command = program();
-        command.args(["counter", name, "--config"]).arg(self.consortium.path("counter.toml"));
+        command
+            .args(["counter", name, "--config"])
+            .arg(self.consortium.path("counter.toml"));
         command
     }
 
     /// Gives every node the key and this `[counter]`.
     fn switch_nodes(&self, table: &str) {
         for node in &self.consortium.nodes {
-            fs::copy(self.consortium.path("counter.key"), node.path("counter.key"))
-                .expect("the key exists");
-            node.edit("node.toml", "[api]", &format!("{table}\ntimeout = '30s'\n[api]"));
+            fs::copy(
+                self.consortium.path("counter.key"),
+                node.path("counter.key"),
+            )
+            .expect("the key exists");
+            node.edit(
+                "node.toml",
+                "[api]",
+                &format!("{table}\ntimeout = '30s'\n[api]"),
+            );
         }
     }
 
@@ -72,12 +93,20 @@ impl Site {
 fn assert_fails(command: &mut Command, code: i32, message: &str) {
     let ended = outcome(command);
     assert_eq!(ended.code, Some(code), "{ended:?}");
-    assert!(ended.stderr.contains(message) && !ended.stderr.contains("sesame"), "{ended:?}");
+    assert!(
+        ended.stderr.contains(message) && !ended.stderr.contains("sesame"),
+        "{ended:?}"
+    );
 }
 
 /// Runs a command, whose words contain no spaces, at a node.
 fn ask(node: &Node, command: &str) -> Value {
-    said(&command.split(' ').chain(["--node", &node.api()]).collect::<Vec<_>>())
+    said(
+        &command
+            .split(' ')
+            .chain(["--node", &node.api()])
+            .collect::<Vec<_>>(),
+    )
 }
 
 fn stdout(command: &mut Command) -> String {
@@ -102,8 +131,16 @@ fn a_wrong_setting_exits_with_3_and_an_outage_with_8() {
     let site = Site::without_database(Consortium::found(&["acme"]));
     assert_fails(&mut site.command("init"), 8, "the database is unavailable");
     assert_fails(&mut site.command("run"), 3, "signing_key: cannot read");
-    assert_fails(site.command("init").arg("--recover"), 3, "signing_key: cannot read");
-    run(&["keygen", "--pepper", word(&site.consortium.path("signing.key"))]);
+    assert_fails(
+        site.command("init").arg("--recover"),
+        3,
+        "signing_key: cannot read",
+    );
+    run(&[
+        "keygen",
+        "--pepper",
+        word(&site.consortium.path("signing.key")),
+    ]);
     assert_fails(&mut site.command("run"), 8, "the database is unavailable");
     for (name, value, message) in [
         ("MEMBER", "acme", "unknown field `member`"),
@@ -119,7 +156,11 @@ fn a_wrong_setting_exits_with_3_and_an_outage_with_8() {
         ("SIGNING_KEY", "counter.key", "a key of the counter's own"),
         ("SIGNING_KEY", "acme/feed.key", "a key of the counter's own"),
     ] {
-        assert_fails(site.command("run").env(format!("INTERLOCK__{name}"), value), 3, message);
+        assert_fails(
+            site.command("run").env(format!("INTERLOCK__{name}"), value),
+            3,
+            message,
+        );
     }
 }
 
@@ -130,7 +171,10 @@ fn every_setting_is_in_the_sample_and_the_manual() {
     let error = outcome(site.command("run").env("INTERLOCK__NOTHING", "1")).stderr;
     let (_, known) = error.split_once("expected").expect("it lists the settings");
     for name in known.split('`').skip(1).step_by(2) {
-        assert!(sample.contains(name) && ci::REFERENCE.contains(name), "{name}");
+        assert!(
+            sample.contains(name) && ci::REFERENCE.contains(name),
+            "{name}"
+        );
     }
 }
 
@@ -148,11 +192,20 @@ async fn a_node_reports_an_unreachable_counter_and_a_lost_setting() {
     );
 
     let status = &ask(acme, "status")["counter"];
-    assert_eq!(json!([status["unsent"], status["used"], status["groups"]]), json!([1, null, null]));
+    assert_eq!(
+        json!([status["unsent"], status["used"], status["groups"]]),
+        json!([1, null, null])
+    );
     assert!(run(&["status", "--node", &acme.api()]).contains("counter      UNUSABLE: "));
-    for (name, value) in [("up", Some("0")), ("unsent_writes", Some("1")), ("budget_used", None)] {
+    for (name, value) in [
+        ("up", Some("0")),
+        ("unsent_writes", Some("1")),
+        ("budget_used", None),
+    ] {
         assert_eq!(
-            metric(&site.metrics, &format!("interlock_counter_{name}")).await.as_deref(),
+            metric(&site.metrics, &format!("interlock_counter_{name}"))
+                .await
+                .as_deref(),
             value
         );
     }
@@ -162,18 +215,37 @@ async fn a_node_reports_an_unreachable_counter_and_a_lost_setting() {
     assert_eq!(found(&findings, "COUNTER_ADDRESSES")["state"], "WARNING");
 
     let (file, mut bundle) = (acme.path("bundle.tar.gz"), Vec::new());
-    run(&["support-bundle", "--config", word(&config), "--out", word(&file)]);
+    run(&[
+        "support-bundle",
+        "--config",
+        word(&config),
+        "--out",
+        word(&file),
+    ]);
     let file = fs::File::open(file).expect("it exists");
-    flate2::read::GzDecoder::new(file).read_to_end(&mut bundle).expect("it is complete");
+    flate2::read::GzDecoder::new(file)
+        .read_to_end(&mut bundle)
+        .expect("it is complete");
     let key = fs::read_to_string(acme.path("counter.key")).expect("it exists");
-    assert!(contains(&bundle, b"note   with a counter, look-ups, explanations and watchers"));
+    assert!(contains(
+        &bundle,
+        b"note   with a counter, look-ups, explanations and watchers"
+    ));
     assert!(!forms(key.trim()).iter().any(|form| contains(&bundle, form)));
 
     let mut check = program();
     check.args(["node", "run", "--check", "--config", word(&config)]);
-    assert_fails(check.env("INTERLOCK__COUNTER__KEY", key.trim()), 3, "not the key itself");
+    assert_fails(
+        check.env("INTERLOCK__COUNTER__KEY", key.trim()),
+        3,
+        "not the key itself",
+    );
     fs::write(acme.path("counter.key"), "sesame").expect("it is writable");
-    assert_fails(check.env_remove("INTERLOCK__COUNTER__KEY"), 3, "64 hexadecimal digits");
+    assert_fails(
+        check.env_remove("INTERLOCK__COUNTER__KEY"),
+        3,
+        "64 hexadecimal digits",
+    );
     fs::write(&config, without_counter).expect("it is writable");
     assert_fails(&mut check, 3, "has no [counter]");
 }
@@ -182,15 +254,22 @@ async fn a_node_reports_an_unreachable_counter_and_a_lost_setting() {
 async fn doctor_recommends_a_counter_and_says_what_keeps_a_node_from_using_it() {
     let mut site = Site::without_database(Consortium::start(&["acme"], 1).await);
     let acme = &site.consortium.nodes[0];
-    let text =
-        stdout(program().args(["doctor", "--lang", "en", "--config"]).arg(acme.path("node.toml")));
+    let text = stdout(
+        program()
+            .args(["doctor", "--lang", "en", "--config"])
+            .arg(acme.path("node.toml")),
+    );
     assert!(
         text.contains("LOOK   applications and loans that you share go through the feeds"),
         "{text}"
     );
 
     site.switch_nodes_to_nothing();
-    assert!(found(&doctor(acme).1, "COUNTER")["fix"].to_string().contains("restart"));
+    assert!(
+        found(&doctor(acme).1, "COUNTER")["fix"]
+            .to_string()
+            .contains("restart")
+    );
     acme.edit("node.toml", "[api]", "[local]\nsimulated = true\n[api]");
     site.consortium.nodes[0].restart().await;
     let (_, findings) = doctor(&site.consortium.nodes[0]);

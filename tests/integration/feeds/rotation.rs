@@ -15,7 +15,11 @@ use crate::node::Node;
 use crate::succession::decides;
 
 fn rotate(node: &Node, options: &[&str]) -> CommandOutput {
-    say(&[&["key", "rotate", "--config", word(&node.path("node.toml"))], options].concat())
+    say(&[
+        &["key", "rotate", "--config", word(&node.path("node.toml"))],
+        options,
+    ]
+    .concat())
 }
 
 async fn reach(node: &Node, step: &str) -> Value {
@@ -28,7 +32,11 @@ async fn reach(node: &Node, step: &str) -> Value {
 
 fn apply(consortium: &Consortium, step: &Value) {
     let draft = Path::new(step["file"].as_str().expect("the step has a draft"));
-    let applied = consortium.apply(&consortium.nodes[0], draft, &SIGNERS[..consortium.nodes.len()]);
+    let applied = consortium.apply(
+        &consortium.nodes[0],
+        draft,
+        &SIGNERS[..consortium.nodes.len()],
+    );
     assert_eq!(applied.code, Some(0), "{applied:?}");
 }
 
@@ -40,7 +48,11 @@ async fn writes_during_a_rotation_count() {
     let (first, _) = acme.raise(flag(tag(1), Severity::High)).await;
     let add = reach(acme, "ADD_FEED").await;
     acme.raise(flag(tag(2), Severity::High)).await;
-    assert_eq!(rotate(acme, &[]).json, add, "signatures of the draft stay valid");
+    assert_eq!(
+        rotate(acme, &[]).json,
+        add,
+        "signatures of the draft stay valid"
+    );
 
     // bolt would reject the new key, and could not fetch the version that names it.
     consortium.nodes[1].terminate().await;
@@ -62,15 +74,32 @@ async fn writes_during_a_rotation_count() {
     std::fs::remove_file(acme.path("feed.key")).expect("the operation succeeds");
     acme.restart().await;
     let status = acme.status().await;
-    assert_eq!((status.feed, status.loss, status.quota.is_some()), (2, None, true));
+    assert_eq!(
+        (status.feed, status.loss, status.quota.is_some()),
+        (2, None, true)
+    );
     let listed = acme
         .platform()
         .await
-        .list_flags(ListFlagsRequest { all_feeds: true, ..Default::default() })
+        .list_flags(ListFlagsRequest {
+            all_feeds: true,
+            ..Default::default()
+        })
         .await;
-    assert_eq!(listed.expect("the operation succeeds").into_inner().flags.len(), 3);
+    assert_eq!(
+        listed
+            .expect("the operation succeeds")
+            .into_inner()
+            .flags
+            .len(),
+        3
+    );
     for node in &consortium.nodes {
-        for (number, measure) in [(1, Measure::None), (2, Measure::Review), (3, Measure::Review)] {
+        for (number, measure) in [
+            (1, Measure::None),
+            (2, Measure::Review),
+            (3, Measure::Review),
+        ] {
             decides(node, number, measure).await;
         }
     }
@@ -92,11 +121,18 @@ async fn the_new_key_has_the_passphrase_of_the_old_one() {
         "--new-passphrase-file",
         word(&secret),
     ]);
-    acme.edit("node.toml", "\"feed.key\"", "'sealed.key'\npassphrase.file = 'secret'");
+    acme.edit(
+        "node.toml",
+        "\"feed.key\"",
+        "'sealed.key'\npassphrase.file = 'secret'",
+    );
     let mut consortium = consortium.run(1).await;
     apply(&consortium, &reach(&consortium.nodes[0], "ADD_FEED").await);
     let acme = &mut consortium.nodes[0];
-    assert_eq!(said(&["key", "show", word(&acme.path("feed.2.key"))])["encrypted"], true);
+    assert_eq!(
+        said(&["key", "show", word(&acme.path("feed.2.key"))])["encrypted"],
+        true
+    );
     reach(acme, "RESTART").await;
     acme.restart().await;
     assert_eq!(acme.status().await.feed, 2);
@@ -114,11 +150,18 @@ async fn a_key_in_an_external_signer_is_rotated() {
     let (raised, _) = acme.raise(flag(tag(1), Severity::High)).await;
     assert!(rotate(acme, &[]).stderr.contains("--public-key"));
     apply(&consortium, &rotate(acme, &["--public-key", &key]).json);
-    assert_eq!(rotate(acme, &["--public-key", &consortium.enrol("acme").1]).code, Some(3));
+    assert_eq!(
+        rotate(acme, &["--public-key", &consortium.enrol("acme").1]).code,
+        Some(3)
+    );
 
     let acme = &mut consortium.nodes[0];
     reach(acme, "CONFIGURE").await;
-    acme.edit("node.toml", word(&acme.path("held.key")), word(&fresh.path("feed.key")));
+    acme.edit(
+        "node.toml",
+        word(&acme.path("held.key")),
+        word(&fresh.path("feed.key")),
+    );
     acme.edit("node.toml", "acme/1", "acme/2");
     acme.edit("node.toml", "member =", "feed = 2\nmember =");
     acme.restart().await;

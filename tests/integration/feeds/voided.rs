@@ -17,13 +17,21 @@ use crate::succession::decides;
 #[tokio::test]
 async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     let consortium = Consortium::found_governed(&MEMBERS, |_| String::new());
-    let mut consortium = consortium.configure("last_signed = 'signed'\n").run(3).await;
-    let [acme, bolt, _] = &consortium.nodes[..] else { unreachable!("three nodes") };
+    let mut consortium = consortium
+        .configure("last_signed = 'signed'\n")
+        .run(3)
+        .await;
+    let [acme, bolt, _] = &consortium.nodes[..] else {
+        unreachable!("three nodes")
+    };
     let (fresh, key) = consortium.enrol("acme");
     let add = format!("acme/2={key}");
     let (draft, _) = consortium.propose(bolt, &["--retire", "acme/1", "--add-feed", &add]);
     let request = raising(flag(tag(1), Severity::High));
-    let request = RaiseFlagsRequest { idempotency_key: "once".to_owned(), ..request };
+    let request = RaiseFlagsRequest {
+        idempotency_key: "once".to_owned(),
+        ..request
+    };
     let raised = acme
         .platform()
         .await
@@ -34,14 +42,35 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     decides(bolt, 1, Measure::Review).await;
 
     let refused = consortium.apply(bolt, &draft, &SIGNERS);
-    assert_eq!((refused.code, bolt.status().await.charter_version), (Some(1), 1));
-    assert!(refused.stderr.contains(&format!("acme/1 record {}", raised.sequence)), "{refused:?}");
+    assert_eq!(
+        (refused.code, bolt.status().await.charter_version),
+        (Some(1), 1)
+    );
+    assert!(
+        refused
+            .stderr
+            .contains(&format!("acme/1 record {}", raised.sequence)),
+        "{refused:?}"
+    );
     let record = &refused.json["voided"]["records"][0];
     assert_eq!(record["statements"], json!({ "flag": 1 }));
 
     let [one, two] = SIGNERS.map(|member| consortium.sign(&draft, member));
-    let apply = ["charter", "apply", word(&draft), "--node", &bolt.api(), "--void-records"];
-    said(&[&apply[..], &["--signature", word(&one), "--signature", word(&two)]].concat());
+    let apply = [
+        "charter",
+        "apply",
+        word(&draft),
+        "--node",
+        &bolt.api(),
+        "--void-records",
+    ];
+    said(
+        &[
+            &apply[..],
+            &["--signature", word(&one), "--signature", word(&two)],
+        ]
+        .concat(),
+    );
     all_at(&[acme], 2).await;
     decides(bolt, 1, Measure::None).await;
     assert_eq!(&said(&["charter", "voided", "--node", &acme.api()]), record);
@@ -50,7 +79,10 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     assert_eq!(loss.kinds, ["VOIDED_RECORDS"]);
     assert_eq!(bolt.status().await.loss, None);
     let retried = acme.platform().await.raise_flags(request.clone()).await;
-    assert_eq!(reason(&retried.expect_err("the call is refused")), "NOT_SIGNING");
+    assert_eq!(
+        reason(&retried.expect_err("the call is refused")),
+        "NOT_SIGNING"
+    );
 
     // The charter file and last-signed are still those of the old feed.
     let acme = &mut consortium.nodes[0];
@@ -61,16 +93,33 @@ async fn records_are_voided_only_on_request_and_can_be_sent_again() {
     acme.answers().await;
     acme.signs().await;
     assert_eq!(acme.status().await.loss, Some(loss));
-    said(&["store", "acknowledge", "--why", "sending again", "--node", &acme.api()]);
-    assert_eq!(reports_admit_loss(acme), [false; 3], "the store has lost nothing");
-    acme.platform().await.raise_flags(request).await.expect("the operation succeeds");
+    said(&[
+        "store",
+        "acknowledge",
+        "--why",
+        "sending again",
+        "--node",
+        &acme.api(),
+    ]);
+    assert_eq!(
+        reports_admit_loss(acme),
+        [false; 3],
+        "the store has lost nothing"
+    );
+    acme.platform()
+        .await
+        .raise_flags(request)
+        .await
+        .expect("the operation succeeds");
     decides(&consortium.nodes[1], 1, Measure::Review).await;
 }
 
 #[tokio::test]
 #[ignore = "needs an older release: runs in `scripts/test full`"]
 async fn the_check_works_against_a_released_node() {
-    let Some(program) = RELEASE_C1959F6.program() else { return };
+    let Some(program) = RELEASE_C1959F6.program() else {
+        return;
+    };
     let mut consortium = Consortium::found_governed(&["acme"], |_| String::new())
         .rewrite_charter(|text| text.replace("rules = 3", "rules = 2"));
     consortium.nodes[0].start_program(&program);
@@ -80,34 +129,64 @@ async fn the_check_works_against_a_released_node() {
     let (draft, _) = consortium.propose(acme, &["--retire", "acme/1", "--add-feed", &add]);
     acme.raise(flag(tag(1), Severity::High)).await;
     let refused = consortium.apply(acme, &draft, &["acme"]);
-    assert!(refused.code == Some(1) && refused.stderr.contains("acme/1 record 1"), "{refused:?}");
-    consortium.amend(acme, &["--retire", "acme/1=0", "--add-feed", &add], &["acme"]);
+    assert!(
+        refused.code == Some(1) && refused.stderr.contains("acme/1 record 1"),
+        "{refused:?}"
+    );
+    consortium.amend(
+        acme,
+        &["--retire", "acme/1=0", "--add-feed", &add],
+        &["acme"],
+    );
 }
 
 #[tokio::test]
 async fn a_version_in_the_charter_file_raises_the_alarm_once() {
     let mut consortium = Consortium::start_governed(&MEMBERS, 2).await;
-    consortium.nodes[0].raise(flag(tag(1), Severity::High)).await;
+    consortium.nodes[0]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     consortium.nodes[0].terminate().await;
-    let (bolt, add) = (&consortium.nodes[1], format!("acme/2={}", consortium.enrol("acme").1));
-    consortium.amend(bolt, &["--retire", "acme/1=0", "--add-feed", &add], &SIGNERS);
-    std::fs::copy(consortium.export(bolt), consortium.nodes[0].path("charter.toml"))
-        .expect("the operation succeeds");
+    let (bolt, add) = (
+        &consortium.nodes[1],
+        format!("acme/2={}", consortium.enrol("acme").1),
+    );
+    consortium.amend(
+        bolt,
+        &["--retire", "acme/1=0", "--add-feed", &add],
+        &SIGNERS,
+    );
+    std::fs::copy(
+        consortium.export(bolt),
+        consortium.nodes[0].path("charter.toml"),
+    )
+    .expect("the operation succeeds");
 
     let acme = &mut consortium.nodes[0];
     acme.start();
     acme.answers().await;
-    eventually("the alarm is raised", async || acme.status().await.loss.ok_or_else(String::new))
-        .await;
-    let doctor =
-        program().args(["-o", "json", "doctor", "--config"]).arg(acme.path("node.toml")).output();
+    eventually("the alarm is raised", async || {
+        acme.status().await.loss.ok_or_else(String::new)
+    })
+    .await;
+    let doctor = program()
+        .args(["-o", "json", "doctor", "--config"])
+        .arg(acme.path("node.toml"))
+        .output();
     let findings = String::from_utf8(doctor.expect("the operation succeeds").stdout)
         .expect("the operation succeeds");
     assert!(
         findings.contains("VOIDED_RECORDS") && !findings.contains("LOST_COMMITS"),
         "{findings}"
     );
-    said(&["store", "acknowledge", "--reason", "sent again", "--node", &acme.api()]);
+    said(&[
+        "store",
+        "acknowledge",
+        "--reason",
+        "sent again",
+        "--node",
+        &acme.api(),
+    ]);
     acme.terminate().await;
     acme.start();
     acme.answers().await;
@@ -135,19 +214,30 @@ async fn a_conflicting_version_from_a_peer_displaces_a_feed_and_its_node_learns_
     acme.start();
     acme.answers().await;
     acme.signs().await;
-    let [acme, bolt, _] = &consortium.nodes[..] else { unreachable!("three nodes") };
+    let [acme, bolt, _] = &consortium.nodes[..] else {
+        unreachable!("three nodes")
+    };
     acme.raise(flag(tag(1), Severity::High)).await;
     decides(bolt, 1, Measure::Review).await;
 
     let refused = consortium.apply(bolt, &rival, &SIGNERS);
-    assert!(refused.json["refused"].to_string().contains("overtaken"), "{refused:?}");
+    assert!(
+        refused.json["refused"].to_string().contains("overtaken"),
+        "{refused:?}"
+    );
     assert_eq!(bolt.status().await.charter_version, 2);
 
     consortium.offer(bolt, &rival, &SIGNERS).await;
     decides(bolt, 1, Measure::None).await;
     acme.degraded(&[DegradedReason::Removed]).await;
-    assert_eq!(acme.status().await.loss.map(|it| it.voided_records), Some(1));
-    assert_eq!(said(&["charter", "voided", "--node", &acme.api()])["feed"], "acme/2");
+    assert_eq!(
+        acme.status().await.loss.map(|it| it.voided_records),
+        Some(1)
+    );
+    assert_eq!(
+        said(&["charter", "voided", "--node", &acme.api()])["feed"],
+        "acme/2"
+    );
 
     consortium.amend(bolt, &[&["--resolves"][..], &add].concat(), &SIGNERS);
     decides(bolt, 1, Measure::Review).await;

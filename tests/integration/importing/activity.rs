@@ -7,7 +7,14 @@ use crate::governed::said;
 use crate::node::Node;
 
 fn running(node: &Node, number: usize) -> Value {
-    let words = ["activity", "check", "--id-number", &person(number), "--case-ref", "x"];
+    let words = [
+        "activity",
+        "check",
+        "--id-number",
+        &person(number),
+        "--case-ref",
+        "x",
+    ];
     said(&[&words[..], &["--node", &node.api()]].concat())["seen"]["loans"].clone()
 }
 
@@ -16,22 +23,32 @@ async fn a_loan_book_ends_only_what_it_clearly_says_has_ended() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     let book = |rows: &str| {
-        import(acme, "activity import", &format!("借据号,身份证号,放款日期,结清日期\n{rows}"))
+        import(
+            acme,
+            "activity import",
+            &format!("借据号,身份证号,放款日期,结清日期\n{rows}"),
+        )
     };
     assert_eq!(
-        rows(&book("A,#1,@50,\nB,#2,@50,\nC,#3,@50,\nD,#4,@50,\nE,#5,@50,\n")),
+        rows(&book(
+            "A,#1,@50,\nB,#2,@50,\nC,#3,@50,\nD,#4,@50,\nE,#5,@50,\n"
+        )),
         (0, [5, 0, 0, 0])
     );
     let done = book(
         "A,#1,@50,1970-01-01 08:00:00\nB,#2,@50,@9\nB,#2,@50,\nC,#3,@50,@9\nD,#4,@50,@9\nD,#4,soon,\nE,#6,@50,\nF,#7,@50,@9\n",
     );
     assert_eq!(rows(&done), (5, [2, 1, 1, 4]));
-    for remark in
-        [":8: warning: its number also stands under", ":9: skipped: it has ended, but matches no"]
-    {
+    for remark in [
+        ":8: warning: its number also stands under",
+        ":9: skipped: it has ended, but matches no",
+    ] {
         assert!(done.stderr.contains(remark), "{done:?}");
     }
-    assert_eq!(json!([1, 2, 3, 4].map(|it| running(acme, it))), json!([1, 1, 0, 1]));
+    assert_eq!(
+        json!([1, 2, 3, 4].map(|it| running(acme, it))),
+        json!([1, 1, 0, 1])
+    );
 
     assert!(book("C,#3,@50,\n").stderr.contains("stays ended"));
     let advice = format!(
@@ -54,11 +71,21 @@ async fn an_undo_withdraws_only_what_the_latest_import_added() {
     };
     import(acme, "activity import", &book(300));
     import(acme, "activity import", &book(600));
-    assert_eq!(rows(&import(acme, "activity import --undo", &book(600))), (0, [300, 0, 300, 0]));
-    assert_eq!(rows(&import(acme, "activity import --undo", &book(600))), (0, [0, 300, 300, 0]));
+    assert_eq!(
+        rows(&import(acme, "activity import --undo", &book(600))),
+        (0, [300, 0, 300, 0])
+    );
+    assert_eq!(
+        rows(&import(acme, "activity import --undo", &book(600))),
+        (0, [0, 300, 300, 0])
+    );
     assert_eq!(json!([299, 300].map(|it| running(acme, it))), json!([1, 0]));
     assert_eq!(
-        rows(&import(acme, "activity import --undo --since 1h", &book(600))),
+        rows(&import(
+            acme,
+            "activity import --undo --since 1h",
+            &book(600)
+        )),
         (0, [300, 300, 0, 0])
     );
 }
@@ -73,9 +100,15 @@ async fn an_undo_finds_all_batches_of_a_file_that_was_saved_again() {
         })
     };
     import(acme, "activity import", &book(10));
-    assert_eq!(rows(&import(acme, "activity import", &book(2_100))), (0, [2_090, 10, 0, 0]));
+    assert_eq!(
+        rows(&import(acme, "activity import", &book(2_100))),
+        (0, [2_090, 10, 0, 0])
+    );
     let saved = book(2_100).replace("loan no", "loan");
-    assert_eq!(rows(&import(acme, "activity import --undo", &saved)), (0, [2_090, 0, 10, 0]));
+    assert_eq!(
+        rows(&import(acme, "activity import --undo", &saved)),
+        (0, [2_090, 0, 10, 0])
+    );
 }
 
 #[tokio::test]
@@ -85,8 +118,20 @@ async fn an_undo_withdraws_loans_that_were_repaid_since() {
     let book = "loan no,id_number,loan date\nL0,#0,@50\nL1,#1,@50\n";
     import(acme, "activity import", book);
     let repaid = "loan no,id_number,loan date,status\nL0,#0,@50,SETTLED\n";
-    assert_eq!(rows(&import(acme, "activity import", repaid)), (0, [1, 0, 0, 0]));
-    assert_eq!(rows(&import(acme, "activity import --undo", book)), (0, [2, 0, 0, 0]));
-    assert_eq!(rows(&import(acme, "activity import --undo", book)), (0, [0, 2, 0, 0]));
-    assert_eq!(rows(&import(acme, "activity import", book)), (0, [2, 0, 0, 0]));
+    assert_eq!(
+        rows(&import(acme, "activity import", repaid)),
+        (0, [1, 0, 0, 0])
+    );
+    assert_eq!(
+        rows(&import(acme, "activity import --undo", book)),
+        (0, [2, 0, 0, 0])
+    );
+    assert_eq!(
+        rows(&import(acme, "activity import --undo", book)),
+        (0, [0, 2, 0, 0])
+    );
+    assert_eq!(
+        rows(&import(acme, "activity import", book)),
+        (0, [2, 0, 0, 0])
+    );
 }

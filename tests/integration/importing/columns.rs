@@ -13,31 +13,62 @@ async fn scheduled_imports_keep_their_exit_codes() {
     for (option, label) in [(" --trust-as-of", "数据日期"), ("", "打印日期")] {
         let done = import(acme, &format!("{command}{option}"), &captioned(label));
         assert_eq!(rows(&done), (0, [1, 0, 1, 0]));
-        assert!(done.stderr.contains("differs from the date given"), "{done:?}");
+        assert!(
+            done.stderr.contains("differs from the date given"),
+            "{done:?}"
+        );
     }
     let refused = acme.path("refused.csv");
     for (command, table, count) in [
         (command.as_str(), "单据,id_number,dpd\nA,#1,95\n", "changes"),
         (command.as_str(), "loan,id_number,天\nA,#1,95\n", "changes"),
-        (command.as_str(), "loan,id_number,buyer\nA,#1,bolt\n", "sold"),
+        (
+            command.as_str(),
+            "loan,id_number,buyer\nA,#1,bolt\n",
+            "sold",
+        ),
         ("customers import", "reference,group\nC-1,good\n", "added"),
-        ("activity import --kind GRANTED", "id_number,observed_at\n#1,@9\n", "recorded"),
+        (
+            "activity import --kind GRANTED",
+            "id_number,observed_at\n#1,@9\n",
+            "recorded",
+        ),
     ] {
-        let done = import(acme, &format!("{command} --refused {}", word(&refused)), table);
-        assert_eq!((rows(&done), counts(&done, [count])), ((5, [0, 0, 0, 1]), [0]), "{table}");
+        let done = import(
+            acme,
+            &format!("{command} --refused {}", word(&refused)),
+            table,
+        );
+        assert_eq!(
+            (rows(&done), counts(&done, [count])),
+            ((5, [0, 0, 0, 1]), [0]),
+            "{table}"
+        );
         std::fs::remove_file(&refused).expect("the refused rows were written");
     }
 
     let table = "loan,客户号,身份证号,dpd,客户经理,联系电话\nA,C-1,#1,95,丙,13912345678\n";
     let done = import(acme, &command, table);
     assert_eq!(rows(&done), (0, [1, 0, 0, 0]));
-    assert!(done.stderr.contains("联系电话: this column is not read"), "{done:?}");
+    assert!(
+        done.stderr.contains("联系电话: this column is not read"),
+        "{done:?}"
+    );
     assert_eq!(import(acme, "customers import", table).code, Some(3));
     let map = acme.path("map.toml");
     std::fs::write(&map, "[columns]\n'联系电话' = 'phone'\n").expect("writable");
-    let pinned = import(acme, &format!("customers import --map {}", word(&map)), table);
+    let pinned = import(
+        acme,
+        &format!("customers import --map {}", word(&map)),
+        table,
+    );
     assert_eq!(rows(&pinned), (0, [1, 0, 0, 0]));
-    assert!(pinned.stderr.contains("联系电话: the map reads this column as"), "{pinned:?}");
+    assert!(
+        pinned
+            .stderr
+            .contains("联系电话: the map reads this column as"),
+        "{pinned:?}"
+    );
 }
 
 /// A list whose loan number, one phone column and one status are not understood without a map.
@@ -48,9 +79,17 @@ fn unusual_list(node: &Node) -> String {
         person(2)
     );
     let path = node.path("list.csv");
-    std::fs::write(&path, format!("单据,身份证号,状态,逾期天数,客户经理,电话\n{rows}"))
-        .expect("writable");
-    format!("loan import {} --as-of {} --node {}", word(&path), day(1), node.api())
+    std::fs::write(
+        &path,
+        format!("单据,身份证号,状态,逾期天数,客户经理,电话\n{rows}"),
+    )
+    .expect("writable");
+    format!(
+        "loan import {} --as-of {} --node {}",
+        word(&path),
+        day(1),
+        node.api()
+    )
 }
 
 #[tokio::test]
@@ -66,9 +105,13 @@ async fn the_first_run_lists_all_that_it_needs_and_no_map_is_overwritten() {
     std::fs::write(&map, "# Ours.\nignore = ['x']\n").expect("writable");
     let first = run(write_map);
     assert_eq!(first.code, Some(5));
-    for need in
-        ["\"电话\" (13****78)", "the loan number", "\"已代偿\"", "--applied-measure", "kept its"]
-    {
+    for need in [
+        "\"电话\" (13****78)",
+        "the loan number",
+        "\"已代偿\"",
+        "--applied-measure",
+        "kept its",
+    ] {
         assert!(first.stderr.contains(need), "{need}: {}", first.stderr);
     }
     let draft = std::fs::read_to_string(&map).expect("UTF-8");

@@ -15,26 +15,50 @@ async fn nobody_is_removed_until_the_whole_customer_list_is_accepted() {
     import(acme, &format!("{LIST} @1"), "loan,id_number,dpd\nA,#3,95\n");
     let replace = "customers import --remove-others";
     assert_eq!(
-        rows(&import(acme, replace, "reference,id_number,remark\n1,#1,\n2,#2,\n3,#3,\n")),
+        rows(&import(
+            acme,
+            replace,
+            "reference,id_number,remark\n1,#1,\n2,#2,\n3,#3,\n"
+        )),
         (0, [3, 0, 0, 0])
     );
     let refused = acme.path("refused.csv");
     let broken = "reference,id_number,remark\n1,#1,\n2,#2,a,b\n";
-    let done = import(acme, &format!("{replace} --refused {}", word(&refused)), broken);
+    let done = import(
+        acme,
+        &format!("{replace} --refused {}", word(&refused)),
+        broken,
+    );
     assert_eq!(
-        (rows(&done), &done.json["removed"], &done.json["not_removed"]),
+        (
+            rows(&done),
+            &done.json["removed"],
+            &done.json["not_removed"]
+        ),
         ((5, [0, 1, 0, 1]), &json!(0), &json!(1))
     );
     assert_eq!(
-        std::fs::metadata(&refused).expect("it was written").permissions().mode() & 0o777,
+        std::fs::metadata(&refused)
+            .expect("it was written")
+            .permissions()
+            .mode()
+            & 0o777,
         0o600
     );
-    let corrected = std::fs::read_to_string(&refused).expect("UTF-8").replace(",b\r", "\r");
+    let corrected = std::fs::read_to_string(&refused)
+        .expect("UTF-8")
+        .replace(",b\r", "\r");
     let again = import(acme, replace, &corrected);
-    assert_eq!((rows(&again).1, &again.json["removed"]), ([0, 1, 0, 0], &json!(0)));
+    assert_eq!(
+        (rows(&again).1, &again.json["removed"]),
+        ([0, 1, 0, 0], &json!(0))
+    );
 
     let complete = "reference,id_number\n1,#1\n2,#2\n";
-    assert_eq!(import(acme, &format!("{replace} --dry-run"), complete).json["removed"], 1);
+    assert_eq!(
+        import(acme, &format!("{replace} --dry-run"), complete).json["removed"],
+        1
+    );
     assert_eq!(import(acme, replace, complete).json["removed"], 1);
 }
 
@@ -49,7 +73,13 @@ async fn concurrent_batches_of_customers_account_for_every_row() {
     _ = writeln!(table, "C-7,device-second\n{},device-last", "R".repeat(200));
     let run = |table: &str| import(&consortium.nodes[0], "customers import --yes", table);
     let first = run(&table);
-    assert_eq!((rows(&first).1, &first.json["added"]), ([9_101, 0, 0, 1], &json!(9_100)));
+    assert_eq!(
+        (rows(&first).1, &first.json["added"]),
+        ([9_101, 0, 0, 1], &json!(9_100))
+    );
     let second = run(&table.replace("device-00003500", "device-replaced"));
-    assert_eq!((rows(&second).1, &second.json["changed"]), ([1, 9_100, 0, 1], &json!(1)));
+    assert_eq!(
+        (rows(&second).1, &second.json["changed"]),
+        ([1, 9_100, 0, 1], &json!(1))
+    );
 }

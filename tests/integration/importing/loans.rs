@@ -15,30 +15,58 @@ async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
     let first =
         format!("{header}A,#1,逾期,95\nB,#2,逾期,95\nC,#3,逾期,95\nD,#3,逾期,95\nE,#4,逾期,95\n");
     let plan = import(acme, &format!("{LIST} @31 --dry-run"), &first);
-    assert_eq!((rows(&plan), moves(&plan)), ((0, [5, 0, 0, 0]), [&json!(4), &json!(0)]));
-    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), &first)), (0, [5, 0, 0, 0]));
-    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), &first)), (0, [0, 5, 0, 0]));
+    assert_eq!(
+        (rows(&plan), moves(&plan)),
+        ((0, [5, 0, 0, 0]), [&json!(4), &json!(0)])
+    );
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @31"), &first)),
+        (0, [5, 0, 0, 0])
+    );
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @31"), &first)),
+        (0, [0, 5, 0, 0])
+    );
 
     let second = format!(
         "{header}A,#1,已结清,\nC,#3,逾期,125\nD,#5,逾期,125\nE,#4,已转让,\nF,#6,结清,0\n合计,,,\n"
     );
     let done = import(acme, &format!("{LIST} @2"), &second);
-    assert_eq!((rows(&done), moves(&done)), ((0, [5, 0, 1, 0]), [&json!(1), &json!(1)]));
+    assert_eq!(
+        (rows(&done), moves(&done)),
+        ((0, [5, 0, 1, 0]), [&json!(1), &json!(1)])
+    );
     let sent = ["repayments", "changes", "renewals", "others"].map(|name| &done.json[name]);
-    assert_eq!((json!(sent), &done.json["missing"]), (json!([1, 1, 1, 2]), &json!(["B"])));
-    for warning in
-        [":4: warning: this loan was reported for another", ":6: warning: it is repaid, but"]
-    {
+    assert_eq!(
+        (json!(sent), &done.json["missing"]),
+        (json!([1, 1, 1, 2]), &json!(["B"]))
+    );
+    for warning in [
+        ":4: warning: this loan was reported for another",
+        ":6: warning: it is repaid, but",
+    ] {
         assert!(done.stderr.contains(warning), "{done:?}");
     }
     assert_eq!(
         said(&["loan", "show", "B", "--node", &acme.api()])["loans"][0]["status"],
         "OVERDUE"
     );
-    let third = import(acme, &format!("{LIST} @1 --dry-run"), &format!("{header}C,#3,逾期,126\n"));
-    assert_eq!(third.json["missing"], json!(["B", "D"]), "neither the repaid nor the sold loan");
+    let third = import(
+        acme,
+        &format!("{LIST} @1 --dry-run"),
+        &format!("{header}C,#3,逾期,126\n"),
+    );
     assert_eq!(
-        rows(&import(acme, &format!("{LIST} @20"), &format!("{header}A,#1,逾期,99\n"))),
+        third.json["missing"],
+        json!(["B", "D"]),
+        "neither the repaid nor the sold loan"
+    );
+    assert_eq!(
+        rows(&import(
+            acme,
+            &format!("{LIST} @20"),
+            &format!("{header}A,#1,逾期,99\n")
+        )),
         (0, [1, 0, 0, 0])
     );
 }
@@ -47,15 +75,30 @@ async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {
 async fn a_correction_counts_the_former_borrower_and_names_the_loans_that_it_drops() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    import(acme, &format!("{LIST} @2"), "loan,id_number,dpd\nA,#1,95\nB,#2,95\n");
-    let done = import(acme, &format!("{LIST} @2 --correction"), "loan,id_number,dpd\nA,#3,95\n");
-    assert_eq!((moves(&done), &done.json["missing"]), ([&json!(1), &json!(1)], &json!(["B"])));
+    import(
+        acme,
+        &format!("{LIST} @2"),
+        "loan,id_number,dpd\nA,#1,95\nB,#2,95\n",
+    );
+    let done = import(
+        acme,
+        &format!("{LIST} @2 --correction"),
+        "loan,id_number,dpd\nA,#3,95\n",
+    );
+    assert_eq!(
+        (moves(&done), &done.json["missing"]),
+        ([&json!(1), &json!(1)], &json!(["B"]))
+    );
 }
 
 /// Acme, whose node exempts arrears below 100, and a second member that does not run.
 async fn with_minimum() -> Consortium {
     let consortium = Consortium::found_with(&["acme", "bolt"], POLICY);
-    consortium.nodes[0].edit("node.toml", "[api]", "[loans]\nmin_overdue_amount = 100\n[api]");
+    consortium.nodes[0].edit(
+        "node.toml",
+        "[api]",
+        "[loans]\nmin_overdue_amount = 100\n[api]",
+    );
     consortium.run(1).await
 }
 
@@ -74,7 +117,10 @@ async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
         D,#4,125,,,,bolt\nE,#5,125,,,,某资产管理公司\nF,#6,125,,,,acme\n";
     for option in [" --dry-run", ""] {
         let done = import(acme, &format!("{LIST} @1{option}"), list);
-        assert_eq!((rows(&done), moves(&done)), ((0, [6, 0, 0, 0]), [&json!(0), &json!(2)]));
+        assert_eq!(
+            (rows(&done), moves(&done)),
+            ((0, [6, 0, 0, 0]), [&json!(0), &json!(2)])
+        );
         let names = ["exempt", "sold", "renewals", "others", "repayments"];
         assert_eq!(counts(&done, names), [1, 1, 2, 2, 0]);
         for warning in [
@@ -86,9 +132,19 @@ async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
         }
     }
     let state = &shown(acme, "B")["history"][1];
-    assert_eq!([&state["balance"], &state["overdue_amount"]], ["12500.50", "8200.00"]);
-    assert_eq!(rows(&import(acme, &format!("{LIST} @1"), list)), (0, [0, 6, 0, 0]));
-    let sale = import(acme, &format!("{LIST} @0"), "loan,id_number,status\nA,#1,sold\n");
+    assert_eq!(
+        [&state["balance"], &state["overdue_amount"]],
+        ["12500.50", "8200.00"]
+    );
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @1"), list)),
+        (0, [0, 6, 0, 0])
+    );
+    let sale = import(
+        acme,
+        &format!("{LIST} @0"),
+        "loan,id_number,status\nA,#1,sold\n",
+    );
     assert_eq!(counts(&sale, ["exempt", "others"]), [0, 1]);
 }
 
@@ -96,36 +152,63 @@ async fn amounts_and_buyers_are_sent_and_never_cost_a_row() {
 async fn a_list_that_was_imported_without_amounts_can_be_imported_again() {
     let consortium = with_minimum().await;
     let (acme, command) = (&consortium.nodes[0], format!("{LIST} @1"));
-    import(acme, &command, "loan,id_number,status,dpd\nA,#1,,95\nB,#2,,95\nC,#3,sold,\n");
+    import(
+        acme,
+        &command,
+        "loan,id_number,status,dpd\nA,#1,,95\nB,#2,,95\nC,#3,sold,\n",
+    );
     let list = "loan,id_number,status,dpd,overdue amount,buyer\n\
         A,#1,,95,15,\nB,#2,,95,8200,\nC,#3,sold,,,bolt\n";
     let again = import(acme, &command, list);
     assert_eq!(rows(&again), (0, [0, 3, 0, 0]));
-    assert!(again.stderr.contains("--correction replaces it (also line 4)"), "{again:?}");
+    assert!(
+        again
+            .stderr
+            .contains("--correction replaces it (also line 4)"),
+        "{again:?}"
+    );
     let other_days = import(acme, &command, &list.replace("95,8200", "96,8200"));
     assert_eq!(rows(&other_days), (5, [0, 2, 0, 1]));
     let corrected = import(acme, &format!("{command} --correction"), list);
-    assert_eq!((rows(&corrected).0, moves(&corrected)), (0, [&json!(0), &json!(1)]));
+    assert_eq!(
+        (rows(&corrected).0, moves(&corrected)),
+        (0, [&json!(0), &json!(1)])
+    );
 }
 
 #[tokio::test]
 async fn an_earlier_list_says_that_it_adds_history() {
     let consortium = with_minimum().await;
     let acme = &consortium.nodes[0];
-    import(acme, &format!("{LIST} @1"), "loan,id_number,status\nA,#1,settled\n");
+    import(
+        acme,
+        &format!("{LIST} @1"),
+        "loan,id_number,status\nA,#1,settled\n",
+    );
     let list = "loan,id_number,dpd\nA,#1,95\n";
     for option in [" --dry-run", ""] {
         let done = import(acme, &format!("{LIST} @31{option}"), list);
-        assert_eq!((rows(&done), counts(&done, ["changes"])), ((0, [1, 0, 0, 0]), [1]));
-        assert!(done.stderr.contains("added to the loan's history"), "{done:?}");
+        assert_eq!(
+            (rows(&done), counts(&done, ["changes"])),
+            ((0, [1, 0, 0, 0]), [1])
+        );
+        assert!(
+            done.stderr.contains("added to the loan's history"),
+            "{done:?}"
+        );
     }
-    assert_eq!(rows(&import(acme, &format!("{LIST} @31"), list)), (0, [0, 0, 1, 0]));
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @31"), list)),
+        (0, [0, 0, 1, 0])
+    );
 }
 
 #[tokio::test]
 async fn every_batch_of_a_long_list_is_sent_once() {
     let consortium = with_quota("500/1h").await;
-    let lines: Vec<_> = (0..2_500).map(|it| format!("L-{it},1391234{it:04},CURRENT")).collect();
+    let lines: Vec<_> = (0..2_500)
+        .map(|it| format!("L-{it},1391234{it:04},CURRENT"))
+        .collect();
     let list = format!("loan,phone,status\n{}\n", lines.join("\n"));
     for expected in [[2_500, 0, 0, 0], [0, 2_500, 0, 0]] {
         assert_eq!(
@@ -137,7 +220,9 @@ async fn every_batch_of_a_long_list_is_sent_once() {
 
 #[tokio::test]
 async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() {
-    let mut consortium = Consortium::found_with(&["acme", "bolt"], POLICY).run(2).await;
+    let mut consortium = Consortium::found_with(&["acme", "bolt"], POLICY)
+        .run(2)
+        .await;
     let acme = &consortium.nodes[0];
     let (backup, data) = (acme.path("backup"), acme.path("data"));
     run(&["backup", "--node", &acme.api(), "--out", word(&backup)]);
@@ -157,10 +242,17 @@ async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() 
 
     let plan = import(acme, &format!("{later} --dry-run"), second);
     assert_eq!(plan.json["missing"], json!([]));
-    assert!(plan.stderr.contains("lacks the loan numbers of some of your flags (1)"), "{plan:?}");
+    assert!(
+        plan.stderr
+            .contains("lacks the loan numbers of some of your flags (1)"),
+        "{plan:?}"
+    );
     import(acme, &earlier, first);
     let done = import(acme, &later, second);
-    assert_eq!(counts(&done, ["repayments", "renewals", "others"]), [1, 1, 0]);
+    assert_eq!(
+        counts(&done, ["repayments", "renewals", "others"]),
+        [1, 1, 0]
+    );
     assert_eq!(done.json["missing"], json!(["B"]));
     assert!(!done.stderr.contains("matches no flag"), "{done:?}");
 }
@@ -169,16 +261,28 @@ async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() 
 async fn mistakes_that_no_single_row_shows_are_named() {
     let consortium = with_minimum().await;
     let acme = &consortium.nodes[0];
-    import(acme, &format!("{LIST} @31"), "loan,id_number,dpd\n00401,#1,95\n402,#2,95\n");
+    import(
+        acme,
+        &format!("{LIST} @31"),
+        "loan,id_number,dpd\n00401,#1,95\n402,#2,95\n",
+    );
     let plan = |rows: &str| {
         let list = format!("loan,id_number,dpd,Overdue Balance,notice_ref\n{rows}\n");
         import(acme, &format!("{LIST} @1 --dry-run"), &list)
     };
     let many: Vec<_> = (0..8).map(|it| format!("L-{it},#3,95,,")).collect();
     for (list, code, message) in [
-        ("401,#1,0,,", 3, "loan 401 is flagged as 00401, so a spreadsheet"),
+        (
+            "401,#1,0,,",
+            3,
+            "loan 401 is flagged as 00401, so a spreadsheet",
+        ),
         ("0402,#2,125,,", 3, "loan 0402 is flagged as 402"),
-        ("A,#3,95,8400.00,\nB,#4,95,3.50,", 0, "Overdue Balance: this column is only checked"),
+        (
+            "A,#3,95,8400.00,\nB,#4,95,3.50,",
+            0,
+            "Overdue Balance: this column is only checked",
+        ),
         ("00401,#1,0,,#1", 0, "notice_ref"),
         (&many.join("\n"), 0, "8 or more loans"),
     ] {
@@ -187,8 +291,15 @@ async fn mistakes_that_no_single_row_shows_are_named() {
         assert!(done.stderr.contains(message), "{done:?}");
     }
     let undated = "loan,id_number,dpd,granted_at\n00401,#1,0,soon\nNEW,#3,0,soon\n";
-    let done = import(acme, &format!("{LIST} @1 --dry-run --record-activity"), undated);
-    assert_eq!((rows(&done), counts(&done, ["repayments"])), ((5, [1, 0, 0, 1]), [1]));
+    let done = import(
+        acme,
+        &format!("{LIST} @1 --dry-run --record-activity"),
+        undated,
+    );
+    assert_eq!(
+        (rows(&done), counts(&done, ["repayments"])),
+        ((5, [1, 0, 0, 1]), [1])
+    );
     for distinct in ["401,#3,95,,", "401,#1,95,,\n00401,#1,125,,"] {
         assert_eq!(plan(distinct).code, Some(0), "{distinct}");
     }

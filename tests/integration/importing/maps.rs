@@ -21,8 +21,12 @@ pub(super) fn typed(node: &Node, command: &str, table: &str, keys: &str) -> Prog
     let table = table.replace("#1", &person(1)).replace("#2", &person(2));
     fs::write(node.path("list.csv"), table).expect("the directory is writable");
     let mut terminal = terminal(&command.split_whitespace().collect::<Vec<_>>());
-    terminal.current_dir(node.path("")).env("INTERLOCK_NODE", node.api());
-    let lines = keys.split_whitespace().flat_map(|it| [it.trim_start_matches('-'), "\n"]);
+    terminal
+        .current_dir(node.path(""))
+        .env("INTERLOCK_NODE", node.api());
+    let lines = keys
+        .split_whitespace()
+        .flat_map(|it| [it.trim_start_matches('-'), "\n"]);
     // Ctrl-D, so that an unexpected prompt fails the test instead of blocking it.
     typing(terminal, &lines.chain(["\u{4}"]).collect::<String>())
 }
@@ -38,7 +42,10 @@ pub(super) fn assert_shows(exit: &ProgramExit, code: i32, parts: &[&str]) {
     let text = exit.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut rest = text.as_str();
     for part in parts {
-        rest = rest.split_once(part).unwrap_or_else(|| panic!("{part}: {}", exit.stdout)).1;
+        rest = rest
+            .split_once(part)
+            .unwrap_or_else(|| panic!("{part}: {}", exit.stdout))
+            .1;
     }
 }
 
@@ -59,15 +66,36 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
         5,
         &["Loan number ?", "nothing was imported"],
     );
-    assert!(!map.exists(), "a draft with open questions cannot be confirmed");
+    assert!(
+        !map.exists(),
+        "a draft with open questions cannot be confirmed"
+    );
 
-    let done = typed(acme, &list(5, ""), first, "99 1 1,2 1 - 0 none 99 OVERDUE y y y");
-    let screen = ["RUNNING Active", "1 单据 A | B loan", "NOT READ", "东城", "已代偿 1 OVERDUE"];
+    let done = typed(
+        acme,
+        &list(5, ""),
+        first,
+        "99 1 1,2 1 - 0 none 99 OVERDUE y y y",
+    );
+    let screen = [
+        "RUNNING Active",
+        "1 单据 A | B loan",
+        "NOT READ",
+        "东城",
+        "已代偿 1 OVERDUE",
+    ];
     assert_shows(&done, 0, &screen);
-    let end = ["Loan A is repaid, and its flag ends", "--map loans-map.toml", "Plan: 1 repayment"];
+    let end = [
+        "Loan A is repaid, and its flag ends",
+        "--map loans-map.toml",
+        "Plan: 1 repayment",
+    ];
     assert_shows(&done, 0, &end);
     assert!(!done.stdout.contains("cannot be undone"), "{done:?}");
-    assert!(!done.stdout.contains(&person(1)) && !done.stdout.contains("\u{1b}[31m"), "{done:?}");
+    assert!(
+        !done.stdout.contains(&person(1)) && !done.stdout.contains("\u{1b}[31m"),
+        "{done:?}"
+    );
 
     let with_map = |ago| list(ago, "--map loans-map.toml");
     let second = typed(acme, &with_map(4), first, "y");
@@ -79,7 +107,16 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
     assert_eq!(import(acme, &script, &changed).code, Some(3));
     assert_eq!(status(acme, "B"), "OVERDUE");
     let third = typed(acme, &with_map(3), &changed, "1 loan - SETTLED y y");
-    assert_shows(&third, 0, &["单据, which was read as loan", "1 凭证 A | B ?", "了结", "Saved"]);
+    assert_shows(
+        &third,
+        0,
+        &[
+            "单据, which was read as loan",
+            "1 凭证 A | B ?",
+            "了结",
+            "Saved",
+        ],
+    );
     let (screens, _) = third.stdout.split_once("Saved").expect("it was shown");
     assert!(!screens.contains("逾期天数"), "{screens}");
     assert_eq!(status(acme, "B"), "SETTLED");
@@ -94,8 +131,12 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
     fs::write(&other, "ignore = ['x']\n").expect("the directory is writable");
     let (table, date) = ("loan,id_number,status\nA,#1,Band C\n", day(2));
     let command = format!("{LIST} {date} list.csv --dry-run --confirm-map");
-    let done =
-        typed(acme, &command, table, "- 0 0 0 OVERDUE many 61 5 +03:00 y - n node.toml new.toml");
+    let done = typed(
+        acme,
+        &command,
+        table,
+        "- 0 0 0 OVERDUE many 61 5 +03:00 y - n node.toml new.toml",
+    );
     let as_of = format!("as of {date}T05:00");
     assert_shows(
         &done,
@@ -109,7 +150,10 @@ async fn days_and_the_time_zone_are_set_on_the_screen_and_no_other_map_is_lost()
             &as_of,
         ],
     );
-    assert_eq!(fs::read_to_string(other).expect("it exists"), "ignore = ['x']\n");
+    assert_eq!(
+        fs::read_to_string(other).expect("it exists"),
+        "ignore = ['x']\n"
+    );
 }
 
 #[tokio::test]
@@ -124,16 +168,40 @@ async fn our_own_titles_and_scripts_get_no_screen() {
     ] {
         let done = typed(acme, &list(1, options), table, "");
         assert_shows(&done, 0, &[]);
-        assert_eq!(done.stdout.matches("warning: ").count(), warnings, "{}", done.stdout);
+        assert_eq!(
+            done.stdout.matches("warning: ").count(),
+            warnings,
+            "{}",
+            done.stdout
+        );
     }
     assert!(!acme.path("loans-map.toml").exists());
     let dry_run = |table: &str, keys| typed(acme, &list(1, "--dry-run"), table, keys);
-    assert_shows(&dry_run("loan,id_number,status,dpd\nA,#1,Band C,9\n", ""), 5, &["--confirm-map"]);
-    assert_shows(&dry_run(&format!("数据日期：2020-01-31\n{GUESSED}"), ""), 3, &[]);
-    assert_shows(&dry_run(&GUESSED.replace("借据号", "单据"), ""), 5, &["Loan number ?"]);
-    assert_eq!(import(acme, &format!("{LIST} @1 --confirm-map"), GUESSED).code, Some(2));
+    assert_shows(
+        &dry_run("loan,id_number,status,dpd\nA,#1,Band C,9\n", ""),
+        5,
+        &["--confirm-map"],
+    );
+    assert_shows(
+        &dry_run(&format!("数据日期：2020-01-31\n{GUESSED}"), ""),
+        3,
+        &[],
+    );
+    assert_shows(
+        &dry_run(&GUESSED.replace("借据号", "单据"), ""),
+        5,
+        &["Loan number ?"],
+    );
+    assert_eq!(
+        import(acme, &format!("{LIST} @1 --confirm-map"), GUESSED).code,
+        Some(2)
+    );
     let captioned = "(in crores)\nloan,id_number,days_overdue,overdue_amount\nA,#1,95,1.25\n";
-    assert_shows(&typed(acme, &list(1, ""), captioned, "n"), 6, &["unit of amounts"]);
+    assert_shows(
+        &typed(acme, &list(1, ""), captioned, "n"),
+        6,
+        &["unit of amounts"],
+    );
 }
 
 #[tokio::test]
@@ -145,14 +213,29 @@ async fn a_released_map_keeps_its_version_until_a_person_replaces_it() {
     let text = || fs::read_to_string(acme.path("old.toml")).expect("it exists");
     let table = "借据号,身份证号,状态,逾期天数,party\nA,#1,Band C,95,Q\n";
     let command = list(1, "--dry-run --map old.toml --write-map old.toml");
-    assert_shows(&typed(acme, &command, table, ""), 5, &["stays a map of version 1"]);
+    assert_shows(
+        &typed(acme, &command, table, ""),
+        5,
+        &["stays a map of version 1"],
+    );
     let kept = text();
-    assert_eq!(kept.parse::<toml::Table>().ok(), format!("{released}[status]").parse().ok());
+    assert_eq!(
+        kept.parse::<toml::Table>().ok(),
+        format!("{released}[status]").parse().ok()
+    );
     assert!(kept.contains("# \"Band C\" = "), "{kept}");
 
-    let done =
-        typed(acme, &(command + " --confirm-map"), table, "- 0 OVERDUE BORROWER y n new.toml");
-    assert_shows(&done, 0, &["0.3.0 cannot read the new one", "--map new.toml"]);
+    let done = typed(
+        acme,
+        &(command + " --confirm-map"),
+        table,
+        "- 0 OVERDUE BORROWER y n new.toml",
+    );
+    assert_shows(
+        &done,
+        0,
+        &["0.3.0 cannot read the new one", "--map new.toml"],
+    );
     assert_eq!(text(), kept);
 }
 
@@ -163,14 +246,23 @@ fn a_backtest_reads_the_numbers_and_times_of_its_country() {
     fs::write(acme.path("ours.toml"), POLICY).expect("the directory is writable");
     let command = "policy backtest --policy ours.toml --loans none.csv --applied-measure LOCK \
                    --evidence acme@2026-01-31=list.csv";
-    let done = typed(acme, command, "loan,id_number,dpd\nA,28471936,95\nB,2847193,95\n", "");
+    let done = typed(
+        acme,
+        command,
+        "loan,id_number,dpd\nA,28471936,95\nB,2847193,95\n",
+        "",
+    );
     assert!(
         done.stdout.contains("\nlist.csv:3: ") && done.stdout.contains("--country"),
         "{done:?}"
     );
-    let words = command.split_whitespace().chain(["--country", "KE", "--confirm-map"]);
+    let words = command
+        .split_whitespace()
+        .chain(["--country", "KE", "--confirm-map"]);
     let mut terminal = terminal(&words.collect::<Vec<_>>());
-    terminal.current_dir(acme.path("")).env("TZ", "Africa/Nairobi");
+    terminal
+        .current_dir(acme.path(""))
+        .env("TZ", "Africa/Nairobi");
     assert_shows(&typing(terminal, "\n0\nn\n"), 6, &["time zone UTC+03:00"]);
 }
 
@@ -192,7 +284,10 @@ async fn outside_china_a_draft_has_the_local_time_zone() {
     // UTC says nothing about where a server's lender is, so the screen asks.
     for (zone, keys) in [("Africa/Nairobi", "\n0\nn\n"), ("UTC", "\n0\n+03:00\nn\n")] {
         let mut terminal = terminal(&list(2, "").split_whitespace().collect::<Vec<_>>());
-        terminal.current_dir(acme.path("")).env("INTERLOCK_NODE", acme.api()).env("TZ", zone);
+        terminal
+            .current_dir(acme.path(""))
+            .env("INTERLOCK_NODE", acme.api())
+            .env("TZ", zone);
         assert_shows(&typing(terminal, keys), 6, &["time zone UTC+03:00"]);
     }
 }
@@ -202,12 +297,20 @@ async fn customers_and_activity_have_the_same_screen() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
     let book = format!("借据号,身份证号,放款日期\nK-1,#1,{}\n", day(3));
-    for (kind, table) in [("customers", "客户号,身份证号\nK-1,#1\n"), ("activity", &book)] {
+    for (kind, table) in [
+        ("customers", "客户号,身份证号\nK-1,#1\n"),
+        ("activity", &book),
+    ] {
         let done = typed(acme, &format!("{kind} import list.csv"), table, "y - y");
         assert_shows(
             &done,
             0,
-            &["With this map:", "K-1", &format!("--map {kind}-map.toml"), "1 applied"],
+            &[
+                "With this map:",
+                "K-1",
+                &format!("--map {kind}-map.toml"),
+                "1 applied",
+            ],
         );
     }
 }
@@ -216,11 +319,21 @@ async fn customers_and_activity_have_the_same_screen() {
 async fn the_form_can_be_reopened_and_adds_up_the_overdue_amount() {
     let consortium = with_quota("500/1h").await;
     let table = "loan,id_number,dpd,qa,qb\nA,#1,95,3.00,0.50\n";
-    let done = typed(&consortium.nodes[0], &list(1, ""), table, "- 0 f 8 4,5 - 1 n");
+    let done = typed(
+        &consortium.nodes[0],
+        &list(1, ""),
+        table,
+        "- 0 f 8 4,5 - 1 n",
+    );
     assert_shows(
         &done,
         6,
-        &["No overdue amount is read", "4 qa (3.00)", "4 qa 3.00", "with 3.50 in arrears"],
+        &[
+            "No overdue amount is read",
+            "4 qa (3.00)",
+            "4 qa 3.00",
+            "with 3.50 in arrears",
+        ],
     );
 }
 
@@ -231,19 +344,27 @@ async fn a_strangers_row_ends_no_flag_under_a_confirmed_map() {
     import(acme, &format!("{LIST} @9"), OWN_TITLES);
     let columns = "{ a = 'loan', b = 'id_number', c = 'phone', d = 'days_overdue' }";
     let map = acme.path("map.toml");
-    fs::write(&map, format!("version = 2\nconfirmed = true\ncolumns = {columns}"))
-        .expect("writable");
+    fs::write(
+        &map,
+        format!("version = 2\nconfirmed = true\ncolumns = {columns}"),
+    )
+    .expect("writable");
     let command = format!("{LIST} @3 --yes --map {}", word(&map));
     for row in ["A,#2,,0", "A,,13912345678,0"] {
-        assert_eq!(rows(&import(acme, &command, &format!("a,b,c,d\n{row}\n"))), (5, [0, 0, 0, 1]));
+        assert_eq!(
+            rows(&import(acme, &command, &format!("a,b,c,d\n{row}\n"))),
+            (5, [0, 0, 0, 1])
+        );
     }
     assert_eq!(status(acme, "A"), "OVERDUE");
 }
 
 /// Writes a confirmed map for the titles a, b and c, of which b has the identity numbers. Returns its options.
 fn confirmed_map(node: &Node, first: &str, third: &str) -> String {
-    let (path, columns) =
-        (node.path("map.toml"), format!("a = '{first}', b = 'id_number', c = '{third}'"));
+    let (path, columns) = (
+        node.path("map.toml"),
+        format!("a = '{first}', b = 'id_number', c = '{third}'"),
+    );
     let text = format!("version = 2\nconfirmed = true\ncolumns = {{ {columns} }}\n");
     fs::write(&path, text).expect("the directory is writable");
     format!("--yes --map {}", word(&path))
@@ -260,10 +381,16 @@ async fn below_a_reworded_caption_flags_are_raised_but_not_eased() {
         "captions = { daftar = 'NEUTRAL', 'jenis aktif' = 'NEUTRAL' }\ncolumns",
     );
     let table = |days: u16| format!("Daftar\nJenis: lain\na,b,c\nA,#1,{days}\n");
-    assert_eq!(rows(&import(acme, &format!("{LIST} @9 {map}"), &table(95))), (0, [1, 0, 2, 0]));
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @9 {map}"), &table(95))),
+        (0, [1, 0, 2, 0])
+    );
     for days in [0, 10] {
         let done = import(acme, &format!("{LIST} @3 {map}"), &table(days));
-        assert!(done.code == Some(3) && done.stderr.contains("[captions]"), "{done:?}");
+        assert!(
+            done.code == Some(3) && done.stderr.contains("[captions]"),
+            "{done:?}"
+        );
     }
     let done = typed(acme, &list(3, "--map map.toml"), &table(0), "- 1 y y");
     assert_shows(&done, 0, &["Jenis: lain", "1 repayment"]);
@@ -273,8 +400,14 @@ async fn below_a_reworded_caption_flags_are_raised_but_not_eased() {
 async fn a_confirmed_map_records_no_loan_for_a_second_person() {
     let consortium = with_quota("500/1h").await;
     let acme = &consortium.nodes[0];
-    let command = format!("activity import {}", confirmed_map(acme, "case_ref", "observed_at"));
-    assert_eq!(rows(&import(acme, &command, "a,b,c\nA,#1,@3\n")), (0, [1, 0, 0, 0]));
+    let command = format!(
+        "activity import {}",
+        confirmed_map(acme, "case_ref", "observed_at")
+    );
+    assert_eq!(
+        rows(&import(acme, &command, "a,b,c\nA,#1,@3\n")),
+        (0, [1, 0, 0, 0])
+    );
     let book = "a,b,c\nA,#2,@3\nB,#1,@3\nB,#2,@3\nC,#2,@3\n";
     assert_eq!(rows(&import(acme, &command, book)), (5, [1, 0, 0, 3]));
 }
@@ -287,7 +420,10 @@ async fn a_repaid_loan_may_stay_in_the_list() {
     let map = confirmed_map(acme, "loan", "closed_at");
     for ago in [5, 3] {
         let done = import(acme, &format!("{LIST} @{ago} {map}"), "a,b,c\nA,#1,@6\n");
-        assert!(done.code == Some(0) && !done.stderr.contains("matches no"), "{done:?}");
+        assert!(
+            done.code == Some(0) && !done.stderr.contains("matches no"),
+            "{done:?}"
+        );
     }
 }
 
@@ -303,20 +439,44 @@ async fn a_node_can_require_a_map_which_is_confirmed_by_editing() {
     let acme = &consortium.nodes[0];
     let path = acme.path("map.toml");
     let (command, map) = (format!("{LIST} @2 --yes"), word(&path));
-    for option in ["--dry-run".to_owned(), format!("--write-map {map}"), format!("--map {map}")] {
+    for option in [
+        "--dry-run".to_owned(),
+        format!("--write-map {map}"),
+        format!("--map {map}"),
+    ] {
         let done = import(acme, &format!("{command} {option}"), GUESSED);
-        assert!(done.code == Some(5) && done.stderr.contains("confirmed map"), "{done:?}");
-        assert_eq!(done.stderr.contains("set confirmed = true"), option.contains("write"));
+        assert!(
+            done.code == Some(5) && done.stderr.contains("confirmed map"),
+            "{done:?}"
+        );
+        assert_eq!(
+            done.stderr.contains("set confirmed = true"),
+            option.contains("write")
+        );
     }
-    assert_eq!(said(&["imports", "list", "--node", &acme.api()])["imports"], json!([]));
+    assert_eq!(
+        said(&["imports", "list", "--node", &acme.api()])["imports"],
+        json!([])
+    );
     acme.edit("map.toml", "confirmed = false", "confirmed = true");
     let done = import(acme, &format!("{command} --map {map}"), GUESSED);
     assert_eq!((rows(&done), done.stderr.as_str()), ((0, [1, 0, 0, 0]), ""));
 
-    assert_eq!(rows(&import(acme, &format!("{LIST} @1"), OWN_TITLES)), (0, [1, 0, 0, 0]));
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @1"), OWN_TITLES)),
+        (0, [1, 0, 0, 0])
+    );
     let book = format!("借据号,身份证号,放款日期\nK-1,#1,{}\n", day(3));
-    assert_shows(&typed(acme, "activity import list.csv", &book, "y - y"), 0, &["1 recorded"]);
-    assert_shows(&typed(acme, "activity import list.csv --undo", &book, "y"), 0, &["1 ended"]);
+    assert_shows(
+        &typed(acme, "activity import list.csv", &book, "y - y"),
+        0,
+        &["1 recorded"],
+    );
+    assert_shows(
+        &typed(acme, "activity import list.csv --undo", &book, "y"),
+        0,
+        &["1 ended"],
+    );
 }
 
 #[test]
@@ -325,10 +485,19 @@ fn a_backtest_confirms_one_map_for_each_header() {
     let acme = &consortium.nodes[0];
     for (name, text) in [
         ("ours.toml", POLICY.to_owned()),
-        ("late.csv", "借据号,身份证号,状态,逾期天数\nB,#1,逾期,9\n".to_owned()),
-        ("repaid.csv", "借据号,身份证号,状态,逾期天数\nB,#1,结清,0\n".to_owned()),
+        (
+            "late.csv",
+            "借据号,身份证号,状态,逾期天数\nB,#1,逾期,9\n".to_owned(),
+        ),
+        (
+            "repaid.csv",
+            "借据号,身份证号,状态,逾期天数\nB,#1,结清,0\n".to_owned(),
+        ),
         ("march.csv", GUESSED.replace("借据号", "凭证")),
-        ("loans.csv", "subject,applied_at,amount,outcome\n#1,2026-04-05,80,bad\n".to_owned()),
+        (
+            "loans.csv",
+            "subject,applied_at,amount,outcome\n#1,2026-04-05,80,bad\n".to_owned(),
+        ),
     ] {
         fs::write(acme.path(name), text.replace("#1", &person(1))).expect("writable");
     }
@@ -338,8 +507,21 @@ fn a_backtest_confirms_one_map_for_each_header() {
         typed(acme, &format!("{command} {more} {lists}"), GUESSED, keys)
     };
     let guessed = run("--write-map acme=draft.toml", "");
-    assert_shows(&guessed, 0, &["--map acme=draft.toml", "is a draft", "网点", "1 with evidence"]);
-    assert_eq!(guessed.stdout.matches("warning: ").count(), 1, "{guessed:?}");
+    assert_shows(
+        &guessed,
+        0,
+        &[
+            "--map acme=draft.toml",
+            "is a draft",
+            "网点",
+            "1 with evidence",
+        ],
+    );
+    assert_eq!(
+        guessed.stdout.matches("warning: ").count(),
+        1,
+        "{guessed:?}"
+    );
 
     let bolt = "--yes --evidence bolt@2026-01-31=late.csv --evidence bolt@2026-02-28=repaid.csv";
     run(&format!("{bolt} --write-map bolt=bolt.toml"), "");
@@ -348,10 +530,25 @@ fn a_backtest_confirms_one_map_for_each_header() {
 
     let march = "--evidence acme@2026-03-31=march.csv";
     assert_shows(&run(march, ""), 3, &["march.csv needs a map"]);
-    let maps = ["--map acme=acme-map.toml", "--map acme@2026-03-31=acme-2026-03-31-map.toml"];
-    assert_shows(&run(&format!("{march} --confirm-map"), "- 0 y - 1 loan y -"), 0, &maps);
-    assert_shows(&run(&format!("{march} --yes {}", maps[0]), ""), 3, &["凭证"]);
-    assert_shows(&run(&format!("{march} {}", maps.join(" ")), ""), 0, &["1 with evidence"]);
+    let maps = [
+        "--map acme=acme-map.toml",
+        "--map acme@2026-03-31=acme-2026-03-31-map.toml",
+    ];
+    assert_shows(
+        &run(&format!("{march} --confirm-map"), "- 0 y - 1 loan y -"),
+        0,
+        &maps,
+    );
+    assert_shows(
+        &run(&format!("{march} --yes {}", maps[0]), ""),
+        3,
+        &["凭证"],
+    );
+    assert_shows(
+        &run(&format!("{march} {}", maps.join(" ")), ""),
+        0,
+        &["1 with evidence"],
+    );
 }
 
 mod full {
@@ -362,20 +559,34 @@ mod full {
     #[tokio::test]
     #[ignore = "needs an older release: runs in `scripts/test full`"]
     async fn a_released_importer_is_told_that_the_node_requires_a_map() {
-        let Some(program) = RELEASE_0AC3781C.program() else { return };
+        let Some(program) = RELEASE_0AC3781C.program() else {
+            return;
+        };
         let program = program.canonicalize().expect("the program exists");
         let consortium = requiring_maps().await;
         let acme = &consortium.nodes[0];
         fs::write(acme.path("list.csv"), GUESSED.replace("#1", &person(1))).expect("writable");
         let run = |words: String| {
             let mut command = Command::new(&program);
-            command.args(words.split_whitespace()).args(["--node", &acme.api()]);
-            ProgramExit::from(command.current_dir(acme.path("")).output().expect("it starts"))
+            command
+                .args(words.split_whitespace())
+                .args(["--node", &acme.api()]);
+            ProgramExit::from(
+                command
+                    .current_dir(acme.path(""))
+                    .output()
+                    .expect("it starts"),
+            )
         };
         let done = run(list(1, "--yes"));
-        assert!(done.code == Some(5) && done.stderr.contains("require_map"), "{done:?}");
-        let done =
-            run(format!("loan report A --status CURRENT --as-of 1d --id-number {}", person(1)));
+        assert!(
+            done.code == Some(5) && done.stderr.contains("require_map"),
+            "{done:?}"
+        );
+        let done = run(format!(
+            "loan report A --status CURRENT --as-of 1d --id-number {}",
+            person(1)
+        ));
         assert_eq!(done.code, Some(0), "{done:?}");
     }
 }

@@ -23,14 +23,19 @@ const LIST: &str = "loan import --applied-measure LOCK --as-of";
 pub(crate) fn person(number: usize) -> String {
     const WEIGHTS: [usize; 17] = [7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2];
     let digits = format!("9901011980010{}{:03}", number / 1_000 + 1, number % 1_000);
-    let sum: usize =
-        digits.bytes().zip(WEIGHTS).map(|(it, weight)| usize::from(it - b'0') * weight).sum();
+    let sum: usize = digits
+        .bytes()
+        .zip(WEIGHTS)
+        .map(|(it, weight)| usize::from(it - b'0') * weight)
+        .sum();
     format!("{digits}{}", char::from(b"10X98765432"[sum % 11]))
 }
 
 /// The date so many days ago.
 pub(crate) fn day(ago: i64) -> String {
-    (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(24 * ago)).strftime("%F").to_string()
+    (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(24 * ago))
+        .strftime("%F")
+        .to_string()
 }
 
 /// Imports a table in which `#1` stands for the first person, and `@9` for nine days ago.
@@ -40,8 +45,9 @@ fn import(node: &Node, command: &str, table: &str) -> CommandOutput {
         Some(("@", ago)) => day(ago.parse().expect("a number")),
         _ => cell.to_owned(),
     };
-    let lines =
-        table.lines().map(|line| line.split(',').map(cell).collect::<Vec<_>>().join(",") + "\n");
+    let lines = table
+        .lines()
+        .map(|line| line.split(',').map(cell).collect::<Vec<_>>().join(",") + "\n");
     let path = node.path("table.csv");
     std::fs::write(&path, lines.collect::<String>()).expect("the directory is writable");
     let words: Vec<String> = command.split(' ').map(cell).collect();
@@ -54,7 +60,11 @@ fn import(node: &Node, command: &str, table: &str) -> CommandOutput {
 
 /// The exit code, and the applied, unchanged, skipped and refused rows.
 fn rows(output: &CommandOutput) -> (i32, [u64; 4]) {
-    let count = |name| output.json["rows"][name].as_u64().unwrap_or_else(|| panic!("{output:?}"));
+    let count = |name| {
+        output.json["rows"][name]
+            .as_u64()
+            .unwrap_or_else(|| panic!("{output:?}"))
+    };
     let counts = ["applied", "unchanged", "skipped", "refused"].map(count);
     assert_eq!(counts.iter().sum::<u64>(), count("total"));
     (output.code.expect("it exited"), counts)
@@ -65,9 +75,15 @@ fn moves(output: &CommandOutput) -> [&Value; 2] {
 }
 
 async fn with_quota(quota: &str) -> Consortium {
-    Consortium::found_fully(&["acme"], POLICY, "", |_, _| format!(",quota={quota}")).run(1).await
+    Consortium::found_fully(&["acme"], POLICY, "", |_, _| format!(",quota={quota}"))
+        .run(1)
+        .await
 }
 
 fn counts<const N: usize>(output: &CommandOutput, names: [&str; N]) -> [u64; N] {
-    names.map(|name| output.json[name].as_u64().unwrap_or_else(|| panic!("{name}: {output:?}")))
+    names.map(|name| {
+        output.json[name]
+            .as_u64()
+            .unwrap_or_else(|| panic!("{name}: {output:?}"))
+    })
 }

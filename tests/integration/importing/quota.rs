@@ -12,7 +12,11 @@ use crate::governed::{said, word};
 async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() {
     let consortium = with_quota("5/12h").await;
     let acme = &consortium.nodes[0];
-    import(acme, &format!("{LIST} @31"), "loan,id_number,dpd\nrenewed,#1,200\nrepaid,#2,40\n");
+    import(
+        acme,
+        &format!("{LIST} @31"),
+        "loan,id_number,dpd\nrenewed,#1,200\nrepaid,#2,40\n",
+    );
     let mut list = "loan,id_number,dpd\nrenewed,#1,230\n".to_owned();
     for number in 10..20 {
         writeln!(list, "mild{number},#{number},5").expect("a string");
@@ -20,15 +24,35 @@ async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() 
     list += "medium,#3,40\nsevere,#4,200\nrepaid,#2,0\n";
     let plan = import(acme, &format!("{LIST} @1 --dry-run"), &list);
     let done = import(acme, &format!("{LIST} @1"), &list);
-    assert_eq!((rows(&plan), rows(&done)), ((0, [3, 0, 11, 0]), (1, [3, 0, 11, 0])));
-    assert_eq!(done.json["remarks"][0]["lines"], json!((2..=12).collect::<Vec<_>>()));
     assert_eq!(
-        (&done.json["quota"]["used"], &done.json["remaining"]["loans"]),
+        (rows(&plan), rows(&done)),
+        ((0, [3, 0, 11, 0]), (1, [3, 0, 11, 0]))
+    );
+    assert_eq!(
+        done.json["remarks"][0]["lines"],
+        json!((2..=12).collect::<Vec<_>>())
+    );
+    assert_eq!(
+        (
+            &done.json["quota"]["used"],
+            &done.json["remaining"]["loans"]
+        ),
         (&json!(4), &json!(11))
     );
-    assert!(plan.json["propose"].as_str().is_some_and(|it| it.contains("--quota acme/1=")));
-    assert!(plan.json["propose"].as_str().is_some_and(|it| it.ends_with("--out next.toml")));
-    assert_eq!(rows(&import(acme, &format!("{LIST} @1"), &list)), (1, [0, 3, 11, 0]));
+    assert!(
+        plan.json["propose"]
+            .as_str()
+            .is_some_and(|it| it.contains("--quota acme/1="))
+    );
+    assert!(
+        plan.json["propose"]
+            .as_str()
+            .is_some_and(|it| it.ends_with("--out next.toml"))
+    );
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @1"), &list)),
+        (1, [0, 3, 11, 0])
+    );
 }
 
 #[tokio::test]
@@ -36,7 +60,10 @@ async fn waiting_sends_the_whole_list_without_a_held_record() {
     let consortium = with_quota("3/300ms").await;
     let acme = &consortium.nodes[0];
     let list = "loan,id_number,dpd\nA,#1,40\nB,#2,40\nC,#3,40\nD,#4,40\nE,#5,40\n";
-    assert_eq!(rows(&import(acme, &format!("{LIST} @1 --wait"), list)), (0, [5, 0, 0, 0]));
+    assert_eq!(
+        rows(&import(acme, &format!("{LIST} @1 --wait"), list)),
+        (0, [5, 0, 0, 0])
+    );
     assert_eq!(acme.status().await.held_records, 0);
 }
 
@@ -49,12 +76,21 @@ async fn a_backfill_adds_history_within_half_of_the_quota() {
     let plan = import(acme, &format!("{LIST} @60 --dry-run"), list);
     assert!(plan.stderr.contains("--backfill loads it"), "{plan:?}");
     let command = format!("{LIST} @60 --backfill");
-    assert_eq!(import(acme, &format!("{command} --record-activity"), list).code, Some(2));
+    assert_eq!(
+        import(acme, &format!("{command} --record-activity"), list).code,
+        Some(2)
+    );
 
     let plan = import(acme, &format!("{command} --dry-run"), list);
     let done = import(acme, &command, list);
-    assert_eq!((rows(&plan), rows(&done)), ((0, [3, 0, 1, 0]), (1, [3, 0, 1, 0])));
-    assert_eq!((moves(&done), &done.json["quota"]["used"]), ([&json!(0); 2], &json!(3)));
+    assert_eq!(
+        (rows(&plan), rows(&done)),
+        ((0, [3, 0, 1, 0]), (1, [3, 0, 1, 0]))
+    );
+    assert_eq!(
+        (moves(&done), &done.json["quota"]["used"]),
+        ([&json!(0); 2], &json!(3))
+    );
     assert!(!done.stderr.contains("warning"), "{done:?}");
     assert_eq!(rows(&import(acme, &command, list)), (1, [0, 3, 1, 0]));
     let later = import(acme, &format!("{LIST} @0 --backfill --dry-run"), list);
@@ -70,12 +106,18 @@ async fn past_lists_wait_for_the_quota_until_every_flag_is_signed() {
     // The second list is a late one, whose flags the node makes history by itself.
     for command in ["@400 --backfill --wait", "@430 --wait"] {
         let done = import(acme, &format!("{LIST} {command}"), list);
-        assert_eq!((done.code, &done.json["remaining"]), (Some(0), &json!(null)), "{done:?}");
+        assert_eq!(
+            (done.code, &done.json["remaining"]),
+            (Some(0), &json!(null)),
+            "{done:?}"
+        );
     }
     for date in ["@400", "@430"] {
         crate::eventually("the node has signed the history", async || {
             let again = import(acme, &format!("{LIST} {date} --backfill --dry-run"), list);
-            (rows(&again) == (0, [0, 3, 0, 0])).then_some(()).ok_or_else(|| format!("{again:?}"))
+            (rows(&again) == (0, [0, 3, 0, 0]))
+                .then_some(())
+                .ok_or_else(|| format!("{again:?}"))
         })
         .await;
     }
@@ -87,8 +129,11 @@ async fn a_list_eases_a_flag_although_the_quota_is_used_up() {
     let consortium = with_quota("1/12h").await;
     let acme = &consortium.nodes[0];
     for (date, days) in [("@3", 95), ("@2", 5)] {
-        let done =
-            import(acme, &format!("{LIST} {date}"), &format!("loan,id_number,dpd\nA,#1,{days}\n"));
+        let done = import(
+            acme,
+            &format!("{LIST} {date}"),
+            &format!("loan,id_number,dpd\nA,#1,{days}\n"),
+        );
         assert_eq!(rows(&done), (0, [1, 0, 0, 0]));
     }
     let shown = said(&["loan", "show", "A", "--node", &acme.api()]);
@@ -108,11 +153,27 @@ async fn a_correction_withdraws_at_once_although_its_flags_must_wait() {
     let command = format!("{LIST} @1 --correction");
     let plan = import(acme, &format!("{command} --dry-run"), &list(20));
     let done = import(acme, &command, &list(20));
-    assert_eq!((rows(&plan), rows(&done)), ((0, [1, 0, 3, 0]), (1, [1, 0, 3, 0])));
-    assert!(done.stderr.contains("its withdrawals and cures do not wait"), "{done:?}");
+    assert_eq!(
+        (rows(&plan), rows(&done)),
+        ((0, [1, 0, 3, 0]), (1, [1, 0, 3, 0]))
+    );
+    assert!(
+        done.stderr
+            .contains("its withdrawals and cures do not wait"),
+        "{done:?}"
+    );
     for number in 10..14 {
-        let found = said(&["lookup", "--id-number", &person(number), "--node", &acme.api()]);
-        assert_eq!(found["decisions"][0]["consortium"]["announced"], "NONE", "{found}");
+        let found = said(&[
+            "lookup",
+            "--id-number",
+            &person(number),
+            "--node",
+            &acme.api(),
+        ]);
+        assert_eq!(
+            found["decisions"][0]["consortium"]["announced"], "NONE",
+            "{found}"
+        );
     }
     assert_eq!(rows(&import(acme, &command, &list(20))), (1, [0, 1, 3, 0]));
     assert_eq!(acme.status().await.held_records, 0);
@@ -123,8 +184,15 @@ fn init_sizes_the_quota_for_the_monthly_list() {
     for (loans, quota) in [("20000", "1043/1h"), ("100", "500/1h")] {
         let parent = tempfile::tempdir().expect("a temporary directory");
         let dir = parent.path().join("acme");
-        let words =
-            ["init", "--consortium", "north", "--member", "acme", "--address", "127.0.0.1:7101"];
+        let words = [
+            "init",
+            "--consortium",
+            "north",
+            "--member",
+            "acme",
+            "--address",
+            "127.0.0.1:7101",
+        ];
         run(&[&words[..], &["--dir", word(&dir), "--monthly-list", loans]].concat());
         let shown = run(&["charter", "show", word(&dir.join("charter.json"))]);
         assert!(shown.contains(quota), "{shown}");

@@ -51,12 +51,18 @@ impl Person {
             (Self::Bob, _) => ("999999199001010016", "USA 910239248"),
         };
         let second_type = [IdType::TravelPermit, IdType::Passport][self as usize];
-        [Identifier(IdType::IdNumber, id_number), Identifier(second_type, second)]
+        [
+            Identifier(IdType::IdNumber, id_number),
+            Identifier(second_type, second),
+        ]
     }
 
     /// A passport that only some loan reports name. Bob's renews his second document.
     pub(super) fn new_passport(self) -> Identifier {
-        Identifier(IdType::Passport, ["FRA 12AB34567", "USA 530112947"][self as usize])
+        Identifier(
+            IdType::Passport,
+            ["FRA 12AB34567", "USA 530112947"][self as usize],
+        )
     }
 
     /// All identifiers, each of them valid.
@@ -64,9 +70,11 @@ impl Person {
         let [id_number, second] = self.documents(spelling);
         match spelling {
             Spelling::Reversed => [PHONE, second, id_number],
-            Spelling::Informal => {
-                [id_number, Identifier(IdType::Phone, "+86 139-1234-5678"), second]
-            }
+            Spelling::Informal => [
+                id_number,
+                Identifier(IdType::Phone, "+86 139-1234-5678"),
+                second,
+            ],
             _ => [id_number, second, PHONE],
         }
     }
@@ -98,8 +106,13 @@ pub(super) enum Spelling {
 }
 
 impl Spelling {
-    pub(super) const ALL: [Self; 5] =
-        [Self::Canonical, Self::Reversed, Self::Informal, Self::Mistyped, Self::Reference];
+    pub(super) const ALL: [Self; 5] = [
+        Self::Canonical,
+        Self::Reversed,
+        Self::Informal,
+        Self::Mistyped,
+        Self::Reference,
+    ];
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -107,13 +120,21 @@ pub(super) struct Identifier(pub(super) IdType, pub(super) &'static str);
 
 impl Identifier {
     pub(super) fn subject(self) -> v1::Subject {
-        let raw = v1::RawIdentifier { id_type: self.0.into(), value: self.1.to_owned() };
-        v1::Subject { by: Some(v1::subject::By::Identifier(raw)) }
+        let raw = v1::RawIdentifier {
+            id_type: self.0.into(),
+            value: self.1.to_owned(),
+        };
+        v1::Subject {
+            by: Some(v1::subject::By::Identifier(raw)),
+        }
     }
 
     pub(super) fn message(self) -> v1::Identifier {
         let by = Some(v1::identifier::By::Value(self.1.to_owned()));
-        v1::Identifier { id_type: self.0.into(), by }
+        v1::Identifier {
+            id_type: self.0.into(),
+            by,
+        }
     }
 }
 

@@ -38,7 +38,10 @@ pub(super) const QUOTA_WINDOW: i64 = 30;
 
 /// A time of the model, for a request.
 pub(super) fn timestamp(time: i64) -> Timestamp {
-    Timestamp { seconds: START + time, nanos: 0 }
+    Timestamp {
+        seconds: START + time,
+        nanos: 0,
+    }
 }
 
 pub(super) struct Cluster<'a> {
@@ -72,7 +75,11 @@ impl<'a> Cluster<'a> {
             siblings = Some(Siblings::new(dir.path(), &addresses[Lender::Acme as usize]).await);
         }
         let nodes = LENDERS.map(|it| {
-            Node::new(it.name(), dir.path().join(it.name()), addresses[it as usize].clone())
+            Node::new(
+                it.name(),
+                dir.path().join(it.name()),
+                addresses[it as usize].clone(),
+            )
         });
         let mut this = Self {
             target,
@@ -91,7 +98,11 @@ impl<'a> Cluster<'a> {
             seed,
             dir,
         };
-        this.found(if matches!(first, Op::Rules3 | Op::UseCounter) { 3 } else { 2 });
+        this.found(if matches!(first, Op::Rules3 | Op::UseCounter) {
+            3
+        } else {
+            2
+        });
         if first == Op::UseCounter {
             this.add_counter().await;
         }
@@ -102,7 +113,10 @@ impl<'a> Cluster<'a> {
     fn found(&self, rules: u32) {
         let (dir, options) = (self.dir.path(), ["--name", "test"]);
         let terms = format!("governance,quota={QUOTA}/{QUOTA_WINDOW}s");
-        let members = self.nodes.iter().map(|it| format!("{}={},{terms}", it.name, it.address));
+        let members = self
+            .nodes
+            .iter()
+            .map(|it| format!("{}={},{terms}", it.name, it.address));
         self.write_pepper("pepper.key");
         found(
             &self.target.program,
@@ -114,8 +128,10 @@ impl<'a> Cluster<'a> {
         .expect("the charter is valid");
         std::fs::rename(dir.join("pepper.key"), dir.join("pepper.1")).expect("the pepper exists");
         let charter = std::fs::read_to_string(dir.join("charter.toml"));
-        let mut charter: toml_edit::DocumentMut =
-            charter.expect("the charter was written").parse().expect("the charter is TOML");
+        let mut charter: toml_edit::DocumentMut = charter
+            .expect("the charter was written")
+            .parse()
+            .expect("the charter is TOML");
         charter["rules"] = toml_edit::value(i64::from(rules));
         charter["limits"]["min_keep"] = toml_edit::value("1ms");
         self.write("charter.toml", charter.to_string());
@@ -144,13 +160,16 @@ impl<'a> Cluster<'a> {
         command.args(shlex::split(arguments).expect("quotes are balanced"));
         let output = command.output().expect("the program starts");
         if !output.status.success() {
-            return Err(tonic::Status::unknown(format!("interlock {arguments}: {output:?}")));
+            return Err(tonic::Status::unknown(format!(
+                "interlock {arguments}: {output:?}"
+            )));
         }
         Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
     }
 
     fn operate(&self, arguments: &str) -> String {
-        self.run(Lender::Acme, None, arguments).expect("an operator's command succeeds")
+        self.run(Lender::Acme, None, arguments)
+            .expect("an operator's command succeeds")
     }
 
     pub(super) fn cli(&self, lender: Lender, arguments: &str) -> tonic::Result<Value> {
@@ -159,7 +178,8 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) fn cli_as(&self, lender: Lender, clerk: &str, arguments: &str) -> tonic::Result<()> {
-        self.run(lender, Some(self.token(lender, clerk)), arguments).map(drop)
+        self.run(lender, Some(self.token(lender, clerk)), arguments)
+            .map(drop)
     }
 
     pub(super) fn token(&self, lender: Lender, clerk: &str) -> &str {
@@ -170,16 +190,29 @@ impl<'a> Cluster<'a> {
         self.clerks.insert(lender, BTreeMap::new());
         self.restart(&[lender], 1).await;
         let create = |name| {
-            crate::tokens::create(&self.nodes[lender as usize], name, &["--role", "review,lookup"])
+            crate::tokens::create(
+                &self.nodes[lender as usize],
+                name,
+                &["--role", "review,lookup"],
+            )
         };
-        self.clerks.insert(lender, ["clerk", "checker"].map(|name| (name, create(name))).into());
+        self.clerks.insert(
+            lender,
+            ["clerk", "checker"].map(|name| (name, create(name))).into(),
+        );
     }
 
     /// Replaces a lender's tokens with those of two people who have every role. They begin as backends'
     /// tokens, so their writes wait only if marking them works.
     pub(super) async fn require_strict_four_eyes(&mut self, lender: Lender) {
-        for name in self.clerks.insert(lender, BTreeMap::new()).unwrap_or_default().keys() {
-            self.run(lender, None, &format!("token revoke {name}")).expect("the token exists");
+        for name in self
+            .clerks
+            .insert(lender, BTreeMap::new())
+            .unwrap_or_default()
+            .keys()
+        {
+            self.run(lender, None, &format!("token revoke {name}"))
+                .expect("the token exists");
         }
         self.strict = Some(lender);
         self.restart(&[lender], 1).await;
@@ -191,12 +224,17 @@ impl<'a> Cluster<'a> {
                 .expect("the token exists");
             token
         };
-        self.clerks.insert(lender, ["clerk", "checker"].map(|name| (name, create(name))).into());
+        self.clerks.insert(
+            lender,
+            ["clerk", "checker"].map(|name| (name, create(name))).into(),
+        );
     }
 
     pub(super) fn channel(&self, lender: Lender) -> Channel {
         let channel = self.siblings_of(lender).map(Siblings::channel);
-        channel.or_else(|| self.channels[lender as usize].clone()).expect("the node is running")
+        channel
+            .or_else(|| self.channels[lender as usize].clone())
+            .expect("the node is running")
     }
 
     /// Kills nodes, and starts them with the peppers from `oldest_epoch` on.
@@ -221,7 +259,9 @@ impl<'a> Cluster<'a> {
 
     /// The log of a lender's node, unless it runs several.
     pub(super) fn log(&self, lender: Lender) -> Option<String> {
-        self.siblings_of(lender).is_none().then(|| self.nodes[lender as usize].log())
+        self.siblings_of(lender)
+            .is_none()
+            .then(|| self.nodes[lender as usize].log())
     }
 
     pub(super) async fn restart_with(&mut self, lender: Lender, settings: String) {
@@ -242,13 +282,19 @@ impl<'a> Cluster<'a> {
         let node = &mut self.nodes[lender as usize];
         node.kill();
         std::fs::remove_dir_all(node.path("data")).expect("the store exists");
-        for file in std::fs::read_dir(&node.home).expect("the directory exists").flatten() {
+        for file in std::fs::read_dir(&node.home)
+            .expect("the directory exists")
+            .flatten()
+        {
             let name = file.file_name();
             if machine == Machine::New && name.to_string_lossy().starts_with("last-signed") {
                 std::fs::remove_file(file.path()).expect("the directory is writable");
             }
         }
-        self.operate(&format!("restore --from {backup} --data {}/data", lender.name()));
+        self.operate(&format!(
+            "restore --from {backup} --data {}/data",
+            lender.name()
+        ));
         self.launch(&[lender], 1).await;
     }
 
@@ -261,7 +307,11 @@ impl<'a> Cluster<'a> {
 
     /// Starts a killed node once the others have the same records. Does not wait for it to connect.
     pub(super) async fn revive(&mut self, lender: Lender) {
-        let others: Vec<_> = self.nodes.iter().filter(|node| node.name != lender.name()).collect();
+        let others: Vec<_> = self
+            .nodes
+            .iter()
+            .filter(|node| node.name != lender.name())
+            .collect();
         crate::governed::alike(&others).await;
         self.start_nodes(&[lender], 1).await;
     }
@@ -275,7 +325,11 @@ impl<'a> Cluster<'a> {
         let peppers =
             (oldest_epoch..=self.newest_epoch).map(|it| format!("{it} = '../pepper.{it}'"));
         let (peppers, now) = (peppers.collect::<Vec<_>>().join(", "), timestamp(self.now));
-        let counter = self.counter.as_ref().map(LocalCounter::setting).unwrap_or_default();
+        let counter = self
+            .counter
+            .as_ref()
+            .map(LocalCounter::setting)
+            .unwrap_or_default();
         for lender in lenders {
             let (name, keys) = (lender.name(), self.key_settings(*lender));
             let has_siblings = self.siblings_of(*lender).is_some();
@@ -300,7 +354,11 @@ impl<'a> Cluster<'a> {
             };
             let settings = self.settings.get(lender).map_or("", String::as_str);
             // No release knows this setting.
-            let strict = if self.target.is_release() { "" } else { "api.strict_input = true\n" };
+            let strict = if self.target.is_release() {
+                ""
+            } else {
+                "api.strict_input = true\n"
+            };
             let four_eyes = if self.strict == Some(*lender) {
                 "local.strict_four_eyes = true\napi.tokens = 'tokens.toml'\n"
             } else if self.clerks.contains_key(lender) {
@@ -337,7 +395,10 @@ impl<'a> Cluster<'a> {
 
     pub(super) async fn status(&self, lender: Lender) -> tonic::Result<v1::GetStatusResponse> {
         let mut operator = OperatorClient::new(self.channel(lender));
-        Ok(operator.get_status(v1::GetStatusRequest {}).await?.into_inner())
+        Ok(operator
+            .get_status(v1::GetStatusRequest {})
+            .await?
+            .into_inner())
     }
 
     /// Waits until every node has every record, then sets the clocks.
@@ -346,11 +407,18 @@ impl<'a> Cluster<'a> {
         for lender in LENDERS {
             let frontier = self.status(lender).await?.frontier.into_iter();
             let own = frontier.filter(|head| head.member == lender.name() && head.sequence > 0);
-            heads.extend(own.map(|v1::FeedHead { member, feed, sequence, .. }| v1::KnownRecord {
-                member,
-                feed,
-                sequence,
-            }));
+            heads.extend(own.map(
+                |v1::FeedHead {
+                     member,
+                     feed,
+                     sequence,
+                     ..
+                 }| v1::KnownRecord {
+                    member,
+                    feed,
+                    sequence,
+                },
+            ));
         }
         self.step(to, &heads).await?;
         self.outboxes_sent().await;
@@ -365,7 +433,14 @@ impl<'a> Cluster<'a> {
     /// Sets the clocks a millisecond after this time, which is after all records that were signed at it.
     pub(super) async fn step_past(&mut self, time: i64) -> tonic::Result<()> {
         self.now = time;
-        self.set_clocks(Timestamp { nanos: 1_000_000, ..timestamp(time) }, &[]).await
+        self.set_clocks(
+            Timestamp {
+                nanos: 1_000_000,
+                ..timestamp(time)
+            },
+            &[],
+        )
+        .await
     }
 
     async fn set_clocks(&self, to: Timestamp, after: &[v1::KnownRecord]) -> tonic::Result<()> {
@@ -373,9 +448,15 @@ impl<'a> Cluster<'a> {
             counter.set_clock(to);
         }
         for lender in LENDERS {
-            let request = v1::StepRequest { to: Some(to), after: after.to_vec() };
-            soon("the clock moves", SteppingClient::new(self.channel(lender)).step(request))
-                .await?;
+            let request = v1::StepRequest {
+                to: Some(to),
+                after: after.to_vec(),
+            };
+            soon(
+                "the clock moves",
+                SteppingClient::new(self.channel(lender)).step(request),
+            )
+            .await?;
         }
         Ok(())
     }

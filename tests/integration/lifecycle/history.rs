@@ -104,15 +104,22 @@ fn any_op() -> impl Strategy<Value = Op> {
 }
 
 fn draw<S: Strategy>(strategy: &S, runner: &mut TestRunner) -> S::Value {
-    strategy.new_tree(runner).expect("the strategy has no filter").current()
+    strategy
+        .new_tree(runner)
+        .expect("the strategy has no filter")
+        .current()
 }
 
 /// The history of a seed, made of operations that `wanted` accepts.
 pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
-    let runner =
-        &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(seed), ..Config::default() });
+    let runner = &mut TestRunner::new(Config {
+        rng_seed: RngSeed::Fixed(seed),
+        ..Config::default()
+    });
     let setup = [Op::Rules3].into_iter().chain(LENDERS.map(Op::UseReports));
-    let setup: Vec<Op> = setup.filter(|_| draw(&proptest::bool::ANY, runner)).collect();
+    let setup: Vec<Op> = setup
+        .filter(|_| draw(&proptest::bool::ANY, runner))
+        .collect();
     // Swarm testing: each seed omits some kinds of operation, which gives the others room to interact.
     let mut enabled = BTreeMap::from([("Report".to_owned(), true)]);
     let any_op = any_op();
@@ -121,19 +128,25 @@ pub(super) fn generate(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
         let toss = || draw(&proptest::bool::weighted(0.8), runner);
         enabled.entry(op.kind()).or_insert_with(toss).then_some(op)
     });
-    let ops: Vec<Op> =
-        possible(setup.into_iter().chain(random).filter(|op| wanted(*op))).take(LENGTH).collect();
+    let ops: Vec<Op> = possible(setup.into_iter().chain(random).filter(|op| wanted(*op)))
+        .take(LENGTH)
+        .collect();
     let ops = add_episodes(seed, &ops, &wanted);
     let ops: Vec<Op> = possible(ops.into_iter()).take(LENGTH).collect();
     let ops = add_settings(seed, ops, &wanted);
-    let mut ops = dispute_applications(&ops, runner).filter(|op| wanted(*op)).collect::<Vec<_>>();
+    let mut ops = dispute_applications(&ops, runner)
+        .filter(|op| wanted(*op))
+        .collect::<Vec<_>>();
     if seed % 4 == 1 {
         episodes::add_upheld_repayment(&mut ops, &wanted);
     }
     let ending = repay_everything(&ops).into_iter().filter(|op| wanted(*op));
     let mut ops: Vec<Op> = ops.into_iter().chain(ending).collect();
     if let Some(lender) = trimming_lender(seed).filter(|it| wanted(Op::ShortenRetention(*it))) {
-        ops.insert(usize::from(ops.first() == Some(&Op::Rules3)), Op::ShortenRetention(lender));
+        ops.insert(
+            usize::from(ops.first() == Some(&Op::Rules3)),
+            Op::ShortenRetention(lender),
+        );
         // A single wait of that length would invalidate the cursors of watches.
         ops.extend([Op::WaitDays(95); 2]);
         let report = Op::Report(Loan(lender, Person::Ann, 1), Status::Overdue(90));
@@ -154,7 +167,10 @@ fn dispute_applications(ops: &[Op], runner: &mut TestRunner) -> impl Iterator<It
         }
         _ => None,
     };
-    ops.iter().enumerate().flat_map(move |(index, op)| [Some(*op), dispute(index)]).flatten()
+    ops.iter()
+        .enumerate()
+        .flat_map(move |(index, op)| [Some(*op), dispute(index)])
+        .flatten()
 }
 
 /// In every third history one lender has a short retention, and the history ends by outlasting it.
@@ -169,7 +185,11 @@ fn trimming_lender(seed: u64) -> Option<Lender> {
 
 /// Cuts a history after the last operation at which Ann is frozen or locked, and ends it with [`Op::ActAlone`].
 pub(super) fn act_alone(seed: u64, mut ops: Vec<Op>) -> Vec<Op> {
-    let lender = if seed % 3 == 2 { Lender::Bolt } else { Lender::Acme };
+    let lender = if seed % 3 == 2 {
+        Lender::Bolt
+    } else {
+        Lender::Acme
+    };
     let (mut model, mut length) = (Model::default(), ops.len() / 2);
     for (count, op) in (1..).zip(&ops) {
         model.apply(*op);
@@ -178,19 +198,28 @@ pub(super) fn act_alone(seed: u64, mut ops: Vec<Op>) -> Vec<Op> {
         }
     }
     ops.truncate(length);
-    possible(ops.into_iter().chain([Op::StartCounter, Op::ActAlone(lender)])).collect()
+    possible(
+        ops.into_iter()
+            .chain([Op::StartCounter, Op::ActAlone(lender)]),
+    )
+    .collect()
 }
 
 /// Adds a disruption after about every fourth operation. Those that wait for the lease to end are rare.
 pub(super) fn disrupt(seed: u64, ops: &[Op]) -> Vec<Op> {
     use Disruption::{FreezeLeader, KillLeader, KillStandby, StepDown, StopLeader};
-    let runner =
-        &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(seed), ..Config::default() });
+    let runner = &mut TestRunner::new(Config {
+        rng_seed: RngSeed::Fixed(seed),
+        ..Config::default()
+    });
     let any = prop_oneof![
         3 => select(&[StepDown, StopLeader, KillStandby]), 1 => select(&[KillLeader, FreezeLeader]),
     ];
     let sometimes = proptest::option::weighted(0.25, any.prop_map(Op::Disrupt));
-    ops.iter().flat_map(|op| [Some(*op), draw(&sometimes, runner)]).flatten().collect()
+    ops.iter()
+        .flat_map(|op| [Some(*op), draw(&sometimes, runner)])
+        .flatten()
+        .collect()
 }
 
 /// Ends a history: all arrears are repaid, and then the delayed reports arrive.

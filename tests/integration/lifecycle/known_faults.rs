@@ -76,7 +76,11 @@ async fn search(released: &Target, (name, check, kinds, symptom): Fault) -> Opti
             && (name == SALE || !is_sale)
             && (name == ID_LIKE || !is_refused)
     };
-    let has_all = |ops: &[Op]| kinds.iter().all(|kind| ops.iter().any(|op| op.kind() == *kind));
+    let has_all = |ops: &[Op]| {
+        kinds
+            .iter()
+            .all(|kind| ops.iter().any(|op| op.kind() == *kind))
+    };
     for seed in 0..MAX_SEEDS {
         let ops = generate(seed, wanted);
         if has_all(&ops)
@@ -109,7 +113,9 @@ async fn random_histories_expose_the_faults_of_0_2_0() {
 }
 
 async fn expose(release: &Release, faults: &[Fault]) {
-    let Some(released) = release.program().map(Target::new) else { return };
+    let Some(released) = release.program().map(Target::new) else {
+        return;
+    };
     let mut missed = Vec::new();
     for fault in faults {
         match search(&released, *fault).await {
@@ -117,5 +123,8 @@ async fn expose(release: &Release, faults: &[Fault]) {
             None => missed.push(fault.0),
         }
     }
-    assert!(missed.is_empty(), "not found within {MAX_SEEDS} seeds: {missed:?}");
+    assert!(
+        missed.is_empty(),
+        "not found within {MAX_SEEDS} seeds: {missed:?}"
+    );
 }

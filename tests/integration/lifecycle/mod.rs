@@ -38,7 +38,12 @@ mod ci {
     #[ignore = "slow: runs in `scripts/test full`"]
     async fn random_histories() {
         super::check_seeds(super::target(), || {
-            seeds_reaching(RARE, 20..200, &super::common_seeds(), super::history::generate)
+            seeds_reaching(
+                RARE,
+                20..200,
+                &super::common_seeds(),
+                super::history::generate,
+            )
         })
         .await;
     }
@@ -82,11 +87,20 @@ fn target() -> Target {
 async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
     // No release exchanges drafts.
     let has_drafts = !target.is_release();
-    let add_drafts = |seed, ops| if has_drafts { history::add_drafts(seed, ops) } else { ops };
+    let add_drafts = |seed, ops| {
+        if has_drafts {
+            history::add_drafts(seed, ops)
+        } else {
+            ops
+        }
+    };
     if target.has_siblings {
-        check(target, "full::on_a_cluster -- --ignored", default, |seed, ops| {
-            history::disrupt(seed, &add_drafts(seed, ops))
-        })
+        check(
+            target,
+            "full::on_a_cluster -- --ignored",
+            default,
+            |seed, ops| history::disrupt(seed, &add_drafts(seed, ops)),
+        )
         .await;
     } else if target.has_counter_database {
         check(target, "ci::random -- --ignored", default, add_drafts).await;
@@ -96,7 +110,13 @@ async fn check_seeds(target: Target, default: impl FnOnce() -> Vec<u64>) {
 }
 
 async fn check_clerk_alone(target: Target, seeds: std::ops::Range<u64>) {
-    check(target, "full::a_clerk_alone -- --ignored", || seeds.collect(), history::act_alone).await;
+    check(
+        target,
+        "full::a_clerk_alone -- --ignored",
+        || seeds.collect(),
+        history::act_alone,
+    )
+    .await;
 }
 
 /// Runs each seed's history as `edit` changes it. `test` is for the command that repeats a failure.
@@ -107,8 +127,14 @@ async fn check(
     edit: impl Fn(u64, Vec<Op>) -> Vec<Op>,
 ) {
     let seeds = crate::seeds().unwrap_or_else(default);
-    let program = std::env::var(PROGRAM).map(|it| format!("{PROGRAM}={it} ")).unwrap_or_default();
-    let module = if target.has_counter { "with_counter::" } else { "" };
+    let program = std::env::var(PROGRAM)
+        .map(|it| format!("{PROGRAM}={it} "))
+        .unwrap_or_default();
+    let module = if target.has_counter {
+        "with_counter::"
+    } else {
+        ""
+    };
     for seed in seeds {
         let command = format!(
             "{program}{SEED}={seed} scripts/test --test integration lifecycle::{module}{test}"
@@ -142,5 +168,8 @@ async fn shrink(
 /// The history is in the syntax of `regressions`.
 fn describe(violation: &Violation, ops: &[Op]) -> String {
     let lines: Vec<String> = ops.iter().map(|op| format!("    {op:?},")).collect();
-    format!("Violated {violation}\nafter this history:\n{}", lines.join("\n"))
+    format!(
+        "Violated {violation}\nafter this history:\n{}",
+        lines.join("\n")
+    )
 }

@@ -10,7 +10,10 @@ use super::cast::Person::{Ann, Bob};
 use super::cast::Spelling::{Mistyped, Reversed};
 use super::history::Change::To;
 use super::history::Machine::{New, Same};
-#[allow(clippy::enum_glob_use, reason = "histories are pasted from failure reports")]
+#[allow(
+    clippy::enum_glob_use,
+    reason = "histories are pasted from failure reports"
+)]
 use super::history::Op::{self, *};
 use super::history::Order::NewestFirst;
 use super::history::Renewal::{AllNew, Overlapping};

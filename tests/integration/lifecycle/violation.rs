@@ -63,7 +63,15 @@ pub(super) struct Violation {
 
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { property, check, detail } = self;
-        write!(f, "property {} ({property:?}), check {check:?}: {detail}", *property as u8)
+        let Self {
+            property,
+            check,
+            detail,
+        } = self;
+        write!(
+            f,
+            "property {} ({property:?}), check {check:?}: {detail}",
+            *property as u8
+        )
     }
 }

@@ -66,7 +66,13 @@ async fn drafts_survive_restores_and_do_what_their_reviews_say() {
 
 #[test]
 fn votes_of_every_kind_fit_into_random_histories() {
-    let mut missing = vec!["Adopt)", "AdoptOvertaken", "Supersede", "Withdraw", "RepayTrustee"];
+    let mut missing = vec![
+        "Adopt)",
+        "AdoptOvertaken",
+        "Supersede",
+        "Withdraw",
+        "RepayTrustee",
+    ];
     let are_all_found = (0..200).any(|seed| {
         let history = format!("{:?}", add_drafts(seed, generate(seed, |_| true)));
         missing.retain(|step| !history.contains(step));

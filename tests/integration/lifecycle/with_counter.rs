@@ -81,8 +81,14 @@ mod ci {
     #[tokio::test]
     #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn random_histories() {
-        let seeds =
-            || seeds_reaching(RARE_WITH_COUNTER, 20..200, &common_seeds(), generate_with_counter);
+        let seeds = || {
+            seeds_reaching(
+                RARE_WITH_COUNTER,
+                20..200,
+                &common_seeds(),
+                generate_with_counter,
+            )
+        };
         check_seeds(target().with_counter_on_postgres(), seeds).await;
     }
 }
@@ -105,6 +111,9 @@ mod full {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn on_a_cluster() {
-        check_seeds(target().with_counter_on_postgres().with_siblings(), || (1..8).collect()).await;
+        check_seeds(target().with_counter_on_postgres().with_siblings(), || {
+            (1..8).collect()
+        })
+        .await;
     }
 }

@@ -15,7 +15,16 @@ use crate::hostile::reason;
 use crate::node::{Node, program};
 
 pub(super) fn fetch(node: &Node, options: &[&str]) -> CommandOutput {
-    say(&[&["key", "fetch-pepper", "--config", word(&node.path("node.toml"))], options].concat())
+    say(&[
+        &[
+            "key",
+            "fetch-pepper",
+            "--config",
+            word(&node.path("node.toml")),
+        ],
+        options,
+    ]
+    .concat())
 }
 
 /// Generates a pepper in a node's directory, and returns its path.
@@ -30,7 +39,10 @@ async fn install(node: &mut Node) {
     assert_eq!(fetched.code, Some(0), "{fetched:?}");
     node.restart().await;
     let status = node.status().await;
-    assert_eq!((status.missing_pepper, status.missing_old_peppers.len()), (0, 0));
+    assert_eq!(
+        (status.missing_pepper, status.missing_old_peppers.len()),
+        (0, 0)
+    );
 }
 
 #[tokio::test]
@@ -43,19 +55,42 @@ async fn a_node_restarts_without_a_pending_pepper_and_fetches_it_from_whoever_ha
     let mut consortium = consortium.run(3).await;
     let file = generate(&consortium.nodes[2], "pepper.2");
     consortium.amend(&consortium.nodes[2], &["--pepper", &file], &members);
-    let [acme, bolt, cato] = &mut consortium.nodes[..] else { unreachable!("three nodes") };
+    let [acme, bolt, cato] = &mut consortium.nodes[..] else {
+        unreachable!("three nodes")
+    };
     all_at(&[acme, bolt], 2).await;
     bolt.restart().await;
-    look_up(bolt, 7).await.expect("the first pepper is still in force");
+    look_up(bolt, 7)
+        .await
+        .expect("the first pepper is still in force");
     assert!(run(&["status", "--node", &bolt.api()]).contains("key fetch-pepper"));
-    assert!(found(&doctor(bolt).1, "PEPPER").to_string().contains("key fetch-pepper"));
+    assert!(
+        found(&doctor(bolt).1, "PEPPER")
+            .to_string()
+            .contains("key fetch-pepper")
+    );
     assert!(bolt.log().contains("key fetch-pepper"));
     let (api, out) = (bolt.api(), bolt.path("removal.toml"));
-    let removal =
-        say(&["charter", "propose", "--remove", "acme", "--node", &api, "--out", word(&out)]);
-    assert!(removal.stderr.contains("acme may already have fetched"), "{removal:?}");
+    let removal = say(&[
+        "charter",
+        "propose",
+        "--remove",
+        "acme",
+        "--node",
+        &api,
+        "--out",
+        word(&out),
+    ]);
+    assert!(
+        removal.stderr.contains("acme may already have fetched"),
+        "{removal:?}"
+    );
     let early = fetch(bolt, &[]);
-    assert_eq!((early.code, &early.json["missing"]), (Some(1), &json!([2])), "{early:?}");
+    assert_eq!(
+        (early.code, &early.json["missing"]),
+        (Some(1), &json!([2])),
+        "{early:?}"
+    );
 
     // `join` waits for the newest pepper, and passes over bolt, which lacks it.
     std::fs::remove_file(acme.path("pepper.key")).expect("the file exists");
@@ -70,19 +105,36 @@ async fn a_node_restarts_without_a_pending_pepper_and_fetches_it_from_whoever_ha
     let overridden = outcome(program().args(words).env("INTERLOCK__PEPPER", "pepper.key"));
     assert!(overridden.stderr.contains("use --out"), "{overridden:?}");
     let out = tempfile::tempdir().expect("a temporary directory");
-    assert_eq!(fetch(bolt, &["--out", word(out.path())]).json["configured"], false);
+    assert_eq!(
+        fetch(bolt, &["--out", word(out.path())]).json["configured"],
+        false
+    );
     assert!(out.path().join("pepper.2").exists());
     install(bolt).await;
     assert_eq!(fetch(bolt, &[]).json["added"], json!({}));
 
     encrypt(cato, "correct horse battery");
-    assert_eq!(fetch(cato, &[]).code, Some(0), "the key is opened only to ask for a pepper");
+    assert_eq!(
+        fetch(cato, &[]).code,
+        Some(0),
+        "the key is opened only to ask for a pepper"
+    );
     std::fs::remove_file(&file).expect("the file exists");
     let locked = fetch(cato, &[]);
-    assert!(locked.code == Some(3) && locked.stderr.contains("no terminal to ask"), "{locked:?}");
-    cato.edit("node.toml", "[api]", "[passphrase]\nfile = \"passphrase\"\n[api]");
+    assert!(
+        locked.code == Some(3) && locked.stderr.contains("no terminal to ask"),
+        "{locked:?}"
+    );
+    cato.edit(
+        "node.toml",
+        "[api]",
+        "[passphrase]\nfile = \"passphrase\"\n[api]",
+    );
     let fetched = fetch(cato, &[]);
-    assert!(fetched.code == Some(0) && cato.path("pepper.2").exists(), "{fetched:?}");
+    assert!(
+        fetched.code == Some(0) && cato.path("pepper.2").exists(),
+        "{fetched:?}"
+    );
 }
 
 #[tokio::test]
@@ -91,7 +143,11 @@ async fn a_node_with_another_pepper_for_the_epoch_refuses_identifiers_until_it_h
     let consortium = Consortium::found_governed(&members, |_| String::new());
     for node in &consortium.nodes {
         generate(node, "pepper.2");
-        node.edit("node.toml", "\"pepper.key\"", "{ 1 = 'pepper.key', 2 = 'pepper.2' }");
+        node.edit(
+            "node.toml",
+            "\"pepper.key\"",
+            "{ 1 = 'pepper.key', 2 = 'pepper.2' }",
+        );
     }
     let mut command = signer(&consortium, &consortium.nodes[1]);
     command.insert(0, env!("CARGO_BIN_EXE_interlock").to_owned());
@@ -101,19 +157,34 @@ async fn a_node_with_another_pepper_for_the_epoch_refuses_identifiers_until_it_h
     let file = consortium.nodes[0].path("pepper.2");
     let words = ["--pepper", word(&file), "--effective-from", "+0s"];
     comes(consortium.amend(&consortium.nodes[0], &words, &members)).await;
-    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two nodes") };
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        unreachable!("two nodes")
+    };
     all_at(&[bolt], 2).await;
     acme.raise(draft(7)).await;
-    let refused = look_up(bolt, 7).await.expect_err("its tags would match no flag");
+    let refused = look_up(bolt, 7)
+        .await
+        .expect_err("its tags would match no flag");
     assert_eq!(reason(&refused), "NO_PEPPER");
-    assert!(refused.message().contains("key fetch-pepper"), "{refused:?}");
+    assert!(
+        refused.message().contains("key fetch-pepper"),
+        "{refused:?}"
+    );
     let readiness = bolt.status().await.readiness.expect("the node reports it");
-    assert!(readiness.reasons().any(|it| it == DegradedReason::MissingPepper), "{readiness:?}");
+    assert!(
+        readiness
+            .reasons()
+            .any(|it| it == DegradedReason::MissingPepper),
+        "{readiness:?}"
+    );
 
     assert!(fetch(bolt, &[]).stderr.contains("stop the node first"));
     bolt.terminate().await;
     let fetched = fetch(bolt, &[]);
-    assert!(fetched.json["added"]["2"].to_string().contains("pepper.2."), "{fetched:?}");
+    assert!(
+        fetched.json["added"]["2"].to_string().contains("pepper.2."),
+        "{fetched:?}"
+    );
     assert!(fetched.stderr.contains("had a wrong pepper"), "{fetched:?}");
     bolt.start();
     bolt.answers().await;
@@ -125,21 +196,50 @@ async fn a_pending_pepper_cannot_be_cancelled_but_a_lost_one_can_be_superseded()
     let mut consortium = Consortium::start_governed(&["acme"], 1).await;
     let acme = &consortium.nodes[0];
     acme.raise(draft(7)).await;
-    consortium.amend(acme, &["--rules", "4", "--pepper", &generate(acme, "lost")], &["acme"]);
+    consortium.amend(
+        acme,
+        &["--rules", "4", "--pepper", &generate(acme, "lost")],
+        &["acme"],
+    );
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
-    let supersede = ["charter", "propose", "--supersede", "--node", &api, "--out", word(&out)];
-    let refused = say(&[&supersede[..], &["--pepper", word(&acme.path("pepper.key"))]].concat());
-    assert!(refused.code == Some(3) && refused.stderr.contains("be cancelled"), "{refused:?}");
-    assert!(say(&supersede).stderr.contains("epoch 2 still takes effect"));
+    let supersede = [
+        "charter",
+        "propose",
+        "--supersede",
+        "--node",
+        &api,
+        "--out",
+        word(&out),
+    ];
+    let refused = say(&[
+        &supersede[..],
+        &["--pepper", word(&acme.path("pepper.key"))],
+    ]
+    .concat());
+    assert!(
+        refused.code == Some(3) && refused.stderr.contains("be cancelled"),
+        "{refused:?}"
+    );
+    assert!(
+        say(&supersede)
+            .stderr
+            .contains("epoch 2 still takes effect")
+    );
 
     let file = generate(acme, "pepper.3");
     let words = ["--supersede", "--pepper", &file, "--effective-from", "+0s"];
     std::fs::remove_file(&out).expect("the draft exists");
     assert!(
-        say(&[&supersede[..], &words[1..]].concat()).stderr.contains("still need the superseded")
+        say(&[&supersede[..], &words[1..]].concat())
+            .stderr
+            .contains("still need the superseded")
     );
     comes(consortium.amend(acme, &words, &["acme"])).await;
-    assert_eq!(acme.status().await.missing_old_peppers.len(), 0, "its date has not come");
+    assert_eq!(
+        acme.status().await.missing_old_peppers.len(),
+        0,
+        "its date has not come"
+    );
     assert_eq!(fetch(acme, &[]).json["missing"], json!([2]));
     acme.edit("node.toml", "[api]", "unused_pepper_epochs = [2]\n[api]");
     install(&mut consortium.nodes[0]).await;
@@ -153,7 +253,11 @@ async fn two_proposers() -> Consortium {
     for node in &consortium.nodes {
         generate(node, "pepper.2");
     }
-    consortium.nodes[0].edit("node.toml", "\"pepper.key\"", "{ 1 = 'pepper.key', 2 = 'pepper.2' }");
+    consortium.nodes[0].edit(
+        "node.toml",
+        "\"pepper.key\"",
+        "{ 1 = 'pepper.key', 2 = 'pepper.2' }",
+    );
     consortium.run(2).await
 }
 
@@ -162,8 +266,11 @@ async fn flags_under_a_pepper_that_was_superseded_too_late_are_found() {
     let (mut consortium, members) = (two_proposers().await, ["acme", "bolt"]);
     let acme = &consortium.nodes[0];
     let (used, new) = (acme.path("pepper.2"), generate(acme, "pepper.3"));
-    let from =
-        consortium.amend(acme, &["--pepper", word(&used), "--effective-from", "+0s"], &members);
+    let from = consortium.amend(
+        acme,
+        &["--pepper", word(&used), "--effective-from", "+0s"],
+        &members,
+    );
     acme.raise(draft(7)).await;
     let (late, _) = consortium.propose(acme, &["--pepper", &new]);
     let text = std::fs::read_to_string(&late).expect("the draft exists");
@@ -175,7 +282,9 @@ async fn flags_under_a_pepper_that_was_superseded_too_late_are_found() {
     all_at(&[&consortium.nodes[1]], 2).await;
     assert_eq!(consortium.apply(acme, &late, &members).code, Some(0));
 
-    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two nodes") };
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        unreachable!("two nodes")
+    };
     all_at(&[bolt], 3).await;
     assert_eq!(bolt.status().await.missing_old_peppers, [2]);
     install(acme).await;
@@ -189,8 +298,11 @@ async fn flags_under_a_pepper_that_was_superseded_too_late_are_found() {
 /// Registers the customer C-1.
 fn import(node: &Node) {
     let list = node.path("customers.csv");
-    std::fs::write(&list, "reference,id_number,phone\nC-1,999999199001010016,19900000011\n")
-        .expect("the directory is writable");
+    std::fs::write(
+        &list,
+        "reference,id_number,phone\nC-1,999999199001010016,19900000011\n",
+    )
+    .expect("the directory is writable");
     run(&["customers", "import", word(&list), "--node", &node.api()]);
 }
 
@@ -198,14 +310,25 @@ fn import(node: &Node) {
 async fn assert_outdated(node: &Node, expected: bool) {
     for [option, value] in [["--customer", "C-1"], ["--id-number", "999999199001010016"]] {
         let answer = say(&["lookup", option, value, "--node", &node.api()]);
-        assert_eq!(answer.stderr.contains("register the customer again"), expected, "{answer:?}");
+        assert_eq!(
+            answer.stderr.contains("register the customer again"),
+            expected,
+            "{answer:?}"
+        );
     }
     eventually("the stream counts the customer", async || {
-        let request = v1::WatchDecisionsRequest { customers: true, ..Default::default() };
+        let request = v1::WatchDecisionsRequest {
+            customers: true,
+            ..Default::default()
+        };
         let stream = node.platform().await.watch_decisions(request).await;
         let mut stream = stream.expect("the request is valid").into_inner();
         loop {
-            let message = stream.message().await.expect("the node runs").expect("a message");
+            let message = stream
+                .message()
+                .await
+                .expect("the node runs")
+                .expect("a message");
             if let Some(Kind::CaughtUp(end)) = message.kind {
                 let is_right = end.outdated_customers == u64::from(expected);
                 return is_right.then_some(()).ok_or_else(|| format!("{end:?}"));
@@ -221,28 +344,49 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
     let acme = &consortium.nodes[0];
     let [displaced, winner] = [0, 1].map(|at: usize| {
         let file = consortium.nodes[at].path("pepper.2");
-        consortium.propose(acme, &["--pepper", word(&file), "--effective-from", "+0s"]).0
+        consortium
+            .propose(acme, &["--pepper", word(&file), "--effective-from", "+0s"])
+            .0
     });
     assert_eq!(consortium.apply(acme, &displaced, &members).code, Some(0));
     acme.signs().await;
-    let request =
-        v1::RaiseFlagsRequest { idempotency_key: "first".to_owned(), ..raising(draft(7)) };
-    acme.platform().await.raise_flags(request.clone()).await.expect("the flag is valid");
+    let request = v1::RaiseFlagsRequest {
+        idempotency_key: "first".to_owned(),
+        ..raising(draft(7))
+    };
+    acme.platform()
+        .await
+        .raise_flags(request.clone())
+        .await
+        .expect("the flag is valid");
     import(acme);
     assert_outdated(acme, false).await;
     consortium.offer(acme, &winner, &members).await;
     let bolt = &consortium.nodes[1];
     std::fs::rename(bolt.path("pepper.key"), bolt.path("aside")).expect("the file exists");
     let joined = say(&["join", "--dir", word(&bolt.path(""))]);
-    assert!(joined.stderr.contains("has the newest pepper yet"), "{joined:?}");
+    assert!(
+        joined.stderr.contains("has the newest pepper yet"),
+        "{joined:?}"
+    );
     std::fs::rename(bolt.path("aside"), bolt.path("pepper.key")).expect("the file exists");
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
-    let refused = say(&["charter", "propose", "--resolves", "--node", &api, "--out", word(&out)]);
+    let refused = say(&[
+        "charter",
+        "propose",
+        "--resolves",
+        "--node",
+        &api,
+        "--out",
+        word(&out),
+    ]);
     assert!(refused.stderr.contains("Add --pepper"), "{refused:?}");
     let new = generate(&consortium.nodes[1], "pepper.3");
     consortium.amend(acme, &["--resolves", "--pepper", &new], &members);
 
-    let [acme, bolt] = &mut consortium.nodes[..] else { unreachable!("two nodes") };
+    let [acme, bolt] = &mut consortium.nodes[..] else {
+        unreachable!("two nodes")
+    };
     all_at(&[bolt], 3).await;
     assert_eq!(bolt.status().await.missing_old_peppers, [2]);
     // bolt imports under the winning pepper alone, as acme did under the displaced one.
@@ -254,18 +398,47 @@ async fn flags_under_a_displaced_pepper_are_found_and_the_resolution_starts_a_ne
         install(node).await;
         assert_outdated(node, true).await;
         // Only acme's customer lacks the current tag.
-        let record = ["activity", "record", "--kind=GRANTED", "--case-ref=L-1", "--customer=C-1"];
+        let record = [
+            "activity",
+            "record",
+            "--kind=GRANTED",
+            "--case-ref=L-1",
+            "--customer=C-1",
+        ];
         let recorded = say(&[&record[..], &["--node", &node.api()]].concat());
-        assert_eq!(recorded.code == Some(0), node.name == "bolt", "{recorded:?}");
-        assert_eq!(node.status().await.customers.map(|it| it.without_newest_tag), Some(1));
+        assert_eq!(
+            recorded.code == Some(0),
+            node.name == "bolt",
+            "{recorded:?}"
+        );
+        assert_eq!(
+            node.status()
+                .await
+                .customers
+                .map(|it| it.without_newest_tag),
+            Some(1)
+        );
         import(node);
         assert_outdated(node, false).await;
-        assert_eq!(node.status().await.customers.map(|it| it.without_newest_tag), Some(0));
+        assert_eq!(
+            node.status()
+                .await
+                .customers
+                .map(|it| it.without_newest_tag),
+            Some(0)
+        );
     }
     acme.signs().await;
-    acme.platform().await.raise_flags(request).await.expect("the retry is recognised");
+    acme.platform()
+        .await
+        .raise_flags(request)
+        .await
+        .expect("the retry is recognised");
     acme.raise(draft(8)).await;
-    let current = tagged(&pepper(&consortium, word(&consortium.nodes[1].path("pepper.2"))), 8);
+    let current = tagged(
+        &pepper(&consortium, word(&consortium.nodes[1].path("pepper.2"))),
+        8,
+    );
     for node in &consortium.nodes {
         applies(node, 7, Measure::Review).await;
         assert_eq!(applies(node, 8, Measure::Review).await, current);
@@ -290,8 +463,19 @@ async fn under_older_rules_a_resolution_warns_of_a_displaced_pepper_whose_epoch_
     consortium.amend(acme, &[], &members);
     consortium.offer(acme, &rival, &members).await;
     let (api, out) = (acme.api(), consortium.path("draft.toml"));
-    let warned = say(&["charter", "propose", "--resolves", "--node", &api, "--out", word(&out)]);
-    assert!(warned.code == Some(0) && warned.stderr.contains("Add --pepper"), "{warned:?}");
+    let warned = say(&[
+        "charter",
+        "propose",
+        "--resolves",
+        "--node",
+        &api,
+        "--out",
+        word(&out),
+    ]);
+    assert!(
+        warned.code == Some(0) && warned.stderr.contains("Add --pepper"),
+        "{warned:?}"
+    );
 
     let drafted = |words: &[&str]| {
         std::fs::read_to_string(consortium.propose(acme, words).0).expect("the draft exists")
@@ -309,15 +493,26 @@ async fn a_stopped_node_that_waits_for_a_superseded_pepper_is_told_of_the_newer_
     all_at(&[&consortium.nodes[1]], 2).await;
     consortium.nodes[1].terminate().await;
     let acme = &consortium.nodes[0];
-    consortium.amend(acme, &["--supersede", "--pepper", &generate(acme, "pepper.3")], &members);
+    consortium.amend(
+        acme,
+        &["--supersede", "--pepper", &generate(acme, "pepper.3")],
+        &members,
+    );
     let fetched = fetch(&consortium.nodes[1], &[]);
-    assert!(fetched.stderr.contains("`interlock charter export` at acme"), "{fetched:?}");
+    assert!(
+        fetched
+            .stderr
+            .contains("`interlock charter export` at acme"),
+        "{fetched:?}"
+    );
 }
 
 #[tokio::test]
 async fn a_member_whose_removal_was_displaced_does_not_get_the_pepper_of_that_version() {
     let (consortium, members) = (two_proposers().await, ["acme", "bolt"]);
-    let [acme, bolt] = &consortium.nodes[..] else { unreachable!("two nodes") };
+    let [acme, bolt] = &consortium.nodes[..] else {
+        unreachable!("two nodes")
+    };
     let file = acme.path("pepper.2");
     let words = ["--remove", "bolt", "--quorum", "1", "--pepper", word(&file)];
     let (removal, _) = consortium.propose(acme, &words);

@@ -17,7 +17,11 @@ const BOB: &str = "932682198501010017";
 
 fn directory(files: &[(&str, &str)]) -> TempDir {
     let directory = TempDir::new().expect("a temporary directory");
-    fs::copy(format!("{SAMPLES}/policy.toml"), directory.path().join("p.toml")).expect("a copy");
+    fs::copy(
+        format!("{SAMPLES}/policy.toml"),
+        directory.path().join("p.toml"),
+    )
+    .expect("a copy");
     for (name, text) in files {
         fs::write(directory.path().join(name), text).expect("the directory is writable");
     }
@@ -27,15 +31,26 @@ fn directory(files: &[(&str, &str)]) -> TempDir {
 fn backtest(directory: &TempDir, arguments: &str) -> ProgramExit {
     let arguments = format!("policy backtest --policy p.toml --loans loans.csv {arguments}");
     let words: Vec<_> = arguments.split_whitespace().collect();
-    command(&words).current_dir(directory).output().expect("the program starts").into()
+    command(&words)
+        .current_dir(directory)
+        .output()
+        .expect("the program starts")
+        .into()
 }
 
 /// One column of the file that `--rows rows.csv` wrote.
 fn column(directory: &TempDir, title: &str) -> Vec<String> {
     let text = fs::read_to_string(directory.path().join("rows.csv")).expect("rows were written");
-    let mut rows = text.trim_start_matches('\u{feff}').lines().map(|it| it.split(','));
-    let index = rows.next().and_then(|mut it| it.position(|it| it == title)).expect("a column");
-    rows.map(|mut it| it.nth(index).expect("a cell").to_owned()).collect()
+    let mut rows = text
+        .trim_start_matches('\u{feff}')
+        .lines()
+        .map(|it| it.split(','));
+    let index = rows
+        .next()
+        .and_then(|mut it| it.position(|it| it == title))
+        .expect("a column");
+    rows.map(|mut it| it.nth(index).expect("a cell").to_owned())
+        .collect()
 }
 
 /// Ann is late in January and repays in February. Bob's flag is a mistake, withdrawn in February.
@@ -47,14 +62,23 @@ fn evidence() -> String {
     let lines = [
         ("01-10", flag("ann", "CRITICAL")),
         ("01-10", flag("bob", "MEDIUM")),
-        ("02-10", json!({"kind": "cure", "id": "c", "subject": "ann", "cure": "REPAID"})),
-        ("02-10", json!({"kind": "withdraw", "target": "bob", "cause": "ERROR"})),
+        (
+            "02-10",
+            json!({"kind": "cure", "id": "c", "subject": "ann", "cure": "REPAID"}),
+        ),
+        (
+            "02-10",
+            json!({"kind": "withdraw", "target": "bob", "cause": "ERROR"}),
+        ),
     ];
-    lines.into_iter().fold(String::new(), |mut text, (day, mut line)| {
-        (line["issuer"], line["time"]) = (json!("acme"), json!(format!("2026-{day}T00:00:00Z")));
-        writeln!(text, "{line}").expect("a string");
-        text
-    })
+    lines
+        .into_iter()
+        .fold(String::new(), |mut text, (day, mut line)| {
+            (line["issuer"], line["time"]) =
+                (json!("acme"), json!(format!("2026-{day}T00:00:00Z")));
+            writeln!(text, "{line}").expect("a string");
+            text
+        })
 }
 
 const LOANS: &str = "subject,applied_at,amount,outcome
@@ -73,12 +97,21 @@ fn each_loan_sees_only_what_was_known_at_its_application() {
     let result: Value = serde_json::from_str(done.ended(0)).expect("JSON");
     let measures = ["NONE", "REDUCE_LIMIT", "NONE", "OBSERVE", "NONE", "NONE"];
     assert_eq!(column(&directory, "measure"), measures);
-    assert_eq!(column(&directory, "worst_severity"), ["0", "4", "0", "2", "0", "0"]);
-    assert_eq!(column(&directory, "worst_severity_3m"), ["0", "4", "4", "2", "0", "0"]);
+    assert_eq!(
+        column(&directory, "worst_severity"),
+        ["0", "4", "0", "2", "0", "0"]
+    );
+    assert_eq!(
+        column(&directory, "worst_severity_3m"),
+        ["0", "4", "4", "2", "0", "0"]
+    );
     assert_eq!(column(&directory, "subject")[5], "'=cy");
 
     // Of eight pairs of a bad and a good loan, four are in order, and three are tied.
-    assert_eq!((&result["auc"], &result["ks"]), (&json!(0.6875), &json!(0.5)));
+    assert_eq!(
+        (&result["auc"], &result["ks"]),
+        (&json!(0.6875), &json!(0.5))
+    );
     assert_eq!(result["blacklist_ever_flagged"]["auc"], 0.875);
     assert_eq!(result["blacklist_uncured_flag"]["auc"], 0.625);
     let observe = &result["by_measure"][1];
@@ -114,20 +147,41 @@ fn monthly_lists_become_flags_and_cures() {
         "身份证号,申请日期,金额,结果\n{small_x},2026-01-15,1,好\n{ann},2026-02-02,1,坏\n{ann},2026-03-02,1,坏\n{BOB},2026-03-02,1,好\n"
     );
     let directory = directory(&[
-        ("a1.csv", &list(&[format!("L1,{ann},逾期,95"), format!("L2,{BOB},逾期,65")])),
+        (
+            "a1.csv",
+            &list(&[format!("L1,{ann},逾期,95"), format!("L2,{BOB},逾期,65")]),
+        ),
         ("a2.csv", &list(&[format!("L1,{ann},结清,0")])),
         ("b1.csv", &list(&[format!("L1,{small_x},逾期,61")])),
         ("loans.csv", &loans),
     ]);
     let lists = "--evidence acme@2026-02-28=a2.csv --evidence acme@2026-01-31=a1.csv --evidence bolt@2026-01-31=b1.csv";
-    let done = backtest(&directory, &format!("{lists} --applied-measure LOCK --rows rows.csv"));
+    let done = backtest(
+        &directory,
+        &format!("{lists} --applied-measure LOCK --rows rows.csv"),
+    );
     assert_eq!(done.code, Some(0), "{done:?}");
-    assert_eq!(column(&directory, "measure"), ["NONE", "LOCK", "REVIEW", "REVIEW"]);
-    assert_eq!(column(&directory, "overdue_lenders_3m"), ["0", "2", "2", "1"]);
-    assert_eq!(column(&directory, "calendar_months_3m"), ["0", "1", "1", "1"]);
+    assert_eq!(
+        column(&directory, "measure"),
+        ["NONE", "LOCK", "REVIEW", "REVIEW"]
+    );
+    assert_eq!(
+        column(&directory, "overdue_lenders_3m"),
+        ["0", "2", "2", "1"]
+    );
+    assert_eq!(
+        column(&directory, "calendar_months_3m"),
+        ["0", "1", "1", "1"]
+    );
     let rows = fs::read_to_string(directory.path().join("rows.csv")).expect("rows were written");
-    assert!(rows.contains("granted_partial_360d,calendar_months_3m"), "no column has moved");
-    assert!(rows.contains("calendar_months_24m,repaid_lenders"), "no column has moved");
+    assert!(
+        rows.contains("granted_partial_360d,calendar_months_3m"),
+        "no column has moved"
+    );
+    assert!(
+        rows.contains("calendar_months_24m,repaid_lenders"),
+        "no column has moved"
+    );
     assert_eq!(column(&directory, "repaid_lenders"), ["0", "0", "1", "0"]);
     assert!(done.stderr.contains("not treated as repaid"), "{done:?}");
 }
@@ -135,9 +189,16 @@ fn monthly_lists_become_flags_and_cures() {
 #[test]
 fn subjects_can_be_joined_on_and_never_become_formulas() {
     let loans = LOANS.replace("bob", BOB);
-    for (option, number) in [("", BOB.to_owned()), ("--spreadsheet", format!("\"{BOB}\t\""))] {
+    for (option, number) in [
+        ("", BOB.to_owned()),
+        ("--spreadsheet", format!("\"{BOB}\t\"")),
+    ] {
         let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", &loans)]);
-        backtest(&directory, &format!("--evidence e.jsonl --rows rows.csv {option}")).ended(0);
+        backtest(
+            &directory,
+            &format!("--evidence e.jsonl --rows rows.csv {option}"),
+        )
+        .ended(0);
         assert_eq!(column(&directory, "subject")[4..], [&number, "'=cy"]);
     }
 }
@@ -158,15 +219,27 @@ fn with_lists(lists: &[(&str, &str)]) -> (TempDir, String) {
 
 #[test]
 fn a_loan_that_is_sold_to_a_member_is_one_witness() {
-    for (buyer, measure) in [("bolt", "REDUCE_LIMIT"), ("collector", "LOCK"), ("acme", "LOCK")] {
+    for (buyer, measure) in [
+        ("bolt", "REDUCE_LIMIT"),
+        ("collector", "LOCK"),
+        ("acme", "LOCK"),
+    ] {
         let (directory, arguments) = with_lists(&[
             ("acme@2026-09-30", "OVERDUE,95,,"),
             ("acme@2026-10-31", &format!("SOLD,,,{buyer}")),
             ("bolt@2026-10-31", "OVERDUE,126,,"),
         ]);
         let done = backtest(&directory, &arguments);
-        assert_eq!(column(&directory, "measure"), [measure], "{buyer}: {done:?}");
-        assert_eq!(done.stderr.contains("buyer without a list"), buyer == "collector", "{done:?}");
+        assert_eq!(
+            column(&directory, "measure"),
+            [measure],
+            "{buyer}: {done:?}"
+        );
+        assert_eq!(
+            done.stderr.contains("buyer without a list"),
+            buyer == "collector",
+            "{done:?}"
+        );
     }
 }
 
@@ -186,7 +259,10 @@ fn rows_that_an_import_would_refuse_get_a_warning() {
 fn arrears_below_the_minimum_are_not_flagged() {
     let run = |minimum: &str| {
         let (directory, arguments) = with_lists(&[("acme@2026-10-31", "OVERDUE,95,99.99,")]);
-        backtest(&directory, &format!("{arguments} --min-overdue-amount {minimum}"))
+        backtest(
+            &directory,
+            &format!("{arguments} --min-overdue-amount {minimum}"),
+        )
     };
     assert!(run("99.99").ended(0).contains("REDUCE_LIMIT"));
     assert!(!run("100").ended(0).contains("REDUCE_LIMIT"));
@@ -197,11 +273,20 @@ fn arrears_below_the_minimum_are_not_flagged() {
 
 #[test]
 fn a_blacklist_sees_a_repayment_after_the_flag_has_expired() {
-    let lists = [("acme@2026-01-31", "OVERDUE,95,,"), ("acme@2026-10-31", "SETTLED,0,,")];
+    let lists = [
+        ("acme@2026-01-31", "OVERDUE,95,,"),
+        ("acme@2026-10-31", "SETTLED,0,,"),
+    ];
     let (directory, arguments) = with_lists(&lists);
     let done = backtest(&directory, &arguments);
-    let (ever, until_repaid) = done.ended(0).split_once("until repaid").expect("a blacklist");
-    assert!(ever.contains("LISTED") && !until_repaid.contains("LISTED"), "{done:?}");
+    let (ever, until_repaid) = done
+        .ended(0)
+        .split_once("until repaid")
+        .expect("a blacklist");
+    assert!(
+        ever.contains("LISTED") && !until_repaid.contains("LISTED"),
+        "{done:?}"
+    );
 }
 
 #[test]
@@ -209,7 +294,9 @@ fn a_list_is_graded_by_the_policy_of_its_date() {
     let (directory, arguments) = with_lists(&[("acme@2026-10-31", "OVERDUE,95,,")]);
     let policy = fs::read_to_string(directory.path().join("p.toml")).expect("the policy");
     // No charter would accept this notice delay.
-    let later = policy.replace("CRITICAL = 90 }", "CRITICAL = 120 }").replace("\"2s\"", "\"0s\"");
+    let later = policy
+        .replace("CRITICAL = 90 }", "CRITICAL = 120 }")
+        .replace("\"2s\"", "\"0s\"");
     fs::write(directory.path().join("q.toml"), later).expect("the directory is writable");
     let policies = "--policy q.toml@2026-10-01T00:00:00Z --compare p.toml";
     backtest(&directory, &format!("{arguments} {policies}")).ended(0);
@@ -241,8 +328,12 @@ fn no_spelling_of_a_borrower_passes_for_a_clean_record() {
     let run = |subject: &str, arguments: &str| {
         let (first, second, evidence) = (list(ANN), list(""), evidence());
         let loans = loans(subject);
-        let files =
-            [("1.csv", &*first), ("2.csv", &second), ("e.jsonl", &evidence), ("loans.csv", &loans)];
+        let files = [
+            ("1.csv", &*first),
+            ("2.csv", &second),
+            ("e.jsonl", &evidence),
+            ("loans.csv", &loans),
+        ];
         backtest(&directory(&files), arguments)
     };
     let lists =
@@ -250,7 +341,11 @@ fn no_spelling_of_a_borrower_passes_for_a_clean_record() {
     assert!(run(ANN, lists).ended(0).contains("REDUCE_LIMIT"));
     run(&ANN[1..], lists).failed(3, "loans.csv:2: subject: expected a valid identifier of a type that the lists have: if it is another country's, check --country");
     run("110105********002X", "--evidence e.jsonl").failed(3, "masked");
-    assert!(run("Ann", "--evidence e.jsonl").stderr.contains("letter case: 1 loan"));
+    assert!(
+        run("Ann", "--evidence e.jsonl")
+            .stderr
+            .contains("letter case: 1 loan")
+    );
 }
 
 #[test]
@@ -270,6 +365,9 @@ fn the_guide_shows_the_result_of_the_example() {
     let done = backtest(&directory, "--evidence e.jsonl");
     let guide =
         fs::read_to_string(format!("{SAMPLES}/../docs/guides/results.md")).expect("the guide");
-    let (policy, _) = done.ended(0).split_once("\n\nblacklist").expect("a blacklist");
+    let (policy, _) = done
+        .ended(0)
+        .split_once("\n\nblacklist")
+        .expect("a blacklist");
     assert!(guide.contains(policy), "{policy}");
 }

@@ -9,7 +9,12 @@ use crate::program::run;
 fn sweep(out: &Path, more: &[&str]) -> crate::program::ProgramExit {
     let out = out.display().to_string();
     let words = ["sim", "sweep", "herding", "--set", "borrowers.count=60"];
-    let axes = ["--set", "policy.peer_receipts=ignore,count", "--set", "platforms.count=5:9:4"];
+    let axes = [
+        "--set",
+        "policy.peer_receipts=ignore,count",
+        "--set",
+        "platforms.count=5:9:4",
+    ];
     let rest = ["--reps", "3", "--out", &out];
     run(&[&words[..], &axes, &rest, more].concat())
 }
@@ -38,16 +43,31 @@ fn a_run_writes_its_directory_and_the_same_again() {
     let dir = tempfile::tempdir().expect("a directory of our own");
     let written = |name: &str, jobs: &str| {
         let out = dir.path().join(name).display().to_string();
-        let words = ["sim", "run", "one-platform-fault", "--set", "borrowers.count=3000"];
+        let words = [
+            "sim",
+            "run",
+            "one-platform-fault",
+            "--set",
+            "borrowers.count=3000",
+        ];
         let ended = run(&[&words[..], &["--reps", "2", "--jobs", jobs, "--out", &out]].concat());
-        assert!(ended.ended(0).contains("persons_locked_elsewhere"), "{ended:?}");
+        assert!(
+            ended.ended(0).contains("persons_locked_elsewhere"),
+            "{ended:?}"
+        );
         // And not over results that are there.
         run(&["sim", "run", "herding", "--out", &out]).failed(3, "without results");
     };
     written("one", "1");
     written("two", "2");
-    let files =
-        ["rows.csv", "rows.parquet", "daily.csv", "lags.csv", "events.jsonl", "manifest.json"];
+    let files = [
+        "rows.csv",
+        "rows.parquet",
+        "daily.csv",
+        "lags.csv",
+        "events.jsonl",
+        "manifest.json",
+    ];
     for file in files {
         let read = |name: &str| fs::read(dir.path().join(name).join(file)).expect(file);
         assert!(!read("one").is_empty(), "{file}");
@@ -55,7 +75,10 @@ fn a_run_writes_its_directory_and_the_same_again() {
     }
     let out = dir.path().join("one");
     let plotted = run(&["sim", "plot", &out.display().to_string()]);
-    assert!(plotted.ended(0).contains("locks-over-time.svg"), "{plotted:?}");
+    assert!(
+        plotted.ended(0).contains("locks-over-time.svg"),
+        "{plotted:?}"
+    );
     let svg = fs::read_to_string(out.join("locks-over-time.svg")).expect("drawn");
     assert!(svg.starts_with("<svg") && svg.contains("undeserved"));
 }
@@ -74,7 +97,9 @@ fn a_sweep_that_was_stopped_goes_on() {
     // Stopped in a row, at the end of one, and before the first.
     let line_end = |lines: usize| {
         let ends = all.iter().enumerate().filter(|(_, byte)| **byte == b'\n');
-        ends.map(|(index, _)| index + 1).nth(lines).expect("so many lines")
+        ends.map(|(index, _)| index + 1)
+            .nth(lines)
+            .expect("so many lines")
     };
     for length in [line_end(4) + 20, line_end(7), line_end(0), 5, 0] {
         fs::write(stopped.join("rows.csv"), &all[..length]).expect("cut");
@@ -91,8 +116,10 @@ fn a_sweep_that_was_stopped_goes_on() {
 #[test]
 fn mistakes_are_told_in_one_line() {
     run(&["sim", "run", "herdin"]).failed(3, "one of the shipped scenarios collective-lock");
-    run(&["sim", "run", "herding", "--set", "borrowers.count=0"])
-        .failed(3, "borrowers.count: expected a whole number from 1 to 100000000, got 0");
+    run(&["sim", "run", "herding", "--set", "borrowers.count=0"]).failed(
+        3,
+        "borrowers.count: expected a whole number from 1 to 100000000, got 0",
+    );
     run(&["sim", "run", "herding", "--set", "borrowers"]).failed(2, "expected KEY=VALUE");
     run(&["sim", "run", "herding", "--reps", "0"]).failed(2, "--reps");
     run(&["sim", "run", "herding", "--set", "policy=absent.toml"]).failed(3, "absent.toml");
@@ -104,13 +131,29 @@ fn mistakes_are_told_in_one_line() {
     ended.failed(3, "bad.toml:3: horizon: expected a duration");
     assert!(ended.stderr.starts_with(&path), "{ended:?}");
     let out = dir.path().join("out").display().to_string();
-    let axis = ["sim", "sweep", "herding", "--out", &out, "--set", "borrowers.count=9:1:1"];
+    let axis = [
+        "sim",
+        "sweep",
+        "herding",
+        "--out",
+        &out,
+        "--set",
+        "borrowers.count=9:1:1",
+    ];
     run(&axis).failed(2, "expected a range");
     run(&["sim", "plot", &out]).failed(3, "rows.csv");
     let column = ["sim", "plot", &out, "--column", "nothing"];
     run(&column).failed(2, "expected one of platforms");
     // The last point is wrong: nothing is begun.
-    let last = ["sim", "sweep", "herding", "--out", &out, "--set", "borrowers.count=1,2,x"];
+    let last = [
+        "sim",
+        "sweep",
+        "herding",
+        "--out",
+        &out,
+        "--set",
+        "borrowers.count=1,2,x",
+    ];
     run(&last).failed(3, "borrowers.count");
     assert!(!Path::new(&out).exists());
 }

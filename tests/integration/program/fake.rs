@@ -73,10 +73,21 @@ fn now() -> prost_types::Timestamp {
 
 impl Memory {
     fn decide(&mut self, subject: &[u8]) {
-        let issuers: BTreeSet<&String> =
-            self.flags.values().filter(|(_, on)| on == subject).map(|(issuer, _)| issuer).collect();
-        let to = if issuers.len() >= 2 { v1::Measure::Lock } else { v1::Measure::None };
-        let from = self.measures.insert(subject.to_vec(), to).unwrap_or(v1::Measure::None);
+        let issuers: BTreeSet<&String> = self
+            .flags
+            .values()
+            .filter(|(_, on)| on == subject)
+            .map(|(issuer, _)| issuer)
+            .collect();
+        let to = if issuers.len() >= 2 {
+            v1::Measure::Lock
+        } else {
+            v1::Measure::None
+        };
+        let from = self
+            .measures
+            .insert(subject.to_vec(), to)
+            .unwrap_or(v1::Measure::None);
         if from != to {
             let at = Some(now());
             for change in [v1::DecisionChange::Announced, v1::DecisionChange::Effective] {
@@ -121,8 +132,12 @@ impl Memory {
         let statements = write(self);
         self.publishes += 1;
         let sequence = self.publishes;
-        let response =
-            v1::PublishResponse { statements, time: Some(now()), sequence, ..Default::default() };
+        let response = v1::PublishResponse {
+            statements,
+            time: Some(now()),
+            sequence,
+            ..Default::default()
+        };
         self.keys.insert(key.to_owned(), response.clone());
         Ok(Response::new(response))
     }
@@ -136,9 +151,17 @@ impl Memory {
 
     fn decision(&self, subject: Option<&v1::Subject>) -> v1::SubjectDecision {
         let subject = tag(subject);
-        let measure = self.measures.get(&subject).copied().unwrap_or(v1::Measure::None).into();
-        let held =
-            Some(v1::Decision { announced: measure, effective: measure, ..Default::default() });
+        let measure = self
+            .measures
+            .get(&subject)
+            .copied()
+            .unwrap_or(v1::Measure::None)
+            .into();
+        let held = Some(v1::Decision {
+            announced: measure,
+            effective: measure,
+            ..Default::default()
+        });
         v1::SubjectDecision {
             subject,
             consortium: held.clone(),
@@ -179,7 +202,10 @@ impl FakeNode {
     pub(crate) async fn start_at(shared: &Shared, member: &str, address: SocketAddr) -> Self {
         let listener = TcpListener::bind(address).await.expect("the port is free");
         let address = listener.local_addr().expect("it is bound");
-        let service = Service { shared: shared.clone(), member: member.to_owned() };
+        let service = Service {
+            shared: shared.clone(),
+            member: member.to_owned(),
+        };
         let calls = service_fn(move |request| answer(service.clone(), request));
         let server = Server::builder().serve_with_incoming(calls, TcpListenerStream::new(listener));
         let server = tokio::spawn(async move { server.await.expect("it serves") });
@@ -205,7 +231,9 @@ async fn answer(
     macro_rules! call {
         ($kind:ident, $handler:ident) => {{
             let handler = service_fn(|request| std::future::ready(service.$handler(request)));
-            Grpc::new(ProstCodec::default()).$kind(handler, request).await
+            Grpc::new(ProstCodec::default())
+                .$kind(handler, request)
+                .await
         }};
     }
     Ok(match Method::from_path(request.uri().path()) {
@@ -242,22 +270,34 @@ struct Service {
 impl Service {
     fn raise_flags(&self, request: Request<v1::RaiseFlagsRequest>) -> Answer<v1::PublishResponse> {
         let request = request.into_inner();
-        if request.flags.iter().any(|flag| flag.rule_version == "wrong") {
+        if request
+            .flags
+            .iter()
+            .any(|flag| flag.rule_version == "wrong")
+        {
             let mut details = ErrorDetails::new();
             details.add_bad_request_violation("flags[0].rule_version", "expected another");
             details.set_error_info("BAD_FIELD", "interlock", std::collections::HashMap::new());
             let code = tonic::Code::InvalidArgument;
-            return Err(Status::with_error_details(code, "the request is wrong", details));
+            return Err(Status::with_error_details(
+                code,
+                "the request is wrong",
+                details,
+            ));
         }
-        self.shared.memory().publish(&request.idempotency_key, |memory| {
-            let raise = |flag: v1::FlagDraft| {
-                let (id, subject) = (memory.statement(), tag(flag.subject.as_ref()));
-                memory.flags.insert(id.clone(), (self.member.clone(), subject.clone()));
-                memory.decide(&subject);
-                id
-            };
-            request.flags.into_iter().map(raise).collect()
-        })
+        self.shared
+            .memory()
+            .publish(&request.idempotency_key, |memory| {
+                let raise = |flag: v1::FlagDraft| {
+                    let (id, subject) = (memory.statement(), tag(flag.subject.as_ref()));
+                    memory
+                        .flags
+                        .insert(id.clone(), (self.member.clone(), subject.clone()));
+                    memory.decide(&subject);
+                    id
+                };
+                request.flags.into_iter().map(raise).collect()
+            })
     }
 
     fn withdraw(&self, request: Request<v1::WithdrawRequest>) -> Answer<v1::PublishResponse> {
@@ -276,27 +316,40 @@ impl Service {
 
     fn protect(&self, request: Request<v1::ProtectRequest>) -> Answer<v1::PublishResponse> {
         let key = request.into_inner().idempotency_key;
-        self.shared.memory().publish(&key, |memory| vec![memory.statement()])
+        self.shared
+            .memory()
+            .publish(&key, |memory| vec![memory.statement()])
     }
 
     fn raise_cure(&self, request: Request<v1::RaiseCureRequest>) -> Answer<v1::PublishResponse> {
         let key = request.into_inner().idempotency_key;
-        self.shared.memory().publish(&key, |memory| vec![memory.statement()])
+        self.shared
+            .memory()
+            .publish(&key, |memory| vec![memory.statement()])
     }
 
     fn lookup(&self, request: Request<v1::LookupRequest>) -> Answer<v1::LookupResponse> {
         let memory = self.shared.memory();
         let subjects = request.into_inner().subjects;
-        let decisions = subjects.iter().map(|subject| memory.decision(Some(subject))).collect();
-        Ok(Response::new(v1::LookupResponse { decisions, ..Default::default() }))
+        let decisions = subjects
+            .iter()
+            .map(|subject| memory.decision(Some(subject)))
+            .collect();
+        Ok(Response::new(v1::LookupResponse {
+            decisions,
+            ..Default::default()
+        }))
     }
 
     fn explain(&self, request: Request<v1::ExplainRequest>) -> Answer<v1::ExplainResponse> {
         let memory = self.shared.memory();
-        let explanation = memory.explanation.clone().unwrap_or_else(|| v1::ExplainResponse {
-            decision: Some(memory.decision(request.into_inner().subject.as_ref())),
-            ..Default::default()
-        });
+        let explanation = memory
+            .explanation
+            .clone()
+            .unwrap_or_else(|| v1::ExplainResponse {
+                decision: Some(memory.decision(request.into_inner().subject.as_ref())),
+                ..Default::default()
+            });
         Ok(Response::new(explanation))
     }
 
@@ -342,7 +395,10 @@ async fn tell(
             None => Kind::CaughtUp(v1::StateEnd::default()),
         };
         let idle = matches!(kind, Kind::CaughtUp(_));
-        let message = v1::WatchDecisionsResponse { kind: Some(kind), cursor: next.to_string() };
+        let message = v1::WatchDecisionsResponse {
+            kind: Some(kind),
+            cursor: next.to_string(),
+        };
         if sender.send(Ok(message)).await.is_err() {
             return;
         }
@@ -406,10 +462,17 @@ impl Service {
         &self,
         request: Request<v1::WatchJournalRequest>,
     ) -> Answer<Watching<v1::WatchJournalResponse>> {
-        let v1::WatchJournalRequest { cursor, until_now, .. } = request.into_inner();
+        let v1::WatchJournalRequest {
+            cursor, until_now, ..
+        } = request.into_inner();
         self.shared.memory().watches += 1;
         let (sender, receiver) = mpsc::channel(16);
-        tokio::spawn(journal(self.shared.clone(), cursor.parse().unwrap_or(0), until_now, sender));
+        tokio::spawn(journal(
+            self.shared.clone(),
+            cursor.parse().unwrap_or(0),
+            until_now,
+            sender,
+        ));
         Ok(Response::new(Box::pin(ReceiverStream::new(receiver))))
     }
 }

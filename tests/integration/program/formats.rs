@@ -13,7 +13,9 @@ use crate::program::run;
 
 /// Asserts that everything in the stored document is in what was printed.
 fn assert_keeps(stored: &str, printed: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/formats").join(stored);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("tests/formats")
+        .join(stored);
     let text =
         fs::read_to_string(&path).unwrap_or_else(|error| panic!("{stored}: {error}\n{printed}"));
     let stored: Value = serde_json::from_str(&text).expect("stored as JSON");
@@ -25,7 +27,9 @@ fn assert_has(stored: &Value, printed: &Value, place: &str) {
     match (stored, printed) {
         (Value::Object(stored), Value::Object(printed)) => {
             for (key, value) in stored {
-                let found = printed.get(key).unwrap_or_else(|| panic!("{place}.{key} is gone"));
+                let found = printed
+                    .get(key)
+                    .unwrap_or_else(|| panic!("{place}.{key} is gone"));
                 assert_has(value, found, &format!("{place}.{key}"));
             }
         }
@@ -154,11 +158,15 @@ async fn an_explanation_keeps_its_keys_and_values() {
 #[test]
 fn a_verdict_on_a_proof_keeps_its_keys_and_values() {
     let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fuzzing/corpus/bundle");
-    for (file, stored) in
-        [("lock", "decision-verify-lock.json"), ("entry", "decision-verify-entry.json")]
-    {
+    for (file, stored) in [
+        ("lock", "decision-verify-lock.json"),
+        ("entry", "decision-verify-entry.json"),
+    ] {
         let file = corpus.join(file).display().to_string();
-        assert_keeps(stored, run(&["decision", "verify", &file, "-o", "json"]).ended(0));
+        assert_keeps(
+            stored,
+            run(&["decision", "verify", &file, "-o", "json"]).ended(0),
+        );
     }
 }
 
@@ -166,11 +174,20 @@ fn a_verdict_on_a_proof_keeps_its_keys_and_values() {
 fn results_of_simulations_keep_their_columns() {
     let dir = tempfile::tempdir().expect("a directory of our own");
     let out = dir.path().join("out");
-    let words = ["sim", "run", "herding", "--set", "borrowers.count=50", "--out"];
+    let words = [
+        "sim",
+        "run",
+        "herding",
+        "--set",
+        "borrowers.count=50",
+        "--out",
+    ];
     run(&[&words[..], &[&out.display().to_string()]].concat()).ended(0);
     let rows = fs::read_to_string(out.join("rows.csv")).expect("written");
     assert_eq!(
         rows.lines().next(),
-        include_str!("../../../crates/cli/tests/formats/rows-header.csv").lines().next()
+        include_str!("../../../crates/cli/tests/formats/rows-header.csv")
+            .lines()
+            .next()
     );
 }

@@ -6,12 +6,23 @@ use std::path::Path;
 use crate::program::terminal::{terminal, typing};
 use crate::program::{ProgramExit, command};
 
-const FOUND: [&str; 7] =
-    ["init", "--consortium", "north", "--member", "acme", "--address", "127.0.0.31:7111"];
+const FOUND: [&str; 7] = [
+    "init",
+    "--consortium",
+    "north",
+    "--member",
+    "acme",
+    "--address",
+    "127.0.0.31:7111",
+];
 
 /// Runs the program in a directory.
 fn run_in(at: &Path, words: &[&str]) -> ProgramExit {
-    command(words).current_dir(at).output().expect("the program starts").into()
+    command(words)
+        .current_dir(at)
+        .output()
+        .expect("the program starts")
+        .into()
 }
 
 /// Runs it in a directory while somebody types `input`.
@@ -24,13 +35,18 @@ fn typing_in(at: &Path, words: &[&str], input: &str) -> ProgramExit {
 fn names(at: &Path) -> Vec<String> {
     let entries = fs::read_dir(at).expect("it is there");
     let name = |entry: std::io::Result<fs::DirEntry>| entry.expect("ours").file_name();
-    entries.map(|entry| name(entry).into_string().expect("text")).collect()
+    entries
+        .map(|entry| name(entry).into_string().expect("text"))
+        .collect()
 }
 
 /// The words with another address.
 fn with_address<'a>(words: &[&'a str], address: &'a str) -> Vec<&'a str> {
     let mut words = words.to_vec();
-    let at = words.iter().position(|word| *word == "--address").expect("it has one");
+    let at = words
+        .iter()
+        .position(|word| *word == "--address")
+        .expect("it has one");
     words[at + 1] = address;
     words
 }
@@ -54,7 +70,10 @@ fn a_mistake_leaves_nothing_behind() {
     fs::remove_file(at.join("acme/pepper.key")).expect("ours");
     let made = run_in(at, &FOUND);
     let text = made.warned("too few lenders");
-    assert!(text.contains("interlock node run --config acme/node.toml"), "{made:?}");
+    assert!(
+        text.contains("interlock node run --config acme/node.toml"),
+        "{made:?}"
+    );
 }
 
 #[test]
@@ -63,7 +82,14 @@ fn who_joins_is_checked_against_the_charter() {
     let at = dir.path();
     run_in(at, &FOUND).warned("too few lenders");
     let join = |member: &'static str| {
-        ["join", "acme/charter.json", "--member", member, "--address", "127.0.0.31:7112"]
+        [
+            "join",
+            "acme/charter.json",
+            "--member",
+            member,
+            "--address",
+            "127.0.0.31:7112",
+        ]
     };
     run_in(at, &join("acme")).failed(2, "acme/node.toml already exists");
     fs::rename(at.join("acme"), at.join("elsewhere")).expect("ours");
@@ -77,7 +103,10 @@ fn who_joins_is_checked_against_the_charter() {
     let text = asked.ended(0);
     let sign =
         "interlock charter sign VERSION.toml --member bolt --key bolt/governance/governance.key";
-    assert!(text.contains("bolt has to sign that version too") && text.contains(sign), "{text}");
+    assert!(
+        text.contains("bolt has to sign that version too") && text.contains(sign),
+        "{text}"
+    );
     let request = fs::read_to_string(at.join("bolt/bolt.join")).expect("it is there");
     assert!(!request.contains("pepper"), "{request}");
 
@@ -85,7 +114,11 @@ fn who_joins_is_checked_against_the_charter() {
     let lost = run_in(at, &["join", "--dir", "bolt"]);
     lost.failed(3, "the feed key bolt/feed.key is lost");
     let lost = run_in(at, &["join", "--dir", "elsewhere"]);
-    assert!(lost.ended(0).contains("interlock node run --config elsewhere/node.toml"), "{lost:?}");
+    assert!(
+        lost.ended(0)
+            .contains("interlock node run --config elsewhere/node.toml"),
+        "{lost:?}"
+    );
     fs::remove_file(at.join("elsewhere/feed.key")).expect("ours");
     let lost = run_in(at, &["join", "--dir", "elsewhere"]);
     lost.failed(3, "--retire acme/1 --add-feed acme/2=KEY");
@@ -93,7 +126,11 @@ fn who_joins_is_checked_against_the_charter() {
 
 fn with_charter<'a>(words: &[&'a str]) -> Vec<&'a str> {
     let other = |word: &&'a str| {
-        if *word == "acme/charter.json" { "elsewhere/charter.json" } else { *word }
+        if *word == "acme/charter.json" {
+            "elsewhere/charter.json"
+        } else {
+            *word
+        }
     };
     words.iter().map(other).collect()
 }
@@ -105,13 +142,22 @@ fn at_a_terminal_each_answer_is_checked_at_once() {
     let answers = "4\n1\nnorth\na b\nacme\nnorth\n127.0.0.31:7111\n";
     let founded = typing_in(at, &["init"], answers);
     assert_eq!(founded.code, Some(0), "{founded:?}");
-    for said in ["expected 1, 2 or 3", "expected a member id", "expected HOST:PORT", "founded"] {
+    for said in [
+        "expected 1, 2 or 3",
+        "expected a member id",
+        "expected HOST:PORT",
+        "founded",
+    ] {
         assert!(founded.stdout.contains(said), "{said}: {founded:?}");
     }
     let answers = "2\nnope.json\nacme/charter.json\nacme\nbolt\n127.0.0.31:7112\n";
     let joining = typing_in(at, &["init"], answers);
     assert_eq!(joining.code, Some(0), "{joining:?}");
-    for said in ["cannot read nope.json", "has a member acme already", "bolt/bolt.join"] {
+    for said in [
+        "cannot read nope.json",
+        "has a member acme already",
+        "bolt/bolt.join",
+    ] {
         assert!(joining.stdout.contains(said), "{said}: {joining:?}");
     }
 }

@@ -54,7 +54,11 @@ fn anchors(page: &str) -> Vec<String> {
 /// Whether a relative link in `page` leads to an existing file and heading.
 fn resolves(page: &Path, link: &str) -> bool {
     let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
-    let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };
+    let target = if file.is_empty() {
+        page.to_owned()
+    } else {
+        page.with_file_name(file)
+    };
     if anchor.is_empty() {
         return target.exists();
     }
@@ -117,8 +121,12 @@ fn api_errors_match_the_source() {
     let mut documented = BTreeSet::new();
     for section in read("docs/reference/errors.md").split("\n## ").skip(1) {
         let (code, body) = section.split_once('\n').expect("a section has a body");
-        let items = body.lines().filter_map(|line| line.strip_prefix("- ")?.split_once(':'));
-        let reasons = items.flat_map(|(names, _)| names.split('`')).filter(|it| is_reason(it));
+        let items = body
+            .lines()
+            .filter_map(|line| line.strip_prefix("- ")?.split_once(':'));
+        let reasons = items
+            .flat_map(|(names, _)| names.split('`'))
+            .filter(|it| is_reason(it));
         documented.extend(reasons.map(|reason| (code.replace('_', ""), reason.to_owned())));
     }
 
@@ -128,13 +136,19 @@ fn api_errors_match_the_source() {
     let json_guide = read("docs/guides/json.md");
     let is_grpc = |reason: &&ErrorReason| !json_guide.contains(&format!("| `{reason}` |"));
     let pair = |it: &ErrorReason| (format!("{:?}", it.code()).to_uppercase(), it.to_string());
-    assert_eq!(documented, ErrorReason::ALL.iter().filter(is_grpc).map(pair).collect());
+    assert_eq!(
+        documented,
+        ErrorReason::ALL.iter().filter(is_grpc).map(pair).collect()
+    );
 
     let sources = ["counter", "counter-core", "node", "wire"]
         .map(|it| text_files(&root().join("crates").join(it).join("src")));
     for reason in ErrorReason::ALL {
         let used = format!("ErrorReason::{reason:?}");
-        assert!(sources.iter().flatten().any(|(_, it)| it.contains(&used)), "{reason} is obsolete");
+        assert!(
+            sources.iter().flatten().any(|(_, it)| it.contains(&used)),
+            "{reason} is obsolete"
+        );
     }
 }
 
@@ -156,5 +170,7 @@ fn the_readmes_have_the_simulated_gains() {
 fn gains(text: &str) -> Vec<String> {
     let rows = text.lines().filter(|line| line.contains('±'));
     let figures = rows.filter_map(|row| row.splitn(3, '|').nth(2));
-    figures.map(|it| it.replace(|c: char| c.is_alphabetic() || c == ' ', "")).collect()
+    figures
+        .map(|it| it.replace(|c: char| c.is_alphabetic() || c == ' ', ""))
+        .collect()
 }

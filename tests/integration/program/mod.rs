@@ -53,7 +53,11 @@ impl ProgramExit {
 
     /// Asserts that it ended so, without a word on stderr.
     fn ended(&self, code: i32) -> &str {
-        assert_eq!((self.code, self.stderr.as_str()), (Some(code), ""), "{self:?}");
+        assert_eq!(
+            (self.code, self.stderr.as_str()),
+            (Some(code), ""),
+            "{self:?}"
+        );
         &self.stdout
     }
 }

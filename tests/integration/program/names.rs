@@ -30,8 +30,14 @@ fn same(older: &ProgramExit, present: &ProgramExit) {
 #[test]
 fn older_names_take_the_same_options() {
     for (older, present) in NAMES {
-        same(&run(&words(older, &["--help"])), &run(&words(present, &["--help"])));
-        same(&run(&words(older, &["--nothing"])), &run(&words(present, &["--nothing"])));
+        same(
+            &run(&words(older, &["--help"])),
+            &run(&words(present, &["--help"])),
+        );
+        same(
+            &run(&words(older, &["--nothing"])),
+            &run(&words(present, &["--nothing"])),
+        );
     }
 }
 
@@ -48,7 +54,16 @@ fn older_names_do_the_same_without_a_node() {
     both("scenario population", "events generate", &population, 0);
     let absent = [&["absent.csv"], &lenders[..]].concat();
     both("scenario delinquency", "events delinquency", &absent, 3);
-    let trial = ["--seed", "3", "--members", "5", "--lasts", "4m", "--faults", "3"];
+    let trial = [
+        "--seed",
+        "3",
+        "--members",
+        "5",
+        "--lasts",
+        "4m",
+        "--faults",
+        "3",
+    ];
     both("sim fuzz", "sim chaos", &trial, 0);
 }
 
@@ -60,17 +75,27 @@ async fn older_names_do_the_same_at_a_node() {
     for (older, present, more, code) in [
         ("check", "lookup", &device[..], 1),
         ("held", "breaker list", &["--limit", "3"], 0),
-        ("held", "breaker list", &["--member", "acme", "-o", "json"], 0),
+        (
+            "held",
+            "breaker list",
+            &["--member", "acme", "-o", "json"],
+            0,
+        ),
         ("release", "breaker accept", &["acme/1", "4711"], 5),
     ] {
-        let (old, new) =
-            (ask(&node, &words(older, more)).await, ask(&node, &words(present, more)).await);
+        let (old, new) = (
+            ask(&node, &words(older, more)).await,
+            ask(&node, &words(present, more)).await,
+        );
         same(&old, &new);
         assert_eq!(new.code, Some(code), "{new:?}");
     }
     let accept = ["bolt/1", "4711", "--idempotency-key", "k"];
     let old = ask(&node, &words("release", &accept)).await;
     let new = ask(&node, &words("breaker accept", &accept)).await;
-    assert!(new.ended(0).starts_with(old.ended(0).trim_end()), "{old:?} {new:?}");
+    assert!(
+        new.ended(0).starts_with(old.ended(0).trim_end()),
+        "{old:?} {new:?}"
+    );
     assert_eq!(shared.memory().publishes, 1, "the same write");
 }

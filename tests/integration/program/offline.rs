@@ -33,7 +33,9 @@ struct Case {
 
 impl Case {
     fn new(policy: &str, evidence: &str) -> Self {
-        let case = Self { dir: tempfile::tempdir().expect("a directory of our own") };
+        let case = Self {
+            dir: tempfile::tempdir().expect("a directory of our own"),
+        };
         fs::write(case.path("p@1.toml"), policy).expect("written");
         fs::write(case.path("e.jsonl"), evidence).expect("written");
         case
@@ -49,7 +51,14 @@ impl Case {
 
     fn eval(&self, more: &[&str]) -> crate::program::ProgramExit {
         let (policy, evidence) = (self.text("p@1.toml"), self.text("e.jsonl"));
-        let words = ["policy", "eval", "--policy", &policy, "--evidence", &evidence];
+        let words = [
+            "policy",
+            "eval",
+            "--policy",
+            &policy,
+            "--evidence",
+            &evidence,
+        ];
         run(&[&words, more].concat())
     }
 }
@@ -69,7 +78,12 @@ fn an_evaluation_is_one_line_a_subject() {
     ];
     assert_eq!(case.eval(&at).ended(0), expected.join("\n") + "\n");
     let table = case.eval(&at[..2]);
-    assert!(table.ended(0).contains("subject s2: announced LOCK, effective REVIEW"), "{table:?}");
+    assert!(
+        table
+            .ended(0)
+            .contains("subject s2: announced LOCK, effective REVIEW"),
+        "{table:?}"
+    );
 }
 
 #[test]
@@ -78,7 +92,10 @@ fn a_mistake_in_a_file_is_named_by_file_and_line() {
     let case = Case::new(&POLICY.replace("180d", "180 days"), &good);
     let ended = case.eval(&[]);
     ended.failed(3, "p@1.toml:4: ");
-    assert!(ended.stderr.starts_with(&case.text("p@1.toml")), "{ended:?}");
+    assert!(
+        ended.stderr.starts_with(&case.text("p@1.toml")),
+        "{ended:?}"
+    );
     let case = Case::new(POLICY, &format!("{good}\n{good}\n"));
     case.eval(&[]).failed(3, "e.jsonl:2: ");
     run(&["policy", "check", &case.text("absent.toml")]).failed(3, "absent.toml");
@@ -88,10 +105,14 @@ fn a_mistake_in_a_file_is_named_by_file_and_line() {
 fn a_command_line_that_is_not_understood_is_told_in_one_line() {
     let case = Case::new(POLICY, "");
     let policy = case.text("p@1.toml");
-    case.eval(&["--at", "yesterday"]).failed(2, "expected a time");
-    case.eval(&["--members", "a,b", "--as", "c"]).failed(2, "--as");
-    case.eval(&["--policy", &policy]).failed(2, "expected the time from which it holds");
-    case.eval(&["--policy", &format!("{policy}@2026-13-01")]).failed(2, "expected a time");
+    case.eval(&["--at", "yesterday"])
+        .failed(2, "expected a time");
+    case.eval(&["--members", "a,b", "--as", "c"])
+        .failed(2, "--as");
+    case.eval(&["--policy", &policy])
+        .failed(2, "expected the time from which it holds");
+    case.eval(&["--policy", &format!("{policy}@2026-13-01")])
+        .failed(2, "expected a time");
     run(&["policy", "eval"]).failed(2, "--policy");
     run(&["flag", "raise", "--reason", "LATE"]).failed(2, "OVERDUE");
     run(&["lookup"]).failed(2, "--id-number");
@@ -99,19 +120,41 @@ fn a_command_line_that_is_not_understood_is_told_in_one_line() {
 
 #[test]
 fn a_policy_that_is_not_sound_can_fail_a_script() {
-    let case = Case::new(&POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"FREEZE\""), "");
+    let case = Case::new(
+        &POLICY.replace("ceiling = \"LOCK\"", "ceiling = \"FREEZE\""),
+        "",
+    );
     let policy = case.text("p@1.toml");
-    assert!(run(&["policy", "check", &policy]).ended(0).contains("rule 1 is never met"));
+    assert!(
+        run(&["policy", "check", &policy])
+            .ended(0)
+            .contains("rule 1 is never met")
+    );
     run(&["policy", "check", "--deny-warnings", &policy]).ended(1);
 }
 
 #[test]
 fn a_reader_that_has_enough_is_no_failure() {
     let flags: Vec<String> = (0..20_000)
-        .map(|n| flag(&format!("f{n}"), "acme", &format!("s{n}"), "2026-01-01T00:00:00Z"))
+        .map(|n| {
+            flag(
+                &format!("f{n}"),
+                "acme",
+                &format!("s{n}"),
+                "2026-01-01T00:00:00Z",
+            )
+        })
         .collect();
     let case = Case::new(POLICY, &flags.join("\n"));
-    let words = ["policy", "eval", "-o", "json", "--policy", &case.text("p@1.toml"), "--evidence"];
+    let words = [
+        "policy",
+        "eval",
+        "-o",
+        "json",
+        "--policy",
+        &case.text("p@1.toml"),
+        "--evidence",
+    ];
     let mut child = command(&words)
         .arg(case.path("e.jsonl"))
         .stdout(Stdio::piped())
@@ -137,17 +180,29 @@ fn keys_and_a_charter_are_made_and_shown() {
         let key = ended.ended(0).trim();
         assert_eq!(
             key,
-            fs::read_to_string(case.path(member).join("feed.pub")).expect("text").trim()
+            fs::read_to_string(case.path(member).join("feed.pub"))
+                .expect("text")
+                .trim()
         );
-        members.push(format!("--member={member}=127.0.0.1:710{number}={key},quota=500/1h"));
+        members.push(format!(
+            "--member={member}=127.0.0.1:710{number}={key},quota=500/1h"
+        ));
     }
     let (policy, charter) = (case.text("p@1.toml"), case.text("charter.toml"));
-    let words = ["charter", "init", "--name", "north", "--policy", &policy, "--pepper", &pepper];
+    let words = [
+        "charter", "init", "--name", "north", "--policy", &policy, "--pepper", &pepper,
+    ];
     let words = [&words[..], &["--out", &charter, &members[0], &members[1]]].concat();
-    let id = run(&words).warned("no activity rule reaches REVIEW").trim().to_owned();
+    let id = run(&words)
+        .warned("no activity rule reaches REVIEW")
+        .trim()
+        .to_owned();
     run(&words).failed(3, "is there already");
     let shown = run(&["charter", "show", &charter, "-o", "json"]);
-    assert!(shown.ended(0).contains(&format!("\"hash\":\"{id}\"")), "{shown:?}");
+    assert!(
+        shown.ended(0).contains(&format!("\"hash\":\"{id}\"")),
+        "{shown:?}"
+    );
     fs::write(&charter, "format = 1\nname = 7\n").expect("written");
     run(&["charter", "show", &charter]).failed(3, "charter.toml:2: ");
 }
@@ -170,17 +225,30 @@ fn the_manual_and_the_completions_have_every_command() {
     let program = page("interlock.1").replace('\\', "");
     let commands = help.ended(0).lines().filter_map(|line| {
         let name = line.strip_prefix("  ")?.split(' ').next()?;
-        name.starts_with(|c: char| c.is_ascii_lowercase()).then_some(name)
+        name.starts_with(|c: char| c.is_ascii_lowercase())
+            .then_some(name)
     });
     let commands: Vec<&str> = commands.collect();
-    assert!(commands.contains(&"lookup") && commands.contains(&"completions"), "{commands:?}");
+    assert!(
+        commands.contains(&"lookup") && commands.contains(&"completions"),
+        "{commands:?}"
+    );
     for name in commands {
-        assert!(program.contains(&format!("interlock-{name}")), "{name} is not in the manual");
+        assert!(
+            program.contains(&format!("interlock-{name}")),
+            "{name} is not in the manual"
+        );
         assert!(!page(&format!("interlock-{name}.1")).is_empty());
-        assert!(script.ended(0).contains(&format!(" interlock,{name})\n")), "{name}");
+        assert!(
+            script.ended(0).contains(&format!(" interlock,{name})\n")),
+            "{name}"
+        );
     }
     // Every line of the exit codes, whatever their layout.
-    let (_, codes) = help.stdout.split_once("Exit codes:\n").expect("they come last");
+    let (_, codes) = help
+        .stdout
+        .split_once("Exit codes:\n")
+        .expect("they come last");
     for line in codes.lines() {
         let text = line.trim_start_matches(|c: char| c == ' ' || c.is_ascii_digit());
         assert!(program.contains(text), "{text}");

@@ -46,19 +46,43 @@ fn a_node_that_is_not_there_is_told_in_one_line() {
 async fn a_backup_does_not_cancel_its_call_after_the_last_message() {
     let (shared, dir) = (Shared::default(), tempfile::tempdir().expect("a directory"));
     let acme = FakeNode::start(&shared, "acme").await;
-    ask(&acme, &["backup", "--out", &dir.path().join("copy").display().to_string()]).await.ended(0);
+    ask(
+        &acme,
+        &[
+            "backup",
+            "--out",
+            &dir.path().join("copy").display().to_string(),
+        ],
+    )
+    .await
+    .ended(0);
     assert_eq!(shared.memory().backups, 1);
 }
 
 #[tokio::test]
 async fn a_lock_of_two_flags_is_seen_by_a_script() {
     let shared = Shared::default();
-    let (acme, bolt) =
-        (FakeNode::start(&shared, "acme").await, FakeNode::start(&shared, "bolt").await);
+    let (acme, bolt) = (
+        FakeNode::start(&shared, "acme").await,
+        FakeNode::start(&shared, "bolt").await,
+    );
     let raised = ask(&acme, &RAISE).await;
-    assert_eq!(raised.ended(0).lines().next().map(str::len), Some(64), "{raised:?}");
-    let lookup =
-        ["lookup", "--device", "d1", "--device", "d2", "--at-least", "FREEZE", "-o", "json"];
+    assert_eq!(
+        raised.ended(0).lines().next().map(str::len),
+        Some(64),
+        "{raised:?}"
+    );
+    let lookup = [
+        "lookup",
+        "--device",
+        "d1",
+        "--device",
+        "d2",
+        "--at-least",
+        "FREEZE",
+        "-o",
+        "json",
+    ];
     ask(&acme, &lookup).await.ended(0);
     ask(&bolt, &RAISE).await.ended(0);
     let found = ask(&acme, &lookup).await;
@@ -66,7 +90,10 @@ async fn a_lock_of_two_flags_is_seen_by_a_script() {
     assert_eq!(json["decisions"][0]["apply"], "LOCK");
     assert_eq!(json["decisions"][1]["consortium"]["announced"], "NONE");
     let explained = ask(&acme, &["explain", "--device", "d1"]).await;
-    assert!(explained.ended(0).contains("LOCK announced, LOCK in force"), "{explained:?}");
+    assert!(
+        explained.ended(0).contains("LOCK announced, LOCK in force"),
+        "{explained:?}"
+    );
     ask(&acme, &["status"]).await.ended(0);
     ask(&acme, &["peers"]).await.ended(0);
     ask(&acme, &["flag", "list"]).await.ended(0);
@@ -80,9 +107,13 @@ async fn a_refusal_names_the_fields() {
         5,
         "refused: the request is wrong; flags[0].rule_version: expected another [BAD_FIELD]",
     );
-    ask(&node, &["watch", "--cursor", "x"]).await.failed(5, "the cursor belongs to another store");
+    ask(&node, &["watch", "--cursor", "x"])
+        .await
+        .failed(5, "the cursor belongs to another store");
     let absent = "ab".repeat(32);
-    ask(&node, &["flag", "withdraw", &absent, "--cause", "ERROR"]).await.failed(5, "no such flag");
+    ask(&node, &["flag", "withdraw", &absent, "--cause", "ERROR"])
+        .await
+        .failed(5, "no such flag");
 }
 
 #[tokio::test]
@@ -95,10 +126,15 @@ async fn a_write_that_is_tried_again_is_one_write() {
     let with_key = [&RAISE[..], &["--idempotency-key", "k"]].concat();
     ask(&node, &with_key).await.ended(0);
     let again = ask(&node, &with_key).await;
-    assert!(again.ended(0).contains("written by an earlier call"), "{again:?}");
+    assert!(
+        again.ended(0).contains("written by an earlier call"),
+        "{again:?}"
+    );
     assert_eq!(shared.memory().publishes, 2);
     shared.memory().unavailable = 100;
-    ask(&node, &with_key).await.failed(4, "try again with --idempotency-key k");
+    ask(&node, &with_key)
+        .await
+        .failed(4, "try again with --idempotency-key k");
 }
 
 #[tokio::test]
@@ -112,14 +148,18 @@ async fn a_busy_node_gets_the_write_again_when_it_says() {
         assert_eq!((memory.busy, memory.publishes), (0, 1));
         memory.busy = 100;
     }
-    ask(&node, &RAISE).await.failed(5, "refused: later [OVERLOADED]");
+    ask(&node, &RAISE)
+        .await
+        .failed(5, "refused: later [OVERLOADED]");
 }
 
 /// Follows a node that goes away and comes back; the numbers of the four events that were told.
 async fn followed(words: &[&str]) -> (Vec<u64>, Child) {
     let shared = Shared::default();
-    let (acme, bolt) =
-        (FakeNode::start(&shared, "acme").await, FakeNode::start(&shared, "bolt").await);
+    let (acme, bolt) = (
+        FakeNode::start(&shared, "acme").await,
+        FakeNode::start(&shared, "bolt").await,
+    );
     let url = acme.url();
     let mut watch =
         tokio::process::Command::from(command(&[words, &["-o", "json", "--node", &url]].concat()))
@@ -134,11 +174,15 @@ async fn followed(words: &[&str]) -> (Vec<u64>, Child) {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    timeout(Duration::from_secs(60), begun).await.expect("it follows");
+    timeout(Duration::from_secs(60), begun)
+        .await
+        .expect("it follows");
 
     let lock = async |device| {
-        let raise: Vec<&str> =
-            RAISE.iter().map(|word| if *word == "d1" { device } else { *word }).collect();
+        let raise: Vec<&str> = RAISE
+            .iter()
+            .map(|word| if *word == "d1" { device } else { *word })
+            .collect();
         ask(&bolt, &raise).await.ended(0);
         let other = FakeNode::start(&shared, "cord").await;
         ask(&other, &raise).await.ended(0);
@@ -146,7 +190,9 @@ async fn followed(words: &[&str]) -> (Vec<u64>, Child) {
     lock("d1").await;
     let mut numbers = Vec::new();
     while numbers.len() < 2 {
-        numbers.extend(event_number(&lines.next_line().await.expect("text").expect("more")));
+        numbers.extend(event_number(
+            &lines.next_line().await.expect("text").expect("more"),
+        ));
     }
     let address = acme.address;
     acme.stop().await;
@@ -154,7 +200,9 @@ async fn followed(words: &[&str]) -> (Vec<u64>, Child) {
     interlock_test_support::ports::closed(&address.to_string()).await;
     let _acme = FakeNode::start_at(&shared, "acme", address).await;
     while numbers.len() < 4 {
-        numbers.extend(event_number(&lines.next_line().await.expect("text").expect("more")));
+        numbers.extend(event_number(
+            &lines.next_line().await.expect("text").expect("more"),
+        ));
     }
     (numbers, watch)
 }

@@ -20,7 +20,13 @@ fn the_samples_are_sound_and_pass_their_cases() {
     for sample in SAMPLES {
         let policy = config(sample);
         run(&["policy", "check", "--deny-warnings", &policy]).ended(0);
-        let tested = run(&["policy", "test", "--policy", &policy, &config("cases.jsonl")]);
+        let tested = run(&[
+            "policy",
+            "test",
+            "--policy",
+            &policy,
+            &config("cases.jsonl"),
+        ]);
         assert!(tested.ended(0).ends_with(" cases passed\n"), "{tested:?}");
     }
 }
@@ -30,19 +36,34 @@ fn the_cautious_sample_fails_only_the_case_that_it_names() {
     let policy = config(CAUTIOUS);
     run(&["policy", "check", "--deny-warnings", &policy]).ended(0);
     let cases = fs::read_to_string(config("cases.jsonl")).expect("it is shipped");
-    let (before, after) = cases.split_once("three loans, two of them paid back").expect("a case");
+    let (before, after) = cases
+        .split_once("three loans, two of them paid back")
+        .expect("a case");
     let after = after.replacen(r#""at_most": "OBSERVE""#, r#""at_least": "REVIEW""#, 1);
     let file = tempfile::NamedTempFile::new().expect("a temporary file");
     fs::write(&file, format!("{before}three recent loans{after}")).expect("written");
-    run(&["policy", "test", "--policy", &policy, &file.path().display().to_string()]).ended(0);
+    run(&[
+        "policy",
+        "test",
+        "--policy",
+        &policy,
+        &file.path().display().to_string(),
+    ])
+    .ended(0);
 }
 
 #[test]
 fn the_samples_are_in_the_program() {
     let listed = run(&["policy", "show"]);
     let files = SAMPLES.into_iter().chain([CAUTIOUS]);
-    for (name, sample) in ["automatic", "reviewed", "fast", "cautious"].into_iter().zip(files) {
-        assert!(listed.ended(0).contains(&format!("\n{name} ")), "{listed:?}");
+    for (name, sample) in ["automatic", "reviewed", "fast", "cautious"]
+        .into_iter()
+        .zip(files)
+    {
+        assert!(
+            listed.ended(0).contains(&format!("\n{name} ")),
+            "{listed:?}"
+        );
         let file = fs::read_to_string(config(sample)).expect("it is shipped");
         assert_eq!(run(&["policy", "show", name]).ended(0), file);
     }
@@ -60,26 +81,50 @@ fn a_policy_that_does_harm_fails_and_says_where() {
     fs::write(path("harmful.toml"), harmful).expect("written");
     // As a text editor on Windows saves it.
     let cases = fs::read_to_string(config("cases.jsonl")).expect("it is shipped");
-    fs::write(path("cases.jsonl"), format!("\u{feff}{}", cases.replace('\n', "\r\n")))
-        .expect("written");
-    let words = ["policy", "test", "--policy", &path("harmful.toml"), &path("cases.jsonl")];
+    fs::write(
+        path("cases.jsonl"),
+        format!("\u{feff}{}", cases.replace('\n', "\r\n")),
+    )
+    .expect("written");
+    let words = [
+        "policy",
+        "test",
+        "--policy",
+        &path("harmful.toml"),
+        &path("cases.jsonl"),
+    ];
     let text = run(&words);
     let told = text.ended(1);
-    let line = 1 + cases.lines().position(|line| line.contains("a shop's tablet")).expect("a case");
+    let line = 1 + cases
+        .lines()
+        .position(|line| line.contains("a shop's tablet"))
+        .expect("a case");
     for expected in [
         format!("cases.jsonl:{line}: a shop's tablet"),
         "expected at most REVIEW, got LOCK, since 2026-01-01T00:00:00Z because of f1 f2".to_owned(),
         "LOCK takes 120 points, 2 witnesses: there are 160 points, 2 witnesses".to_owned(),
         "cases.jsonl: 1 of ".to_owned(),
     ] {
-        assert!(told.contains(&expected), "{expected:?} is missing from:\n{told}");
+        assert!(
+            told.contains(&expected),
+            "{expected:?} is missing from:\n{told}"
+        );
     }
     let json = run(&[&words[..], &["-o", "json"]].concat());
-    let outcomes = json.ended(1).lines().map(|line| serde_json::from_str(line).expect("JSON"));
-    let failed: Vec<Value> =
-        outcomes.filter(|outcome: &Value| outcome["passed"] == false).collect();
-    let [tablet] = &failed[..] else { panic!("{failed:?}") };
-    assert_eq!((&tablet["case"], &tablet["line"]), (&"a shop's tablet".into(), &line.into()));
+    let outcomes = json
+        .ended(1)
+        .lines()
+        .map(|line| serde_json::from_str(line).expect("JSON"));
+    let failed: Vec<Value> = outcomes
+        .filter(|outcome: &Value| outcome["passed"] == false)
+        .collect();
+    let [tablet] = &failed[..] else {
+        panic!("{failed:?}")
+    };
+    assert_eq!(
+        (&tablet["case"], &tablet["line"]),
+        (&"a shop's tablet".into(), &line.into())
+    );
     assert_eq!(tablet["expect"][0]["measure"], "LOCK");
 
     // From then on, the sample decides again.
@@ -106,21 +151,37 @@ fn a_terminal_gets_the_words_of_the_glossary_and_a_pipe_the_released_ones() {
     let expect = json!([{"at": "2026-01-03T00:00:00Z", "at_least": "LOCK"}]);
     let case = json!({"case": "withdrawn", "evidence": evidence, "expect": expect});
     fs::write(path("cases"), case.to_string()).expect("it is writable");
-    fs::write(path("evidence"), evidence.map(|it| it.to_string()).join("\n"))
-        .expect("it is writable");
+    fs::write(
+        path("evidence"),
+        evidence.map(|it| it.to_string()).join("\n"),
+    )
+    .expect("it is writable");
     let eval = ["eval", "--evidence", &path("evidence")];
     let test = ["test", &path("cases")];
     for (command, shown, piped) in [
-        (&eval[..], "this line has no effect", "this line means nothing"),
+        (
+            &eval[..],
+            "this line has no effect",
+            "this line means nothing",
+        ),
         (&test, "this has no effect", "this means nothing"),
         (&test, "no points, retracted", "no points, taken back"),
     ] {
         let policy = config(SAMPLES[0]);
         let words = [&["policy"], command, &["--policy", &policy]].concat();
         let seen = typing(terminal(&words), "").stdout;
-        assert!(seen.split_whitespace().collect::<Vec<_>>().join(" ").contains(shown), "{seen}");
+        assert!(
+            seen.split_whitespace()
+                .collect::<Vec<_>>()
+                .join(" ")
+                .contains(shown),
+            "{seen}"
+        );
         let read = run(&words);
-        assert!(read.stdout.contains(piped) || read.stderr.contains(piped), "{read:?}");
+        assert!(
+            read.stdout.contains(piped) || read.stderr.contains(piped),
+            "{read:?}"
+        );
     }
 }
 
@@ -129,17 +190,32 @@ fn what_cannot_be_tested_is_no_failed_case() {
     let (policy, cases) = (config(SAMPLES[0]), config("cases.jsonl"));
     run(&["policy", "test", &cases]).failed(2, "--policy");
     run(&["policy", "test", "--policy", &policy]).failed(2, "<FILE>");
-    run(&["policy", "test", "--policy", &policy, &config("absent.jsonl")])
-        .failed(3, "absent.jsonl");
+    run(&[
+        "policy",
+        "test",
+        "--policy",
+        &policy,
+        &config("absent.jsonl"),
+    ])
+    .failed(3, "absent.jsonl");
     run(&["policy", "test", "--policy", &policy, &policy]).failed(3, "policy.toml:");
 }
 
 #[test]
 fn the_manual_has_the_number_of_cases() {
-    let tested = run(&["policy", "test", "--policy", &config(SAMPLES[0]), &config("cases.jsonl")]);
+    let tested = run(&[
+        "policy",
+        "test",
+        "--policy",
+        &config(SAMPLES[0]),
+        &config("cases.jsonl"),
+    ]);
     let count = tested.ended(0).rsplit(' ').nth(2).expect("a number");
     let page = include_str!("../../../docs/guides/policy.md");
-    assert!(page.contains(&format!("has {count} ordinary cases")), "there are {count}");
+    assert!(
+        page.contains(&format!("has {count} ordinary cases")),
+        "there are {count}"
+    );
 }
 
 /// Each table of a policy with its required keys. `?` marks the place for an unknown key.
@@ -159,9 +235,14 @@ const TABLES: [&str; 9] = [
 #[test]
 fn the_reference_lists_every_policy_key() {
     let page = include_str!("../../../docs/reference/policy.md");
-    let section = page.split("\n## ").find(|it| it.starts_with("Keys\n")).expect("a Keys section");
+    let section = page
+        .split("\n## ")
+        .find(|it| it.starts_with("Keys\n"))
+        .expect("a Keys section");
     let code_spans = section.split('`').skip(1).step_by(2);
-    let documented: Vec<&str> = code_spans.flat_map(|span| span.split(['.', '[', ']'])).collect();
+    let documented: Vec<&str> = code_spans
+        .flat_map(|span| span.split(['.', '[', ']']))
+        .collect();
     let dir = tempfile::tempdir().expect("a temporary directory");
     let path = dir.path().join("policy.toml").display().to_string();
     for table in TABLES {
@@ -174,7 +255,10 @@ fn the_reference_lists_every_policy_key() {
             panic!("{table}: {checked:?}")
         };
         for key in keys.trim_end().split(", ") {
-            assert!(documented.contains(&key), "docs/reference/policy.md does not list {key}");
+            assert!(
+                documented.contains(&key),
+                "docs/reference/policy.md does not list {key}"
+            );
         }
     }
 }

@@ -26,7 +26,14 @@ fn events() -> String {
     for subject in 0..300 {
         for issuer in ["a", "b"] {
             csv.push_str(
-                &["2026-01-01T00:00:00Z", issuer, "add", &format!("s{subject}"), "1\n"].join(","),
+                &[
+                    "2026-01-01T00:00:00Z",
+                    issuer,
+                    "add",
+                    &format!("s{subject}"),
+                    "1\n",
+                ]
+                .join(","),
             );
         }
     }
@@ -36,7 +43,10 @@ fn events() -> String {
 #[tokio::test]
 async fn a_replay_ends_with_what_all_nodes_decided() {
     let shared = Shared::default();
-    let (a, b) = (FakeNode::start(&shared, "a").await, FakeNode::start(&shared, "b").await);
+    let (a, b) = (
+        FakeNode::start(&shared, "a").await,
+        FakeNode::start(&shared, "b").await,
+    );
     shared.memory().unavailable = 6;
     let ended = replay(&[("a", &a), ("b", &b)], &events(), &["-o", "json"]).await;
     let json: serde_json::Value = serde_json::from_str(ended.ended(0)).expect("one document");
@@ -51,7 +61,10 @@ async fn a_replay_ends_with_what_all_nodes_decided() {
     ] {
         assert_eq!(json[field], expected, "{field} in {json}");
     }
-    assert_eq!(json["subjects_at"], serde_json::json!([["LOCK", 299], ["NONE", 1]]));
+    assert_eq!(
+        json["subjects_at"],
+        serde_json::json!([["LOCK", 299], ["NONE", 1]])
+    );
     assert_eq!(json["locks"]["count"], 300);
     assert_eq!(json["locks"]["spread_us"]["max"], 0, "one memory, one time");
     assert_eq!(json["alike"], true);
@@ -60,10 +73,21 @@ async fn a_replay_ends_with_what_all_nodes_decided() {
 #[tokio::test]
 async fn an_accelerated_replay_takes_its_time() {
     let shared = Shared::default();
-    let (a, b) = (FakeNode::start(&shared, "a").await, FakeNode::start(&shared, "b").await);
-    let ended = replay(&[("a", &a), ("b", &b)], &events(), &["--speed", "30", "-o", "json"]).await;
+    let (a, b) = (
+        FakeNode::start(&shared, "a").await,
+        FakeNode::start(&shared, "b").await,
+    );
+    let ended = replay(
+        &[("a", &a), ("b", &b)],
+        &events(),
+        &["--speed", "30", "-o", "json"],
+    )
+    .await;
     let json: serde_json::Value = serde_json::from_str(ended.ended(0)).expect("one document");
-    assert!(json["sending_ms"].as_u64().is_some_and(|ms| ms >= 100), "{json}");
+    assert!(
+        json["sending_ms"].as_u64().is_some_and(|ms| ms >= 100),
+        "{json}"
+    );
 }
 
 #[tokio::test]
@@ -72,9 +96,13 @@ async fn a_replay_that_exits_while_messages_arrive_reports_no_lost_node() {
     shared.memory().is_flooding = true;
     let a = FakeNode::start(&shared, "a").await;
     for _ in 0..10 {
-        replay(&[("a", &a)], "time,issuer,op,subject\n2026-01-01T00:00:00Z,a,add,s\n", &[])
-            .await
-            .ended(0);
+        replay(
+            &[("a", &a)],
+            "time,issuer,op,subject\n2026-01-01T00:00:00Z,a,add,s\n",
+            &[],
+        )
+        .await
+        .ended(0);
     }
 }
 
@@ -84,7 +112,17 @@ async fn nothing_is_sent_of_a_file_with_a_mistake() {
     let a = FakeNode::start(&shared, "a").await;
     let ended = replay(&[("a", &a)], &events(), &[]).await;
     assert_eq!(ended.code, Some(3), "{ended:?}");
-    assert!(ended.stderr.contains("events.csv:3: issuer: \"b\" has no node"), "{ended:?}");
-    assert!(ended.stderr.ends_with("more lines of this file are wrong\n"), "{ended:?}");
+    assert!(
+        ended
+            .stderr
+            .contains("events.csv:3: issuer: \"b\" has no node"),
+        "{ended:?}"
+    );
+    assert!(
+        ended
+            .stderr
+            .ends_with("more lines of this file are wrong\n"),
+        "{ended:?}"
+    );
     assert_eq!(shared.memory().publishes, 0);
 }

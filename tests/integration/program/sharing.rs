@@ -70,7 +70,11 @@ impl Workspace {
 
     fn json(&self, line: &str) -> Vec<Value> {
         let ended = self.sim(&format!("{line} -o json"));
-        ended.ended(0).lines().map(|it| serde_json::from_str(it).expect("JSON")).collect()
+        ended
+            .ended(0)
+            .lines()
+            .map(|it| serde_json::from_str(it).expect("JSON"))
+            .collect()
     }
 
     fn on_terminal(&self, line: &str) -> String {
@@ -100,12 +104,20 @@ fn certain(value: f64) -> Value {
 
 #[test]
 fn the_gain_moves_with_the_assumptions_that_are_modelled() {
-    let report = Workspace::new().json("run small.toml --sensitivity").remove(0);
+    let report = Workspace::new()
+        .json("run small.toml --sensitivity")
+        .remove(0);
     let loss = &report["gain"]["loss_prevented"];
-    assert_eq!((&report["reps"], &loss["sharing"]), (&json!(3), &certain(100.0)));
+    assert_eq!(
+        (&report["reps"], &loss["sharing"]),
+        (&json!(3), &certain(100.0))
+    );
     let mean = |figure: &Value| figure["value"].as_f64().expect("a number");
     let (alone, difference) = (mean(&loss["alone"]), mean(&loss["difference"]));
-    assert!((20.0..80.0).contains(&alone) && (alone + difference - 100.0).abs() < 1e-9, "{loss}");
+    assert!(
+        (20.0..80.0).contains(&alone) && (alone + difference - 100.0).abs() < 1e-9,
+        "{loss}"
+    );
     assert_eq!(report["gain"]["induced_defaults"], Value::Null);
     let varied = |index: usize| &report["sensitivity"][index]["gain"]["loss_prevented"];
     // Weaker proof affects only the lender that did not notice. After four days, both are too late.
@@ -117,13 +129,16 @@ fn the_gain_moves_with_the_assumptions_that_are_modelled() {
 
 #[test]
 fn a_difference_is_taken_run_by_run() {
-    let report =
-        Workspace::new().json("run small.toml --set effects.proof_stops_ppm=0 --reps 9").remove(0);
+    let report = Workspace::new()
+        .json("run small.toml --set effects.proof_stops_ppm=0 --reps 9")
+        .remove(0);
     let loss = &report["gain"]["loss_prevented"];
     assert_ne!(loss["alone"]["low"], loss["alone"]["high"]);
     assert_eq!(loss["difference"], certain(0.0));
     // Both counts are large, but few cases differ.
-    let report = Workspace::new().json("run small.toml --set cause.0.seers=lenders").remove(0);
+    let report = Workspace::new()
+        .json("run small.toml --set cause.0.seers=lenders")
+        .remove(0);
     let warned = &report["gain"]["bad_warned"];
     assert_eq!(
         (&warned["alone"], &warned["difference"]["few_events"]),
@@ -149,7 +164,10 @@ fn the_report_marks_few_events_and_lists_exact_assumptions() {
     assert_contains(&workspace.read("page.html"), &expected);
     let text = one_line(piped.ended(0));
     assert_contains(&text, &expected);
-    assert_contains(&text, &["loss_prevented 100 †", "induced_defaults not modelled"]);
+    assert_contains(
+        &text,
+        &["loss_prevented 100 †", "induced_defaults not modelled"],
+    );
 }
 
 #[test]
@@ -161,27 +179,45 @@ fn the_defaults_that_measures_cause_stand_beside_the_money_saved() {
          --set cut_off={after='1d',defaults_ppm=1000000,amount=7}",
     );
     let rows = "Loss prevented 1,000 1,000 0 Defaults caused 70 70 0 †";
-    assert_contains(&one_line(ended.ended(0)), &[rows, "With only 3 runs", "averages per run"]);
+    assert_contains(
+        &one_line(ended.ended(0)),
+        &[rows, "With only 3 runs", "averages per run"],
+    );
 }
 
 #[test]
 fn a_scenario_without_effects_states_its_simplifications_only_on_a_terminal() {
     let workspace = Workspace::new();
     let frozen = "run frozen-account --set borrowers.count=50";
-    let expected = ["Acting alone", "Only FREEZE or more stops a draw", "has no account"];
+    let expected = [
+        "Acting alone",
+        "Only FREEZE or more stops a draw",
+        "has no account",
+    ];
     assert_contains(&workspace.on_terminal(frozen), &expected);
     let arrears = workspace.on_terminal("run overdue-forgotten --set borrowers.count=50");
     assert_contains(&arrears, &["reported once", "Nobody causes a loss"]);
-    assert!(workspace.sim(frozen).ended(0).starts_with("frozen-account: 1 run"));
+    assert!(
+        workspace
+            .sim(frozen)
+            .ended(0)
+            .starts_with("frozen-account: 1 run")
+    );
     let json = workspace.json(frozen)[0].to_string();
-    assert!(!json.contains("few_events") && !json.contains("loss_prevented"), "{json}");
+    assert!(
+        !json.contains("few_events") && !json.contains("loss_prevented"),
+        "{json}"
+    );
 }
 
 #[test]
 fn a_sweep_weighs_refusals_where_honest_people_apply() {
     let workspace = Workspace::new();
     let points = workspace.json(REFUSALS);
-    let costs: Vec<_> = points.iter().map(|it| json!([it["wrongful"], it["best"]])).collect();
+    let costs: Vec<_> = points
+        .iter()
+        .map(|it| json!([it["wrongful"], it["best"]]))
+        .collect();
     assert_eq!(costs, [json!([41.0, true]), json!([3.0, true])]);
     workspace.sim("plot sweep").ended(0);
     assert_contains(&workspace.read("sweep/frontier.svg"), &["honest_refused"]);
@@ -189,10 +225,16 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
     let by_days = workspace.on_terminal(&format!("{REFUSALS} --wrongful wrongful_lock_days"));
     assert_contains(
         &by_days,
-        &["does less harm by --wrongful honest_refused", "alone: the preceding figure"],
+        &[
+            "does less harm by --wrongful honest_refused",
+            "alone: the preceding figure",
+        ],
     );
     workspace.sim("plot sweep").ended(0);
-    assert_contains(&workspace.read("sweep/frontier.svg"), &["wrongful_lock_days"]);
+    assert_contains(
+        &workspace.read("sweep/frontier.svg"),
+        &["wrongful_lock_days"],
+    );
     assert_contains(&workspace.read("sweep/phase.svg"), &["wrongful_share_mean"]);
     // Programs that read these two files find what version 0.3.0 wrote.
     assert!(!workspace.read("sweep/rows.csv").contains("loss_prevented"));
@@ -207,7 +249,10 @@ fn a_sweep_of_applicants_does_not_prefer_refusing_to_asking() {
         --set applicants=[{name='ring',count=9,onset='0s',lenders=1,amount=100,repays='never'},\
         {name='honest',count=40,onset='0s',within='1h',lenders=8,takes=1,amount=100,repays='30d'}]";
     let points = workspace.json(sweep);
-    let costs: Vec<_> = points.iter().map(|it| json!([it["wrongful"], it["best"]])).collect();
+    let costs: Vec<_> = points
+        .iter()
+        .map(|it| json!([it["wrongful"], it["best"]]))
+        .collect();
     assert_eq!(costs, [json!([0.0, true]), json!([40.0, false])]);
     let mean = |value: f64, few: bool| json!({"value": value, "low": null, "high": null, "few_events": few});
     let gain = &points[1]["gain"];
@@ -234,7 +279,10 @@ fn a_sweep_completes_each_file_and_discards_those_of_another_sweep() {
     let whole = texts();
     let manifest = workspace.read("manifest.json");
     let set_version = |version: &str| {
-        workspace.write("manifest.json", &manifest.replacen(env!("CARGO_PKG_VERSION"), version, 1));
+        workspace.write(
+            "manifest.json",
+            &manifest.replacen(env!("CARGO_PKG_VERSION"), version, 1),
+        );
     };
     set_version("0.2.0");
     workspace.sim(sweep).failed(3, "another release");
@@ -275,13 +323,27 @@ fn a_sweep_takes_a_policy_and_any_modelled_figure() {
     let own = workspace.json(&sweep("--out own")).remove(0);
     let found = json!([own["runs"], own["contained"], own["wrongful_column"]]);
     assert_eq!(found, json!([3, 100.0, "wrongful_days_elsewhere"]));
-    assert_eq!(workspace.json(&sweep("--out own --contained bad_warned"))[0]["contained"], 10.0);
+    assert_eq!(
+        workspace.json(&sweep("--out own --contained bad_warned"))[0]["contained"],
+        10.0
+    );
     workspace.write("lax.toml", &POLICY.replace("points = 10", "points = 90"));
-    assert_ne!(workspace.json(&sweep("--out lax --policy lax.toml"))[0]["contained"], 100.0);
+    assert_ne!(
+        workspace.json(&sweep("--out lax --policy lax.toml"))[0]["contained"],
+        100.0
+    );
     workspace.write("rows.csv", "somebody else's");
     for (more, code, expected) in [
-        ("--out own --policy lax.toml", 3, "for another policy or other inputs"),
-        ("--out new --policy lax.toml --set policy=policy.toml", 2, "has no effect"),
+        (
+            "--out own --policy lax.toml",
+            3,
+            "for another policy or other inputs",
+        ),
+        (
+            "--out new --policy lax.toml --set policy=policy.toml",
+            2,
+            "has no effect",
+        ),
         ("--out new --wrongful induced_defaults", 2, "no such column"),
         ("--out new --set runs=1,2", 2, "use --reps"),
         ("--out .", 3, "without results"),
@@ -302,13 +364,19 @@ fn a_sweep_counts_a_wrongful_lock_as_worse_than_a_reduced_limit() {
         --set cause.0.stages=[{severity='HIGH',applied='LOCK',deserves='NONE'}]";
     assert_eq!(workspace.json(sweep)[1]["best"], true);
     let by_count = workspace.sim(&format!("{sweep} --wrongful wrongful_measures"));
-    assert_contains(by_count.ended(0), &["less harm by --wrongful wrongful_days_elsewhere"]);
+    assert_contains(
+        by_count.ended(0),
+        &["less harm by --wrongful wrongful_days_elsewhere"],
+    );
 }
 
 #[test]
 fn the_sensitivity_shows_locks_spreading_when_lenders_err_together() {
     let workspace = Workspace::new();
-    workspace.write("policy.toml", &(POLICY.replace("REVIEW", "LOCK") + "issuers = 2\n"));
+    workspace.write(
+        "policy.toml",
+        &(POLICY.replace("REVIEW", "LOCK") + "issuers = 2\n"),
+    );
     let ended = workspace.sim(
         "run small.toml --lang en --sensitivity --set platforms.count=3 --set cause.0.together_ppm=0 \
          --set cause.0.stages=[{severity='HIGH',applied='LOCK',deserves='NONE'}]",

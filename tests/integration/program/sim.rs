@@ -45,7 +45,10 @@ fn outcomes(more: &[&str]) -> serde_json::Value {
         (&json["flags"], &json["withdrawals"], &json["cures"]),
         (&7.into(), &1.into(), &1.into())
     );
-    assert_eq!(json["issuers"], serde_json::json!({"copier": 3, "other": 2, "source": 4}));
+    assert_eq!(
+        json["issuers"],
+        serde_json::json!({"copier": 3, "other": 2, "source": 4})
+    );
     assert_eq!(json["subjects"], 3);
     json["outcomes"].clone()
 }
@@ -76,7 +79,10 @@ fn what_is_derived_is_no_witness() {
     );
     let ended = replay(EVENTS, &["--k", "2", "--derived", "copier=source"]);
     let text = ended.ended(0);
-    assert!(text.contains("7 flags (2 derived), 1 withdrawal, 1 cure"), "{text}");
+    assert!(
+        text.contains("7 flags (2 derived), 1 withdrawal, 1 cure"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -89,13 +95,24 @@ fn what_cannot_be_replayed_is_refused() {
     replay(EVENTS, &["--k", "1000"]).ended(0);
     replay(EVENTS, &["--measure", "NONE"]).failed(2, "expected a measure above NONE");
     let bad = format!("{EVENTS}2026-01-07T00:00:00Z,other,lock,s1,1\n");
-    replay(&bad, &[]).failed(3, "events.csv:11: op: expected add, del or repay, got \"lock\"");
+    replay(&bad, &[]).failed(
+        3,
+        "events.csv:11: op: expected add, del or repay, got \"lock\"",
+    );
 }
 
 #[test]
 fn figures_are_told_with_what_they_should_be() {
-    let ended =
-        run(&["sim", "validate", "--case", "granovetter", "--case", "real-log", "-o", "json"]);
+    let ended = run(&[
+        "sim",
+        "validate",
+        "--case",
+        "granovetter",
+        "--case",
+        "real-log",
+        "-o",
+        "json",
+    ]);
     let lines: Vec<serde_json::Value> = ended
         .ended(0)
         .lines()
@@ -131,7 +148,12 @@ fn trials_go_on_where_they_were_stopped() {
     let out = dir.path().join("trials").display().to_string();
     let small = ["--members", "5", "--lasts", "4m", "--faults", "3"];
     let chaos = |seeds: &str, more: &[&str]| {
-        run(&[&["sim", "chaos", "--seeds", seeds, "--out", &out], &small[..], more].concat())
+        run(&[
+            &["sim", "chaos", "--seeds", seeds, "--out", &out],
+            &small[..],
+            more,
+        ]
+        .concat())
     };
     let rows = || fs::read_to_string(dir.path().join("trials/rows.csv")).expect("written");
     chaos("2", &[]).ended(0);
@@ -147,11 +169,23 @@ fn trials_go_on_where_they_were_stopped() {
     assert_eq!((four.lines().count(), &report["seeds"]), (5, &4.into()));
     let other = run(&["sim", "chaos", "--members", "6", "--out", &out]);
     assert_eq!(other.code, Some(3), "{other:?}");
-    assert_eq!(chaos("4", &["--absent", "1"]).code, Some(3), "another shape");
-    assert_eq!(run(&["sim", "chaos", "--absent", "20"]).code, Some(3), "nobody would be online");
+    assert_eq!(
+        chaos("4", &["--absent", "1"]).code,
+        Some(3),
+        "another shape"
+    );
+    assert_eq!(
+        run(&["sim", "chaos", "--absent", "20"]).code,
+        Some(3),
+        "nobody would be online"
+    );
     // One alone tells its faults.
     let one = run(&[&["sim", "chaos", "--seed", "3"], &small[..]].concat());
-    let digest = four.lines().nth(3).and_then(|row| row.split(',').nth(2)).expect("a digest");
+    let digest = four
+        .lines()
+        .nth(3)
+        .and_then(|row| row.split(',').nth(2))
+        .expect("a digest");
     assert!(one.ended(0).contains(digest));
 }
 
@@ -172,15 +206,30 @@ fn what_a_file_leaves_open_is_told() {
 #[test]
 fn the_commit_is_embedded_and_needs_no_git_at_run_time() {
     let without_git = |words: &[&str]| {
-        let output = super::command(words).env("PATH", "").output().expect("the program starts");
+        let output = super::command(words)
+            .env("PATH", "")
+            .output()
+            .expect("the program starts");
         super::ProgramExit::from(output).ended(0).to_owned()
     };
     let (version, commit) = (env!("CARGO_PKG_VERSION"), env!("INTERLOCK_COMMIT"));
-    assert_eq!(without_git(&["--version"]), format!("interlock {version} ({commit})\n"));
+    assert_eq!(
+        without_git(&["--version"]),
+        format!("interlock {version} ({commit})\n")
+    );
     assert_eq!(without_git(&["-V"]), format!("interlock {version}\n"));
     let dir = tempfile::tempdir().expect("a temporary directory");
     let out = dir.path().display().to_string();
-    without_git(&["sim", "chaos", "--seeds", "1", "--members", "5", "--out", &out]);
+    without_git(&[
+        "sim",
+        "chaos",
+        "--seeds",
+        "1",
+        "--members",
+        "5",
+        "--out",
+        &out,
+    ]);
     let rows =
         std::fs::read_to_string(dir.path().join("rows.csv")).expect("the trial was recorded");
     assert!(rows.contains(&format!(",{commit},")), "{rows}");

@@ -45,18 +45,25 @@ pub(crate) fn typing(mut terminal: Command, input: &str) -> ProgramExit {
 async fn at_terminal(node: &FakeNode, words: &[&str], input: &'static str) -> ProgramExit {
     let mut terminal = terminal(words);
     terminal.env("INTERLOCK_NODE", node.url());
-    spawn_blocking(move || typing(terminal, input)).await.expect("it ran")
+    spawn_blocking(move || typing(terminal, input))
+        .await
+        .expect("it ran")
 }
 
 /// Half past ten on Christmas Eve, London time.
-const EVENING: prost_types::Timestamp =
-    prost_types::Timestamp { seconds: 1_798_108_200, nanos: 123_456_000 };
+const EVENING: prost_types::Timestamp = prost_types::Timestamp {
+    seconds: 1_798_108_200,
+    nanos: 123_456_000,
+};
 
 #[tokio::test]
 async fn people_see_their_own_time_and_programs_all_of_it() {
     let shared = Shared::default();
     let node = FakeNode::start(&shared, "acme").await;
-    let freshness = v1::Freshness { as_of: Some(EVENING), ..Default::default() };
+    let freshness = v1::Freshness {
+        as_of: Some(EVENING),
+        ..Default::default()
+    };
     shared.memory().explanation = Some(v1::ExplainResponse {
         at: Some(EVENING),
         freshness: Some(freshness),
@@ -64,13 +71,23 @@ async fn people_see_their_own_time_and_programs_all_of_it() {
     });
     let explain = ["explain", "--device", "d1"];
     let seen = at_terminal(&node, &explain, "").await;
-    assert!(seen.stdout.contains("as of 2026-12-24 18:30 (Asia/Shanghai time)\n"), "{seen:?}");
+    assert!(
+        seen.stdout
+            .contains("as of 2026-12-24 18:30 (Asia/Shanghai time)\n"),
+        "{seen:?}"
+    );
     for words in [&explain[..], &[&explain[..], &["-o", "json"]].concat()] {
         let read = ask(&node, words).await;
-        assert!(read.ended(0).contains("2026-12-24T10:30:00.123456Z"), "{read:?}");
+        assert!(
+            read.ended(0).contains("2026-12-24T10:30:00.123456Z"),
+            "{read:?}"
+        );
     }
     let json = at_terminal(&node, &[&explain[..], &["-o", "json"]].concat(), "").await;
-    assert!(json.stdout.contains("2026-12-24T10:30:00.123456Z"), "{json:?}");
+    assert!(
+        json.stdout.contains("2026-12-24T10:30:00.123456Z"),
+        "{json:?}"
+    );
 }
 
 #[tokio::test]
@@ -81,7 +98,12 @@ async fn two_years_of_daily_flags_are_a_period_only_on_a_terminal() {
     let flags = (0..730).rev().map(|ago| v1::FlagAccount {
         statement: id(ago),
         issuer: "acme".to_owned(),
-        standing: if ago == 0 { v1::Standing::Counts } else { v1::Standing::Replaced }.into(),
+        standing: if ago == 0 {
+            v1::Standing::Counts
+        } else {
+            v1::Standing::Replaced
+        }
+        .into(),
         observed_at: Some(prost_types::Timestamp {
             seconds: EVENING.seconds - ago * 86_400,
             nanos: 0,
@@ -91,20 +113,29 @@ async fn two_years_of_daily_flags_are_a_period_only_on_a_terminal() {
     });
     shared.memory().explanation = Some(v1::ExplainResponse {
         flags: flags.collect(),
-        transitions: vec![v1::Transition { because: vec![id(400), id(0)], ..Default::default() }],
+        transitions: vec![v1::Transition {
+            because: vec![id(400), id(0)],
+            ..Default::default()
+        }],
         ..Default::default()
     });
     let explain = ["explain", "--device", "d1", "--lang", "en"];
     let seen = at_terminal(&node, &explain, "").await.stdout;
     assert!(seen.lines().count() < 40, "{seen}");
-    for part in
-        ["2024-12-25 to 2026-12-23    729", "flag 1, flag 2", "flag 2 is disputed", "--all-flags"]
-    {
+    for part in [
+        "2024-12-25 to 2026-12-23    729",
+        "flag 1, flag 2",
+        "flag 2 is disputed",
+        "--all-flags",
+    ] {
         assert!(seen.contains(part), "{part}: {seen}");
     }
     let all = at_terminal(&node, &[&explain[..], &["--all-flags"]].concat(), "").await;
     for output in [all, ask(&node, &explain).await] {
-        assert_eq!(output.stdout.matches("replaced by a newer flag").count(), 729);
+        assert_eq!(
+            output.stdout.matches("replaced by a newer flag").count(),
+            729
+        );
     }
 }
 
@@ -115,8 +146,14 @@ async fn people_read_an_explanation_in_their_language_and_programs_in_english() 
     let node = FakeNode::start(&Shared::default(), "acme").await;
     let url = node.url();
     let run = async |words: &'static [&'static str], is_terminal: bool| {
-        let mut program = if is_terminal { terminal(words) } else { command(words) };
-        program.env("LC_ALL", "zh_CN.UTF-8").env("INTERLOCK_NODE", &url);
+        let mut program = if is_terminal {
+            terminal(words)
+        } else {
+            command(words)
+        };
+        program
+            .env("LC_ALL", "zh_CN.UTF-8")
+            .env("INTERLOCK_NODE", &url);
         let run = move || {
             if is_terminal {
                 return typing(program, "");
@@ -134,7 +171,11 @@ async fn people_read_an_explanation_in_their_language_and_programs_in_english() 
     assert!(run(explain, false).await.starts_with("subject "));
     assert!(run(chinese, false).await.starts_with(CHINESE));
     assert!(run(english, false).await.starts_with(ENGLISH));
-    let json = run(&["explain", "--device", "d1", "--lang", "zh", "-o", "json"], false).await;
+    let json = run(
+        &["explain", "--device", "d1", "--lang", "zh", "-o", "json"],
+        false,
+    )
+    .await;
     assert!(json.contains("\"apply\":\"NONE\""), "{json}");
 }
 
@@ -145,23 +186,38 @@ async fn a_table_fits_the_terminal() {
     let lookup = ["lookup", "--device", "d1", "--device", "d2"];
     let seen = at_terminal(&node, &lookup, "").await;
     assert!(seen.stdout.lines().all(|line| line.len() <= 80), "{seen:?}");
-    let flag =
-        v1::FlagAccount { issuer: "bolt".to_owned(), time: Some(EVENING), ..Default::default() };
+    let flag = v1::FlagAccount {
+        issuer: "bolt".to_owned(),
+        time: Some(EVENING),
+        ..Default::default()
+    };
     let members_unheard = (1..20).map(|number| format!("member-{number}")).collect();
     shared.memory().explanation = Some(v1::ExplainResponse {
         flags: vec![flag],
-        freshness: Some(v1::Freshness { members_unheard, ..Default::default() }),
+        freshness: Some(v1::Freshness {
+            members_unheard,
+            ..Default::default()
+        }),
         ..Default::default()
     });
     let explain = ["explain", "--device", "d1"];
     let seen = at_terminal(&node, &explain, "").await.stdout;
-    assert!(seen.contains("\n    member-") && seen.lines().all(|line| line.len() <= 80), "{seen}");
+    assert!(
+        seen.contains("\n    member-") && seen.lines().all(|line| line.len() <= 80),
+        "{seen}"
+    );
     let titles = |text: &str| {
-        let line = text.lines().find(|line| line.contains("REASON")).expect("a table");
+        let line = text
+            .lines()
+            .find(|line| line.contains("REASON"))
+            .expect("a table");
         line.to_owned()
     };
     assert!(titles(&seen).contains("OBSERVED"), "{seen}");
-    assert!(titles(ask(&node, &explain).await.ended(0)).contains("SUPPORTS"), "one line elsewhere");
+    assert!(
+        titles(ask(&node, &explain).await.ended(0)).contains("SUPPORTS"),
+        "one line elsewhere"
+    );
 }
 
 #[tokio::test]
@@ -171,14 +227,32 @@ async fn only_people_are_asked_before_what_cannot_be_undone() {
     let accept = ["breaker", "accept", "acme/1", "3"];
     for answer in ["n\n", "\n"] {
         let refused = at_terminal(&node, &accept, answer).await;
-        assert_eq!((refused.code, shared.memory().publishes), (Some(6), 0), "{refused:?}");
-        assert!(refused.stdout.contains("Record 3 of acme/1 has 12 flags"), "{refused:?}");
-        assert!(refused.stdout.contains("interlock: nothing was done"), "{refused:?}");
+        assert_eq!(
+            (refused.code, shared.memory().publishes),
+            (Some(6), 0),
+            "{refused:?}"
+        );
+        assert!(
+            refused.stdout.contains("Record 3 of acme/1 has 12 flags"),
+            "{refused:?}"
+        );
+        assert!(
+            refused.stdout.contains("interlock: nothing was done"),
+            "{refused:?}"
+        );
     }
     let done = at_terminal(&node, &accept, "y\n").await;
-    assert_eq!((done.code, shared.memory().publishes), (Some(0), 1), "{done:?}");
+    assert_eq!(
+        (done.code, shared.memory().publishes),
+        (Some(0), 1),
+        "{done:?}"
+    );
     let unasked = at_terminal(&node, &[&accept[..], &["--yes"]].concat(), "").await;
-    assert_eq!((unasked.code, shared.memory().publishes), (Some(0), 2), "{unasked:?}");
+    assert_eq!(
+        (unasked.code, shared.memory().publishes),
+        (Some(0), 2),
+        "{unasked:?}"
+    );
     assert!(!unasked.stdout.contains("[y/N]"), "{unasked:?}");
     ask(&node, &accept).await.ended(0);
     assert_eq!(shared.memory().publishes, 3);
@@ -190,14 +264,24 @@ async fn the_end_of_a_flag_for_good_is_asked_for() {
     let flag = "5d41".repeat(16);
     let resolve = |outcome| ["dispute", "resolve", &flag, "--outcome", outcome];
     let refused = at_terminal(&node, &resolve("UPHELD"), "n\n").await;
-    assert!(refused.code == Some(6) && refused.stdout.contains("permanently ends"), "{refused:?}");
+    assert!(
+        refused.code == Some(6) && refused.stdout.contains("permanently ends"),
+        "{refused:?}"
+    );
     // The node here knows no disputes, which shows that it was asked.
     let unasked = [&resolve("UPHELD")[..], &["--yes"]].concat();
     for words in [&resolve("REJECTED")[..], &unasked] {
         let done = at_terminal(&node, words, "").await;
-        assert!(done.code == Some(5) && !done.stdout.contains("[y/N]"), "{done:?}");
+        assert!(
+            done.code == Some(5) && !done.stdout.contains("[y/N]"),
+            "{done:?}"
+        );
     }
-    assert_eq!(ask(&node, &resolve("UPHELD")).await.code, Some(5), "a script is not asked");
+    assert_eq!(
+        ask(&node, &resolve("UPHELD")).await.code,
+        Some(5),
+        "a script is not asked"
+    );
 }
 
 #[tokio::test]
@@ -206,7 +290,10 @@ async fn a_time_zone_that_there_is_not_is_told_once() {
     let status = async |zone: &'static str| {
         let mut terminal = terminal(&["status"]);
         terminal.env("INTERLOCK_NODE", node.url()).env("TZ", zone);
-        spawn_blocking(move || typing(terminal, "")).await.expect("it ran").stdout
+        spawn_blocking(move || typing(terminal, ""))
+            .await
+            .expect("it ran")
+            .stdout
     };
     let wrong = status("Asia/Nowhere").await;
     let told = "interlock: TZ: Asia/Nowhere is no time zone: times are shown in UTC";
@@ -221,25 +308,51 @@ async fn a_journal_without_entries_says_so_to_people_and_wrong_questions_are_ref
     let shared = Shared::default();
     let node = FakeNode::start(&shared, "acme").await;
     let seen = at_terminal(&node, &["journal", "--all"], "").await;
-    assert!(seen.code == Some(0) && seen.stdout.starts_with("nothing since 20"), "{seen:?}");
+    assert!(
+        seen.code == Some(0) && seen.stdout.starts_with("nothing since 20"),
+        "{seen:?}"
+    );
     assert_eq!(ask(&node, &["journal"]).await.ended(0), "");
-    ask(&node, &["journal", "--kind", "decision"]).await.failed(2, "DECISION_EFFECTIVE");
+    ask(&node, &["journal", "--kind", "decision"])
+        .await
+        .failed(2, "DECISION_EFFECTIVE");
     let to_come = ["--since", "+30d"];
     for command in ["journal", "lookup-log"] {
-        let option = if command == "journal" { to_come } else { ["--from", "+30d"] };
+        let option = if command == "journal" {
+            to_come
+        } else {
+            ["--from", "+30d"]
+        };
         let words = [&[command][..], &option].concat();
-        ask(&node, &words).await.failed(2, "expected a time that is not in the future");
+        ask(&node, &words)
+            .await
+            .failed(2, "expected a time that is not in the future");
     }
 }
 
 #[tokio::test]
 async fn a_command_that_acts_on_a_day_says_which_instant_that_is() {
     let node = FakeNode::start(&Shared::default(), "acme").await;
-    let words = [&crate::program::online::RAISE[..], &["--expires-at", "2026-12-31"]].concat();
+    let words = [
+        &crate::program::online::RAISE[..],
+        &["--expires-at", "2026-12-31"],
+    ]
+    .concat();
     let raised = at_terminal(&node, &words, "").await;
-    assert!(raised.stdout.contains("--until is 2027-01-01T00:00:00+08\n"), "{raised:?}");
-    let words = [&crate::program::online::RAISE[..], &["--expires-at", "31.12.2026"]].concat();
-    ask(&node, &words).await.failed(2, "such as 2026-12-24, \"2026-12-24 18:30\"");
+    assert!(
+        raised
+            .stdout
+            .contains("--until is 2027-01-01T00:00:00+08\n"),
+        "{raised:?}"
+    );
+    let words = [
+        &crate::program::online::RAISE[..],
+        &["--expires-at", "31.12.2026"],
+    ]
+    .concat();
+    ask(&node, &words)
+        .await
+        .failed(2, "such as 2026-12-24, \"2026-12-24 18:30\"");
 }
 
 #[tokio::test]
@@ -249,7 +362,11 @@ async fn a_node_may_be_named_before_the_command_and_empty_variables_name_none() 
     let run = async |words: Vec<String>, variable: &'static str| {
         let run = move || {
             let words: Vec<&str> = words.iter().map(String::as_str).collect();
-            command(&words).env("INTERLOCK_NODE", variable).output().expect("it starts").into()
+            command(&words)
+                .env("INTERLOCK_NODE", variable)
+                .output()
+                .expect("it starts")
+                .into()
         };
         spawn_blocking(run).await.expect("it ran")
     };
@@ -270,13 +387,22 @@ fn the_log_of_a_node_has_colours_unless_they_are_refused() {
     // The node warns of this before it finds that there is no charter.
     fs::write(&config, format!("allow_core_dumps = true\n{text}")).expect("ours");
     let words = ["node", "run", "--config", config.to_str().expect("text")];
-    for (variable, value, has_colours) in
-        [("NO_COLOR", "", true), ("NO_COLOR", "1", false), ("RUST_LOG", "", true)]
-    {
+    for (variable, value, has_colours) in [
+        ("NO_COLOR", "", true),
+        ("NO_COLOR", "1", false),
+        ("RUST_LOG", "", true),
+    ] {
         let mut terminal = terminal(&words);
         terminal.env(variable, value);
         let seen = typing(terminal, "").stdout;
-        assert!(seen.contains("allow_core_dumps is on"), "{variable}={value}: {seen}");
-        assert_eq!(seen.contains('\u{1b}'), has_colours, "{variable}={value}: {seen}");
+        assert!(
+            seen.contains("allow_core_dumps is on"),
+            "{variable}={value}: {seen}"
+        );
+        assert_eq!(
+            seen.contains('\u{1b}'),
+            has_colours,
+            "{variable}={value}: {seen}"
+        );
     }
 }

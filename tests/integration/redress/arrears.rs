@@ -23,9 +23,14 @@ async fn a_loan_is_stated_once_with_its_days_overdue_and_its_repayment() {
     let text = acme.run(&format!("explain {documents} --borrower --lang en"))["text"].to_string();
     assert_eq!(text.matches("days overdue").count(), 1, "{text}");
 
-    acme.run(&format!("loan report L-1 {documents} --as-of 2090-01-04T00:00:00Z --status SETTLED"));
+    acme.run(&format!(
+        "loan report L-1 {documents} --as-of 2090-01-04T00:00:00Z --status SETTLED"
+    ));
     acme.on("01-05").await;
-    let repaid: &[&str] = &["on 2090-01-04 that the overdue amount had been repaid", "已归还"];
+    let repaid: &[&str] = &[
+        "on 2090-01-04 that the overdue amount had been repaid",
+        "已归还",
+    ];
     acme.notice(&[days, repaid].concat(), &[UNPAID, UNKNOWN].concat());
 }
 
@@ -41,7 +46,11 @@ async fn only_the_loan_that_was_reported_as_repaid_is_called_repaid() {
         ));
     }
     acme.on("01-02").await;
-    for (flag, cause) in [(repaid, "REPAID"), (ended, "EXPIRED_EARLY"), (wrong, "ERROR")] {
+    for (flag, cause) in [
+        (repaid, "REPAID"),
+        (ended, "EXPIRED_EARLY"),
+        (wrong, "ERROR"),
+    ] {
         acme.run(&format!("flag withdraw {flag} --cause {cause}"));
     }
     acme.on("01-03").await;
@@ -79,7 +88,10 @@ async fn own_loans_have_exact_days_unless_a_write_off_states_none() {
     let acme = Lender::start(3).await;
     acme.overdue(WHO, "2089-12-20", "");
     acme.on("01-02").await;
-    for report in ["L-1 --status OVERDUE --days-overdue 40", "L-2 --status WRITTEN_OFF"] {
+    for report in [
+        "L-1 --status OVERDUE --days-overdue 40",
+        "L-2 --status WRITTEN_OFF",
+    ] {
         acme.run(&format!(
             "loan report {report} {WHO} --as-of 2090-01-01T00:00:00Z --applied-measure LOCK"
         ));
@@ -102,20 +114,37 @@ async fn a_report_that_was_withdrawn_as_an_error_is_not_called_confirmed() {
     acme.run(&format!("dispute resolve {flag} --outcome REJECTED"));
     acme.run(&format!("flag withdraw {flag} --cause ERROR"));
     acme.on("01-02").await;
-    acme.notice(&["has withdrawn that report", "该记录已撤回"], &["confirmed the", "记录无误"]);
+    acme.notice(
+        &["has withdrawn that report", "该记录已撤回"],
+        &["confirmed the", "记录无误"],
+    );
 }
 
 #[tokio::test]
 async fn a_possible_victim_is_not_advised_to_repay() {
     let acme = Lender::start(3).await;
     let flag = acme.flag("OVERDUE", "CRITICAL", "L-1");
-    acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-2"));
+    acme.run(&format!(
+        "activity record {WHO} --kind GRANTED --case-ref L-2"
+    ));
     for (day, command, is_advised) in [
         ("01-02", format!("protect {WHO}"), false),
         ("01-03", format!("protect --end {WHO}"), true),
-        ("01-04", format!("dispute open {flag} --ground NOT_MINE"), false),
-        ("01-05", format!("dispute resolve {flag} --outcome REJECTED"), true),
-        ("01-06", format!("activity dispute {WHO} --ground NOT_MINE"), false),
+        (
+            "01-04",
+            format!("dispute open {flag} --ground NOT_MINE"),
+            false,
+        ),
+        (
+            "01-05",
+            format!("dispute resolve {flag} --outcome REJECTED"),
+            true,
+        ),
+        (
+            "01-06",
+            format!("activity dispute {WHO} --ground NOT_MINE"),
+            false,
+        ),
     ] {
         acme.run(&command);
         acme.on(day).await;
@@ -127,8 +156,13 @@ async fn a_possible_victim_is_not_advised_to_repay() {
 #[tokio::test]
 async fn a_victim_is_told_to_dispute_a_loan_that_is_older_than_every_rule() {
     let acme = Lender::start(3).await;
-    acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-1"));
+    acme.run(&format!(
+        "activity record {WHO} --kind GRANTED --case-ref L-1"
+    ));
     acme.on("02-10").await;
     let protected = acme.attempt(&format!("protect {WHO}"));
-    assert!(protected.stderr.contains("loans in this name: 1"), "{protected:?}");
+    assert!(
+        protected.stderr.contains("loans in this name: 1"),
+        "{protected:?}"
+    );
 }

@@ -11,7 +11,10 @@ async fn under_rules_3_each_loan_has_its_own_dispute() {
     let first = acme.flag("OVERDUE", "CRITICAL", "L-1");
     let second = acme.flag("OVERDUE", "HIGH", "L-2");
     acme.run(&format!("dispute open {first} --ground NOT_MINE"));
-    acme.refuses(&format!("dispute resolve {second} --outcome UPHELD"), "no dispute of it is open");
+    acme.refuses(
+        &format!("dispute resolve {second} --outcome UPHELD"),
+        "no dispute of it is open",
+    );
     acme.on("01-02").await;
     let renewed = acme.flag("OVERDUE", "CRITICAL", "L-1");
     acme.run(&format!("dispute open {second}"));
@@ -32,9 +35,16 @@ async fn under_rules_3_each_loan_has_its_own_dispute() {
     assert_eq!(acme.run("dispute list")["disputes"][0]["case_ref"], "L-3");
 
     let journal = acme.0.nodes[0].journal_after("").await;
-    let closed = journal.iter().filter(|entry| entry.kind == "DISPUTE_CLOSED");
+    let closed = journal
+        .iter()
+        .filter(|entry| entry.kind == "DISPUTE_CLOSED");
     let details = closed.map(|entry| serde_json::from_str::<Value>(&entry.detail).expect("JSON"));
-    assert_eq!(details.map(|detail| detail["flag"].clone()).collect::<Vec<_>>(), [second, renewed]);
+    assert_eq!(
+        details
+            .map(|detail| detail["flag"].clone())
+            .collect::<Vec<_>>(),
+        [second, renewed]
+    );
 }
 
 #[tokio::test]
@@ -42,14 +52,23 @@ async fn under_rules_2_the_other_loans_are_named() {
     let acme = Lender::start(2).await;
     let first = acme.flag("OVERDUE", "CRITICAL", "L-1");
     let second = acme.flag("OVERDUE", "HIGH", "L-2");
-    acme.refuses(&format!("dispute open {first} --ground REPAID"), "rules = 3");
+    acme.refuses(
+        &format!("dispute open {first} --ground REPAID"),
+        "rules = 3",
+    );
     acme.run(&format!("dispute open {first}"));
     let listed = &acme.run("dispute list")["disputes"][0];
     let others = json!([{ "flag": second, "case_ref": "L-2", "disputed": false }]);
-    assert_eq!((&listed["case_ref"], &listed["other_cases"]), (&json!("L-1"), &others));
+    assert_eq!(
+        (&listed["case_ref"], &listed["other_cases"]),
+        (&json!("L-1"), &others)
+    );
     let answered = acme.attempt(&format!("dispute resolve {first} --outcome UPHELD"));
     assert_eq!(answered.json["outcomes"][0]["other_cases"], others);
-    assert!(answered.stderr.contains("also ended \"L-2\""), "{answered:?}");
+    assert!(
+        answered.stderr.contains("also ended \"L-2\""),
+        "{answered:?}"
+    );
 }
 
 #[tokio::test]
@@ -87,9 +106,18 @@ async fn a_dispute_that_opens_nothing_says_so_without_failing() {
     assert_eq!(acme.run(&dispute)["over_limit"], 1);
     acme.on("01-03").await;
     assert_eq!(acme.run(&dispute)["over_limit"], 0);
-    assert_eq!(acme.run("dispute list")["disputes"][1]["ground"], "NOT_MINE");
-    acme.notice(&["On 2090-01-03 we received your dispute of 1 application or loan"], &[]);
-    assert_eq!(acme.run(&format!("explain {WHO} --borrower"))["disputable_activities"], 0);
+    assert_eq!(
+        acme.run("dispute list")["disputes"][1]["ground"],
+        "NOT_MINE"
+    );
+    acme.notice(
+        &["On 2090-01-03 we received your dispute of 1 application or loan"],
+        &[],
+    );
+    assert_eq!(
+        acme.run(&format!("explain {WHO} --borrower"))["disputable_activities"],
+        0
+    );
 }
 
 #[tokio::test]
@@ -106,7 +134,11 @@ async fn a_repaid_flag_leaves_the_history_when_it_is_withdrawn_as_an_error() {
         assert_eq!(done["outcomes"][0]["effect"], effect, "{cause}");
         acme.on(day).await;
         let person = acme.run(&format!("lookup --person --attributes {WHO}"))["person"].clone();
-        assert_eq!(person["attributes"]["days_since_overdue"].is_u64(), is_history, "{person}");
+        assert_eq!(
+            person["attributes"]["days_since_overdue"].is_u64(),
+            is_history,
+            "{person}"
+        );
     }
 }
 
@@ -114,7 +146,9 @@ async fn a_repaid_flag_leaves_the_history_when_it_is_withdrawn_as_an_error() {
 async fn a_repaid_loan_leaves_the_history_when_it_is_closed_as_an_error() {
     let acme = Lender::start(3).await;
     let record = || {
-        let recorded = acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-1"));
+        let recorded = acme.run(&format!(
+            "activity record {WHO} --kind GRANTED --case-ref L-1"
+        ));
         recorded["outcomes"][0]["effect"].clone()
     };
     record();
@@ -124,13 +158,22 @@ async fn a_repaid_loan_leaves_the_history_when_it_is_closed_as_an_error() {
         ("01-04", "ERROR", 1, 0),
         ("01-05", "ERROR", 0, 0),
     ] {
-        let done = acme.attempt(&format!("activity close {WHO} --case-ref L-1 --cause {cause}"));
+        let done = acme.attempt(&format!(
+            "activity close {WHO} --case-ref L-1 --cause {cause}"
+        ));
         assert_eq!(done.json["closed"], closed, "{cause}");
         acme.on(day).await;
         let person = acme.run(&format!("lookup --person --attributes {WHO}"))["person"].clone();
-        assert_eq!(person["attributes"]["granted"][0]["lenders"], lenders, "{person}");
+        assert_eq!(
+            person["attributes"]["granted"][0]["lenders"], lenders,
+            "{person}"
+        );
     }
-    assert_eq!(record(), "IN_EFFECT", "like any mistake, it can be recorded again");
+    assert_eq!(
+        record(),
+        "IN_EFFECT",
+        "like any mistake, it can be recorded again"
+    );
 }
 
 fn why(written: &Value) -> &str {
@@ -140,16 +183,22 @@ fn why(written: &Value) -> &str {
 #[tokio::test]
 async fn corrected_warns_unless_the_flag_has_changed() {
     let acme = Lender::start(3).await;
-    for (case, renewal, warns) in
-        [("L-1", None, true), ("L-2", Some("HIGH"), true), ("L-3", Some("LOW"), false)]
-    {
+    for (case, renewal, warns) in [
+        ("L-1", None, true),
+        ("L-2", Some("HIGH"), true),
+        ("L-3", Some("LOW"), false),
+    ] {
         let flag = acme.flag("OVERDUE", "HIGH", case);
         acme.run(&format!("dispute open {flag}"));
         if let Some(severity) = renewal {
             acme.flag("OVERDUE", severity, case);
         }
         let answered = acme.run(&format!("dispute resolve {flag} --outcome CORRECTED"));
-        assert_eq!(why(&answered).contains("nothing was corrected"), warns, "{case}: {answered}");
+        assert_eq!(
+            why(&answered).contains("nothing was corrected"),
+            warns,
+            "{case}: {answered}"
+        );
     }
 }
 
@@ -169,7 +218,10 @@ async fn a_dispute_is_moot_once_nothing_counts_even_as_history() {
             "{cause}"
         );
     }
-    assert_eq!(why(&acme.run(&format!("dispute resolve {flag} --outcome CORRECTED"))), "");
+    assert_eq!(
+        why(&acme.run(&format!("dispute resolve {flag} --outcome CORRECTED"))),
+        ""
+    );
     assert!(why(&acme.run(&format!("dispute open {flag}"))).contains(MOOT));
 }
 
@@ -188,7 +240,11 @@ async fn a_stale_batch_does_not_flag_a_repaid_case_after_its_erasure() {
     acme.run(&format!("flag withdraw {withdrawn} --cause REPAID"));
     let cure = acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-2"));
     acme.on("01-06").await;
-    for id in [&withdrawn, &cured, cure["statements"][0].as_str().expect("an id")] {
+    for id in [
+        &withdrawn,
+        &cured,
+        cure["statements"][0].as_str().expect("an id"),
+    ] {
         acme.run(&format!("erase {id} --ground LAW"));
     }
     acme.on("01-08").await;
@@ -199,8 +255,15 @@ async fn a_stale_batch_does_not_flag_a_repaid_case_after_its_erasure() {
             "loan report {case} {WHO} --as-of 2090-01-02 --status OVERDUE --days-overdue 65 \
              --applied-measure LOCK"
         ));
-        assert!(reported.json.to_string().contains("LOAN_REPAID_LATER"), "{reported:?}");
-        assert_eq!(reported.json["statements"], json!([]), "not even as history");
+        assert!(
+            reported.json.to_string().contains("LOAN_REPAID_LATER"),
+            "{reported:?}"
+        );
+        assert_eq!(
+            reported.json["statements"],
+            json!([]),
+            "not even as history"
+        );
         assert_eq!(raise(case, "01-07"), "IN_EFFECT", "new arrears of {case}");
     }
     assert_eq!(raise("L-3", "01-02"), "IN_EFFECT");
@@ -212,8 +275,16 @@ async fn ending_a_loan_corrects_nothing_unless_the_dispute_is_about_its_repaymen
     for (ground, state, warns) in [
         ("NOT_MINE", "2089-12-28T00:00:00Z --status SETTLED", true),
         ("REPAID", "2089-12-28T00:00:00Z --status SETTLED", false),
-        ("NOT_MINE", "2089-12-28T00:00:00Z --status REPORTED_IN_ERROR", false),
-        ("NOT_MINE", "2089-12-20T00:00:00Z --status CURRENT --correction", false),
+        (
+            "NOT_MINE",
+            "2089-12-28T00:00:00Z --status REPORTED_IN_ERROR",
+            false,
+        ),
+        (
+            "NOT_MINE",
+            "2089-12-20T00:00:00Z --status CURRENT --correction",
+            false,
+        ),
     ] {
         let acme = Lender::start(3).await;
         let flag = acme.overdue(WHO, "2089-12-20", "");
@@ -229,13 +300,20 @@ async fn ending_a_loan_corrects_nothing_unless_the_dispute_is_about_its_repaymen
 
 #[tokio::test]
 async fn selling_a_loan_to_a_member_corrects_nothing() {
-    let consortium = Consortium::found_with(&["acme", "bolt"], super::SAMPLE).run(2).await;
+    let consortium = Consortium::found_with(&["acme", "bolt"], super::SAMPLE)
+        .run(2)
+        .await;
     let acme = Lender(consortium);
     let flag = acme.overdue(WHO, "20d", "");
     acme.run(&format!("dispute open {flag} --ground NOT_MINE"));
-    acme.run(&format!("loan report L-1 {WHO} --as-of 10d --status SOLD --buyer bolt"));
+    acme.run(&format!(
+        "loan report L-1 {WHO} --as-of 10d --status SOLD --buyer bolt"
+    ));
     let answer = acme.attempt(&format!("dispute resolve {flag} --outcome CORRECTED"));
-    assert!(answer.json.to_string().contains("nothing was corrected"), "{answer:?}");
+    assert!(
+        answer.json.to_string().contains("nothing was corrected"),
+        "{answer:?}"
+    );
 }
 
 #[tokio::test]
@@ -259,11 +337,27 @@ async fn a_loan_is_reported_with_several_documents_of_one_type() {
     let acme = Lender::start(3).await;
     let report = "--as-of 2089-12-20 --status OVERDUE --days-overdue 65 --applied-measure LOCK";
     for (loan, documents, warns) in [
-        ("L-1", "--passport USA910239248 --passport USA910239249", false),
-        ("L-2", "--id-number 11010519491231002X --id-number 999999199001010016", true),
+        (
+            "L-1",
+            "--passport USA910239248 --passport USA910239249",
+            false,
+        ),
+        (
+            "L-2",
+            "--id-number 11010519491231002X --id-number 999999199001010016",
+            true,
+        ),
     ] {
         let done = acme.attempt(&format!("loan report {loan} {documents} {report}"));
-        assert_eq!(done.json["statements"].as_array().map(Vec::len), Some(2), "{done:?}");
-        assert_eq!(done.stderr.contains("several ID numbers"), warns, "{done:?}");
+        assert_eq!(
+            done.json["statements"].as_array().map(Vec::len),
+            Some(2),
+            "{done:?}"
+        );
+        assert_eq!(
+            done.stderr.contains("several ID numbers"),
+            warns,
+            "{done:?}"
+        );
     }
 }

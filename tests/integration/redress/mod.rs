@@ -22,8 +22,14 @@ fn policy(version: i64) -> String {
     let mut policy: toml::Table = SAMPLE.parse().expect("TOML");
     policy["version"] = version.into();
     if version < 3 {
-        policy["reason"].as_table_mut().expect("a table").remove("IDENTITY_THEFT_VICTIM");
-        policy["reason"]["OVERDUE"].as_table_mut().expect("a table").remove("days");
+        policy["reason"]
+            .as_table_mut()
+            .expect("a table")
+            .remove("IDENTITY_THEFT_VICTIM");
+        policy["reason"]["OVERDUE"]
+            .as_table_mut()
+            .expect("a table")
+            .remove("days");
     }
     if version < 2 {
         policy.remove("activity");
@@ -49,18 +55,27 @@ impl Lender {
                 .rewrite_charter(|text| text.replacen("rules = 3", &format!("rules = {rules}"), 1));
         }
         let node = &consortium.nodes[0];
-        node.edit("node.toml", "[api]", "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"\n[api]");
+        node.edit(
+            "node.toml",
+            "[api]",
+            "[clock]\nstands_at = \"2090-01-01T00:00:00Z\"\n[api]",
+        );
         Self(consortium.run(1).await)
     }
 
     /// Steps the clock to a day, given as `MM-DD`.
     async fn on(&self, day: &str) {
-        step(&self.0.nodes[0], &format!("2090-{day}T00:00:00Z")).await.expect("a later day");
+        step(&self.0.nodes[0], &format!("2090-{day}T00:00:00Z"))
+            .await
+            .expect("a later day");
     }
 
     fn attempt(&self, command: &str) -> CommandOutput {
         let api = self.0.nodes[0].api();
-        say(&command.split_whitespace().chain(["--node", &api]).collect::<Vec<_>>())
+        say(&command
+            .split_whitespace()
+            .chain(["--node", &api])
+            .collect::<Vec<_>>())
     }
 
     #[track_caller]
@@ -71,7 +86,10 @@ impl Lender {
     #[track_caller]
     fn refuses(&self, command: &str, expected: &str) {
         let output = self.attempt(command);
-        assert!(output.code != Some(0) && output.stderr.contains(expected), "{output:?}");
+        assert!(
+            output.code != Some(0) && output.stderr.contains(expected),
+            "{output:?}"
+        );
     }
 
     fn flag(&self, reason: &str, severity: &str, case: &str) -> String {
@@ -88,12 +106,19 @@ impl Lender {
 
     /// Reports loan L-1 as overdue on a day in UTC or some time ago, and returns its first flag.
     fn overdue(&self, who: &str, as_of: &str, options: &str) -> String {
-        let time = if as_of.contains('-') { "T00:00:00Z" } else { "" };
+        let time = if as_of.contains('-') {
+            "T00:00:00Z"
+        } else {
+            ""
+        };
         let reported = self.run(&format!(
             "loan report L-1 {who} --as-of {as_of}{time} --status OVERDUE --days-overdue 95 \
              --applied-measure LOCK {options}"
         ));
-        reported["statements"][0]["statement"].as_str().expect("an id").to_owned()
+        reported["statements"][0]["statement"]
+            .as_str()
+            .expect("an id")
+            .to_owned()
     }
 
     fn decision(&self) -> Value {
@@ -121,7 +146,14 @@ impl Lender {
     async fn amend(&self, day: &str, change: &[&str]) {
         let (file, node) = (self.0.path(&format!("{day}.toml")), &self.0.nodes[0]);
         let from = format!("2090-{day}T00:00:00Z");
-        let propose = ["charter", "propose", "--effective-from", &from, "--out", word(&file)];
+        let propose = [
+            "charter",
+            "propose",
+            "--effective-from",
+            &from,
+            "--out",
+            word(&file),
+        ];
         run(&[&propose, change, &["--node", &node.api()]].concat());
         let applied = self.0.apply(node, &file, &["acme"]);
         assert_eq!(applied.code, Some(0), "{applied:?}");
@@ -133,7 +165,11 @@ impl Lender {
         let node = &mut self.0.nodes[0];
         node.terminate().await;
         node.edit("node.toml", from, to);
-        node.edit("node.toml", "stands_at = ", &format!("stands_at = \"2090-{day}T00:00:00Z\" #"));
+        node.edit(
+            "node.toml",
+            "stands_at = ",
+            &format!("stands_at = \"2090-{day}T00:00:00Z\" #"),
+        );
         node.start();
         node.answers().await;
         node.signs().await;
@@ -143,8 +179,12 @@ impl Lender {
     async fn rotate(&mut self, restart: &str, day: &str) {
         let pepper = self.0.nodes[0].path("pepper-2.key");
         run(&["keygen", "--pepper", word(&pepper)]);
-        self.restart(restart, "\"pepper.key\"", "{ 1 = \"pepper.key\", 2 = \"pepper-2.key\" }")
-            .await;
+        self.restart(
+            restart,
+            "\"pepper.key\"",
+            "{ 1 = \"pepper.key\", 2 = \"pepper-2.key\" }",
+        )
+        .await;
         self.amend(day, &["--pepper", word(&pepper)]).await;
     }
 }

@@ -31,7 +31,10 @@ async fn dates_do_not_move_with_monthly_reports_a_restart_or_a_rotation() {
 
         acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-1"));
         acme.on("05-01").await;
-        acme.notice(&["since 2090-04-02: no restriction"], &["dispute", "Repaying"]);
+        acme.notice(
+            &["since 2090-04-02: no restriction"],
+            &["dispute", "Repaying"],
+        );
         acme.flag("OVERDUE", "HIGH", "L-1");
         acme.on("05-02").await;
         acme.notice(&["since 2090-05-01", "first observed on 2090-05-01"], &[]);
@@ -60,22 +63,36 @@ async fn a_notice_follows_a_dispute_and_invites_one_only_where_it_would_open() {
     acme.run(&format!("dispute open {flag}"));
     acme.on("01-03").await;
     acme.notice(
-        &["L-1", "due by 2090-01-22", "may change the measure", "您的异议已受理"],
+        &[
+            "L-1",
+            "due by 2090-01-22",
+            "may change the measure",
+            "您的异议已受理",
+        ],
         INVITATION,
     );
     acme.run(&format!("dispute resolve {flag} --outcome REJECTED"));
     acme.on("01-04").await;
-    acme.notice(&["rejected on 2090-01-03", "again before 2090-04-03"], INVITATION);
+    acme.notice(
+        &["rejected on 2090-01-03", "again before 2090-04-03"],
+        INVITATION,
+    );
     let other = acme.flag("OVERDUE", "HIGH", "L-2");
     acme.on("01-05").await;
     acme.notice(&["that you have not yet disputed"], &[]);
     acme.run(&format!("dispute open {other}"));
     acme.run(&format!("dispute resolve {other} --outcome UPHELD"));
     acme.on("04-04").await;
-    acme.notice(&["How to dispute:", "upheld on 2090-01-05"], &["again before"]);
+    acme.notice(
+        &["How to dispute:", "upheld on 2090-01-05"],
+        &["again before"],
+    );
     acme.run(&format!("dispute open {flag}"));
     acme.on("04-25").await;
-    acme.notice(&["no restriction", "not answered by 2090-04-24"], INVITATION);
+    acme.notice(
+        &["no restriction", "not answered by 2090-04-24"],
+        INVITATION,
+    );
     acme.run(&format!(
         "override {WHO} --measure LOCK --until 2090-06-01T00:00:00Z --by li --why review"
     ));
@@ -104,12 +121,28 @@ async fn under_policy_1_a_lender_invites_no_dispute_of_its_own_flag() {
 async fn the_contact_comes_from_the_configuration_or_a_rules_3_charter() {
     let mut acme = Lender::start(2).await;
     acme.flag("OVERDUE", "HIGH", "L-1");
-    let (contact, out) = ("--borrower-contact=acme=help@acme.example", acme.0.path("refused.toml"));
-    acme.refuses(&format!("charter propose {contact} --out {}", word(&out)), "needs rules = 3");
+    let (contact, out) = (
+        "--borrower-contact=acme=help@acme.example",
+        acme.0.path("refused.toml"),
+    );
+    acme.refuses(
+        &format!("charter propose {contact} --out {}", word(&out)),
+        "needs rules = 3",
+    );
     acme.amend("01-02", &[contact, "--rules", "3"]).await;
-    acme.notice(&["reported by acme, help@acme.example", "Contact: acme, help@"], &[]);
-    acme.restart("01-03", "charter = ", "borrower_contact = \"care@acme.example\"\ncharter = ")
-        .await;
+    acme.notice(
+        &[
+            "reported by acme, help@acme.example",
+            "Contact: acme, help@",
+        ],
+        &[],
+    );
+    acme.restart(
+        "01-03",
+        "charter = ",
+        "borrower_contact = \"care@acme.example\"\ncharter = ",
+    )
+    .await;
     acme.notice(&["Contact: acme, care@"], &["help@"]);
 }
 
@@ -137,10 +170,15 @@ impl Lender {
 async fn a_measure_that_lasts_minutes_is_not_announced() {
     let acme = Lender::start(3).await;
     acme.flag_applying("REVIEW", "MULTI_PLATFORM_BORROWING", "HIGH", "A-1");
-    step(&acme.0.nodes[0], "2090-01-01T00:10:00Z").await.expect("a later time");
+    step(&acme.0.nodes[0], "2090-01-01T00:10:00Z")
+        .await
+        .expect("a later time");
     acme.flag_applying("REVIEW", "MULTI_PLATFORM_BORROWING", "MEDIUM", "A-2");
     acme.on("01-02").await;
-    acme.notice(&["This measure ends on 2090-04-01"], &["From then on", "the new measure"]);
+    acme.notice(
+        &["This measure ends on 2090-04-01"],
+        &["From then on", "the new measure"],
+    );
 }
 
 #[tokio::test]
@@ -151,12 +189,21 @@ async fn a_notice_stays_true_when_one_of_two_loans_is_disputed_or_repaid() {
     acme.flag("OVERDUE", "CRITICAL", "L-2");
     acme.on("01-06").await;
     acme.run(&format!("dispute open {first}"));
-    acme.notice(&["contact us after 2090-01-07 00:00", "已达上限"], INVITATION);
+    acme.notice(
+        &["contact us after 2090-01-07 00:00", "已达上限"],
+        INVITATION,
+    );
     acme.on("01-07").await;
-    acme.notice(&["first observed on 2090-01-01", "How to dispute"], &["daily limit"]);
+    acme.notice(
+        &["first observed on 2090-01-01", "How to dispute"],
+        &["daily limit"],
+    );
     acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-2"));
     acme.on("01-08").await;
-    acme.notice(&["reported a repayment", "a payment is late"], &["was paid", "已还清"]);
+    acme.notice(
+        &["reported a repayment", "a payment is late"],
+        &["was paid", "已还清"],
+    );
 }
 
 #[tokio::test]
@@ -168,13 +215,29 @@ async fn reports_on_a_phone_and_disputes_without_case_numbers_are_identified() {
     acme.notice(&["a payment is late"], &["phone"]);
     let on_phone = acme.flag_on(&format!("--phone {PHONE}"));
     acme.on("01-03").await;
-    acme.notice(&["a report on a phone number", "手机号"], &["On 2090-01-02, a loan"]);
+    acme.notice(
+        &["a report on a phone number", "手机号"],
+        &["On 2090-01-02, a loan"],
+    );
     for flag in [&on_document, &on_phone] {
         acme.run(&format!("dispute open {flag}"));
     }
     acme.on("01-04").await;
-    acme.notice(&[&on_document[..8], &on_phone[..8], "made by acme on 2090-01-02"], &[]);
-    acme.notice(&["your dispute of", "you or another user of your phone number disputed"], &[]);
+    acme.notice(
+        &[
+            &on_document[..8],
+            &on_phone[..8],
+            "made by acme on 2090-01-02",
+        ],
+        &[],
+    );
+    acme.notice(
+        &[
+            "your dispute of",
+            "you or another user of your phone number disputed",
+        ],
+        &[],
+    );
 }
 
 #[tokio::test]
@@ -193,12 +256,15 @@ async fn a_marker_on_a_phone_is_not_attributed_to_the_reader() {
 async fn only_a_measure_that_applied_last_is_said_to_have_ended() {
     let acme = Lender::start(3).await;
     let act = |what: &str, until| {
-        acme.run(&format!("{what} {WHO} --until 2090-{until}T00:00:00Z --by li --why review"))
+        acme.run(&format!(
+            "{what} {WHO} --until 2090-{until}T00:00:00Z --by li --why review"
+        ))
     };
     act("exempt --greatest NONE", "01-04");
-    for (case, days, is_told) in
-        [("L-1", ["01-02", "01-05"], false), ("L-2", ["01-06", "01-07"], true)]
-    {
+    for (case, days, is_told) in [
+        ("L-1", ["01-02", "01-05"], false),
+        ("L-2", ["01-06", "01-07"], true),
+    ] {
         acme.flag("OVERDUE", "HIGH", case);
         acme.on(days[0]).await;
         acme.run(&format!("cure {WHO} --kind REPAID --case-ref {case}"));
@@ -216,7 +282,12 @@ async fn a_capped_measure_starts_with_the_cap() {
     for sharer in [String::new(), format!("\nC-2,,,{PHONE}")] {
         let mut acme = Lender::start(3).await;
         acme.flag_on(&format!("--phone {PHONE}"));
-        acme.restart("01-02", "[api]", "[local.groups]\ngood = \"OBSERVE\"\n[api]").await;
+        acme.restart(
+            "01-02",
+            "[api]",
+            "[local.groups]\ngood = \"OBSERVE\"\n[api]",
+        )
+        .await;
         for (group, day) in [("good", "01-03"), ("", "01-04"), ("best", "01-04")] {
             if group != "best" {
                 acme.on(day).await;
@@ -248,7 +319,10 @@ async fn the_start_after_an_override_survives_a_change_of_tag() {
 
 #[tokio::test]
 async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
-    const HISTORY: &[&str] = &["late payment, last observed on 2090-01-01", "历史记录中有逾期信息"];
+    const HISTORY: &[&str] = &[
+        "late payment, last observed on 2090-01-01",
+        "历史记录中有逾期信息",
+    ];
     let acme = Lender::start(3).await;
     acme.notice(&["no restriction"], &["history", "assess"]);
     let raised = acme.run(&format!(
@@ -257,7 +331,10 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
     ));
     acme.on("01-02").await;
     assert_eq!(acme.decision()["apply"], "NONE");
-    let own = ["you cannot draw on your credit. This is our own decision", "您的额度暂时无法提款"];
+    let own = [
+        "you cannot draw on your credit. This is our own decision",
+        "您的额度暂时无法提款",
+    ];
     acme.notice(&[&own, HISTORY].concat(), &["no restriction", "没有限制"]);
 
     acme.run(&format!("cure {WHO} --kind REPAID --case-ref L-1"));
@@ -268,7 +345,9 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
         "flag withdraw {} --cause ERROR",
         raised["statements"][0].as_str().expect("an id")
     ));
-    acme.run(&format!("activity record {WHO} --kind GRANTED --case-ref L-2"));
+    acme.run(&format!(
+        "activity record {WHO} --kind GRANTED --case-ref L-2"
+    ));
     acme.on("01-04").await;
     acme.notice(&["how many lenders you have recently"], HISTORY);
 }
@@ -276,12 +355,27 @@ async fn a_notice_states_the_lenders_own_measure_and_the_scored_history() {
 #[tokio::test]
 async fn a_notice_promises_nothing_milder_than_the_lenders_own_measure() {
     let acme = Lender::start(3).await;
-    for (severity, day) in [("MEDIUM", "01-02"), ("HIGH", "01-03"), ("CRITICAL", "01-04")] {
+    for (severity, day) in [
+        ("MEDIUM", "01-02"),
+        ("HIGH", "01-03"),
+        ("CRITICAL", "01-04"),
+    ] {
         acme.flag("OVERDUE", severity, "L-1");
         acme.on(day).await;
         acme.notice(
-            &["at acme: we cannot offer you credit", "a milder measure", "Repaying helps"],
-            &["nothing is restricted", "changes on", "a milder one", "ends on", "不受影响", "将于"],
+            &[
+                "at acme: we cannot offer you credit",
+                "a milder measure",
+                "Repaying helps",
+            ],
+            &[
+                "nothing is restricted",
+                "changes on",
+                "a milder one",
+                "ends on",
+                "不受影响",
+                "将于",
+            ],
         );
     }
 }
@@ -295,12 +389,21 @@ async fn a_forecast_says_that_an_equal_own_measure_stays() {
     acme.flag_applying("REDUCE_LIMIT", "OVERDUE", "CRITICAL", "L-1");
     acme.on("01-03").await;
     let stays = "stays in force until we change it: your credit limit is reduced";
-    acme.notice(&["a milder one on", stays, "在变更前仍然有效"], &["a milder measure"]);
+    acme.notice(
+        &["a milder one on", stays, "在变更前仍然有效"],
+        &["a milder measure"],
+    );
 
     let file = acme.0.path("person.html");
-    acme.run(&format!("report person {WHO} --lang en --out {}", word(&file)));
+    acme.run(&format!(
+        "report person {WHO} --lang en --out {}",
+        word(&file)
+    ));
     let report = std::fs::read_to_string(file).expect("the report is written");
-    assert!(report.contains("Our own decision, until we lift it"), "{report}");
+    assert!(
+        report.contains("Our own decision, until we lift it"),
+        "{report}"
+    );
 }
 
 #[tokio::test]
@@ -312,7 +415,10 @@ async fn the_lenders_own_measure_is_not_attributed_to_the_person_who_lifted_anot
     ));
     acme.on("01-02").await;
     acme.notice(
-        &["This is our own decision", "decided that they lead to no further measure"],
+        &[
+            "This is our own decision",
+            "decided that they lead to no further measure",
+        ],
         &["A person decided it", "该决定经人工审核作出"],
     );
 }
@@ -333,14 +439,22 @@ async fn a_notice_dates_back_filled_arrears_and_states_a_loans_dispute_once() {
         assert_eq!(notice.matches("rejected on").count(), 1, "{notice}");
     }
     acme.notice(
-        &["first observed on 2089-10-19", "首次记录日 2089-12-20", "最早为 2089-10-19"],
+        &[
+            "first observed on 2089-10-19",
+            "首次记录日 2089-12-20",
+            "最早为 2089-10-19",
+        ],
         &[],
     );
 }
 
 #[tokio::test]
 async fn another_member_states_the_rejected_dispute_of_a_loan_once() {
-    let acme = Lender(Consortium::found_with(&["acme", "bolt"], SAMPLE).run(2).await);
+    let acme = Lender(
+        Consortium::found_with(&["acme", "bolt"], SAMPLE)
+            .run(2)
+            .await,
+    );
     let api = acme.0.nodes[1].api();
     let at_bolt = |line: &str| say(&line.split(' ').chain(["--node", &api]).collect::<Vec<_>>());
     let documents = format!("{WHO} --passport USA910239248");
@@ -383,10 +497,30 @@ async fn a_notice_states_the_lenders_receipt_while_it_is_current() {
     ));
     let flag = raised["statements"][0].as_str().expect("an id");
     for (day, command, says, omits) in [
-        ("01-02", format!("receipt {WHO} --measure FREEZE"), FROZEN, FREE),
-        ("01-03", format!("receipt {WHO} --measure NONE"), FREE, FROZEN),
-        ("01-04", format!("receipt --phone {PHONE} --measure FREEZE"), FREE, FROZEN),
-        ("01-05", format!("receipt {WHO} --measure FREEZE --caused-by {flag}"), FROZEN, FREE),
+        (
+            "01-02",
+            format!("receipt {WHO} --measure FREEZE"),
+            FROZEN,
+            FREE,
+        ),
+        (
+            "01-03",
+            format!("receipt {WHO} --measure NONE"),
+            FREE,
+            FROZEN,
+        ),
+        (
+            "01-04",
+            format!("receipt --phone {PHONE} --measure FREEZE"),
+            FREE,
+            FROZEN,
+        ),
+        (
+            "01-05",
+            format!("receipt {WHO} --measure FREEZE --caused-by {flag}"),
+            FROZEN,
+            FREE,
+        ),
         ("01-06", format!("cure {WHO} --kind REPAID"), FREE, FROZEN),
     ] {
         acme.run(&command);

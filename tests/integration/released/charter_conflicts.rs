@@ -20,13 +20,19 @@ fn draft(consortium: &MixedConsortium, name: &str, change: &[&str]) -> Vec<Strin
 }
 
 async fn only_a_released_node_forks_the_charter_and_all_resolve_it(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let today = PathBuf::from(program().get_program());
     let mut consortium = MixedConsortium::start(&released, &today).await;
     let [acme, _, coil, _] = &consortium.nodes;
     let nodes = consortium.nodes.each_ref().map(|it| &it.node);
     let stale = draft(&consortium, "stale.toml", &[]);
-    coil.run(&draft(&consortium, "adopted.toml", &["--limit", "disputes_a_day=7"]));
+    coil.run(&draft(
+        &consortium,
+        "adopted.toml",
+        &["--limit", "disputes_a_day=7"],
+    ));
     all_at(&nodes, 2).await;
 
     let apply = |client: &VersionedNode, at: &VersionedNode| {
@@ -34,11 +40,21 @@ async fn only_a_released_node_forks_the_charter_and_all_resolve_it(release: &Rel
         outcome(program_at(&client.program).args(&stale).args(options))
     };
     for refused in [apply(acme, coil), apply(coil, acme)] {
-        assert!(refused.json["refused"].to_string().contains("overtaken"), "{refused:?}");
+        assert!(
+            refused.json["refused"].to_string().contains("overtaken"),
+            "{refused:?}"
+        );
     }
     assert_eq!(apply(acme, acme).json["newest"], 1);
     all_at(&nodes, 1).await;
-    assert_eq!(coil.node.status().await.charters.map(|it| it.unresolved.len()), Some(2));
+    assert_eq!(
+        coil.node
+            .status()
+            .await
+            .charters
+            .map(|it| it.unresolved.len()),
+        Some(2)
+    );
     coil.run(&draft(&consortium, "resolving.toml", &["--resolves"]));
     all_at(&nodes, 2).await;
 
@@ -54,7 +70,10 @@ async fn only_a_released_node_forks_the_charter_and_all_resolve_it(release: &Rel
     all_at(&[&acme.node, &dune.node], 3).await;
     eventually("the released node asks for an upgrade", async || {
         let status = bolt.node.status().await;
-        status.unreadable_charter.map(drop).ok_or_else(|| bolt.node.log())
+        status
+            .unreadable_charter
+            .map(drop)
+            .ok_or_else(|| bolt.node.log())
     })
     .await;
 
@@ -64,17 +83,32 @@ async fn only_a_released_node_forks_the_charter_and_all_resolve_it(release: &Rel
     let text = std::fs::read_to_string(consortium.path("rival.toml")).expect("the draft exists");
     let partial = consortium.path("resolving-one.toml");
     let previous = bolt.run(&["charter", "show"])["previous"].to_string();
-    std::fs::write(&partial, format!("resolves = [{previous}, {}]\n{text}", hash(bolt)))
-        .expect("the directory is writable");
+    std::fs::write(
+        &partial,
+        format!("resolves = [{previous}, {}]\n{text}", hash(bolt)),
+    )
+    .expect("the directory is writable");
     let words = consortium.signed(&partial, [acme, coil, dune]);
-    let refused = outcome(program().args(words).args(["-o", "json", "--node", &bolt.node.api()]));
-    assert!(refused.json["refused"].to_string().contains("overtaken"), "{refused:?}");
+    let refused = outcome(
+        program()
+            .args(words)
+            .args(["-o", "json", "--node", &bolt.node.api()]),
+    );
+    assert!(
+        refused.json["refused"].to_string().contains("overtaken"),
+        "{refused:?}"
+    );
     let file = consortium.path("resolving-both.toml");
-    std::fs::write(&file, format!("resolves = [{}, {}]\n{text}", hash(coil), hash(bolt)))
-        .expect("the directory is writable");
+    std::fs::write(
+        &file,
+        format!("resolves = [{}, {}]\n{text}", hash(coil), hash(bolt)),
+    )
+    .expect("the directory is writable");
     bolt.run_with(&today, &consortium.signed(&file, [acme, coil, dune]));
     eventually("old and new nodes follow the resolution", async || {
-        (hash(coil) == hash(bolt)).then_some(()).ok_or_else(|| coil.node.log())
+        (hash(coil) == hash(bolt))
+            .then_some(())
+            .ok_or_else(|| coil.node.log())
     })
     .await;
 }

@@ -57,7 +57,9 @@ mod ci {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "a repeated variant: runs in `scripts/test full`"]
 async fn work_continues_with_a_counter_that_is_not_upgraded() {
-    let Some(program) = EXTENDED_42095E34.program() else { return };
+    let Some(program) = EXTENDED_42095E34.program() else {
+        return;
+    };
     continue_work(&Released::unpack(&EXTENDED_42095E34), &program).await;
 }
 
@@ -117,13 +119,18 @@ async fn uphold_disputes(released: &Released<'_>, coil: &Node) {
     let id = eventually("coil lists the open dispute", async || {
         let list = answer(coil, "", "dispute list");
         let mut disputes = list["disputes"].as_array().expect("a list").iter();
-        let id =
-            disputes.find(|it| it["case_ref"] == "disputed").and_then(|it| it["flag"].as_str());
+        let id = disputes
+            .find(|it| it["case_ref"] == "disputed")
+            .and_then(|it| it["flag"].as_str());
         id.map(str::to_owned).ok_or_else(|| list.to_string())
     })
     .await;
     approve(released, coil, &["disowned"]);
-    answer(coil, &released.token("backend"), &format!("dispute resolve {id} --outcome UPHELD"));
+    answer(
+        coil,
+        &released.token("backend"),
+        &format!("dispute resolve {id} --outcome UPHELD"),
+    );
 }
 
 /// Imports the next night's list with the confirmed map, which coil requires, and reports the erased loan again.
@@ -131,7 +138,11 @@ fn report_loans(released: &Released<'_>, coil: &Node) {
     let backend = released.token("backend");
     let options = "--applied-measure LOCK --record-activity --map ../loans.map";
     let import = |day: &str| {
-        answer(coil, &backend, &format!("loan import ../nightly.csv --as-of {day} {options}"))
+        answer(
+            coil,
+            &backend,
+            &format!("loan import ../nightly.csv --as-of {day} {options}"),
+        )
     };
     assert_eq!(import("2089-12-29")["rows"]["unchanged"], 1);
     coil.edit("../nightly.csv", "offen,69", "getilgt,0");
@@ -144,11 +155,19 @@ fn report_loans(released: &Released<'_>, coil: &Node) {
 
 /// The stacker is still questioned, and the new check is stored beside the earlier one.
 async fn repeat_check(coil: &Node) {
-    let check = answer(coil, "", "activity check --passport USA-stacker1 --case-ref stacker");
+    let check = answer(
+        coil,
+        "",
+        "activity check --passport USA-stacker1 --case-ref stacker",
+    );
     assert_eq!(check["apply"], "REVIEW", "{check}");
     eventually("both checks are stored", async || {
         let rows = cli(coil, "", "export checks")?;
-        if rows.matches(r#""stacker","REVIEW""#).count() == 2 { Ok(()) } else { Err(rows) }
+        if rows.matches(r#""stacker","REVIEW""#).count() == 2 {
+            Ok(())
+        } else {
+            Err(rows)
+        }
     })
     .await;
 }
@@ -158,11 +177,18 @@ async fn await_loans(lender: &VersionedNode, stage: usize) {
         let check = format!(
             "activity check --passport USA-{case}1 --case-ref A-{case} --allow-unknown-counts"
         );
-        eventually(&format!("{case} has {} running loans", loans[stage]), async || {
-            let found = lender.run(&check.split(' ').collect::<Vec<_>>());
-            let is_right = found["complete"] == true && found["seen"]["loans"] == loans[stage];
-            if is_right { Ok(()) } else { Err(found.to_string()) }
-        })
+        eventually(
+            &format!("{case} has {} running loans", loans[stage]),
+            async || {
+                let found = lender.run(&check.split(' ').collect::<Vec<_>>());
+                let is_right = found["complete"] == true && found["seen"]["loans"] == loans[stage];
+                if is_right {
+                    Ok(())
+                } else {
+                    Err(found.to_string())
+                }
+            },
+        )
         .await;
     }
 }

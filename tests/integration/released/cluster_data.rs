@@ -39,12 +39,18 @@ pub(super) async fn elected(nodes: &[&VersionedNode]) -> usize {
         let is_agreed = |leader: &usize| {
             let is_eligible = |node: &&VersionedNode| {
                 let listed = &statuses[*leader].nodes;
-                listed.iter().any(|it| it.name == node.node.name && it.eligible)
+                listed
+                    .iter()
+                    .any(|it| it.name == node.node.name && it.eligible)
             };
-            statuses.iter().all(|status| status.leader == nodes[*leader].node.name)
+            statuses
+                .iter()
+                .all(|status| status.leader == nodes[*leader].node.name)
                 && nodes.iter().all(is_eligible)
         };
-        leader.filter(is_agreed).ok_or_else(|| format!("{statuses:?}"))
+        leader
+            .filter(is_agreed)
+            .ok_or_else(|| format!("{statuses:?}"))
     })
     .await
 }
@@ -80,9 +86,15 @@ mod ci {
         }
         released.add(ARCHIVE);
         let dump = std::fs::read_to_string(released.path(DUMP)).expect("the archive has it");
-        cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+        cluster
+            .postgres
+            .restore(DATABASE, &dump)
+            .expect("the dump is restored");
         // Other tests may have reserved the registered addresses. Each node registers its own when it starts.
-        cluster.sql(&format!("UPDATE interlock_nodes SET address = '{}'", cluster.api_address));
+        cluster.sql(&format!(
+            "UPDATE interlock_nodes SET address = '{}'",
+            cluster.api_address
+        ));
         // Keys and registrations expire by the database's clock. The result must not depend on today's date.
         cluster.sql("UPDATE interlock_epochs SET started_at = now() - interval '1 year'");
         cluster.sql("UPDATE interlock_nodes SET registered_at = now() - interval '1 year'");
@@ -97,7 +109,12 @@ mod ci {
         b.start();
         assert_eq!(elected(&[&a, &b, &c]).await, 2);
         for node in [&a, &b] {
-            assert_eq!(ask(node, queries.clone()).await, answers, "at {}", node.node.name);
+            assert_eq!(
+                ask(node, queries.clone()).await,
+                answers,
+                "at {}",
+                node.node.name
+            );
         }
 
         let mut members = [released.node("acme"), released.node("bolt"), c];
@@ -115,7 +132,11 @@ mod ci {
         approve(&a.node, &released.token("zhao"), "FREEZE").expect("zhao is a second person");
         assert_eq!(applied(&b.node, "999999199001010075"), "FREEZE");
         settle_loan(&b.node, &acme.node, "K-4", "999999199001010112").await;
-        assert_eq!(acme.node.status().await.equivocations, 1, "only bolt's old feed has forked");
+        assert_eq!(
+            acme.node.status().await.equivocations,
+            1,
+            "only bolt's old feed has forked"
+        );
         assert_eq!(store_format(&c.node.path("data")), CLUSTERED_FORMAT);
     }
 }

@@ -27,8 +27,14 @@ const RELEASED_COLUMNS: usize = 27;
 /// The format version of a stopped node's store.
 pub(super) fn store_format(data: &Path) -> u32 {
     let store = Store::open(data, [0; 8]).expect("the store opens");
-    let row = store.get(Column::Meta, MetaKey::Format.bytes()).expect("the store is readable");
-    u32::from_be_bytes(row.expect("a store has a format").try_into().expect("four bytes"))
+    let row = store
+        .get(Column::Meta, MetaKey::Format.bytes())
+        .expect("the store is readable");
+    u32::from_be_bytes(
+        row.expect("a store has a format")
+            .try_into()
+            .expect("four bytes"),
+    )
 }
 
 /// Asserts that these two stores have the features and columns that the tests are meant to cover. Only bolt has a
@@ -66,15 +72,25 @@ pub(super) fn applied(node: &Node, id_number: &str) -> Value {
 pub(super) fn approve(node: &Node, token: &str, measure: &str) -> Result<String, String> {
     let pending = answer(node, "", "review approvals");
     let mut requests = pending["approvals"].as_array().expect("a list").iter();
-    let request = requests.find(|it| it["measure"] == measure).expect("the request is pending");
-    cli(node, token, &format!("review approve {} --by wang --why checked", request["id"]))
+    let request = requests
+        .find(|it| it["measure"] == measure)
+        .expect("the request is pending");
+    cli(
+        node,
+        token,
+        &format!("review approve {} --by wang --why checked", request["id"]),
+    )
 }
 
 /// Reports that a flagged loan was repaid, and waits until a peer has dropped its measure.
 pub(super) async fn settle_loan(lender: &Node, peer: &Node, loan: &str, id_number: &str) {
     eventually("the peer applies a measure", async || {
         let measure = applied(peer, id_number);
-        if measure == "NONE" { Err(measure.to_string()) } else { Ok(()) }
+        if measure == "NONE" {
+            Err(measure.to_string())
+        } else {
+            Ok(())
+        }
     })
     .await;
     let report = |day: &str| {
@@ -84,11 +100,16 @@ pub(super) async fn settle_loan(lender: &Node, peer: &Node, loan: &str, id_numbe
     let show = || answer(lender, "", &format!("loan show {loan}"))["loans"][0].clone();
     report("2089-12-01");
     let before = show();
-    assert_eq!(before["status"], "OVERDUE", "an older report changes nothing");
+    assert_eq!(
+        before["status"], "OVERDUE",
+        "an older report changes nothing"
+    );
     report("2089-12-31");
     // While a clock stands, new records are dated just after its time.
     for node in [lender, peer] {
-        step(node, "2090-01-01T23:00:00Z").await.expect("time passes");
+        step(node, "2090-01-01T23:00:00Z")
+            .await
+            .expect("time passes");
     }
     let after = show();
     assert_eq!(after["flag"]["statement"], before["flag"]["statement"]);
@@ -97,7 +118,11 @@ pub(super) async fn settle_loan(lender: &Node, peer: &Node, loan: &str, id_numbe
     eventually("the peer announces no measure", async || {
         let found = answer(peer, "", &format!("lookup --id-number {id_number}"));
         let announced = &found["decisions"][0]["consortium"]["announced"];
-        if announced == "NONE" { Ok(()) } else { Err(found.to_string()) }
+        if announced == "NONE" {
+            Ok(())
+        } else {
+            Err(found.to_string())
+        }
     })
     .await;
 }
@@ -145,7 +170,11 @@ async fn go_on(released: &Released<'_>) {
             step(node, &now.to_string()).await.expect("time passes");
         }
         let missing = coil.status().await.missing_statements;
-        if missing == 0 { Ok(()) } else { Err(missing.to_string()) }
+        if missing == 0 {
+            Ok(())
+        } else {
+            Err(missing.to_string())
+        }
     })
     .await;
 
@@ -159,11 +188,19 @@ async fn go_on(released: &Released<'_>) {
 
     let braked = "999999199001010032";
     assert_eq!(applied(coil, braked), "REVIEW");
-    answer(coil, "", "review brake let-through --yes --by li --why checked");
+    answer(
+        coil,
+        "",
+        "review brake let-through --yes --by li --why checked",
+    );
     // The node applies the held measures in the steps after its answer.
     eventually("the held lock is applied", async || {
         let measure = applied(coil, braked);
-        if measure == "LOCK" { Ok(()) } else { Err(measure.to_string()) }
+        if measure == "LOCK" {
+            Ok(())
+        } else {
+            Err(measure.to_string())
+        }
     })
     .await;
 }
@@ -173,7 +210,12 @@ fn maps_are_read_as_before(acme: &Node, coil: &Node) {
     let loans =
         "loan import ../loans.csv --as-of 2089-12-20 --applied-measure FREEZE --record-activity";
     for (node, import, map, rows) in [
-        (coil, "customers import ../customers.csv", "customers", [4, 0]),
+        (
+            coil,
+            "customers import ../customers.csv",
+            "customers",
+            [4, 0],
+        ),
         (coil, loans, "loans", [2, 1]),
         (acme, "activity import ../loans.csv", "activity", [2, 1]),
     ] {
@@ -188,9 +230,10 @@ fn maps_are_read_as_before(acme: &Node, coil: &Node) {
 }
 
 fn a_second_person_approves(released: &Released<'_>, coil: &Node) {
-    for (id_number, before, requested) in
-        [("999999199001010104", "NONE", "LOCK"), ("999999199001010016", "LOCK", "REVIEW")]
-    {
+    for (id_number, before, requested) in [
+        ("999999199001010104", "NONE", "LOCK"),
+        ("999999199001010016", "LOCK", "REVIEW"),
+    ] {
         let own = approve(coil, &released.token("li"), requested).expect_err("li asked for it");
         assert!(own.contains("OWN_REQUEST"), "{own}");
         assert_eq!(applied(coil, id_number), before);

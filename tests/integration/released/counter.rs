@@ -56,17 +56,23 @@ impl Counter {
             WrongClock::new(library, this.dir.path().join("clock")).expect("it is writable");
         let now: Time = now.parse().expect("a time");
         let ahead_micros = now.micros() - interlock_node::system::clock::now().micros();
-        clock.set(ClockError::Ahead(ahead_micros / 1_000)).expect("it is writable");
+        clock
+            .set(ClockError::Ahead(ahead_micros / 1_000))
+            .expect("it is writable");
 
         if let Ok(dump) = std::fs::read_to_string(released.path(DUMP)) {
-            this.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+            this.postgres
+                .restore(DATABASE, &dump)
+                .expect("the dump is restored");
         } else {
             run(&mut this.command("init")).expect("the tables are created");
         }
         let mut command = this.command("run");
         clock.set_for(&mut command);
         let process = Process::spawn(&mut command, this.dir.path().join("counter.log"));
-        process.wait_for("the counter is ready", || process.log().find("is ready")).await;
+        process
+            .wait_for("the counter is ready", || process.log().find("is ready"))
+            .await;
         this.process = Some(process);
         this
     }
@@ -79,12 +85,16 @@ impl Counter {
     }
 
     fn sql(&self, statements: &str) {
-        self.postgres.sql(DATABASE, statements).expect("the statements are valid");
+        self.postgres
+            .sql(DATABASE, statements)
+            .expect("the statements are valid");
     }
 
     fn command(&self, name: &str) -> Command {
         let mut command = program_at(&self.program);
-        command.args(["-o", "json", "counter", name, "--config"]).arg(&self.config);
+        command
+            .args(["-o", "json", "counter", name, "--config"])
+            .arg(&self.config);
         command.env("INTERLOCK__DATABASE", self.postgres.url(DATABASE));
         command.env("INTERLOCK__LISTEN", &self.address);
         command
@@ -93,7 +103,9 @@ impl Counter {
     /// The operator's report on a case's borrower, whose pseudonym it gets from a lender.
     pub(super) fn report(&self, lender: &VersionedNode, case: &str) -> Value {
         let person = lender.run(&["report", "person", "--passport", &format!("USA-{case}1")]);
-        let pseudonym = person["identifiers"][0]["pseudonyms"][0].as_str().expect("a pseudonym");
+        let pseudonym = person["identifiers"][0]["pseudonyms"][0]
+            .as_str()
+            .expect("a pseudonym");
         let report = run(self.command("report").args(["--document", pseudonym]));
         serde_json::from_str(&report.expect("the report succeeds")).expect("JSON")
     }
@@ -101,10 +113,17 @@ impl Counter {
 
 pub(super) async fn has_drained(node: &VersionedNode) {
     node.node.answers().await;
-    eventually("the node reaches the counter and has no unsent writes", async || {
-        let status = &node.run(&["status"])["counter"];
-        let is_done = status["problem"].is_null() && status["unsent"] == 0;
-        if is_done { Ok(()) } else { Err(status.to_string()) }
-    })
+    eventually(
+        "the node reaches the counter and has no unsent writes",
+        async || {
+            let status = &node.run(&["status"])["counter"];
+            let is_done = status["problem"].is_null() && status["unsent"] == 0;
+            if is_done {
+                Ok(())
+            } else {
+                Err(status.to_string())
+            }
+        },
+    )
     .await;
 }

@@ -35,7 +35,9 @@ async fn a_released_outbox_drains_to_the_restored_counter() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "a repeated variant: runs in `scripts/test full`"]
 async fn a_released_outbox_drains_to_a_counter_that_is_not_upgraded() {
-    let Some(program) = EXTENDED_0AC3781C.program() else { return };
+    let Some(program) = EXTENDED_0AC3781C.program() else {
+        return;
+    };
     drain(&Released::unpack(&EXTENDED_0AC3781C), &program).await;
 }
 
@@ -53,10 +55,17 @@ async fn drain(released: &Released<'_>, counter_program: &Path) {
     has_drained(bolt).await;
 
     let check = "activity check --passport USA-ringD1 --device ring --case-ref ringD";
-    let mut answers =
-        ask(acme, ["explain --passport USA-applied1", check].map(str::to_owned)).await;
+    let mut answers = ask(
+        acme,
+        ["explain --passport USA-applied1", check].map(str::to_owned),
+    )
+    .await;
     let shared = &answers[check]["shared_identifiers"][0]["windows"][0]["counts"];
-    assert_eq!(json!([shared["people"], shared["defaulted"]]), json!([4, 1]), "{shared}");
+    assert_eq!(
+        json!([shared["people"], shared["defaulted"]]),
+        json!([4, 1]),
+        "{shared}"
+    );
     // Freshness depends on which peers are connected.
     for answer in answers.values_mut() {
         answer["freshness"].take();
@@ -81,12 +90,19 @@ async fn drain(released: &Released<'_>, counter_program: &Path) {
     if counter_program == Path::new(crate::node::PROGRAM) {
         eventually("coil corrects the date of its default", async || {
             let at = counter.report(acme, "ringA")["defaults"][0]["at"].take();
-            if at == "2089-12-15T00:00:00Z" { Ok(()) } else { Err(at.to_string()) }
+            if at == "2089-12-15T00:00:00Z" {
+                Ok(())
+            } else {
+                Err(at.to_string())
+            }
         })
         .await;
     }
 
-    let plan =
-        answer(&coil.node, "", "activity import ../booked.csv --map ../activity.map --dry-run");
+    let plan = answer(
+        &coil.node,
+        "",
+        "activity import ../booked.csv --map ../activity.map --dry-run",
+    );
     assert_eq!(plan["rows"]["unchanged"], 1, "{plan}");
 }

@@ -50,9 +50,15 @@ pub(super) type Answers = BTreeMap<String, Value>;
 
 async fn journal(node: &Node) -> Vec<Value> {
     // A trimmed journal does not begin with entry 1.
-    let watch = node.operator().await.watch_journal(v1::WatchJournalRequest::default()).await;
+    let watch = node
+        .operator()
+        .await
+        .watch_journal(v1::WatchJournalRequest::default())
+        .await;
     let first = watch.expect("it answers").into_inner().message().await;
-    let first = first.expect("the stream is open").expect("the journal has entries");
+    let first = first
+        .expect("the stream is open")
+        .expect("the journal has entries");
     let rest = node.journal_after(&first.cursor).await;
     let entries = std::iter::once(first).chain(rest).map(|entry| {
         let detail: Value = serde_json::from_str(&entry.detail).expect("JSON");
@@ -65,13 +71,23 @@ async fn journal(node: &Node) -> Vec<Value> {
 /// The queries for a member's node: about everything that it keeps, and every subject that it knows.
 async fn queries(release: &Release, node: &Node) -> Vec<String> {
     let journal = journal(node).await;
-    let subjects: BTreeSet<&str> =
-        journal.iter().filter_map(|entry| entry["detail"]["subject"].as_str()).collect();
-    let tags: Vec<String> = subjects.iter().map(|subject| format!("--tag {subject}")).collect();
+    let subjects: BTreeSet<&str> = journal
+        .iter()
+        .filter_map(|entry| entry["detail"]["subject"].as_str())
+        .collect();
+    let tags: Vec<String> = subjects
+        .iter()
+        .map(|subject| format!("--tag {subject}"))
+        .collect();
     let mut queries: Vec<String> = QUERIES.map(str::to_owned).into();
-    queries
-        .extend([JOURNAL.to_owned(), format!("{LOOKUP} {} {}", release.id_number, tags.join(" "))]);
-    let own = release.queries.iter().filter(|(member, _)| *member == node.name);
+    queries.extend([
+        JOURNAL.to_owned(),
+        format!("{LOOKUP} {} {}", release.id_number, tags.join(" ")),
+    ]);
+    let own = release
+        .queries
+        .iter()
+        .filter(|(member, _)| *member == node.name);
     queries.extend(own.map(|(_, query)| (*query).to_owned()));
     // All have the same records: it is enough that one node explains the decisions.
     if node.name == "coil" {
@@ -102,7 +118,9 @@ fn expected(release: &Release, name: &str) -> Answers {
         File::open(release.file(&format!("{name}.json.gz"))).expect("it is in the repository");
     let mut answers: Answers = serde_json::from_reader(GzDecoder::new(file)).expect("JSON");
     // The `lookup-log` of c1959f6 made a look-up of its own to find the tag, and listed that too.
-    let logs = answers.iter_mut().filter(|(query, _)| query.starts_with("lookup-log"));
+    let logs = answers
+        .iter_mut()
+        .filter(|(query, _)| query.starts_with("lookup-log"));
     for log in logs.filter_map(|(_, log)| log.as_array_mut()) {
         log.retain(|entry| entry["at"] != release.now);
     }
@@ -122,8 +140,12 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
         .map(|all| without_peer_reasons(serde_json::to_value(all).expect("JSON")));
     // Released programs date a reason by its latest renewal, today's by the first report.
     let is_corrected = |path: &str| {
-        let time =
-            |all: &Value| all.pointer(path)?.as_str()?.parse::<interlock_record::Time>().ok();
+        let time = |all: &Value| {
+            all.pointer(path)?
+                .as_str()?
+                .parse::<interlock_record::Time>()
+                .ok()
+        };
         path.contains("/reasons/")
             && path.ends_with("/since")
             && time(&answers).is_some_and(|since| Some(since) < time(&expected))
@@ -136,8 +158,17 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
     let found = differences(&expected, &answers, &|path| {
         may_differ(path) || is_corrected(path) || was_too_low(path)
     });
-    let first = found.iter().take(20).map(String::as_str).collect::<Vec<_>>().join("\n");
-    assert!(found.is_empty(), "{} answers differ, such as\n{first}", found.len());
+    let first = found
+        .iter()
+        .take(20)
+        .map(String::as_str)
+        .collect::<Vec<_>>()
+        .join("\n");
+    assert!(
+        found.is_empty(),
+        "{} answers differ, such as\n{first}",
+        found.len()
+    );
 }
 
 /// Removes the degraded reasons that a node without peers reports or not, depending on how long it has run.
@@ -185,7 +216,11 @@ async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release
         node.node.answers().await;
         let answers = ask(node, queries(release, &node.node).await).await;
         compare_or_record(release, &node.node.name, &answers);
-        decisions.extend(answers.into_iter().find(|(query, _)| query.starts_with(LOOKUP)));
+        decisions.extend(
+            answers
+                .into_iter()
+                .find(|(query, _)| query.starts_with(LOOKUP)),
+        );
     }
 
     move_to_own_addresses(&released, &nodes);
@@ -194,20 +229,45 @@ async fn nodes_open_released_data_and_form_the_same_consortium(release: &Release
     }
     for (node, (lookup, before)) in nodes.iter().zip(&decisions) {
         let after = node.run(&lookup.split(' ').collect::<Vec<_>>());
-        assert_eq!(after["decisions"], before["decisions"], "at {}", node.node.name);
+        assert_eq!(
+            after["decisions"], before["decisions"],
+            "at {}",
+            node.node.name
+        );
     }
     let subject = "77".repeat(32);
-    let raise = ["--reason", "OVERDUE", "--severity", "CRITICAL", "--applied-measure", "LOCK"];
-    let on = ["--confidence", "100", "--id-type", "ID_NUMBER", "--tag", &subject];
+    let raise = [
+        "--reason",
+        "OVERDUE",
+        "--severity",
+        "CRITICAL",
+        "--applied-measure",
+        "LOCK",
+    ];
+    let on = [
+        "--confidence",
+        "100",
+        "--id-type",
+        "ID_NUMBER",
+        "--tag",
+        &subject,
+    ];
     for node in &nodes[1..] {
         node.run(&[&["flag", "raise"], &raise[..], &on].concat());
     }
     for node in &nodes {
-        eventually(&format!("{} announces a lock", node.node.name), async || {
-            let decision = node.run(&["check", "--tag", &subject]);
-            let announced = &decision["decisions"][0]["consortium"]["announced"];
-            if announced == "LOCK" { Ok(()) } else { Err(decision.to_string()) }
-        })
+        eventually(
+            &format!("{} announces a lock", node.node.name),
+            async || {
+                let decision = node.run(&["check", "--tag", &subject]);
+                let announced = &decision["decisions"][0]["consortium"]["announced"];
+                if announced == "LOCK" {
+                    Ok(())
+                } else {
+                    Err(decision.to_string())
+                }
+            },
+        )
         .await;
     }
 }
@@ -223,7 +283,12 @@ async fn a_released_backup_restores_everything_that_the_node_had() {
     let mut node = released.node("coil");
     node.start();
     node.node.answers().await;
-    let loss = node.node.status().await.loss.expect("a restore raises the alarm");
+    let loss = node
+        .node
+        .status()
+        .await
+        .loss
+        .expect("a restore raises the alarm");
     assert!(loss.restored && loss.since.is_some(), "{loss:?}");
 
     let mut expected = expected(release, "coil");
@@ -231,8 +296,12 @@ async fn a_released_backup_restores_everything_that_the_node_had() {
     expected.remove(release.watch);
     let mut answers = ask(&node, expected.keys().cloned()).await;
     // The last entry says that the backup was made. The restored journal goes on in its place.
-    let [kept, restored] = [&mut expected, &mut answers]
-        .map(|answers| answers.get_mut(JOURNAL).and_then(Value::as_array_mut).expect("entries"));
+    let [kept, restored] = [&mut expected, &mut answers].map(|answers| {
+        answers
+            .get_mut(JOURNAL)
+            .and_then(Value::as_array_mut)
+            .expect("entries")
+    });
     kept.pop();
     restored.truncate(kept.len());
     compare(&expected, &answers, &|path| {
@@ -261,11 +330,20 @@ async fn restore_beside_peers(release: &Release) {
     let released = Released::unpack(release);
     released.restore_coil();
     let [_, _, coil] = &released.start().await;
-    let loss = coil.node.status().await.loss.expect("a restore raises the alarm");
+    let loss = coil
+        .node
+        .status()
+        .await
+        .loss
+        .expect("a restore raises the alarm");
     assert!(loss.restored && loss.since.is_some(), "{loss:?}");
     eventually("coil has fetched the missing content", async || {
         let missing = coil.node.status().await.missing_statements;
-        if missing == 0 { Ok(()) } else { Err(missing.to_string()) }
+        if missing == 0 {
+            Ok(())
+        } else {
+            Err(missing.to_string())
+        }
     })
     .await;
 
@@ -286,8 +364,13 @@ async fn restore_beside_peers(release: &Release) {
 
 #[test]
 fn released_proofs_verify() {
-    let own =
-        [RELEASE_6E89E7C, RELEASE_C1959F6, RELEASE_2D1D4D7F, RELEASE_0AC3781C, RELEASE_42095E34];
+    let own = [
+        RELEASE_6E89E7C,
+        RELEASE_C1959F6,
+        RELEASE_2D1D4D7F,
+        RELEASE_0AC3781C,
+        RELEASE_42095E34,
+    ];
     own.iter()
         .chain(&[EXTENDED_2D1D4D7F, EXTENDED_0AC3781C, EXTENDED_42095E34])
         .for_each(verify_proof);
@@ -296,14 +379,29 @@ fn released_proofs_verify() {
 fn verify_proof(release: &Release) {
     let released = Released::unpack(release);
     let (proof, charter) = (released.path("coil.proof"), released.path("charter.toml"));
-    let verify = ["decision", "verify", word(&proof), "--charter", word(&charter)];
+    let verify = [
+        "decision",
+        "verify",
+        word(&proof),
+        "--charter",
+        word(&charter),
+    ];
     let verdict = run(&program_under_test(release), &verify);
-    compare_or_record(release, "proof", &Answers::from([("decision verify".to_owned(), verdict)]));
+    compare_or_record(
+        release,
+        "proof",
+        &Answers::from([("decision verify".to_owned(), verdict)]),
+    );
 }
 
 #[tokio::test]
 async fn a_released_token_keeps_its_roles() {
-    for release in [&RELEASE_C1959F6, &RELEASE_2D1D4D7F, &RELEASE_0AC3781C, &RELEASE_42095E34] {
+    for release in [
+        &RELEASE_C1959F6,
+        &RELEASE_2D1D4D7F,
+        &RELEASE_0AC3781C,
+        &RELEASE_42095E34,
+    ] {
         check_token(release).await;
     }
 }
@@ -316,9 +414,15 @@ async fn check_token(release: &Release) {
     let token = released.token("coil");
     let exit_code = |words: &[&str]| {
         let mut command = program();
-        command.args(words).args(["--node", &coil.node.api()]).env("INTERLOCK_TOKEN", &token);
+        command
+            .args(words)
+            .args(["--node", &coil.node.api()])
+            .env("INTERLOCK_TOKEN", &token);
         command.output().expect("the program starts").status.code()
     };
-    assert_eq!(exit_code(&["lookup", "--id-number", release.id_number]), Some(0));
+    assert_eq!(
+        exit_code(&["lookup", "--id-number", release.id_number]),
+        Some(0)
+    );
     assert_eq!(exit_code(&["audit"]), Some(5));
 }

@@ -9,7 +9,9 @@ mod ci {
     #[ignore = "needs PostgreSQL and released programs"]
     async fn released_programs_refuse_a_drawdown_check() {
         let release = &EXTENDED_42095E34;
-        let Some(program) = release.program() else { return };
+        let Some(program) = release.program() else {
+            return;
+        };
         let released = Released::unpack(release);
         let [acme, bolt, _coil] = &mut released.start().await;
         let _counter = Counter::start(&released, &program, release.now).await;
@@ -17,7 +19,9 @@ mod ci {
         has_drained(bolt).await;
         let borrower = "--passport USA-drawdown1";
         acme.node
-            .ask(&format!("activity record --kind GRANTED --case-ref D-1 {borrower}"))
+            .ask(&format!(
+                "activity record --kind GRANTED --case-ref D-1 {borrower}"
+            ))
             .success();
 
         let check = format!("loan check D-1 {borrower}");
@@ -26,7 +30,10 @@ mod ci {
             error.contains("COUNTER_UNAVAILABLE") && error.contains("needs an upgrade"),
             "{error}"
         );
-        let answer = acme.node.ask(&format!("{check} --allow-unknown-counts")).success();
+        let answer = acme
+            .node
+            .ask(&format!("{check} --allow-unknown-counts"))
+            .success();
         assert_eq!(answer["counts_unknown"], true);
         let person = format!("report person {borrower}");
 
@@ -34,8 +41,14 @@ mod ci {
         has_drained(acme).await;
         let error = acme.node.ask(&check).stderr;
         assert!(error.contains("does not support this call"), "{error}");
-        assert_eq!(acme.node.ask(&person).success()["checks"][0]["case_ref"], "D-1");
-        let answer = bolt.node.ask(&format!("activity check --case-ref A-1 {borrower}")).success();
+        assert_eq!(
+            acme.node.ask(&person).success()["checks"][0]["case_ref"],
+            "D-1"
+        );
+        let answer = bolt
+            .node
+            .ask(&format!("activity check --case-ref A-1 {borrower}"))
+            .success();
         assert_eq!(answer["seen"]["lenders"], 1);
     }
 }

@@ -22,26 +22,47 @@ const CLUSTER_TIME: &str = "2090-01-01T06:30:00Z";
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
 async fn release_42095e34() {
-    let Some(program) = RELEASE_42095E34.program() else { return };
-    write_single_nodes(&Released::unpack(&RELEASE_42095E34), &EXTENDED_42095E34, &program).await;
+    let Some(program) = RELEASE_42095E34.program() else {
+        return;
+    };
+    write_single_nodes(
+        &Released::unpack(&RELEASE_42095E34),
+        &EXTENDED_42095E34,
+        &program,
+    )
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
 async fn release_0ac3781c() {
-    let Some(program) = RELEASE_0AC3781C.program() else { return };
-    write_single_nodes(&Released::unpack(&RELEASE_0AC3781C), &EXTENDED_0AC3781C, &program).await;
+    let Some(program) = RELEASE_0AC3781C.program() else {
+        return;
+    };
+    write_single_nodes(
+        &Released::unpack(&RELEASE_0AC3781C),
+        &EXTENDED_0AC3781C,
+        &program,
+    )
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow, and needs PostgreSQL: runs in `scripts/test full`"]
 async fn release_2d1d4d7f() {
-    let Some(program) = RELEASE_2D1D4D7F.program() else { return };
+    let Some(program) = RELEASE_2D1D4D7F.program() else {
+        return;
+    };
     let (released, extended) = (Released::unpack(&RELEASE_2D1D4D7F), &EXTENDED_2D1D4D7F);
     write_single_nodes(&released, extended, &program).await;
     // Today's code must not open the store from which the cluster is made.
     let copy = released.path("coil.copy");
-    succeed(Command::new("cp").arg("-a").arg(released.path("coil")).arg(&copy));
+    succeed(
+        Command::new("cp")
+            .arg("-a")
+            .arg(released.path("coil"))
+            .arg(&copy),
+    );
     assert_coverage(&copy.join("data"), &released.path("bolt/data"));
     write_cluster(&released, extended, &program).await;
     let configured = ["node.toml", "charter.toml", "*.key"].map(|it| format!("--exclude={it}"));
@@ -54,14 +75,18 @@ async fn write_single_nodes(released: &Released<'_>, extended: &Release, program
     let mut nodes = MEMBERS.map(|member| released.node(member).node);
     for line in history(released, extended, program, "phases").lines() {
         let words: Vec<&str> = line.split_whitespace().collect();
-        let [phase, time, servers @ ..] = &words[..] else { panic!("not a phase: {line}") };
+        let [phase, time, servers @ ..] = &words[..] else {
+            panic!("not a phase: {line}")
+        };
         let counter = if servers.contains(&"counter") {
             Some(Counter::start(released, program, time).await)
         } else {
             None
         };
-        let mut running: Vec<_> =
-            nodes.iter_mut().filter(|node| servers.contains(&node.name.as_str())).collect();
+        let mut running: Vec<_> = nodes
+            .iter_mut()
+            .filter(|node| servers.contains(&node.name.as_str()))
+            .collect();
         for node in &mut running {
             node.reconfigure(|config| config["clock"]["stands_at"] = (*time).into());
             node.forced = servers.len() == 1;
@@ -83,8 +108,17 @@ async fn write_cluster(released: &Released<'_>, extended: &Release, program: &Pa
     let (cluster, mut nodes) = cluster_data::configure(released, program);
     for (index, command) in ["init", "join", "join"].into_iter().enumerate() {
         let node = &mut nodes[index];
-        node.node.reconfigure(|config| config["clock"]["stands_at"] = CLUSTER_TIME.into());
-        run(program, &["cluster", command, "--config", word(&node.node.path("node.toml"))]);
+        node.node
+            .reconfigure(|config| config["clock"]["stands_at"] = CLUSTER_TIME.into());
+        run(
+            program,
+            &[
+                "cluster",
+                command,
+                "--config",
+                word(&node.node.path("node.toml")),
+            ],
+        );
         // The other members stay as they were packed.
         node.node.forced = index == 0;
         node.start();
@@ -109,7 +143,12 @@ fn save_dump(dump: &str, file: &Path) {
 fn history(released: &Released<'_>, extended: &Release, program: &Path, phase: &str) -> String {
     let mut command = Command::new(extended.file("history"));
     command.env("COUNTER_ADDRESS", &released.counter_address);
-    succeed(command.arg(phase).current_dir(released.path("")).env("INTERLOCK", program))
+    succeed(
+        command
+            .arg(phase)
+            .current_dir(released.path(""))
+            .env("INTERLOCK", program),
+    )
 }
 
 /// With `INTERLOCK_BLESS`, replaces an archive in the repository.
@@ -126,6 +165,10 @@ fn pack(released: &Released<'_>, extended: &Release, archive: &str, files: &[&st
 /// Runs a command that must succeed, and returns its output.
 fn succeed(command: &mut Command) -> String {
     let output = command.output().expect("the command starts");
-    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "{command:?}: {}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     String::from_utf8(output.stdout).expect("the output is text")
 }

@@ -25,7 +25,11 @@ pub(super) struct Released<'a> {
 impl<'a> Released<'a> {
     pub(super) fn unpack(release: &'a Release) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
-        let this = Self { release, dir, counter_address: reserve_address() };
+        let this = Self {
+            release,
+            dir,
+            counter_address: reserve_address(),
+        };
         this.add("data.tar.zst");
         this
     }
@@ -34,7 +38,9 @@ impl<'a> Released<'a> {
     pub(super) fn add(&self, archive: &str) {
         let packed = File::open(self.release.file(archive)).expect("it is in the repository");
         let unpacked = StreamingDecoder::new(packed).expect("zstd");
-        tar::Archive::new(unpacked).unpack(self.dir.path()).expect("a tar archive");
+        tar::Archive::new(unpacked)
+            .unpack(self.dir.path())
+            .expect("a tar archive");
     }
 
     pub(super) fn path(&self, name: &str) -> PathBuf {
@@ -97,7 +103,9 @@ pub(super) fn records_answers() -> bool {
 /// Today's program, or the released one where its answers are written down.
 pub(super) fn program_under_test(release: &Release) -> PathBuf {
     if records_answers() {
-        release.program().expect("INTERLOCK_RELEASED names the program whose answers are written")
+        release
+            .program()
+            .expect("INTERLOCK_RELEASED names the program whose answers are written")
     } else {
         PathBuf::from(program().get_program())
     }
@@ -108,22 +116,47 @@ pub(super) fn program_under_test(release: &Release) -> PathBuf {
 pub(super) fn move_to_own_addresses(released: &Released<'_>, nodes: &[VersionedNode]) {
     let version = released.path("next.toml");
     let addresses = MEMBERS.iter().zip(nodes).flat_map(|(member, node)| {
-        ["--address".to_owned(), format!("{member}={}", node.node.address)]
+        [
+            "--address".to_owned(),
+            format!("{member}={}", node.node.address),
+        ]
     });
-    let propose =
-        ["charter", "propose", "--effective-from", "2099-01-01T00:00:00Z", "--out", word(&version)];
-    nodes[0].run(&propose.map(str::to_owned).into_iter().chain(addresses).collect::<Vec<_>>());
+    let propose = [
+        "charter",
+        "propose",
+        "--effective-from",
+        "2099-01-01T00:00:00Z",
+        "--out",
+        word(&version),
+    ];
+    nodes[0].run(
+        &propose
+            .map(str::to_owned)
+            .into_iter()
+            .chain(addresses)
+            .collect::<Vec<_>>(),
+    );
     let signatures = ["acme", "bolt"].map(|member| {
-        let key = released.path(released.release.governance).join(member).join("governance.key");
+        let key = released
+            .path(released.release.governance)
+            .join(member)
+            .join("governance.key");
         let out = released.path(&format!("{member}.sig"));
         let sign = ["--member", member, "--key", word(&key), "--out", word(&out)];
-        run(&nodes[0].program, &[&["charter", "sign", word(&version)], &sign[..]].concat());
+        run(
+            &nodes[0].program,
+            &[&["charter", "sign", word(&version)], &sign[..]].concat(),
+        );
         out
     });
     // They do not reach each other yet: each is given the version.
     for node in nodes {
         let mut apply = vec!["charter", "apply", word(&version)];
-        apply.extend(signatures.iter().flat_map(|signature| ["--signature", word(signature)]));
+        apply.extend(
+            signatures
+                .iter()
+                .flat_map(|signature| ["--signature", word(signature)]),
+        );
         assert_eq!(node.run(&apply)["holds"], true, "at {}", node.node.name);
     }
 }

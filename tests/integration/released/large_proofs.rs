@@ -29,31 +29,58 @@ struct World {
 impl World {
     fn new(consortium: &Consortium) -> Self {
         let ledger = MemoryLedger::default();
-        let start = SigningPrecondition::Forced { reason: "alone".into(), last_signed: None };
+        let start = SigningPrecondition::Forced {
+            reason: "alone".into(),
+            last_signed: None,
+        };
         let replica = Replica::open(&ledger, consortium.opening(feed(0, 1), start)).expect("opens");
-        let signers = (0..100).map(|number| RawSigner::new(consortium, feed(number, 1))).collect();
-        Self { replica, ledger, signers, now: Time::from_micros(START_MICROS).expect("in range") }
+        let signers = (0..100)
+            .map(|number| RawSigner::new(consortium, feed(number, 1)))
+            .collect();
+        Self {
+            replica,
+            ledger,
+            signers,
+            now: Time::from_micros(START_MICROS).expect("in range"),
+        }
     }
 
     fn publish(&mut self, by: u8, statements: &[Statement]) -> SeenHead {
         self.now = self.now.plus(Span::from_millis(1));
         let record = self.signers[usize::from(by)].sign(self.now, statements);
         let header = record.header();
-        let head = SeenHead { feed: header.feed, sequence: header.sequence, id: record.id() };
-        let inputs = vec![Input::Records { from: member(by.into()), records: vec![record] }];
-        let step = self.replica.step(&self.ledger, self.now, inputs).expect("memory");
+        let head = SeenHead {
+            feed: header.feed,
+            sequence: header.sequence,
+            id: record.id(),
+        };
+        let inputs = vec![Input::Records {
+            from: member(by.into()),
+            records: vec![record],
+        }];
+        let step = self
+            .replica
+            .step(&self.ledger, self.now, inputs)
+            .expect("memory");
         self.ledger.commit(&step.changes);
         head
     }
 
     fn flag(&mut self, by: u8, borrower: u8) -> SeenHead {
-        self.publish(by, &[Statement::Flag(hard_flag(subject(borrower), self.now))])
+        self.publish(
+            by,
+            &[Statement::Flag(hard_flag(subject(borrower), self.now))],
+        )
     }
 
     /// Every feed grows, and the smallest majority acknowledges all of them.
     fn round(&mut self) {
         let heads: Vec<_> = (1..100).map(|by| self.flag(by, 100 + by)).collect();
-        let seen = |heads: &[SeenHead]| Statement::Seen(Seen { heads: heads.to_vec() });
+        let seen = |heads: &[SeenHead]| {
+            Statement::Seen(Seen {
+                heads: heads.to_vec(),
+            })
+        };
         let statements: Vec<_> = heads.chunks(MAX_LIST).map(seen).collect();
         for by in 50..100 {
             self.publish(by, &statements);
@@ -62,7 +89,10 @@ impl World {
 }
 
 fn shows_finality(verifier: &Path) {
-    let consortium = Consortium::new(&Shape { members: 100, ..Shape::default() });
+    let consortium = Consortium::new(&Shape {
+        members: 100,
+        ..Shape::default()
+    });
     let mut world = World::new(&consortium);
     world.flag(1, 1);
     world.round();
@@ -82,16 +112,34 @@ fn shows_finality(verifier: &Path) {
     let id = consortium.id().to_string();
     for (decision, expected) in [
         (DecisionSelector::AsOf(world.now), vec![50, 50, 50]),
-        (DecisionSelector::Entry(lock.expect("it was announced").number), vec![50, 0]),
+        (
+            DecisionSelector::Entry(lock.expect("it was announced").number),
+            vec![50, 0],
+        ),
     ] {
-        let bundle = export(&world.ledger, world.replica.charters(), subject(1), decision);
+        let bundle = export(
+            &world.ledger,
+            world.replica.charters(),
+            subject(1),
+            decision,
+        );
         let bundle = bundle.expect("it is proven");
         assert!(bundle.len() < 300_000, "{} bytes", bundle.len());
         std::fs::write(&file, bundle).expect("the directory is writable");
-        let words = ["-o", "json", "decision", "verify", word(&file), "--consortium", &id];
+        let words = [
+            "-o",
+            "json",
+            "decision",
+            "verify",
+            word(&file),
+            "--consortium",
+            &id,
+        ];
         let verdict = outcome(program_at(verifier).args(words)).success();
         let statements = verdict["statements"].as_array().expect("a list");
-        let groups = statements.iter().filter_map(|it| it["seen_by_groups"].as_u64());
+        let groups = statements
+            .iter()
+            .filter_map(|it| it["seen_by_groups"].as_u64());
         assert_eq!(groups.collect::<Vec<_>>(), expected, "{decision:?}");
     }
 }
@@ -102,6 +150,10 @@ fn current_and_past_decisions_show_finality() {
 }
 
 async fn a_released_verifier_shows_finality(release: &Release) {
-    let Some(verifier) = release.program() else { return };
-    tokio::task::spawn_blocking(move || shows_finality(&verifier)).await.expect("it passes");
+    let Some(verifier) = release.program() else {
+        return;
+    };
+    tokio::task::spawn_blocking(move || shows_finality(&verifier))
+        .await
+        .expect("it passes");
 }

@@ -49,11 +49,16 @@ impl MixedConsortium {
     /// Waits until these measures apply to these subjects at every node, and asserts that all nodes know the
     /// same flags and changes.
     pub(super) async fn decides(&self, expected: &[(&Subject, &str)]) {
-        let tags = expected.iter().flat_map(|(subject, _)| ["--tag", subject.as_str()]);
+        let tags = expected
+            .iter()
+            .flat_map(|(subject, _)| ["--tag", subject.as_str()]);
         let check: Vec<&str> = ["check"].into_iter().chain(tags).collect();
         let measures: Vec<&str> = expected.iter().map(|(_, measure)| *measure).collect();
         eventually(&format!("every node applies {measures:?}"), async || {
-            let answers = self.nodes.each_ref().map(|node| node.run(&check)["decisions"].clone());
+            let answers = self
+                .nodes
+                .each_ref()
+                .map(|node| node.run(&check)["decisions"].clone());
             for (node, answer) in self.nodes.iter().zip(&answers) {
                 let decisions = answer.as_array().expect("one for each subject");
                 let applied: Vec<&Value> = decisions.iter().map(|one| &one["apply"]).collect();
@@ -87,23 +92,52 @@ impl MixedConsortium {
     ) -> [(Subject, &'static str); 3] {
         let subjects @ [withdrawn, recalled, disputed] =
             &[first, first + 1, first + 2].map(subject);
-        let flags = [(withdrawn, "right"), (recalled, "wrong"), (disputed, "right")].map(
-            |(subject, rule_version)| {
-                raise(other, subject, "right");
-                raise(issuer, subject, rule_version)
-            },
-        );
-        self.decides(&subjects.each_ref().map(|subject| (subject, "LOCK"))).await;
+        let flags = [
+            (withdrawn, "right"),
+            (recalled, "wrong"),
+            (disputed, "right"),
+        ]
+        .map(|(subject, rule_version)| {
+            raise(other, subject, "right");
+            raise(issuer, subject, rule_version)
+        });
+        self.decides(&subjects.each_ref().map(|subject| (subject, "LOCK")))
+            .await;
 
         issuer.run(&["flag", "withdraw", &flags[0], "--cause", "ERROR"]);
-        issuer.run(&["flag", "recall", "--rule-version", "wrong", "--cause", "SYSTEM_FAULT"]);
-        other.run(&["dispute", "open", &flags[2], "--by", "li.na", "--why", "a receipt"]);
-        self.decides(&subjects.each_ref().map(|subject| (subject, "REVIEW"))).await;
+        issuer.run(&[
+            "flag",
+            "recall",
+            "--rule-version",
+            "wrong",
+            "--cause",
+            "SYSTEM_FAULT",
+        ]);
+        other.run(&[
+            "dispute",
+            "open",
+            &flags[2],
+            "--by",
+            "li.na",
+            "--why",
+            "a receipt",
+        ]);
+        self.decides(&subjects.each_ref().map(|subject| (subject, "REVIEW")))
+            .await;
 
         issuer.run(&["dispute", "resolve", &flags[2], "--outcome", "REJECTED"]);
         let [withdrawn, recalled, disputed] = subjects.clone();
-        let measures = [(withdrawn, "REVIEW"), (recalled, "REVIEW"), (disputed, "LOCK")];
-        self.decides(&measures.each_ref().map(|(subject, measure)| (subject, *measure))).await;
+        let measures = [
+            (withdrawn, "REVIEW"),
+            (recalled, "REVIEW"),
+            (disputed, "LOCK"),
+        ];
+        self.decides(
+            &measures
+                .each_ref()
+                .map(|(subject, measure)| (subject, *measure)),
+        )
+        .await;
         measures
     }
 
@@ -127,13 +161,20 @@ impl MixedConsortium {
 
     /// Has these members sign a charter version, each with its own program; the command that applies it.
     pub(super) fn signed(&self, version: &Path, signers: [&VersionedNode; 3]) -> Vec<String> {
-        let mut apply = vec!["charter".to_owned(), "apply".to_owned(), word(version).to_owned()];
+        let mut apply = vec![
+            "charter".to_owned(),
+            "apply".to_owned(),
+            word(version).to_owned(),
+        ];
         for node in signers {
             let member = &node.node.name;
             let key = self.path("governance").join(member).join("governance.key");
             let out = version.with_extension(format!("{member}.sig"));
             let sign = ["--member", member, "--key", word(&key), "--out", word(&out)];
-            run(&node.program, &[&["charter", "sign", word(version)], &sign[..]].concat());
+            run(
+                &node.program,
+                &[&["charter", "sign", word(version)], &sign[..]].concat(),
+            );
             apply.extend(["--signature".to_owned(), word(&out).to_owned()]);
         }
         apply
@@ -150,7 +191,11 @@ impl VersionedNode {
     pub(super) async fn at_version_2(&self) {
         eventually(&format!("{} has version 2", self.node.name), async || {
             let shown = self.run(&["charter", "show"]);
-            if shown["version"] == 2 { Ok(()) } else { Err(shown.to_string()) }
+            if shown["version"] == 2 {
+                Ok(())
+            } else {
+                Err(shown.to_string())
+            }
         })
         .await;
     }
@@ -175,8 +220,22 @@ pub(super) fn raise_with_severity(
     subject: &Subject,
     rule_version: &str,
 ) -> String {
-    let flag = ["--reason", "OVERDUE", "--severity", severity, "--confidence", "100"];
-    let more = ["--applied-measure", "LOCK", "--id-type", "ID_NUMBER", "--tag", subject];
+    let flag = [
+        "--reason",
+        "OVERDUE",
+        "--severity",
+        severity,
+        "--confidence",
+        "100",
+    ];
+    let more = [
+        "--applied-measure",
+        "LOCK",
+        "--id-type",
+        "ID_NUMBER",
+        "--tag",
+        subject,
+    ];
     let rule = ["--rule-version", rule_version];
     let raised = node.run(&[&["flag", "raise"], &flag[..], &more, &rule].concat());
     raised["statements"][0].as_str().expect("an id").to_owned()

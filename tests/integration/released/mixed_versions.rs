@@ -23,7 +23,9 @@ test_each_release!(
 );
 
 async fn members_of_both_versions_that_the_charter_moves_stay_in_touch(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let today = PathBuf::from(program().get_program());
     let consortium = MixedConsortium::start(&released, &today).await;
     let [acme, bolt, _, dune] = &consortium.nodes;
@@ -35,11 +37,15 @@ async fn members_of_both_versions_that_the_charter_moves_stay_in_touch(release: 
     for (node, subject) in [(acme, &one), (dune, &one), (bolt, &other), (dune, &other)] {
         raise(node, subject, "right");
     }
-    consortium.decides(&[(&one, "LOCK"), (&other, "LOCK")]).await;
+    consortium
+        .decides(&[(&one, "LOCK"), (&other, "LOCK")])
+        .await;
 }
 
 async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let today = PathBuf::from(program().get_program());
     let mut consortium = MixedConsortium::start(&released, &today).await;
     let [acme, bolt, coil, dune] = &consortium.nodes;
@@ -49,7 +55,9 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
         consortium.flag_and_correct(acme, coil, 0x10),
         consortium.flag_and_correct(dune, bolt, 0x20),
     );
-    consortium.change_charter(coil, bolt, &["--limit", "disputes_a_day=7"]).await;
+    consortium
+        .change_charter(coil, bolt, &["--limit", "disputes_a_day=7"])
+        .await;
 
     let kept: [&[&str]; 6] = [
         &["flag", "list"],
@@ -60,7 +68,8 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
         &["issuers"],
     ];
     let before = kept.map(|query| acme.run(query));
-    acme.node.edit("node.toml", "charter = ", "batched_rows = true\ncharter = ");
+    acme.node
+        .edit("node.toml", "charter = ", "batched_rows = true\ncharter = ");
     consortium.nodes[0].upgrade(&today).await;
     consortium.connected().await;
     let [acme, bolt, _, dune] = &consortium.nodes;
@@ -74,11 +83,19 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
     raise(acme, &after, "right");
     raise(bolt, &after, "right");
     let mut all = vec![(&after, "LOCK")];
-    all.extend(of_released.iter().chain(&of_today).map(|(subject, measure)| (subject, *measure)));
+    all.extend(
+        of_released
+            .iter()
+            .chain(&of_today)
+            .map(|(subject, measure)| (subject, *measure)),
+    );
     consortium.decides(&all).await;
     // A backend that was built for the released program still understands the upgraded node.
     let check = ["check", "--tag", &after];
-    assert_eq!(acme.run_with(&released, &check)["decisions"][0]["apply"], "LOCK");
+    assert_eq!(
+        acme.run_with(&released, &check)["decisions"][0]["apply"],
+        "LOCK"
+    );
 
     if Feature::BatchedRows.is_in(release.newest_store) {
         consortium.nodes[0].upgrade(&released).await;
@@ -99,7 +116,9 @@ async fn members_of_both_versions_decide_alike_and_one_upgrades_in_place(release
 }
 
 async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let today = PathBuf::from(program().get_program());
     let mut consortium = MixedConsortium::start(&released, &today).await;
     hide(&consortium.nodes[3].node);
@@ -112,9 +131,15 @@ async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) 
     raise(bolt, &locked, "right");
     consortium.decides(&[(&locked, "LOCK")]).await;
     let (_, findings) = doctor(&dune.node);
-    let one_way = findings.iter().filter(|finding| finding["check"] == "PEER_CONNECTED");
+    let one_way = findings
+        .iter()
+        .filter(|finding| finding["check"] == "PEER_CONNECTED");
     assert_eq!(one_way.count(), 2, "{findings:?}");
-    assert_eq!(finding(&acme.node, "STALE_LOANS")["skipped"], true, "an older node has no scan");
+    assert_eq!(
+        finding(&acme.node, "STALE_LOANS")["skipped"],
+        true,
+        "an older node has no scan"
+    );
 
     // With one more upgrade, a quorum answers dune.
     consortium.nodes[0].upgrade(&today).await;
@@ -125,7 +150,14 @@ async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) 
     raise(dune, &later, "right");
     raise(bolt, &later, "right");
     consortium.decides(&[(&later, "LOCK")]).await;
-    assert!(bolt.node.peers().await.peers.iter().all(|peer| peer.refused.is_empty()));
+    assert!(
+        bolt.node
+            .peers()
+            .await
+            .peers
+            .iter()
+            .all(|peer| peer.refused.is_empty())
+    );
 
     hide(&bolt.node);
     consortium.nodes[1].upgrade(&released).await;
@@ -133,15 +165,26 @@ async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) 
     bolt.node.answers().await;
     eventually("the released node is heard but not reached", async || {
         let link = crate::governed::reach(&coil.node, "bolt").await;
-        (link == (false, true)).then_some(()).ok_or_else(|| format!("{link:?}"))
+        (link == (false, true))
+            .then_some(())
+            .ok_or_else(|| format!("{link:?}"))
     })
     .await;
-    assert!(bolt.node.peers().await.peers.iter().all(|peer| peer.refused.is_empty()));
+    assert!(
+        bolt.node
+            .peers()
+            .await
+            .peers
+            .iter()
+            .all(|peer| peer.refused.is_empty())
+    );
 }
 
 /// From 0.2.0 on, both versions send records over connections that the other has opened.
 async fn undialable_nodes_of_both_versions_sign_and_exchange_records(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let today = PathBuf::from(program().get_program());
     let mut consortium = MixedConsortium::start(&released, &today).await;
     for (index, program) in [(1, &released), (3, &today)] {

@@ -61,7 +61,13 @@ fn compare(
         }
         (Value::Array(expected), Value::Array(actual)) if expected.len() == actual.len() => {
             for (index, (expected, actual)) in expected.iter().zip(actual).enumerate() {
-                compare(&format!("{path}/{index}"), expected, actual, may_differ, found);
+                compare(
+                    &format!("{path}/{index}"),
+                    expected,
+                    actual,
+                    may_differ,
+                    found,
+                );
             }
         }
         _ if expected == actual => {}

@@ -65,7 +65,11 @@ pub(super) fn approve(released: &Released<'_>, coil: &Node, cases: &[&str]) {
 pub(super) async fn wait_for_undo(coil: &Node, case: &str) {
     eventually("the undo finishes", async || {
         let import = import_of(coil, case);
-        if import["state"] == "UNDONE" { Ok(()) } else { Err(import.to_string()) }
+        if import["state"] == "UNDONE" {
+            Ok(())
+        } else {
+            Err(import.to_string())
+        }
     })
     .await;
 }
@@ -101,7 +105,10 @@ async fn finish_work(released: &Released<'_>, nodes: &[VersionedNode; 3]) {
 
     let retry = "flag raise --reason OVERDUE --confidence 100 --applied-measure LOCK --severity CRITICAL \
         --passport USA-raise1 --case-ref raise --notice-ref N-1 --idempotency-key raise --why raise";
-    let own = format!("review approve {} --by li --why own", import_of(coil, "import")["approval"]);
+    let own = format!(
+        "review approve {} --by li --why own",
+        import_of(coil, "import")["approval"]
+    );
     for (line, reason) in [(retry, "APPROVAL_PENDING"), (&own, "OWN_REQUEST")] {
         let error = cli(coil, &li, line).expect_err(line);
         assert!(error.contains(reason), "{error}");
@@ -113,18 +120,35 @@ async fn finish_work(released: &Released<'_>, nodes: &[VersionedNode; 3]) {
     for (case, rows) in [("import", [1, 0]), ("partial", [2, 16])] {
         let id = import_of(coil, case)["id"].take();
         let options = "--as-of 2089-12-20 --applied-measure LOCK --map ../loans.map";
-        let done = answer(coil, &li, &format!("loan import ../{case}.csv {options} --why {case}"));
-        assert_eq!(json!([done["rows"]["applied"], done["rows"]["unchanged"]]), json!(rows));
+        let done = answer(
+            coil,
+            &li,
+            &format!("loan import ../{case}.csv {options} --why {case}"),
+        );
+        assert_eq!(
+            json!([done["rows"]["applied"], done["rows"]["unchanged"]]),
+            json!(rows)
+        );
         let import = import_of(coil, case);
-        assert_eq!(json!([import["id"], import["state"]]), json!([id, "FINISHED"]));
+        assert_eq!(
+            json!([import["id"], import["state"]]),
+            json!([id, "FINISHED"])
+        );
     }
     let plan = answer(
         coil,
         &backend,
         "customers import ../customers.csv --map ../customers.map --dry-run",
     );
-    assert_eq!(plan["rows"]["unchanged"], 2, "only the removed customer is missing: {plan}");
-    answer(coil, &backend, &format!("imports undo {}", import_of(coil, "finished")["id"]));
+    assert_eq!(
+        plan["rows"]["unchanged"], 2,
+        "only the removed customer is missing: {plan}"
+    );
+    answer(
+        coil,
+        &backend,
+        &format!("imports undo {}", import_of(coil, "finished")["id"]),
+    );
     let correction = "loan report history --passport USA-history1 --as-of 2089-01-31T00:00:00Z \
         --status OVERDUE --days-overdue 35 --applied-measure LOCK --correction";
     answer(coil, &backend, correction);
@@ -132,10 +156,16 @@ async fn finish_work(released: &Released<'_>, nodes: &[VersionedNode; 3]) {
     wait_for_undo(coil, "finished").await;
 
     for node in nodes {
-        step(&node.node, "2090-01-01T08:00:00Z").await.expect("time passes");
+        step(&node.node, "2090-01-01T08:00:00Z")
+            .await
+            .expect("time passes");
     }
     assert_answers(coil, 1).await;
-    assert_eq!(answer(coil, "", "review approvals")["total"], 1, "only `uphold` is left");
+    assert_eq!(
+        answer(coil, "", "review approvals")["total"],
+        1,
+        "only `uphold` is left"
+    );
     // These exit with code 1 if they find a difference.
     answer(coil, "", "audit --verify");
     answer(coil, "", "audit recompute");
@@ -143,11 +173,21 @@ async fn finish_work(released: &Released<'_>, nodes: &[VersionedNode; 3]) {
 
 async fn assert_answers(coil: &Node, stage: usize) {
     for (case, (command, field), expected) in REQUESTS.into_iter().chain(CORRECTIONS) {
-        eventually(&format!("{case}: {field} is {:?}", expected[stage]), async || {
-            let found = answer(coil, "", &format!("{command} --passport USA-{case}1"));
-            let value = found.pointer(field).and_then(Value::as_str).unwrap_or_default();
-            if value == expected[stage] { Ok(()) } else { Err(found.to_string()) }
-        })
+        eventually(
+            &format!("{case}: {field} is {:?}", expected[stage]),
+            async || {
+                let found = answer(coil, "", &format!("{command} --passport USA-{case}1"));
+                let value = found
+                    .pointer(field)
+                    .and_then(Value::as_str)
+                    .unwrap_or_default();
+                if value == expected[stage] {
+                    Ok(())
+                } else {
+                    Err(found.to_string())
+                }
+            },
+        )
         .await;
     }
 }

@@ -54,7 +54,10 @@ pub(crate) const RELEASE_C1959F6: Release = Release {
         ("coil", "lookup-log --id-number 999999199001010091"),
         ("coil", "explain --id-number 999999199001010067"),
         ("coil", "explain --id-number 999999199001010075"),
-        ("coil", "explain --id-number 999999199001010016 --borrower --lang zh"),
+        (
+            "coil",
+            "explain --id-number 999999199001010016 --borrower --lang zh",
+        ),
     ],
 };
 
@@ -113,11 +116,17 @@ pub(super) const EXTENDED_0AC3781C: Release = Release {
     now: "2090-01-01T07:00:00Z",
     watch: "watch --cursor 7fe14195ac087dba.100 --limit 20",
     queries: &[
-        ("coil", "loan show history buyer moved finished-L1 partial-L1"),
+        (
+            "coil",
+            "loan show history buyer moved finished-L1 partial-L1",
+        ),
         ("coil", "imports list"),
         ("coil", "customers list"),
         ("coil", "token list"),
-        ("coil", "lookup --attributes --allow-unknown-activity --passport USA-history1"),
+        (
+            "coil",
+            "lookup --attributes --allow-unknown-activity --passport USA-history1",
+        ),
     ],
     ..RELEASE_0AC3781C
 };
@@ -138,12 +147,18 @@ pub(super) const EXTENDED_42095E34: Release = Release {
     now: "2090-01-01T07:00:00Z",
     watch: "watch --cursor a157b797c5d21eff.70 --limit 10",
     queries: &[
-        ("coil", "loan show nightly running moved erased disowned unsent repaid"),
+        (
+            "coil",
+            "loan show nightly running moved erased disowned unsent repaid",
+        ),
         ("coil", "imports list"),
         ("coil", "review approvals"),
         ("coil", "charter review"),
         ("coil", "explain --passport USA-stacker1"),
-        ("coil", "lookup --attributes --allow-unknown-activity --passport USA-nightly1"),
+        (
+            "coil",
+            "lookup --attributes --allow-unknown-activity --passport USA-nightly1",
+        ),
         ("coil", "report results --until 2090-01-02"),
         ("coil", "export checks"),
         ("acme", "export checks"),
@@ -218,7 +233,14 @@ pub(super) use test_each_release;
 impl Release {
     /// One of its files in `tests/released`.
     pub(super) fn file(&self, name: &str) -> PathBuf {
-        [env!("CARGO_MANIFEST_DIR"), "../../tests/released", self.directory, name].iter().collect()
+        [
+            env!("CARGO_MANIFEST_DIR"),
+            "../../tests/released",
+            self.directory,
+            name,
+        ]
+        .iter()
+        .collect()
     }
 
     /// Its program. Without it the test is skipped, and this says so.
@@ -231,7 +253,11 @@ impl Release {
             return None;
         };
         let path = PathBuf::from(directory).join(format!("interlock-{}", self.commit));
-        assert!(path.is_file(), "{PROGRAMS}: there is no file {}", path.display());
+        assert!(
+            path.is_file(),
+            "{PROGRAMS}: there is no file {}",
+            path.display()
+        );
         Some(path)
     }
 }

@@ -26,7 +26,8 @@ mod ci {
         let new = acme.program.clone();
         let _counter = Counter::start(&released, &new, release.now).await;
         has_drained(bolt).await;
-        acme.node.reconfigure(|config| config["loans"]["renew_every"] = "14d".into());
+        acme.node
+            .reconfigure(|config| config["loans"]["renew_every"] = "14d".into());
 
         for (phase, program) in [&new, &old, &new].into_iter().enumerate() {
             acme.upgrade(program).await;

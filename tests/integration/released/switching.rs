@@ -33,8 +33,18 @@ fn propose(
     at: &VersionedNode,
     more: &[&str],
 ) -> Result<Value, String> {
-    let (version, rules) = (consortium.path("next.toml"), NEWEST_CHARTER_RULES.to_string());
-    let propose = ["charter", "propose", "--rules", &rules, "--effective-from", "+10s"];
+    let (version, rules) = (
+        consortium.path("next.toml"),
+        NEWEST_CHARTER_RULES.to_string(),
+    );
+    let propose = [
+        "charter",
+        "propose",
+        "--rules",
+        &rules,
+        "--effective-from",
+        "+10s",
+    ];
     let out = ["--out", word(&version), "--node", &at.node.api()];
     let said = say(&[&propose, &out[..], more].concat());
     match said.code {
@@ -45,7 +55,9 @@ fn propose(
 }
 
 async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost(release: &Release) {
-    let Some([released, today]) = programs(release) else { return };
+    let Some([released, today]) = programs(release) else {
+        return;
+    };
     let mut consortium = MixedConsortium::start(&released, &today).await;
     let [acme, bolt, coil, dune] = &consortium.nodes;
     let (of_released, of_today) = tokio::join!(
@@ -56,7 +68,10 @@ async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost(re
     raise_with_severity("MEDIUM", bolt, &watched, "right");
     consortium.decides(&[(&watched, "OBSERVE")]).await;
     let kept: [&[&str]; 3] = [&["flag", "list"], &["dispute", "list"], &["audit"]];
-    let before = consortium.nodes.each_ref().map(|node| kept.map(|query| node.run(query)));
+    let before = consortium
+        .nodes
+        .each_ref()
+        .map(|node| kept.map(|query| node.run(query)));
 
     consortium.nodes[0].upgrade(&today).await;
     consortium.connected().await;
@@ -77,16 +92,26 @@ async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost(re
     dune.run(&consortium.signed(&consortium.path("next.toml"), [acme, bolt, coil]));
     for node in &consortium.nodes {
         node.at_version_2().await;
-        assert_eq!(node.run(&["charter", "show"])["rules"], NEWEST_CHARTER_RULES);
+        assert_eq!(
+            node.run(&["charter", "show"])["rules"],
+            NEWEST_CHARTER_RULES
+        );
     }
     let mut all = vec![(&watched, "REVIEW")];
-    all.extend(of_released.iter().chain(&of_today).map(|(subject, measure)| (subject, *measure)));
+    all.extend(
+        of_released
+            .iter()
+            .chain(&of_today)
+            .map(|(subject, measure)| (subject, *measure)),
+    );
     consortium.decides(&all).await;
     for node in &consortium.nodes {
         let explained = node.run(&["explain", "--tag", &watched]);
         let changes = explained["transitions"].as_array().expect("a list");
-        let switched: Vec<&Value> =
-            changes.iter().filter(|change| change["to"] == "REVIEW").collect();
+        let switched: Vec<&Value> = changes
+            .iter()
+            .filter(|change| change["to"] == "REVIEW")
+            .collect();
         assert!(
             switched.len() == 1 && switched[0]["at"] == from,
             "at {}: {changes:?}",
@@ -96,7 +121,11 @@ async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost(re
     for (node, before) in consortium.nodes.iter().zip(&before) {
         for (query, before) in kept.iter().zip(before) {
             let found = differences(before, &node.run(query), &|path| path == "/as_of");
-            assert!(found.is_empty(), "{query:?} at {}: {found:?}", node.node.name);
+            assert!(
+                found.is_empty(),
+                "{query:?} at {}: {found:?}",
+                node.node.name
+            );
         }
     }
     let after = subject(0x31);
@@ -106,7 +135,9 @@ async fn after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost(re
 }
 
 async fn a_member_that_was_left_behind_catches_up_when_it_upgrades(release: &Release) {
-    let Some([released, today]) = programs(release) else { return };
+    let Some([released, today]) = programs(release) else {
+        return;
+    };
     let mut consortium = MixedConsortium::start(&released, &today).await;
     consortium.nodes[0].upgrade(&today).await;
     consortium.connected().await;
@@ -123,10 +154,17 @@ async fn a_member_that_was_left_behind_catches_up_when_it_upgrades(release: &Rel
     );
     let mut apply = consortium.signed(&consortium.path("next.toml"), [acme, coil, dune]);
     let api = dune.node.api();
-    let words: Vec<&str> = apply.iter().map(String::as_str).chain(["--node", &api]).collect();
+    let words: Vec<&str> = apply
+        .iter()
+        .map(String::as_str)
+        .chain(["--node", &api])
+        .collect();
     let refused = say(&words);
     let outdated = format!("bolt (up to {})", release.newest_rules);
-    assert!(refused.code == Some(3) && refused.stderr.contains(&outdated), "{refused:?}");
+    assert!(
+        refused.code == Some(3) && refused.stderr.contains(&outdated),
+        "{refused:?}"
+    );
     apply.push("--allow-outdated".to_owned());
     dune.run(&apply);
     for node in [acme, coil, dune] {
@@ -139,32 +177,55 @@ async fn a_member_that_was_left_behind_catches_up_when_it_upgrades(release: &Rel
     raise(bolt, &missed, "right");
     eventually("the others lock", async || {
         let answers = [acme, coil, dune].map(|node| node.run(&["check", "--tag", &missed]));
-        let locked = answers.iter().all(|answer| answer["decisions"][0]["apply"] == "LOCK");
-        if locked { Ok(()) } else { Err(format!("{answers:?}")) }
+        let locked = answers
+            .iter()
+            .all(|answer| answer["decisions"][0]["apply"] == "LOCK");
+        if locked {
+            Ok(())
+        } else {
+            Err(format!("{answers:?}"))
+        }
     })
     .await;
     let behind = bolt.run(&["check", "--tag", &missed]);
-    assert_eq!(behind["decisions"][0]["apply"], "REVIEW", "it has only its own flag");
+    assert_eq!(
+        behind["decisions"][0]["apply"], "REVIEW",
+        "it has only its own flag"
+    );
 
     consortium.nodes[1].upgrade(&today).await;
     consortium.connected().await;
     consortium.nodes[1].at_version_2().await;
-    consortium.decides(&[(&before, "LOCK"), (&missed, "LOCK")]).await;
+    consortium
+        .decides(&[(&before, "LOCK"), (&missed, "LOCK")])
+        .await;
 }
 
 async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(release: &Release) {
-    let Some([released, today]) = programs(release) else { return };
+    let Some([released, today]) = programs(release) else {
+        return;
+    };
     let mut consortium = MixedConsortium::start(&released, &today).await;
     let victim = subject(0x10);
     let early = raise(&consortium.nodes[0], &subject(0x11), "right");
     consortium.decides(&[(&subject(0x11), "REVIEW")]).await;
     let api = consortium.nodes[1].node.api();
-    let ignored = say(&["dispute", "open", &early, "--ground", "REPAID", "--node", &api]);
+    let ignored = say(&[
+        "dispute", "open", &early, "--ground", "REPAID", "--node", &api,
+    ]);
     assert!(
         ignored.code != Some(0) && ignored.stderr.contains("without its ground"),
         "{ignored:?}"
     );
-    let refused = say(&["protect", "--tag", &victim, "--id-type", "ID_NUMBER", "--node", &api]);
+    let refused = say(&[
+        "protect",
+        "--tag",
+        &victim,
+        "--id-type",
+        "ID_NUMBER",
+        "--node",
+        &api,
+    ]);
     assert!(refused.stderr.contains("upgrade it"), "{refused:?}");
     for node in &mut consortium.nodes[..2] {
         node.upgrade(&today).await;
@@ -177,16 +238,37 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
     dune.run(&consortium.signed(&consortium.path("next.toml"), [acme, bolt, coil]));
     let api = acme.node.api();
     let cursor = &acme.run(&["check", "--tag", &victim])["cursor"];
-    let watch = format!("watch --limit 1 --cursor {}", cursor.as_str().expect("a cursor"));
+    let watch = format!(
+        "watch --limit 1 --cursor {}",
+        cursor.as_str().expect("a cursor")
+    );
     let marker = eventually("rules 3 are in force", async || {
-        let said = say(&["protect", "--tag", &victim, "--id-type", "ID_NUMBER", "--node", &api]);
-        said.json["statements"][0].as_str().map(str::to_owned).ok_or(said.stderr)
+        let said = say(&[
+            "protect",
+            "--tag",
+            &victim,
+            "--id-type",
+            "ID_NUMBER",
+            "--node",
+            &api,
+        ]);
+        said.json["statements"][0]
+            .as_str()
+            .map(str::to_owned)
+            .ok_or(said.stderr)
     })
     .await;
     acme.run(&["dispute", "open", &marker, "--ground", "OTHER"]);
     consortium.decides(&[(&victim, "REVIEW")]).await;
     let proof = consortium.path("proof.json");
-    acme.run(&["decision", "export", "--tag", &victim, "--out", word(&proof)]);
+    acme.run(&[
+        "decision",
+        "export",
+        "--tag",
+        &victim,
+        "--out",
+        word(&proof),
+    ]);
     said(&[
         "decision",
         "verify",
@@ -207,7 +289,13 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
             assert!(output.status.success(), "{output:?}");
         }
     };
-    for command in ["check", "explain", "explain --borrower", "flag list", &watch] {
+    for command in [
+        "check",
+        "explain",
+        "explain --borrower",
+        "flag list",
+        &watch,
+    ] {
         survives(&format!("{command} --tag {victim}"));
     }
     survives("dispute list");
@@ -221,7 +309,11 @@ async fn a_released_program_is_a_client_under_rules_3_but_refuses_the_store(rele
     eventually("the released program refuses to start", async || {
         let log = consortium.nodes[0].node.log();
         let last = log.lines().last().unwrap_or_default();
-        if last.starts_with("interlock:") && last.contains("rules") { Ok(()) } else { Err(log) }
+        if last.starts_with("interlock:") && last.contains("rules") {
+            Ok(())
+        } else {
+            Err(log)
+        }
     })
     .await;
 }

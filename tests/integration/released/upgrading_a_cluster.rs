@@ -12,7 +12,9 @@ use crate::node::program;
 test_each_release!(programs_since_0_2: no_call_fails_and_nothing_is_lost);
 
 async fn no_call_fails_and_nothing_is_lost(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let _turn = crate::torture::ONE_CLUSTER.lock().await;
     let dir = tempfile::tempdir().expect("a temporary directory");
     let round = Round {
@@ -32,7 +34,11 @@ async fn no_call_fails_and_nothing_is_lost(release: &Release) {
     }
     let counted = figures.table();
     println!("{counted}");
-    assert_eq!([Figure::Upgraded, Figure::WentBack].map(|it| figures.of(it)), [3, 1], "{counted}");
+    assert_eq!(
+        [Figure::Upgraded, Figure::WentBack].map(|it| figures.of(it)),
+        [3, 1],
+        "{counted}"
+    );
     for figure in [Figure::RollingCalls, Figure::FactsCompared] {
         assert!(figures.of(figure) > 0, "there was no load:\n{counted}");
     }

@@ -12,7 +12,9 @@ use crate::node::program;
 test_each_release!(programs: members_upgrade_one_by_one_and_nothing_is_lost);
 
 async fn members_upgrade_one_by_one_and_nothing_is_lost(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let dir = tempfile::tempdir().expect("a directory of our own");
     let round = Round {
         seed: 1,
@@ -28,7 +30,11 @@ async fn members_upgrade_one_by_one_and_nothing_is_lost(release: &Release) {
         panic!("{}", round.report(&wrong));
     }
     let counted = figures.table();
-    for figure in [Figure::WritesAfterRetries, Figure::LookUps, Figure::ComparedMeanwhile] {
+    for figure in [
+        Figure::WritesAfterRetries,
+        Figure::LookUps,
+        Figure::ComparedMeanwhile,
+    ] {
         assert!(figures.of(figure) > 0, "nothing to see:\n{counted}");
     }
     assert_eq!(figures.of(Figure::WentBack), 1, "{counted}");

@@ -15,19 +15,33 @@ pub(super) struct VersionedNode {
 
 /// Runs a version of the program to its good end; the JSON that it printed, of several lines an array.
 pub(super) fn run(program: &Path, words: &[impl AsRef<OsStr>]) -> Value {
-    let ended = program_at(program).args(["-o", "json"]).args(words).output();
+    let ended = program_at(program)
+        .args(["-o", "json"])
+        .args(words)
+        .output();
     let ended = ended.expect("the program starts");
     let words: Vec<&OsStr> = words.iter().map(AsRef::as_ref).collect();
-    assert!(ended.status.success(), "{} {words:?}: {ended:?}", program.display());
+    assert!(
+        ended.status.success(),
+        "{} {words:?}: {ended:?}",
+        program.display()
+    );
     let stdout = String::from_utf8(ended.stdout).expect("text");
     let parse = |line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{error}: {line}"));
     let mut documents: Vec<Value> = stdout.lines().map(parse).collect();
-    if documents.len() == 1 { documents.remove(0) } else { Value::Array(documents) }
+    if documents.len() == 1 {
+        documents.remove(0)
+    } else {
+        Value::Array(documents)
+    }
 }
 
 impl VersionedNode {
     pub(super) fn new(node: Node, program: &Path) -> Self {
-        Self { node, program: program.to_owned() }
+        Self {
+            node,
+            program: program.to_owned(),
+        }
     }
 
     pub(super) fn start(&mut self) {
@@ -59,7 +73,10 @@ impl VersionedNode {
     pub(super) fn newest_rules_of(&self, member: &str) -> Value {
         let peers = self.run(&["peers"]);
         let peers = peers["peers"].as_array().expect("a list");
-        let peer = peers.iter().find(|peer| peer["member"] == member).expect("it is listed");
+        let peer = peers
+            .iter()
+            .find(|peer| peer["member"] == member)
+            .expect("it is listed");
         peer["newest_rules"].clone()
     }
 

@@ -16,13 +16,18 @@ test_each_release!(programs_since_0_4: each_version_collects_the_votes_of_the_ot
 
 fn companies(consortium: &MixedConsortium) -> [Company; 4] {
     consortium.nodes.each_ref().map(|it| {
-        let key = consortium.path("governance").join(&it.node.name).join("governance.key");
+        let key = consortium
+            .path("governance")
+            .join(&it.node.name)
+            .join("governance.key");
         Company::with_key(&it.node, &key)
     })
 }
 
 async fn each_version_collects_the_votes_of_the_other(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let today = PathBuf::from(program().get_program());
     let consortium = MixedConsortium::start(&released, &today).await;
     let nodes = consortium.nodes.each_ref().map(|it| &it.node);
@@ -38,14 +43,20 @@ async fn each_version_collects_the_votes_of_the_other(release: &Release) {
 }
 
 async fn only_members_that_run_a_release_need_files(release: &Release) {
-    let Some(released) = release.program() else { return };
+    let Some(released) = release.program() else {
+        return;
+    };
     let today = PathBuf::from(program().get_program());
     let consortium = MixedConsortium::start(&released, &today).await;
     let nodes = consortium.nodes.each_ref().map(|it| &it.node);
     let [acme, _, coil, dune] = &companies(&consortium);
     coil.run("charter propose --rules 4 --allow-outdated --out newer.toml");
-    coil.prints("charter review newer.toml", "acme (up to 3), bolt (up to 3)");
-    coil.attempt("charter publish newer.toml").fails_with("--allow-outdated");
+    coil.prints(
+        "charter review newer.toml",
+        "acme (up to 3), bolt (up to 3)",
+    );
+    coil.attempt("charter publish newer.toml")
+        .fails_with("--allow-outdated");
 
     let hash = coil.propose("--limit disputes_a_day=7");
     coil.vote(&hash).await;
@@ -59,14 +70,22 @@ async fn only_members_that_run_a_release_need_files(release: &Release) {
     acme.write("v2.toml", &coil.read("v2.toml"));
 
     // Today's commands at the released node.
-    acme.attempt("charter review").fails_with("too old to exchange drafts");
-    acme.attempt("charter propose --publish --out own.toml").fails_with("wrote own.toml, but");
+    acme.attempt("charter review")
+        .fails_with("too old to exchange drafts");
+    acme.attempt("charter propose --publish --out own.toml")
+        .fails_with("wrote own.toml, but");
     let reviewed = acme.warns("charter review v2.toml", "too old to show");
-    assert!(reviewed["changes"].to_string().contains("disputes_a_day"), "{reviewed}");
+    assert!(
+        reviewed["changes"].to_string().contains("disputes_a_day"),
+        "{reviewed}"
+    );
 
     let [draft, key, out] = ["v2.toml", "governance.key", "v2.sig"].map(|it| nodes[0].path(it));
     let options = ["--member", "acme", "--key", word(&key), "--out", word(&out)];
-    run(&released, &[&["charter", "sign", word(&draft)], &options[..]].concat());
+    run(
+        &released,
+        &[&["charter", "sign", word(&draft)], &options[..]].concat(),
+    );
     coil.write("acme.sig", &acme.read("v2.sig"));
     coil.run(&format!("charter apply {hash} --signature acme.sig"));
     all_at(&nodes, 2).await;

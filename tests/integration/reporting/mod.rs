@@ -34,7 +34,10 @@ fn flag(node: &Node, who: &str, severity: &str, case: &str) -> String {
         "flag raise {who} --reason OVERDUE --severity {severity} --case-ref={case} \
          --confidence 100 --applied-measure LOCK"
     );
-    json(node, &line)["statements"][0].as_str().expect("an id").to_owned()
+    json(node, &line)["statements"][0]
+        .as_str()
+        .expect("an id")
+        .to_owned()
 }
 
 #[track_caller]
@@ -47,5 +50,12 @@ fn register(node: &Node, rows: &str) {
 /// The given fields of each item of a list.
 fn fields(list: &Value, names: &[&str]) -> Value {
     let items = list.as_array().expect("a list").iter();
-    items.map(|item| names.iter().map(|name| item[name].clone()).collect::<Value>()).collect()
+    items
+        .map(|item| {
+            names
+                .iter()
+                .map(|name| item[name].clone())
+                .collect::<Value>()
+        })
+        .collect()
 }

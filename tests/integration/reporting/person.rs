@@ -12,74 +12,140 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
     let consortium = found(&["acme", "bolt", "coil"]);
     consortium.nodes[0].edit("node.toml", "[api]", "[lookups]\nlog = \"lookups\"\n[api]");
     let consortium = consortium.run(3).await;
-    let [acme, bolt, coil] = &consortium.nodes[..] else { panic!("three nodes") };
-    register(acme, "C-1,11010519491231002X,13912345678\nC-2,999999199001010016,13912345678\n");
+    let [acme, bolt, coil] = &consortium.nodes[..] else {
+        panic!("three nodes")
+    };
+    register(
+        acme,
+        "C-1,11010519491231002X,13912345678\nC-2,999999199001010016,13912345678\n",
+    );
     let overdue = "--as-of 3h --status OVERDUE --days-overdue 40 --applied-measure FREEZE";
     text(acme, &format!("loan report L-1 {ANN} {PHONE} {overdue}"));
-    text(acme, &format!("loan report L-2 {ANN} --as-of 2h --status CURRENT"));
+    text(
+        acme,
+        &format!("loan report L-2 {ANN} --as-of 2h --status CURRENT"),
+    );
     text(acme, &format!("loan report L-BOB {BOB} {PHONE} {overdue}"));
-    text(acme, &format!("activity record --kind APPLIED {ANN} --case-ref A-1"));
+    text(
+        acme,
+        &format!("activity record --kind APPLIED {ANN} --case-ref A-1"),
+    );
     let disputed = flag(bolt, ANN, "HIGH", "B-1");
     flag(bolt, PHONE, "LOW", "B-2");
-    text(coil, &format!("activity record --kind GRANTED {ANN} --case-ref K-1"));
+    text(
+        coil,
+        &format!("activity record --kind GRANTED {ANN} --case-ref K-1"),
+    );
     text(coil, &format!("receipt {ANN} --measure REVIEW"));
     consortium.agreed().await;
     text(acme, &format!("dispute open {disputed} --ground REPAID"));
     text(acme, &format!("activity dispute {ANN} --kind GRANTED"));
     consortium.agreed().await;
-    text(bolt, &format!("dispute resolve {disputed} --outcome UPHELD"));
+    text(
+        bolt,
+        &format!("dispute resolve {disputed} --outcome UPHELD"),
+    );
     consortium.agreed().await;
     text(
         acme,
         &format!("override {ANN} --measure LOCK --until 9d --by li --why <script>x</script>"),
     );
     text(acme, &format!("lift override {ANN} --by li --why done"));
-    text(acme, &format!("override {BOB} --measure FREEZE --until 9d --by li --why about-bob"));
+    text(
+        acme,
+        &format!("override {BOB} --measure FREEZE --until 9d --by li --why about-bob"),
+    );
     text(acme, &format!("lookup {ANN} --purpose 贷款审批"));
     text(acme, &format!("lookup {BOB} --purpose about-bob"));
 
-    let report = json(acme, &format!("report person {ANN} --purpose access-request"));
+    let report = json(
+        acme,
+        &format!("report person {ANN} --purpose access-request"),
+    );
     let list = |name: &str, names: &[&str]| fields(&report[name], names);
     assert_eq!(list("customers", &["reference"]), json!([["C-1"]]));
     assert_eq!(
-        list("flags", &["issuer", "id_type", "case_ref", "taken_back_because"]),
+        list(
+            "flags",
+            &["issuer", "id_type", "case_ref", "taken_back_because"]
+        ),
         json!([
             ["acme", "ID_NUMBER", "L-1", null],
             ["bolt", "ID_NUMBER", "", "UPHELD"],
             ["bolt", "PHONE", "", null]
         ])
     );
-    assert_eq!(list("loans", &["loan", "status"]), json!([["L-1", "OVERDUE"], ["", "CURRENT"]]));
+    assert_eq!(
+        list("loans", &["loan", "status"]),
+        json!([["L-1", "OVERDUE"], ["", "CURRENT"]])
+    );
     assert_eq!(list("activities", &["case_ref"]), json!([["A-1"]]));
-    assert_eq!([&report["other_applications"], &report["other_loans"]], [0, 1]);
+    assert_eq!(
+        [&report["other_applications"], &report["other_loans"]],
+        [0, 1]
+    );
     assert_eq!(
         list("disputes", &["issuer_name", "activities", "result"]),
         json!([["bolt", 0, "UPHELD"], ["", 1, "OPEN"]])
     );
     let actions = list("actions", &["act", "measure"]);
-    for action in
-        [json!(["OVERRIDDEN", "LOCK"]), json!(["LIFTED", "LOCK"]), json!(["REPORT", null])]
-    {
-        assert!(actions.as_array().expect("a list").contains(&action), "{actions}");
+    for action in [
+        json!(["OVERRIDDEN", "LOCK"]),
+        json!(["LIFTED", "LOCK"]),
+        json!(["REPORT", null]),
+    ] {
+        assert!(
+            actions.as_array().expect("a list").contains(&action),
+            "{actions}"
+        );
     }
     let changes = list("changes", &["to", "applied_because"]);
-    assert!(changes.as_array().expect("a list").contains(&json!(["LOCK", "OVERRIDDEN"])));
-    assert_eq!(list("lookups", &["purpose"]), json!([["贷款审批"], ["access-request"]]));
+    assert!(
+        changes
+            .as_array()
+            .expect("a list")
+            .contains(&json!(["LOCK", "OVERRIDDEN"]))
+    );
+    assert_eq!(
+        list("lookups", &["purpose"]),
+        json!([["贷款审批"], ["access-request"]])
+    );
     assert_eq!(report["limitations"], json!(["SHARED_IDENTIFIER"]));
 
     let pages =
         ["en", "zh"].map(|lang| text(acme, &format!("report person --customer C-1 --lang {lang}")));
     for page in &pages {
-        assert!(page.contains("&#60;script&#62;x") && page.contains("L-1"), "{page}");
+        assert!(
+            page.contains("&#60;script&#62;x") && page.contains("L-1"),
+            "{page}"
+        );
     }
     assert!(pages[0].contains("Dispute upheld") && pages[1].contains("异议成立"));
     for output in pages.iter().chain([&report.to_string()]) {
-        for secret in ["coil", "L-BOB", "about-bob", "C-2", "11010519491231002X", "13912345678"] {
+        for secret in [
+            "coil",
+            "L-BOB",
+            "about-bob",
+            "C-2",
+            "11010519491231002X",
+            "13912345678",
+        ] {
             assert!(!output.contains(secret), "{secret} is in {output}");
         }
     }
-    assert!(pages.iter().all(|page| !page.contains("<script") && !page.contains("http:")));
-    assert_eq!(audit_log(acme).await.iter().filter(|it| it.act == "REPORT").count(), 3);
+    assert!(
+        pages
+            .iter()
+            .all(|page| !page.contains("<script") && !page.contains("http:"))
+    );
+    assert_eq!(
+        audit_log(acme)
+            .await
+            .iter()
+            .filter(|it| it.act == "REPORT")
+            .count(),
+        3
+    );
 }
 
 #[tokio::test]
@@ -91,10 +157,16 @@ async fn it_says_what_it_cannot_contain() {
     let acme = &consortium.nodes[0];
     flag(acme, ANN, "HIGH", "L-1");
     let report = json(acme, &format!("report person {ANN}"));
-    assert_eq!(fields(&report["flags"], &["simulated", "case_ref"]), json!([[true, "L-1"]]));
+    assert_eq!(
+        fields(&report["flags"], &["simulated", "case_ref"]),
+        json!([[true, "L-1"]])
+    );
     assert_eq!(report["limitations"], json!(["LOOKUP_LOG_OFF"]));
     let by_tag = json(acme, &format!("report person --tag {}", "ab".repeat(32)));
-    assert_eq!(by_tag["limitations"], json!(["LOOKUP_LOG_OFF", "GIVEN_BY_TAG", "NO_DOCUMENT"]));
+    assert_eq!(
+        by_tag["limitations"],
+        json!(["LOOKUP_LOG_OFF", "GIVEN_BY_TAG", "NO_DOCUMENT"])
+    );
     let page = text(acme, &format!("report person {PHONE} --lang en"));
     assert!(page.contains("keeps no look-up log") && page.contains("No identity document"));
 }

@@ -29,7 +29,11 @@ fn who(number: usize) -> String {
 async fn two_lenders() -> Consortium {
     let consortium = found(&["acme", "bolt"]);
     for node in &consortium.nodes {
-        node.edit("node.toml", "[api]", &format!("[clock]\nstands_at = '{}'\n[api]", at("01-01")));
+        node.edit(
+            "node.toml",
+            "[api]",
+            &format!("[clock]\nstands_at = '{}'\n[api]", at("01-01")),
+        );
     }
     consortium.run(2).await
 }
@@ -42,13 +46,20 @@ async fn go_to(consortium: &Consortium, day: &str) {
 }
 
 fn check(node: &Node, number: usize, case_ref: &str) {
-    text(node, &format!("activity check {} --case-ref {case_ref}", who(number)));
+    text(
+        node,
+        &format!("activity check {} --case-ref {case_ref}", who(number)),
+    );
 }
 
 fn report(node: &Node, number: usize, day: &str, state: &str) {
     text(
         node,
-        &format!("loan report L-{number} {} --as-of {} --status {state}", who(number), at(day)),
+        &format!(
+            "loan report L-{number} {} --as-of {} --status {state}",
+            who(number),
+            at(day)
+        ),
     );
 }
 
@@ -67,7 +78,11 @@ async fn last_part(
 }
 
 async fn results_for(node: &Node, request: ReportResultsRequest) -> v1::LenderResults {
-    last_part(node, request).await.expect("a valid request").results.expect("the counts")
+    last_part(node, request)
+        .await
+        .expect("a valid request")
+        .results
+        .expect("the counts")
 }
 
 async fn results(node: &Node) -> v1::LenderResults {
@@ -124,7 +139,11 @@ async fn grant_loans(consortium: &Consortium) {
     go_to(consortium, "01-04").await;
     text(
         acme,
-        &format!("exempt {} --greatest NONE --until {} --by li --why proof", who(2), at("02-01")),
+        &format!(
+            "exempt {} --greatest NONE --until {} --by li --why proof",
+            who(2),
+            at("02-01")
+        ),
     );
     check(acme, 2, "A-2");
     check(acme, 6, "B-6");
@@ -156,11 +175,25 @@ async fn the_results_use_only_what_was_known_at_each_grant() {
     acme.restart().await;
     assert_eq!(lines(&results(acme).await), early);
     let (from, to) = (Some(stamp("01-03")), Some(stamp("01-05")));
-    let part = results_for(acme, ReportResultsRequest { from, to, ..Default::default() }).await;
-    assert_eq!((part.from, part.applications_from, part.to), (from, from, to));
+    let part = results_for(
+        acme,
+        ReportResultsRequest {
+            from,
+            to,
+            ..Default::default()
+        },
+    )
+    .await;
+    assert_eq!(
+        (part.from, part.applications_from, part.to),
+        (from, from, to)
+    );
     assert_eq!(
         lines(&part),
-        ["None/Review: 1 applied, [0, 0, 0, 0]", "unmatched [0, 0, 0, 0], 1 undated"]
+        [
+            "None/Review: 1 applied, [0, 0, 0, 0]",
+            "unmatched [0, 0, 0, 0], 1 undated"
+        ]
     );
 
     // The windows ended on 5 April, and all checks have expired.
@@ -182,19 +215,37 @@ async fn the_results_use_only_what_was_known_at_each_grant() {
         "unmatched [1, 0, 0, 0], 1 undated",
     ];
     assert_eq!(lines(&late), expected);
-    assert_eq!((late.applications_from, late.to), (Some(stamp("01-10")), Some(stamp("04-10"))));
+    assert_eq!(
+        (late.applications_from, late.to),
+        (Some(stamp("01-10")), Some(stamp("04-10")))
+    );
     let warned = late.measures[1].loans.clone().expect("it is always set");
     assert_eq!(
         [warned.good, warned.bad].map(|it| it.expect("it is always set").balance),
         ["", "700.50"]
     );
     let kept = json(acme, &format!("report person {}", who(2)));
-    assert_eq!(fields(&kept["checks"], &["apply"]), serde_json::json!([["REVIEW"], ["NONE"]]));
-    let lenient = ReportResultsRequest { bad_days: Some(60), ..Default::default() };
-    assert_eq!(lines(&results_for(acme, lenient).await)[1], "None/Review: 0 applied, [2, 0, 0, 0]");
-    let closed = text(acme, &format!("activity close {} --case-ref A-2 --cause ERROR", who(2)));
+    assert_eq!(
+        fields(&kept["checks"], &["apply"]),
+        serde_json::json!([["REVIEW"], ["NONE"]])
+    );
+    let lenient = ReportResultsRequest {
+        bad_days: Some(60),
+        ..Default::default()
+    };
+    assert_eq!(
+        lines(&results_for(acme, lenient).await)[1],
+        "None/Review: 0 applied, [2, 0, 0, 0]"
+    );
+    let closed = text(
+        acme,
+        &format!("activity close {} --case-ref A-2 --cause ERROR", who(2)),
+    );
     assert_eq!(closed.trim_end(), "removed as a mistake");
-    assert_eq!(lines(&results(acme).await)[1], "None/Review: 0 applied, [0, 1, 0, 0]");
+    assert_eq!(
+        lines(&results(acme).await)[1],
+        "None/Review: 0 applied, [0, 1, 0, 0]"
+    );
 }
 
 #[tokio::test]
@@ -203,27 +254,52 @@ async fn the_period_starts_after_a_loan_whose_early_states_were_dropped() {
     let consortium = found(&["acme"]).configure(&clock).run(1).await;
     let acme = &consortium.nodes[0];
     for (number, day) in [(1, "01-05"), (2, "05-01")] {
-        report(acme, number, day, &format!("CURRENT --granted-at {}", at(day)));
+        report(
+            acme,
+            number,
+            day,
+            &format!("CURRENT --granted-at {}", at(day)),
+        );
     }
     assert!(!results(acme).await.period_shortened);
 
     // A loan keeps 400 states, so these displace its first.
-    let raw = v1::RawIdentifier { id_type: v1::IdType::IdNumber.into(), value: person(1) };
-    let subject = v1::Subject { by: Some(v1::subject::By::Identifier(raw)) };
+    let raw = v1::RawIdentifier {
+        id_type: v1::IdType::IdNumber.into(),
+        value: person(1),
+    };
+    let subject = v1::Subject {
+        by: Some(v1::subject::By::Identifier(raw)),
+    };
     let loans = (0..400).map(|hour| v1::LoanReport {
         loan: "L-1".into(),
         borrower: Some(interlock_client::Borrower::new([subject.clone()]).into()),
-        as_of: Some(Timestamp { seconds: stamp("05-01").seconds + hour * 3_600, nanos: 0 }),
+        as_of: Some(Timestamp {
+            seconds: stamp("05-01").seconds + hour * 3_600,
+            nanos: 0,
+        }),
         status: v1::LoanStatus::Current.into(),
         granted_at: Some(stamp("01-05")),
         ..Default::default()
     });
-    let request = v1::ReportLoansRequest { loans: loans.collect(), ..Default::default() };
+    let request = v1::ReportLoansRequest {
+        loans: loans.collect(),
+        ..Default::default()
+    };
     let mut client = LoansClient::new(acme.channel().await.expect("the node answers"));
-    client.report_loans(request).await.expect("the reports are valid");
+    client
+        .report_loans(request)
+        .await
+        .expect("the reports are valid");
     let shortened = results(acme).await;
     assert!(shortened.period_shortened);
-    assert_eq!(shortened.from, Some(Timestamp { nanos: 1_000, ..stamp("01-05") }));
+    assert_eq!(
+        shortened.from,
+        Some(Timestamp {
+            nanos: 1_000,
+            ..stamp("01-05")
+        })
+    );
     assert_eq!(lines(&shortened), ["unmatched [0, 0, 1, 0], 0 undated"]);
 }
 
@@ -231,11 +307,25 @@ async fn the_period_starts_after_a_loan_whose_early_states_were_dropped() {
 async fn wrongful_measures_are_counted_alone_only_if_the_lender_would_have_imposed_them() {
     let consortium = two_lenders().await;
     let (acme, bolt) = (&consortium.nodes[0], &consortium.nodes[1]);
-    register(acme, &[1, 2, 3, 4, 5].map(|it| format!("C-{it},{},\n", person(it))).concat());
-    let flags = [(acme, 1, "ERROR"), (bolt, 2, "ERROR"), (bolt, 3, "ERROR"), (bolt, 4, "REPAID")]
-        .map(|(node, number, cause)| {
-            (node, flag(node, &who(number), "CRITICAL", &format!("K-{number}")), cause)
-        });
+    register(
+        acme,
+        &[1, 2, 3, 4, 5]
+            .map(|it| format!("C-{it},{},\n", person(it)))
+            .concat(),
+    );
+    let flags = [
+        (acme, 1, "ERROR"),
+        (bolt, 2, "ERROR"),
+        (bolt, 3, "ERROR"),
+        (bolt, 4, "REPAID"),
+    ]
+    .map(|(node, number, cause)| {
+        (
+            node,
+            flag(node, &who(number), "CRITICAL", &format!("K-{number}")),
+            cause,
+        )
+    });
     // acme's mistake freezes the fifth customer only together with bolt's flag.
     let [joint, _] = [acme, bolt].map(|node| flag(node, &who(5), "HIGH", "K-5"));
     go_to(&consortium, "01-02").await;
@@ -246,7 +336,10 @@ async fn wrongful_measures_are_counted_alone_only_if_the_lender_would_have_impos
     go_to(&consortium, "01-04").await;
     let counts = |it: v1::LenderResults| (it.wrongful_own, it.wrongful_others, it.wrongful_partial);
     assert_eq!(counts(results(acme).await), (1, 3, false));
-    let later = ReportResultsRequest { from: Some(stamp("01-03")), ..Default::default() };
+    let later = ReportResultsRequest {
+        from: Some(stamp("01-03")),
+        ..Default::default()
+    };
     assert_eq!(counts(results_for(acme, later).await), (0, 0, false));
     text(acme, &format!("erase {} --ground LAW", flags[0].1));
     assert_eq!(counts(results(acme).await), (0, 4, true));
@@ -265,17 +358,30 @@ async fn an_import_sends_usable_application_numbers_and_refuses_no_row_for_the_o
     text(acme, &format!("{by_phone} {}", who(1)));
     let (now, identifier) = (interlock_node::system::clock::now(), person(3));
     // Only the second loan gets a number that was never checked.
-    let rows =
-        [(1, "A-1"), (2, "B-2"), (3, identifier.as_str()), (4, "online"), (5, "B-5"), (5, "C-5")]
-            .map(|(it, application)| {
-                format!("L-{it},{},{now},CURRENT,{application}\n", person(it))
-            });
-    let table = format!("loan,id_number,granted_at,status,application\n{}", rows.concat());
+    let rows = [
+        (1, "A-1"),
+        (2, "B-2"),
+        (3, identifier.as_str()),
+        (4, "online"),
+        (5, "B-5"),
+        (5, "C-5"),
+    ]
+    .map(|(it, application)| format!("L-{it},{},{now},CURRENT,{application}\n", person(it)));
+    let table = format!(
+        "loan,id_number,granted_at,status,application\n{}",
+        rows.concat()
+    );
     std::fs::write(acme.path("loans.csv"), table).expect("the directory is writable");
     let imported = json(acme, &format!("loan import loans.csv --as-of {now}"));
     assert_eq!(imported["rows"]["applied"], 5, "{imported}");
-    assert!(imported.to_string().contains("usable application number"), "{imported}");
-    let expected = ["None/None: 5 applied, [0, 0, 4, 0]", "unmatched [0, 0, 1, 0], 0 undated"];
+    assert!(
+        imported.to_string().contains("usable application number"),
+        "{imported}"
+    );
+    let expected = [
+        "None/None: 5 applied, [0, 0, 4, 0]",
+        "unmatched [0, 0, 1, 0], 0 undated",
+    ];
     assert_eq!(lines(&results(acme).await), expected);
 
     // The node names one problem at a time: here the application, and then the other balance.
@@ -291,27 +397,50 @@ async fn an_import_sends_usable_application_numbers_and_refuses_no_row_for_the_o
 
 #[tokio::test]
 async fn invalid_criteria_are_refused_and_simulation_and_losses_are_disclosed() {
-    let mut consortium = found(&["acme"]).configure("local.simulated = true\n").run(1).await;
+    let mut consortium = found(&["acme"])
+        .configure("local.simulated = true\n")
+        .run(1)
+        .await;
     let acme = &mut consortium.nodes[0];
     for (window_days, bad_days, expected) in [
         (Some(0), None, "window_days: expected 1 to 730 days, got 0"),
-        (Some(731), None, "window_days: expected 1 to 730 days, got 731"),
+        (
+            Some(731),
+            None,
+            "window_days: expected 1 to 730 days, got 731",
+        ),
         (Some(14), None, "bad_days: expected 1 to 14 days, got 30"),
         (None, Some(0), "bad_days: expected 1 to 90 days, got 0"),
     ] {
-        let request = ReportResultsRequest { window_days, bad_days, ..Default::default() };
-        assert_eq!(last_part(acme, request).await.expect_err(expected).message(), expected);
+        let request = ReportResultsRequest {
+            window_days,
+            bad_days,
+            ..Default::default()
+        };
+        assert_eq!(
+            last_part(acme, request)
+                .await
+                .expect_err(expected)
+                .message(),
+            expected
+        );
     }
     check(acme, 1, "A-1");
     let simulated = results(acme).await;
-    assert_eq!((simulated.unusable_applications, simulated.measures.len()), (1, 0));
+    assert_eq!(
+        (simulated.unusable_applications, simulated.measures.len()),
+        (1, 0)
+    );
 
     let backup = back_up(acme, "one.backup");
     acme.terminate().await;
     start_from_backup(acme, &backup).await;
     text(acme, "store acknowledge --reason restored");
     for (from, is_affected) in [(None, true), (Some(stamp("01-01")), false)] {
-        let request = ReportResultsRequest { from, ..Default::default() };
+        let request = ReportResultsRequest {
+            from,
+            ..Default::default()
+        };
         let part = last_part(acme, request).await.expect("a valid request");
         assert_eq!(part.source.map(|it| it.data_lost), Some(is_affected));
     }

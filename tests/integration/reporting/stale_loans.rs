@@ -27,7 +27,11 @@ async fn start(members: &[&str], quota: u32, settings: &str) -> Consortium {
     })
     .configure("seen_every = \"36500d\"\n");
     for node in &consortium.nodes {
-        node.edit("node.toml", "[api]", &format!("[clock]\nstands_at = \"{}\"\n[api]", day(10)));
+        node.edit(
+            "node.toml",
+            "[api]",
+            &format!("[clock]\nstands_at = \"{}\"\n[api]", day(10)),
+        );
     }
     consortium.nodes[0].edit("node.toml", "[api]", &format!("{settings}\n[api]"));
     consortium.run(members.len()).await
@@ -46,13 +50,21 @@ fn report(node: &Node, loan: &str, as_of: u16, status: &str) {
         "loan report {loan} --id-number 11010519491231002X --travel-permit H76543210 --as-of {} --status {status}",
         day(as_of)
     );
-    say(&line.split(' ').chain(["--node", &node.api()]).collect::<Vec<_>>()).success();
+    say(&line
+        .split(' ')
+        .chain(["--node", &node.api()])
+        .collect::<Vec<_>>())
+    .success();
 }
 
 fn stale(node: &Node) -> Vec<String> {
     let rows = run(&["export", "stale-loans", "-o", "json", "--node", &node.api()]);
-    let rows = rows.lines().map(|line| serde_json::from_str::<Value>(line).expect("a row is JSON"));
-    let mut loans: Vec<_> = rows.filter_map(|row| Some(row["loan"].as_str()?.to_owned())).collect();
+    let rows = rows
+        .lines()
+        .map(|line| serde_json::from_str::<Value>(line).expect("a row is JSON"));
+    let mut loans: Vec<_> = rows
+        .filter_map(|row| Some(row["loan"].as_str()?.to_owned()))
+        .collect();
     loans.sort();
     loans
 }
@@ -61,10 +73,19 @@ fn stale(node: &Node) -> Vec<String> {
 #[track_caller]
 fn assert_findings(node: &Node, check: &str, expected: &[&str]) {
     let (_, all) = doctor(node);
-    let found: Vec<_> =
-        all.iter().filter(|it| it["check"] == check).map(Value::to_string).collect();
+    let found: Vec<_> = all
+        .iter()
+        .filter(|it| it["check"] == check)
+        .map(Value::to_string)
+        .collect();
     assert_eq!(found.len(), expected.len(), "{all:?}");
-    assert!(found.iter().zip(expected).all(|(it, text)| it.contains(text)), "{found:?}");
+    assert!(
+        found
+            .iter()
+            .zip(expected)
+            .all(|(it, text)| it.contains(text)),
+        "{found:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -72,7 +93,9 @@ async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
     let metrics = reserve_address();
     let settings = format!("[metrics]\nlisten = \"{metrics}\"");
     let consortium = start(&["acme", "bolt", "coin"], 500, &settings).await;
-    let [acme, bolt, coin] = &consortium.nodes[..] else { panic!("three nodes") };
+    let [acme, bolt, coin] = &consortium.nodes[..] else {
+        panic!("three nodes")
+    };
     for loan in ["unpaid", "repaid", "sold", "sold-to-member"] {
         report(acme, loan, 9, OVERDUE);
     }
@@ -99,10 +122,15 @@ async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
     advance(&consortium, 60).await;
     eventually("a scrape has started a new scan", async || {
         let silent = metric(&metrics, "interlock_peer_unreported_flags{peer=\"bolt\"}").await;
-        (silent.as_deref() == Some("2")).then_some(()).ok_or_else(|| format!("{silent:?}"))
+        (silent.as_deref() == Some("2"))
+            .then_some(())
+            .ok_or_else(|| format!("{silent:?}"))
     })
     .await;
-    assert_eq!(metric(&metrics, "interlock_stale_loans").await.as_deref(), Some("1"));
+    assert_eq!(
+        metric(&metrics, "interlock_stale_loans").await.as_deref(),
+        Some("1")
+    );
     for node in [acme, coin] {
         assert_findings(node, "MEMBER_SILENT", &["bolt has reported no arrears"]);
     }
@@ -120,19 +148,31 @@ async fn a_lender_is_warned_before_the_decay_and_other_members_afterwards() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_seller_knows_that_it_is_named_and_a_former_member_is_not_named() {
     let consortium = start(&["acme", "bolt", "coin"], 500, "").await;
-    let [acme, bolt, _] = &consortium.nodes[..] else { panic!("three nodes") };
+    let [acme, bolt, _] = &consortium.nodes[..] else {
+        panic!("three nodes")
+    };
     report(bolt, "sold", 9, OVERDUE);
     report(bolt, "sold", 10, "SOLD --buyer collector");
     advance(&consortium, 60).await;
-    assert_findings(acme, "MEMBER_SILENT", &["sold those loans outside the consortium"]);
+    assert_findings(
+        acme,
+        "MEMBER_SILENT",
+        &["sold those loans outside the consortium"],
+    );
     let notes = doctor_output(bolt).1;
     assert!(
-        notes.lines().any(|it| it.contains("OWN_SILENCE") && it.contains("(flags: 2)")),
+        notes
+            .lines()
+            .any(|it| it.contains("OWN_SILENCE") && it.contains("(flags: 2)")),
         "{notes}"
     );
     assert!(stale(bolt).is_empty());
 
-    consortium.amend(acme, &["--remove", "bolt", "--effective-from", &day(61)], &["acme", "coin"]);
+    consortium.amend(
+        acme,
+        &["--remove", "bolt", "--effective-from", &day(61)],
+        &["acme", "coin"],
+    );
     assert_findings(acme, "MEMBER_SILENT", &[]);
 }
 
@@ -141,7 +181,11 @@ async fn doctor_suggests_renew_every_the_day_after_repeats_used_up_the_quota() {
     let consortium = start(&["acme"], 4, "").await;
     let acme = &consortium.nodes[0];
     // Neither new flags nor monthly renewals are repeats.
-    for (night, expected) in [(10, &[][..]), (40, &[]), (41, &[r#"renew_every = \"14d\""#])] {
+    for (night, expected) in [
+        (10, &[][..]),
+        (40, &[]),
+        (41, &[r#"renew_every = \"14d\""#]),
+    ] {
         advance(&consortium, night).await;
         report(acme, "L-1", night, OVERDUE);
         report(acme, "L-2", night, OVERDUE);
@@ -157,16 +201,23 @@ async fn with_renew_every_the_warning_comes_before_the_standing_flag_decays() {
     let consortium = start(&["acme"], 500, "[loans]\nrenew_every = \"30d\"").await;
     let acme = &consortium.nodes[0];
     assert_findings(acme, "RENEW_EVERY", &["shortened to 15d"]);
-    for (today, loan) in
-        [(10, "nightly"), (10, "monthly"), (21, "nightly"), (22, "nightly"), (22, "monthly")]
-    {
+    for (today, loan) in [
+        (10, "nightly"),
+        (10, "monthly"),
+        (21, "nightly"),
+        (22, "nightly"),
+        (22, "monthly"),
+    ] {
         advance(&consortium, today).await;
         report(acme, loan, today, OVERDUE);
     }
     // Both flags are from day 10, and decay on day 55.
-    for (today, expected) in
-        [(47, &[][..]), (48, &["nightly"]), (53, &["nightly"]), (54, &["monthly", "nightly"])]
-    {
+    for (today, expected) in [
+        (47, &[][..]),
+        (48, &["nightly"]),
+        (53, &["nightly"]),
+        (54, &["monthly", "nightly"]),
+    ] {
         advance(&consortium, today).await;
         assert_eq!(stale(acme), expected, "day {today}");
     }
@@ -176,13 +227,21 @@ async fn with_renew_every_the_warning_comes_before_the_standing_flag_decays() {
 async fn a_held_flag_does_not_hide_the_decay_of_the_one_that_counts() {
     let consortium = start(&["acme"], 2, "").await;
     let acme = &consortium.nodes[0];
-    report(acme, "L-1", 1, "OVERDUE --days-overdue 85 --applied-measure LOCK");
+    report(
+        acme,
+        "L-1",
+        1,
+        "OVERDUE --days-overdue 85 --applied-measure LOCK",
+    );
     let line = format!(
         "loan report L-1 --id-number 11010519491231002X --as-of {} --status {OVERDUE} --node {}",
         day(10),
         acme.api()
     );
-    assert_eq!(say(&line.split(' ').collect::<Vec<_>>()).json["result"], "HELD");
+    assert_eq!(
+        say(&line.split(' ').collect::<Vec<_>>()).json["result"],
+        "HELD"
+    );
     advance(&consortium, 45).await;
     assert_eq!(stale(acme), ["L-1"]);
 }

@@ -24,7 +24,9 @@ impl Office {
     pub(super) fn request(&self, command: &str) -> u64 {
         let output = self.run("li", command);
         assert_eq!(output.code, PENDING, "{command}: {output:?}");
-        self.done("wang", "review approvals")["approvals"][0]["id"].as_u64().expect("an id")
+        self.done("wang", "review approvals")["approvals"][0]["id"]
+            .as_u64()
+            .expect("an id")
     }
 
     pub(super) fn shown(&self, id: u64) -> Value {
@@ -45,17 +47,34 @@ impl Office {
     }
 
     async fn bolt_flags_ann(&self) {
-        self.done("", &format!("{RAISE} ANN --node {}", self.consortium.nodes[1].api()));
+        self.done(
+            "",
+            &format!("{RAISE} ANN --node {}", self.consortium.nodes[1].api()),
+        );
         self.consortium.agreed().await;
     }
 
     /// The audit entries about a borrower, oldest first, as action, person and approver.
     pub(super) async fn trail(&self, id_number: &str) -> Vec<[String; 3]> {
         let borrower = Some(by(v1::IdType::IdNumber, id_number));
-        let filter = Some(v1::AuditFilter { borrower, ..Default::default() });
-        let request = v1::SearchAuditRequest { filter, ..Default::default() };
-        let entries = owner(self.acme()).call(&request).await.expect("it answers").entries;
-        entries.into_iter().rev().map(|it| [it.act, it.person, it.approved_by]).collect()
+        let filter = Some(v1::AuditFilter {
+            borrower,
+            ..Default::default()
+        });
+        let request = v1::SearchAuditRequest {
+            filter,
+            ..Default::default()
+        };
+        let entries = owner(self.acme())
+            .call(&request)
+            .await
+            .expect("it answers")
+            .entries;
+        entries
+            .into_iter()
+            .rev()
+            .map(|it| [it.act, it.person, it.approved_by])
+            .collect()
     }
 }
 
@@ -80,17 +99,29 @@ async fn an_approver_is_asked_again_when_a_request_has_become_more_severe() {
     let id = office.request(&format!("{RAISE} ANN"));
     office.bolt_flags_ann().await;
     let shown = office.shown(id);
-    assert_eq!(shown["requested_effect"]["measures"], moves("NONE", "FREEZE", 1));
+    assert_eq!(
+        shown["requested_effect"]["measures"],
+        moves("NONE", "FREEZE", 1)
+    );
     assert_eq!(shown["effect"]["measures"], moves("FREEZE", "LOCK", 1));
 
     let refused = office.run("wang", &approve(id));
     assert_eq!(refused.code, Some(5), "{refused:?}");
-    assert_has(&refused.stderr, &["add --effect FREEZE:LOCK=1 [ACTION_CONFLICT]"]);
+    assert_has(
+        &refused.stderr,
+        &["add --effect FREEZE:LOCK=1 [ACTION_CONFLICT]"],
+    );
     let declined = office.at_terminal(&approve(id), "n\n");
-    assert_has(&declined, &["is now: FREEZE -> LOCK for 1 person", "nothing was done"]);
+    assert_has(
+        &declined,
+        &["is now: FREEZE -> LOCK for 1 person", "nothing was done"],
+    );
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
 
-    assert_has(&office.at_terminal(&approve(id), "y\n"), &["effect: FREEZE -> LOCK for 1 person"]);
+    assert_has(
+        &office.at_terminal(&approve(id), "y\n"),
+        &["effect: FREEZE -> LOCK for 1 person"],
+    );
     assert_eq!(office.announced(ANN).await, Measure::Lock);
 }
 
@@ -115,7 +146,10 @@ async fn a_request_about_several_people_has_an_effect_and_is_audited_for_each() 
         );
     }
     let link = format!("request {id}; approved by Wang");
-    assert_has(&office.at_terminal("audit", ""), &[&link, "NONE -> FREEZE for 2 people"]);
+    assert_has(
+        &office.at_terminal("audit", ""),
+        &[&link, "NONE -> FREEZE for 2 people"],
+    );
     office.done("", "export audit --all-columns --out audit.csv");
     let csv = std::fs::read_to_string(office.acme().path("audit.csv")).expect("it was written");
     let titles = r#""customers","time_zone","request","approved_by","import""#;
@@ -132,9 +166,15 @@ async fn the_withdrawal_of_a_renewed_flag_says_that_it_does_nothing() {
     office.done("backend", &raise);
     assert_has(
         &office.at_terminal(&format!("review approvals {id}"), ""),
-        &["when requested: FREEZE -> NONE for 1 person", "now: none, it no longer does anything"],
+        &[
+            "when requested: FREEZE -> NONE for 1 person",
+            "now: none, it no longer does anything",
+        ],
     );
-    assert_eq!(office.done("wang", &approve(id))["effect"]["no_effect"], true);
+    assert_eq!(
+        office.done("wang", &approve(id))["effect"]["no_effect"],
+        true
+    );
 }
 
 #[tokio::test]
@@ -142,10 +182,16 @@ async fn the_audit_log_keeps_warnings_without_case_numbers() {
     let office = Office::open(STRICT).await;
     office.done("backend", &format!("{RAISE} ANN --case-ref A-77"));
     let id = office.request("flag cure ANN --kind REPAID --case-ref B");
-    assert_has(&office.done("wang", &approve(id))["effect"].to_string(), &["A-77"]);
+    assert_has(
+        &office.done("wang", &approve(id))["effect"].to_string(),
+        &["A-77"],
+    );
     for entry in office.audit().await {
         let warnings = format!("{:?}", entry.effect.expect("an effect").warnings);
-        assert!(warnings.contains("still open: …") && !warnings.contains("A-77"), "{warnings}");
+        assert!(
+            warnings.contains("still open: …") && !warnings.contains("A-77"),
+            "{warnings}"
+        );
     }
 }
 
@@ -174,7 +220,11 @@ async fn the_brake_shows_its_effect_before_it_is_answered() {
     }
     office.done("backend", &format!("{RAISE} ANN BOB"));
     crate::eventually("the brake holds a measure", async || {
-        let brake = owner(office.acme()).status().await.expect("it answers").brake;
+        let brake = owner(office.acme())
+            .status()
+            .await
+            .expect("it answers")
+            .brake;
         if brake.is_some_and(|it| it.waiting == 1) {
             Ok(())
         } else {
@@ -191,30 +241,48 @@ async fn the_brake_shows_its_effect_before_it_is_answered() {
 #[tokio::test]
 async fn an_import_whose_plan_has_grown_is_approved_again_and_audited_with_its_undo() {
     let office = Office::open(STRICT).await;
-    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"),
+    );
     let id = office.request(LIST);
     office.bolt_flags_ann().await;
     office.done("wang", &approve(id));
     let stopped = office.run("li", LIST);
     assert_eq!(stopped.code, PENDING, "{stopped:?}");
-    assert_has(&stopped.stderr, &["New effect: FREEZE -> LOCK for 1 person. Applied so far: 0"]);
+    assert_has(
+        &stopped.stderr,
+        &["New effect: FREEZE -> LOCK for 1 person. Applied so far: 0"],
+    );
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
 
-    assert_eq!(office.approve()["requested_effect"]["measures"], moves("FREEZE", "LOCK", 1));
+    assert_eq!(
+        office.approve()["requested_effect"]["measures"],
+        moves("FREEZE", "LOCK", 1)
+    );
     let import = &office.done("li", LIST)["import"];
     assert_eq!(office.announced(ANN).await, Measure::Lock);
 
     let undo = office.request(&format!("imports undo {import} --why wrong"));
-    assert_eq!(office.shown(undo)["effect"]["measures"], moves("LOCK", "FREEZE", 1));
+    assert_eq!(
+        office.shown(undo)["effect"]["measures"],
+        moves("LOCK", "FREEZE", 1)
+    );
     office.done("wang", &approve(undo));
-    crate::eventually("the import is undone", async || match office.announced(ANN).await {
-        Measure::Freeze => Ok(()),
-        other => Err(format!("{other:?}")),
+    crate::eventually("the import is undone", async || {
+        match office.announced(ANN).await {
+            Measure::Freeze => Ok(()),
+            other => Err(format!("{other:?}")),
+        }
     })
     .await;
     let trail = office.trail(ANN).await;
     let count = |entry: [&str; 2]| trail.iter().filter(|it| it[..2] == entry).count();
-    let entries = [["IMPORT", "李娜"], ["IMPORT_UNDONE", "李娜"], ["APPROVAL_GRANTED", "Wang"]];
+    let entries = [
+        ["IMPORT", "李娜"],
+        ["IMPORT_UNDONE", "李娜"],
+        ["APPROVAL_GRANTED", "Wang"],
+    ];
     assert_eq!(entries.map(count), [1, 1, 3], "{trail:?}");
     assert!(office.trail(BOB).await.is_empty());
 }
@@ -223,8 +291,13 @@ async fn an_import_whose_plan_has_grown_is_approved_again_and_audited_with_its_u
 async fn an_import_stops_before_the_batch_that_exceeds_its_approval_and_then_resumes() {
     let office = Office::open(STRICT).await;
     // The current loans fill the first batch.
-    let current: Vec<_> = (0..1_000).map(|it| format!("C-{it},{},0", person(it))).collect();
-    let list = format!("loan,id_number,days_overdue\nL-1,{ANN},65\n{}\n", current.join("\n"));
+    let current: Vec<_> = (0..1_000)
+        .map(|it| format!("C-{it},{},0", person(it)))
+        .collect();
+    let list = format!(
+        "loan,id_number,days_overdue\nL-1,{ANN},65\n{}\n",
+        current.join("\n")
+    );
     office.write("list.csv", &list);
     let command = LIST.replace("DAY", "DAYT00:00:00Z");
     office.done("wang", &approve(office.request(&command)));
@@ -244,14 +317,23 @@ async fn an_import_stops_before_the_batch_that_exceeds_its_approval_and_then_res
     let mut plan = list.plan(&li, now(), &|_| ()).await.expect("it answers");
     office.bolt_flags_ann().await;
     let stopped = plan.apply(&li, now(), &|_| ()).await;
-    assert!(matches!(stopped, Err(Error::EffectExceeded { applied: 1_000, .. })), "{stopped:?}");
+    assert!(
+        matches!(stopped, Err(Error::EffectExceeded { applied: 1_000, .. })),
+        "{stopped:?}"
+    );
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
 
     let waiting = office.run("li", &command);
     assert_eq!(waiting.code, PENDING, "{waiting:?}");
-    assert_has(&waiting.stderr, &["FREEZE -> LOCK for 1 person. Applied so far: 1000 rows"]);
+    assert_has(
+        &waiting.stderr,
+        &["FREEZE -> LOCK for 1 person. Applied so far: 1000 rows"],
+    );
     office.approve();
-    assert_eq!(office.done("li", &command)["import"].as_u64(), plan.input.import_id());
+    assert_eq!(
+        office.done("li", &command)["import"].as_u64(),
+        plan.input.import_id()
+    );
     assert_eq!(office.announced(ANN).await, Measure::Lock);
 }
 
@@ -261,17 +343,25 @@ async fn a_preview_of_customers_counts_and_warns_as_the_write_does() {
     let backend = office.client("backend");
     let mut twice = customer("C-1", ANN, "");
     twice.customers.extend_from_within(..);
-    let preview =
-        v1::PreviewCustomersRequest { add: twice.customers.clone(), ..Default::default() };
+    let preview = v1::PreviewCustomersRequest {
+        add: twice.customers.clone(),
+        ..Default::default()
+    };
     let previewed = backend.call(&preview).await.expect("it answers").add;
     let added = backend.call(&twice).await.expect("it is applied");
     assert_eq!((added.added, previewed), (1, Some(added)));
 
     office.done("backend", "loan report L-1 --customer C-1 --as-of DAY --status OVERDUE --days-overdue 65 --applied-measure LOCK");
-    office.write("customers.csv", &format!("reference,id_number\nC-1,{BOB}\n"));
+    office.write(
+        "customers.csv",
+        &format!("reference,id_number\nC-1,{BOB}\n"),
+    );
     let import = "customers import customers.csv --correction --why typo";
     let planned = office.done("li", &format!("{import} --dry-run"));
-    assert_has(&planned["warnings"].to_string(), &["your flags still count"]);
+    assert_has(
+        &planned["warnings"].to_string(),
+        &["your flags still count"],
+    );
     assert_eq!(office.done("li", import)["warnings"], planned["warnings"]);
 }
 
@@ -290,7 +380,12 @@ async fn an_operator_is_warned_that_a_token_and_an_account_can_count_as_two_peop
             "{output:?}"
         );
     }
-    let finding = || doctor(office.acme()).1.into_iter().find(|it| it["check"] == "TOKEN_PERSON");
+    let finding = || {
+        doctor(office.acme())
+            .1
+            .into_iter()
+            .find(|it| it["check"] == "TOKEN_PERSON")
+    };
     assert_eq!(finding(), None);
     Issuer::new("a").configure(office.acme());
     let finding = finding().expect("a finding");
@@ -301,13 +396,27 @@ async fn an_operator_is_warned_that_a_token_and_an_account_can_count_as_two_peop
 #[tokio::test]
 async fn a_preview_closes_activity_for_the_given_cause() {
     let office = Office::open("").await;
-    office.done("backend", "activity record --kind GRANTED ANN --case-ref L-1");
+    office.done(
+        "backend",
+        "activity record --kind GRANTED ANN --case-ref L-1",
+    );
     let (borrower, case_ref) = (Some(by(v1::IdType::IdNumber, ANN)), "L-1".to_owned());
-    let close = vec![v1::ActivityCase { borrower, case_ref, ..Default::default() }];
+    let close = vec![v1::ActivityCase {
+        borrower,
+        case_ref,
+        ..Default::default()
+    }];
     let [repaid, error] = [v1::WithdrawCause::Repaid, v1::WithdrawCause::Error].map(i32::from);
-    let request =
-        v1::CloseActivityRequest { activities: close.clone(), cause: repaid, ..Default::default() };
-    office.client("backend").call(&request).await.expect("it is applied");
+    let request = v1::CloseActivityRequest {
+        activities: close.clone(),
+        cause: repaid,
+        ..Default::default()
+    };
+    office
+        .client("backend")
+        .call(&request)
+        .await
+        .expect("it is applied");
     // A repaid loan can still be withdrawn as a mistake.
     for (cause, no_effect) in [(repaid, true), (error, false)] {
         let request = v1::PreviewActivityRequest {
@@ -315,7 +424,11 @@ async fn a_preview_closes_activity_for_the_given_cause() {
             causes: vec![cause],
             ..Default::default()
         };
-        let preview = office.client("backend").call(&request).await.expect("it answers");
+        let preview = office
+            .client("backend")
+            .call(&request)
+            .await
+            .expect("it answers");
         assert_eq!(preview.effect.map(|it| it.no_effect), Some(no_effect));
     }
 }
@@ -331,15 +444,39 @@ async fn a_governor_sees_the_effect_of_a_release_but_not_which_customers_exist()
     let bolt = office.consortium.nodes[1].api();
     let held = office.run("", &format!("{RAISE} BOB --node {bolt}")).json;
     office.consortium.agreed().await;
-    let asked = office.at_terminal(&format!("breaker accept bolt/1 {}", held["sequence"]), "n\n");
-    assert_has(&asked, &["Of 2 groups", "no further group accepts it: no measure changes"]);
+    let asked = office.at_terminal(
+        &format!("breaker accept bolt/1 {}", held["sequence"]),
+        "n\n",
+    );
+    assert_has(
+        &asked,
+        &[
+            "Of 2 groups",
+            "no further group accepts it: no measure changes",
+        ],
+    );
 
-    let borrower = Some(v1::Borrower { customer: "C-1".to_owned(), ..Default::default() });
-    let request = v1::PreviewActionRequest { borrower, ..Default::default() };
+    let borrower = Some(v1::Borrower {
+        customer: "C-1".to_owned(),
+        ..Default::default()
+    });
+    let request = v1::PreviewActionRequest {
+        borrower,
+        ..Default::default()
+    };
     let refusal = async || {
-        office.client("li").call(&request).await.expect_err("it has no action").to_string()
+        office
+            .client("li")
+            .call(&request)
+            .await
+            .expect_err("it has no action")
+            .to_string()
     };
     let unknown = refusal().await;
-    office.client("backend").call(&customer("C-1", ANN, "")).await.expect("it is applied");
+    office
+        .client("backend")
+        .call(&customer("C-1", ANN, ""))
+        .await
+        .expect("it is applied");
     assert_eq!(refusal().await, unknown);
 }

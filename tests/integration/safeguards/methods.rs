@@ -27,12 +27,22 @@ const RAISE: &str =
     "flag raise --reason OVERDUE --confidence 100 --applied-measure LOCK --severity";
 
 pub(super) fn customer(reference: &str, id_number: &str, group: &str) -> v1::AddCustomersRequest {
-    let raw =
-        v1::RawIdentifier { id_type: v1::IdType::IdNumber.into(), value: id_number.to_owned() };
-    let identifiers = vec![v1::Subject { by: Some(v1::subject::By::Identifier(raw)) }];
-    let customer =
-        v1::Customer { reference: reference.to_owned(), identifiers, group: group.to_owned() };
-    v1::AddCustomersRequest { customers: vec![customer], ..Default::default() }
+    let raw = v1::RawIdentifier {
+        id_type: v1::IdType::IdNumber.into(),
+        value: id_number.to_owned(),
+    };
+    let identifiers = vec![v1::Subject {
+        by: Some(v1::subject::By::Identifier(raw)),
+    }];
+    let customer = v1::Customer {
+        reference: reference.to_owned(),
+        identifiers,
+        group: group.to_owned(),
+    };
+    v1::AddCustomersRequest {
+        customers: vec![customer],
+        ..Default::default()
+    }
 }
 
 struct Tour {
@@ -47,7 +57,9 @@ impl Tour {
     async fn audited(&mut self, method: Method, expected: &[(&str, &str)]) -> String {
         let new = self.office.audit().await.split_off(self.seen);
         assert_eq!(
-            new.iter().map(|it| (&*it.person, &*it.act)).collect::<Vec<_>>(),
+            new.iter()
+                .map(|it| (&*it.person, &*it.act))
+                .collect::<Vec<_>>(),
             expected,
             "{method:?}"
         );
@@ -71,31 +83,70 @@ impl Tour {
     }
 
     async fn approved(&mut self, method: Method, act: &str) -> String {
-        self.audited(method, &[("李娜", "APPROVAL_REQUESTED")]).await;
+        self.audited(method, &[("李娜", "APPROVAL_REQUESTED")])
+            .await;
         self.office.approve();
-        self.audited(Method::Approve, &[("李娜", act), ("Wang", "APPROVAL_GRANTED")]).await
+        self.audited(
+            Method::Approve,
+            &[("李娜", act), ("Wang", "APPROVAL_GRANTED")],
+        )
+        .await
     }
 
     async fn statements(&mut self) {
         let raised = self
-            .waits(Method::RaiseFlags, &format!("{RAISE} HIGH ANN --case-ref A"), "FLAG_RAISED")
+            .waits(
+                Method::RaiseFlags,
+                &format!("{RAISE} HIGH ANN --case-ref A"),
+                "FLAG_RAISED",
+            )
             .await;
         assert_eq!(self.office.announced(ANN).await, v1::Measure::Freeze);
-        self.at_once(Method::ReportReceipt, "receipt ANN --measure FREEZE", "RECEIPT").await;
-        self.waits(Method::OpenDispute, &format!("dispute open {raised}"), "DISPUTE").await;
+        self.at_once(
+            Method::ReportReceipt,
+            "receipt ANN --measure FREEZE",
+            "RECEIPT",
+        )
+        .await;
+        self.waits(
+            Method::OpenDispute,
+            &format!("dispute open {raised}"),
+            "DISPUTE",
+        )
+        .await;
         self.waits(
             Method::ResolveDispute,
             &format!("dispute resolve {raised} --outcome REJECTED"),
             "RESOLVE",
         )
         .await;
-        self.waits(Method::RaiseCure, "cure ANN --kind REPAID --case-ref A", "CURE").await;
-        self.waits(Method::Withdraw, &format!("flag withdraw {raised} --cause ERROR"), "WITHDRAW")
-            .await;
-        self.waits(Method::Erase, &format!("erase {raised} --ground ERROR"), "ERASE").await;
+        self.waits(
+            Method::RaiseCure,
+            "cure ANN --kind REPAID --case-ref A",
+            "CURE",
+        )
+        .await;
+        self.waits(
+            Method::Withdraw,
+            &format!("flag withdraw {raised} --cause ERROR"),
+            "WITHDRAW",
+        )
+        .await;
+        self.waits(
+            Method::Erase,
+            &format!("erase {raised} --ground ERROR"),
+            "ERASE",
+        )
+        .await;
         let report = "loan report L-1 ANN --as-of DAY --status WRITTEN_OFF --applied-measure LOCK";
-        self.waits(Method::ReportLoans, report, "LOAN_REPORTED").await;
-        self.waits(Method::Recall, "flag recall --reason OVERDUE --cause ERROR", "RECALL").await;
+        self.waits(Method::ReportLoans, report, "LOAN_REPORTED")
+            .await;
+        self.waits(
+            Method::Recall,
+            "flag recall --reason OVERDUE --cause ERROR",
+            "RECALL",
+        )
+        .await;
         assert_eq!(self.office.announced(ANN).await, v1::Measure::None);
 
         let bolt = &self.office.consortium.nodes[1];
@@ -117,84 +168,157 @@ impl Tour {
         .await;
 
         self.at_once(Method::Protect, "protect ANN", "FLAG").await;
-        self.at_once(Method::CheckApplication, "activity check ANN --case-ref A-1", "ACTIVITY")
-            .await;
+        self.at_once(
+            Method::CheckApplication,
+            "activity check ANN --case-ref A-1",
+            "ACTIVITY",
+        )
+        .await;
         self.at_once(
             Method::RecordActivity,
             "activity record --kind GRANTED ANN --case-ref L-2",
             "ACTIVITY",
         )
         .await;
-        self.at_once(Method::CloseActivity, "activity close ANN --case-ref L-2", "WITHDRAW").await;
-        self.at_once(Method::DisputeActivity, "activity dispute ANN", "DISPUTE").await;
+        self.at_once(
+            Method::CloseActivity,
+            "activity close ANN --case-ref L-2",
+            "WITHDRAW",
+        )
+        .await;
+        self.at_once(Method::DisputeActivity, "activity dispute ANN", "DISPUTE")
+            .await;
     }
 
     async fn local_actions(&mut self) {
         let li = self.office.client("li");
         let third = crate::importing::person(3);
         for (reference, id_number) in [("C-1", ANN), ("C-2", BOB), ("C-3", &third)] {
-            li.call(&customer(reference, id_number, "")).await.expect("nobody is restricted");
-            self.audited(Method::AddCustomers, &[("李娜", "CUSTOMER_REGISTERED")]).await;
+            li.call(&customer(reference, id_number, ""))
+                .await
+                .expect("nobody is restricted");
+            self.audited(Method::AddCustomers, &[("李娜", "CUSTOMER_REGISTERED")])
+                .await;
         }
         // The limit of a group would prevent a later lock.
         let id = pending(li.call(&customer("C-1", ANN, "good")).await);
-        self.audited(Method::AddCustomers, &[("李娜", "APPROVAL_REQUESTED")]).await;
+        self.audited(Method::AddCustomers, &[("李娜", "APPROVAL_REQUESTED")])
+            .await;
         self.at_once(
             Method::Reject,
             &format!("review reject {id} --by desk --why mistake"),
             "APPROVAL_REJECTED",
         )
         .await;
-        let mut mixed = v1::AddCustomersRequest { partial: true, ..customer("C-1", ANN, "good") };
+        let mut mixed = v1::AddCustomersRequest {
+            partial: true,
+            ..customer("C-1", ANN, "good")
+        };
         mixed.customers.push(v1::Customer::default());
         assert_eq!(reason(li.call(&mixed).await), ErrorReason::ItemsRefused);
 
-        self.office.done("backend", &format!("{RAISE} CRITICAL ANN --case-ref B"));
-        self.office.done("backend", &format!("{RAISE} HIGH BOB --case-ref C"));
-        self.office.done("backend", &format!("{RAISE} HIGH --id-number {third} --case-ref D"));
+        self.office
+            .done("backend", &format!("{RAISE} CRITICAL ANN --case-ref B"));
+        self.office
+            .done("backend", &format!("{RAISE} HIGH BOB --case-ref C"));
+        self.office.done(
+            "backend",
+            &format!("{RAISE} HIGH --id-number {third} --case-ref D"),
+        );
         eventually("the brake holds the last customer", async || {
             let brake = self.office.acme().status().await.brake.unwrap_or_default();
-            (brake.waiting > 0).then_some(()).ok_or(format!("{brake:?}"))
+            (brake.waiting > 0)
+                .then_some(())
+                .ok_or(format!("{brake:?}"))
         })
         .await;
         let by = |command: &str| format!("{command} --by desk --why case-7");
-        self.waits(Method::AnswerBrake, &by("review brake keep-back"), "BRAKE_KEPT_BACK").await;
-        self.waits(Method::Refuse, &by("review refuse ANN --measure LOCK"), "REFUSED").await;
-        self.waits(Method::Lift, &by("lift refusal ANN"), "LIFTED").await;
-        self.at_once(Method::Confirm, &by("review confirm ANN --measure LOCK"), "CONFIRMED").await;
-        self.waits(Method::Lift, &by("lift confirmation ANN"), "LIFTED").await;
+        self.waits(
+            Method::AnswerBrake,
+            &by("review brake keep-back"),
+            "BRAKE_KEPT_BACK",
+        )
+        .await;
+        self.waits(
+            Method::Refuse,
+            &by("review refuse ANN --measure LOCK"),
+            "REFUSED",
+        )
+        .await;
+        self.waits(Method::Lift, &by("lift refusal ANN"), "LIFTED")
+            .await;
+        self.at_once(
+            Method::Confirm,
+            &by("review confirm ANN --measure LOCK"),
+            "CONFIRMED",
+        )
+        .await;
+        self.waits(Method::Lift, &by("lift confirmation ANN"), "LIFTED")
+            .await;
         pending(li.call(&customer("C-1", ANN, "good")).await);
-        self.approved(Method::AddCustomers, "CUSTOMER_GROUP_CHANGED").await;
-        assert_eq!(self.office.decision(ANN).await.apply(), v1::Measure::Observe);
-        self.waits(Method::RemoveCustomers, "customers remove C-1", "CUSTOMER_REMOVED").await;
-        self.waits(Method::Exempt, &by("exempt ANN --greatest REVIEW --until 1d"), "EXEMPTED")
+        self.approved(Method::AddCustomers, "CUSTOMER_GROUP_CHANGED")
             .await;
-        self.waits(Method::Override, &by("override ANN --measure NONE --until 1d"), "OVERRIDDEN")
-            .await;
+        assert_eq!(
+            self.office.decision(ANN).await.apply(),
+            v1::Measure::Observe
+        );
+        self.waits(
+            Method::RemoveCustomers,
+            "customers remove C-1",
+            "CUSTOMER_REMOVED",
+        )
+        .await;
+        self.waits(
+            Method::Exempt,
+            &by("exempt ANN --greatest REVIEW --until 1d"),
+            "EXEMPTED",
+        )
+        .await;
+        self.waits(
+            Method::Override,
+            &by("override ANN --measure NONE --until 1d"),
+            "OVERRIDDEN",
+        )
+        .await;
     }
 
     async fn imports(&mut self) {
-        self.office.write("list.csv", &format!("loan,id_number,days_overdue\nL-9,{ANN},95\n"));
+        self.office.write(
+            "list.csv",
+            &format!("loan,id_number,days_overdue\nL-9,{ANN},95\n"),
+        );
         assert_eq!(self.office.run("li", super::imports::LIST).code, PENDING);
         self.office.approve();
         self.audited(
             Method::StartImport,
-            &[("李娜", "IMPORT"), ("李娜", "APPROVAL_REQUESTED"), ("Wang", "APPROVAL_GRANTED")],
+            &[
+                ("李娜", "IMPORT"),
+                ("李娜", "APPROVAL_REQUESTED"),
+                ("Wang", "APPROVAL_GRANTED"),
+            ],
         )
         .await;
         let id = self.office.done("li", super::imports::LIST)["import"].clone();
         for method in [Method::SendImportBatch, Method::FinishImport] {
             self.audited(method, &[]).await;
         }
-        self.waits(Method::UndoImport, &format!("imports undo {id} --why wrong"), "IMPORT_UNDONE")
-            .await;
+        self.waits(
+            Method::UndoImport,
+            &format!("imports undo {id} --why wrong"),
+            "IMPORT_UNDONE",
+        )
+        .await;
     }
 }
 
 #[tokio::test]
 async fn every_write_by_a_person_is_audited_and_waits_if_it_bears_on_a_freeze() {
     let office = Office::open(&format!("{STRICT}brake.customers = 1\n")).await;
-    let mut tour = Tour { office, seen: 0, visited: BTreeSet::new() };
+    let mut tour = Tour {
+        office,
+        seen: 0,
+        visited: BTreeSet::new(),
+    };
     Box::pin(tour.statements()).await;
     Box::pin(tour.local_actions()).await;
     Box::pin(tour.imports()).await;
@@ -204,7 +328,8 @@ async fn every_write_by_a_person_is_audited_and_waits_if_it_bears_on_a_freeze() 
     };
     // The attempt is audited, whatever becomes of it.
     drop(tour.office.client("li").call(&charter).await);
-    tour.audited(Method::ApplyCharter, &[("李娜", "CHARTER_SUBMITTED")]).await;
+    tour.audited(Method::ApplyCharter, &[("李娜", "CHARTER_SUBMITTED")])
+        .await;
 
     for method in Method::ALL
         .iter()

@@ -62,8 +62,14 @@ impl Office {
     }
 
     async fn with_quota(settings: &str, acme: &str) -> Self {
-        let quota =
-            |_: &_, member: &str| if member == "bolt" { ",quota=1/1h" } else { acme }.to_owned();
+        let quota = |_: &_, member: &str| {
+            if member == "bolt" {
+                ",quota=1/1h"
+            } else {
+                acme
+            }
+            .to_owned()
+        };
         let consortium = Consortium::found_fully(&["acme", "bolt"], POLICY, "", quota);
         consortium.nodes[0].edit(
             "node.toml",
@@ -81,7 +87,11 @@ impl Office {
         let tokens = holders
             .map(|(name, mark)| (name, create(&consortium.nodes[0], name, &[roles, mark])))
             .into();
-        Self { consortium, tokens, day: crate::importing::day(2) }
+        Self {
+            consortium,
+            tokens,
+            day: crate::importing::day(2),
+        }
     }
 
     fn acme(&self) -> &Node {
@@ -89,7 +99,9 @@ impl Office {
     }
 
     fn client(&self, token: &str) -> Client {
-        owner(self.acme()).with_token(&self.tokens[token]).expect("a valid token")
+        owner(self.acme())
+            .with_token(&self.tokens[token])
+            .expect("a valid token")
     }
 
     /// Runs a command in Acme's directory, with a token or else as the socket's owner.
@@ -103,7 +115,10 @@ impl Office {
             .envs(self.tokens.get(token).map(|it| ("INTERLOCK_TOKEN", it)))
             .env("INTERLOCK_NODE", self.acme().api());
         outcome(
-            program.current_dir(&self.acme().home).args(["-o", "json"]).args(command.split(' ')),
+            program
+                .current_dir(&self.acme().home)
+                .args(["-o", "json"])
+                .args(command.split(' ')),
         )
     }
 
@@ -121,8 +136,10 @@ impl Office {
     fn approve(&self) -> Value {
         let listed = self.done("wang", "review approvals");
         assert_eq!(listed["total"], 1, "{listed}");
-        let approve =
-            format!("review approve {} --by desk --why checked", listed["approvals"][0]["id"]);
+        let approve = format!(
+            "review approve {} --by desk --why checked",
+            listed["approvals"][0]["id"]
+        );
         for (token, reason) in [("li-2", "OWN_REQUEST"), ("backend", "NOT_A_PERSON")] {
             let refused = self.run(token, &approve);
             assert!(refused.stderr.contains(reason), "{refused:?}");
@@ -134,9 +151,15 @@ impl Office {
     /// The audit entries after the creation of the tokens.
     async fn audit(&self) -> Vec<v1::AuditEntry> {
         let listed = owner(self.acme())
-            .call(&v1::ListAuditRequest { limit: 1_000, ..Default::default() })
+            .call(&v1::ListAuditRequest {
+                limit: 1_000,
+                ..Default::default()
+            })
             .await;
-        listed.expect("it answers").entries.split_off(self.tokens.len())
+        listed
+            .expect("it answers")
+            .entries
+            .split_off(self.tokens.len())
     }
 
     async fn acts(&self) -> Vec<String> {
@@ -145,13 +168,21 @@ impl Office {
 
     async fn decision(&self, id_number: &str) -> v1::SubjectDecision {
         let borrower = Some(crate::approvals::by(v1::IdType::IdNumber, id_number));
-        let explained =
-            owner(self.acme()).call(&v1::ExplainRequest { borrower, ..Default::default() }).await;
+        let explained = owner(self.acme())
+            .call(&v1::ExplainRequest {
+                borrower,
+                ..Default::default()
+            })
+            .await;
         explained.expect("it answers").decision.expect("a decision")
     }
 
     async fn announced(&self, id_number: &str) -> v1::Measure {
-        self.decision(id_number).await.own.unwrap_or_default().announced()
+        self.decision(id_number)
+            .await
+            .own
+            .unwrap_or_default()
+            .announced()
     }
 }
 
@@ -169,19 +200,29 @@ async fn a_backend_is_audited_only_for_corrections_and_changes_of_group() {
     };
     register("").await;
     office.done("backend", &format!("{report} 60"));
-    office.done("backend", "activity record --kind GRANTED BOB --case-ref L-2");
+    office.done(
+        "backend",
+        "activity record --kind GRANTED BOB --case-ref L-2",
+    );
     assert_eq!(office.acts().await, [""; 0]);
 
     for _ in 0..2 {
         register("good").await;
         office.done("backend", &format!("{report} 90 --correction"));
     }
-    office
-        .done("backend", "loan report L-1 ANN --as-of DAY --status REPORTED_IN_ERROR --correction");
+    office.done(
+        "backend",
+        "loan report L-1 ANN --as-of DAY --status REPORTED_IN_ERROR --correction",
+    );
     office.done("backend", "activity close BOB --case-ref L-2 --cause ERROR");
     assert_eq!(
         office.acts().await,
-        ["CUSTOMER_GROUP_CHANGED", "LOAN_CORRECTED", "LOAN_REPORTED_IN_ERROR", "WITHDRAW"]
+        [
+            "CUSTOMER_GROUP_CHANGED",
+            "LOAN_CORRECTED",
+            "LOAN_REPORTED_IN_ERROR",
+            "WITHDRAW"
+        ]
     );
     assert_eq!(office.audit().await[0].group(), "good");
 
@@ -197,7 +238,10 @@ async fn the_setting_needs_every_token_marked_and_without_it_a_person_is_only_au
     let mut office = Office::open("local.four_eyes = true\n").await;
     office.done("li", "flag raise ANN --reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK --why 欺诈");
     let entry = office.audit().await.remove(0);
-    assert_eq!([entry.act, entry.person, entry.why], ["FLAG_RAISED", "李娜", "欺诈"]);
+    assert_eq!(
+        [entry.act, entry.person, entry.why],
+        ["FLAG_RAISED", "李娜", "欺诈"]
+    );
     assert_eq!(entry.statement.len(), 32);
 
     office.done("", "token create --name old --role flag");
@@ -212,7 +256,10 @@ async fn the_setting_needs_every_token_marked_and_without_it_a_person_is_only_au
 async fn an_approver_sees_added_identifiers_and_cannot_undo_a_later_correction() {
     let office = Office::open(STRICT).await;
     let backend = office.client("backend");
-    backend.call(&methods::customer("C-1", ANN, "")).await.expect("it is applied");
+    backend
+        .call(&methods::customer("C-1", ANN, ""))
+        .await
+        .expect("it is applied");
     let mut request = methods::customer("C-1", ANN, "good");
     request.customers[0]
         .identifiers
@@ -226,7 +273,10 @@ async fn an_approver_sees_added_identifiers_and_cannot_undo_a_later_correction()
         .call(&methods::customer("C-1", &crate::importing::person(1), ""))
         .await
         .expect("it is applied");
-    let refused = office.run("wang", &format!("review approve {id} --by desk --why checked"));
+    let refused = office.run(
+        "wang",
+        &format!("review approve {id} --by desk --why checked"),
+    );
     assert!(refused.stderr.contains("ACTION_CONFLICT"), "{refused:?}");
 }
 
@@ -234,10 +284,17 @@ async fn an_approver_sees_added_identifiers_and_cannot_undo_a_later_correction()
 async fn the_look_up_log_names_the_person_and_nobody_is_asked_to_announce_a_flag() {
     let office = Office::open(&format!("{STRICT}lookups.log = 'lookups'\n")).await;
     office.done("li", "lookup ANN");
-    let mut log =
-        owner(office.acme()).call(&v1::ListLookupsRequest::default()).await.expect("it answers");
+    let mut log = owner(office.acme())
+        .call(&v1::ListLookupsRequest::default())
+        .await
+        .expect("it answers");
     assert_eq!(
-        log.message().await.expect("it answers").expect("a part").lookups[0].caller,
+        log.message()
+            .await
+            .expect("it answers")
+            .expect("a part")
+            .lookups[0]
+            .caller,
         "li: 李娜"
     );
 
@@ -246,6 +303,10 @@ async fn the_look_up_log_names_the_person_and_nobody_is_asked_to_announce_a_flag
         "flag raise ANN --reason OVERDUE --severity HIGH --confidence 100 --applied-measure LOCK",
     );
     office.approve();
-    let untold = office.client("wang").call(&v1::ListUntoldRequest {}).await.expect("it answers");
+    let untold = office
+        .client("wang")
+        .call(&v1::ListUntoldRequest {})
+        .await
+        .expect("it answers");
     assert_eq!(untold, v1::ListUntoldResponse::default());
 }

@@ -12,15 +12,25 @@ use crate::importing::{day, person};
 async fn an_approver_sees_the_warnings_of_the_dry_run() {
     let office = Office::open(STRICT).await;
     for reference in ["C-1", "C-2"] {
-        office.client("backend").call(&customer(reference, ANN, "")).await.expect("it is applied");
+        office
+            .client("backend")
+            .call(&customer(reference, ANN, ""))
+            .await
+            .expect("it is applied");
     }
-    office.write("customers.csv", &format!("reference,id_number\nC-1,{BOB}\n"));
+    office.write(
+        "customers.csv",
+        &format!("reference,id_number\nC-1,{BOB}\n"),
+    );
     let shown = office
         .shown(office.request("customers import customers.csv --remove-others --why monthly"));
     for effect in ["requested_effect", "effect"] {
         assert_has(
             &shown[effect].to_string(),
-            &["no earlier identity document is kept", "IMPORT_REMOVES_CUSTOMER"],
+            &[
+                "no earlier identity document is kept",
+                "IMPORT_REMOVES_CUSTOMER",
+            ],
         );
     }
 }
@@ -30,12 +40,23 @@ async fn a_loan_that_a_list_moves_to_another_borrower_is_pointed_out_and_audited
 {
     let office = Office::open(STRICT).await;
     office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
-    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{BOB},68\n"));
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\nL-1,{BOB},68\n"),
+    );
     office.request(LIST);
-    assert_has(&office.approve()["requested_effect"].to_string(), &["LOAN_BORROWER_CHANGED"]);
+    assert_has(
+        &office.approve()["requested_effect"].to_string(),
+        &["LOAN_BORROWER_CHANGED"],
+    );
     office.done("li", LIST);
     let trail = office.trail(BOB).await;
-    assert!(trail.iter().any(|it| *it == ["LOAN_CORRECTED", "李娜", "Wang"]), "{trail:?}");
+    assert!(
+        trail
+            .iter()
+            .any(|it| *it == ["LOAN_CORRECTED", "李娜", "Wang"]),
+        "{trail:?}"
+    );
 }
 
 #[tokio::test]
@@ -43,12 +64,21 @@ async fn a_plan_that_was_hidden_from_the_importer_is_not_shown_as_harmless() {
     let mut office = Office::open(STRICT).await;
     let token = crate::tokens::create(office.acme(), "clerk", &["--role=flag", "--person=李娜"]);
     office.tokens.insert("li", token);
-    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"),
+    );
     office.request(LIST);
-    assert_has(&office.at_terminal("review approvals", ""), &["effect when requested: unknown"]);
+    assert_has(
+        &office.at_terminal("review approvals", ""),
+        &["effect when requested: unknown"],
+    );
     office.approve();
     office.request(LIST);
-    assert_eq!(office.approve()["requested_effect"]["measures"], moves("NONE", "FREEZE", 1));
+    assert_eq!(
+        office.approve()["requested_effect"]["measures"],
+        moves("NONE", "FREEZE", 1)
+    );
     office.done("li", LIST);
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
 }
@@ -57,11 +87,18 @@ async fn a_plan_that_was_hidden_from_the_importer_is_not_shown_as_harmless() {
 async fn a_repayment_and_new_arrears_of_one_borrower_do_not_stop_a_long_list() {
     let office = Office::open(STRICT).await;
     office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
-    let current: Vec<_> = (0..1_000).map(|it| format!("C-{it},{},0", person(it))).collect();
-    let list =
-        format!("loan,id_number,days_overdue\nL-1,{ANN},0\nL-2,{ANN},65\n{}\n", current.join("\n"));
+    let current: Vec<_> = (0..1_000)
+        .map(|it| format!("C-{it},{},0", person(it)))
+        .collect();
+    let list = format!(
+        "loan,id_number,days_overdue\nL-1,{ANN},0\nL-2,{ANN},65\n{}\n",
+        current.join("\n")
+    );
     office.write("list.csv", &list);
-    office.done("wang", &format!("{} --effect none", approve(office.request(LIST))));
+    office.done(
+        "wang",
+        &format!("{} --effect none", approve(office.request(LIST))),
+    );
     office.done("li", LIST);
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
 }
@@ -69,15 +106,26 @@ async fn a_repayment_and_new_arrears_of_one_borrower_do_not_stop_a_long_list() {
 #[tokio::test]
 async fn an_undo_of_several_pages_has_one_effect_everywhere() {
     let office = Office::open(STRICT).await;
-    let rows: Vec<_> = (0..300).map(|it| format!("L-{it},{},95", person(it / 2))).collect();
-    office.write("list.csv", &format!("loan,id_number,days_overdue\n{}\n", rows.join("\n")));
-    let undo = format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]);
+    let rows: Vec<_> = (0..300)
+        .map(|it| format!("L-{it},{},95", person(it / 2)))
+        .collect();
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\n{}\n", rows.join("\n")),
+    );
+    let undo = format!(
+        "imports undo {} --why wrong",
+        office.done("backend", LIST)["import"]
+    );
     let planned = office.done("li", &format!("{undo} --dry-run"));
     let id = office.request(&undo);
     let (shown, done) = (office.shown(id), office.done("wang", &approve(id)));
-    for effect in
-        [&planned["effect"], &shown["requested_effect"], &shown["effect"], &done["effect"]]
-    {
+    for effect in [
+        &planned["effect"],
+        &shown["requested_effect"],
+        &shown["effect"],
+        &done["effect"],
+    ] {
         assert_eq!(
             (&effect["measures"], effect["partial"].as_bool()),
             (&moves("LOCK", "NONE", 150), Some(false))
@@ -88,20 +136,41 @@ async fn an_undo_of_several_pages_has_one_effect_everywhere() {
 #[tokio::test]
 async fn the_dry_run_of_an_undo_has_the_warnings_of_its_request() {
     let office = Office::open(STRICT).await;
-    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"));
-    let undo = format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]);
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"),
+    );
+    let undo = format!(
+        "imports undo {} --why wrong",
+        office.done("backend", LIST)["import"]
+    );
     let flag = &office.done("backend", "flag list")["flags"][0]["statement"];
-    office.done("backend", &format!("dispute open {}", flag.as_str().expect("it is an id")));
-    assert_has(&office.at_terminal(&format!("{undo} --dry-run"), ""), &["Warning: "]);
+    office.done(
+        "backend",
+        &format!("dispute open {}", flag.as_str().expect("it is an id")),
+    );
+    assert_has(
+        &office.at_terminal(&format!("{undo} --dry-run"), ""),
+        &["Warning: "],
+    );
     let planned = office.done("li", &format!("{undo} --dry-run"));
-    assert_eq!(planned["warnings"], office.shown(office.request(&undo))["effect"]["warnings"]);
+    assert_eq!(
+        planned["warnings"],
+        office.shown(office.request(&undo))["effect"]["warnings"]
+    );
 }
 
 #[tokio::test]
 async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_preview() {
     let mut office = Office::open(STRICT).await;
-    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"));
-    office.request(&format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]));
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\nL-1,{ANN},65\n"),
+    );
+    office.request(&format!(
+        "imports undo {} --why wrong",
+        office.done("backend", LIST)["import"]
+    ));
     // After a start, a node signs nothing until a peer has answered.
     drop(office.consortium.nodes.pop());
     let acme = &mut office.consortium.nodes[0];
@@ -109,7 +178,9 @@ async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_prev
     acme.start();
     acme.answers().await;
     assert_has(
-        &office.run("backend", "protect BOB --by desk --why stolen").stderr,
+        &office
+            .run("backend", "protect BOB --by desk --why stolen")
+            .stderr,
         &["NOT_SIGNING"],
     );
     assert_eq!(
@@ -125,14 +196,22 @@ async fn a_node_that_cannot_sign_lists_an_undo_and_says_why_a_recall_has_no_prev
 async fn an_undo_that_has_to_wait_for_the_quota_is_approved_only_as_a_partial_count() {
     let office = Office::with_quota(STRICT, ",quota=5/1h").await;
     office.done("backend", &format!("loan report L-1 ANN --as-of {} --status OVERDUE --days-overdue 65 --applied-measure LOCK", day(5)));
-    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"));
-    let id = office
-        .request(&format!("imports undo {} --why wrong", office.done("backend", LIST)["import"]));
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\nL-1,{ANN},95\n"),
+    );
+    let id = office.request(&format!(
+        "imports undo {} --why wrong",
+        office.done("backend", LIST)["import"]
+    ));
     for case in 1..=3 {
         office.done("backend", &format!("{RAISE} BOB --case-ref B-{case}"));
     }
     let exact = format!("{} --effect LOCK:NONE=1", approve(id));
-    assert_has(&office.run("wang", &exact).stderr, &["--effect LOCK:NONE=1,partial"]);
+    assert_has(
+        &office.run("wang", &exact).stderr,
+        &["--effect LOCK:NONE=1,partial"],
+    );
     office.done("wang", &format!("{exact},partial"));
 }
 
@@ -149,7 +228,14 @@ async fn the_warnings_of_a_plan_are_limited_and_may_not_name_a_borrower() {
             }),
             items_root: vec![2; 32],
             map_confirmed: false,
-            warnings: vec![v1::EffectWarning { why, count: 1, ..Default::default() }; count],
+            warnings: vec![
+                v1::EffectWarning {
+                    why,
+                    count: 1,
+                    ..Default::default()
+                };
+                count
+            ],
         };
         office.client("backend").call(&request).await
     };
@@ -166,7 +252,10 @@ async fn an_approved_list_sends_its_repayments_before_an_easing_that_must_wait()
     for loan in ["L-1 BOB", "L-2 ANN"] {
         office.done("backend", &format!("loan report {loan} --as-of {} --status OVERDUE --days-overdue 95 --applied-measure LOCK", day(5)));
     }
-    office.write("list.csv", &format!("loan,id_number,days_overdue\nL-1,{BOB},65\nL-2,{ANN},0\n"));
+    office.write(
+        "list.csv",
+        &format!("loan,id_number,days_overdue\nL-1,{BOB},65\nL-2,{ANN},0\n"),
+    );
     office.done("wang", &approve(office.request(LIST)));
     // Without room for his milder flag, Bob would lose his measure, which exceeds the approval.
     let stopped = office.run("li", LIST);

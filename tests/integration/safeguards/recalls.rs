@@ -16,8 +16,13 @@ const RESTORE: &str = "flag recall --rule-version bad --cause ERROR --restore";
 async fn faulty(quota: &str) -> Office {
     let office = Office::with_quota(STRICT, quota).await;
     office.done("backend", &format!("{RAISE} ANN"));
-    office
-        .done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("HIGH", "CRITICAL")));
+    office.done(
+        "backend",
+        &format!(
+            "{} ANN --rule-version bad",
+            RAISE.replace("HIGH", "CRITICAL")
+        ),
+    );
     office
 }
 
@@ -38,8 +43,15 @@ async fn flag_strangers(office: &Office, count: u16, rule_version: &str) {
     };
     for first in (0..count).step_by(250) {
         let flags = (first..count.min(first + 250)).map(flag).collect();
-        let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
-        office.client("backend").call(&request).await.expect("it is applied");
+        let request = v1::RaiseFlagsRequest {
+            flags,
+            ..Default::default()
+        };
+        office
+            .client("backend")
+            .call(&request)
+            .await
+            .expect("it is applied");
     }
 }
 
@@ -53,7 +65,10 @@ async fn one_approval_covers_a_recall_and_its_restore() {
     let id = office.request(RESTORE);
     assert_has(
         &office.at_terminal(&format!("review approvals {id}"), ""),
-        &["recalls 1 flag and restores up to 1 earlier flag", "now: LOCK -> FREEZE for 1 person"],
+        &[
+            "recalls 1 flag and restores up to 1 earlier flag",
+            "now: LOCK -> FREEZE for 1 person",
+        ],
     );
     office.done("wang", &approve(id));
     assert_eq!(office.announced(ANN).await, Measure::Freeze);
@@ -64,7 +79,9 @@ async fn a_retry_cannot_add_a_restore_to_a_pending_recall() {
     let office = faulty("").await;
     office.request(&format!("{RECALL} --idempotency-key one"));
     assert_has(
-        &office.run("li", &format!("{RESTORE} --idempotency-key one")).stderr,
+        &office
+            .run("li", &format!("{RESTORE} --idempotency-key one"))
+            .stderr,
         &["KEY_REUSED"],
     );
 }
@@ -72,9 +89,17 @@ async fn a_retry_cannot_add_a_restore_to_a_pending_recall() {
 #[tokio::test]
 async fn the_error_of_a_single_write_does_not_claim_that_a_restore_is_missing() {
     let office = faulty("").await;
-    office.done("backend", &format!("{RESTORE} --idempotency-key one").replace("bad", "other"));
-    let stderr = office.run("backend", &format!("{RESTORE} --idempotency-key one")).stderr;
-    assert!(stderr.contains("KEY_REUSED") && !stderr.contains("nothing is restored"), "{stderr}");
+    office.done(
+        "backend",
+        &format!("{RESTORE} --idempotency-key one").replace("bad", "other"),
+    );
+    let stderr = office
+        .run("backend", &format!("{RESTORE} --idempotency-key one"))
+        .stderr;
+    assert!(
+        stderr.contains("KEY_REUSED") && !stderr.contains("nothing is restored"),
+        "{stderr}"
+    );
 }
 
 #[tokio::test]
@@ -83,8 +108,14 @@ async fn a_recall_does_not_wait_for_room_in_the_quota() {
     let planned = office.done("li", &format!("{RESTORE} --dry-run"));
     assert_eq!(planned["effect_includes_restore"], false);
     assert_eq!(planned["effect"]["measures"], moves("LOCK", "NONE", 1));
-    assert_has(&office.run("li", RESTORE).stderr, &["nothing is restored until you repeat"]);
-    assert_eq!(office.approve()["requested_effect"]["measures"], moves("LOCK", "NONE", 1));
+    assert_has(
+        &office.run("li", RESTORE).stderr,
+        &["nothing is restored until you repeat"],
+    );
+    assert_eq!(
+        office.approve()["requested_effect"]["measures"],
+        moves("LOCK", "NONE", 1)
+    );
 }
 
 #[tokio::test]
@@ -102,7 +133,9 @@ async fn a_large_recall_is_counted_in_full_and_can_be_restored_afterwards() {
     flag_strangers(&office, 1_500, "bad").await;
     let id = office.request(RECALL);
     assert_eq!(
-        office.run("wang", &format!("{} --effect LOCK:NONE=1500", approve(id))).code,
+        office
+            .run("wang", &format!("{} --effect LOCK:NONE=1500", approve(id)))
+            .code,
         Some(5)
     );
     let requested = &office.approve()["requested_effect"];
@@ -112,7 +145,11 @@ async fn a_large_recall_is_counted_in_full_and_can_be_restored_afterwards() {
     );
     crate::eventually("the recall is complete", async || {
         let left = &office.done("li", &format!("{RECALL} --dry-run"))["flags"];
-        if left == 0 { Ok(()) } else { Err(left.to_string()) }
+        if left == 0 {
+            Ok(())
+        } else {
+            Err(left.to_string())
+        }
     })
     .await;
 
@@ -152,7 +189,13 @@ async fn flags_that_no_longer_count_are_still_recalled_before_a_restore() {
 async fn a_harmless_recall_waits_with_a_restore_that_is_not_harmless() {
     let office = Office::open(STRICT).await;
     office.done("backend", &format!("{RAISE} ANN"));
-    office.done("backend", &format!("{} ANN --rule-version bad", RAISE.replace("LOCK", "OBSERVE")));
+    office.done(
+        "backend",
+        &format!(
+            "{} ANN --rule-version bad",
+            RAISE.replace("LOCK", "OBSERVE")
+        ),
+    );
     let waits =
         |command| office.done("li", &format!("{command} --dry-run"))["needs_approval"] == true;
     assert_eq!([RECALL, RESTORE].map(waits), [false, true]);
@@ -168,18 +211,32 @@ async fn a_restore_keeps_each_notice_and_needs_none_for_an_older_flag() {
     office.done("backend", &format!("{RAISE} BOB"));
     office.done(
         "backend",
-        &format!("{} ANN BOB --rule-version bad", RAISE.replace("HIGH", "CRITICAL")),
+        &format!(
+            "{} ANN BOB --rule-version bad",
+            RAISE.replace("HIGH", "CRITICAL")
+        ),
     );
     reconfigure(&mut office, "local.require_notice = true").await;
-    assert_has(&office.at_terminal(RESTORE, "y\n"), &["LOCK -> FREEZE for 2 people"]);
+    assert_has(
+        &office.at_terminal(RESTORE, "y\n"),
+        &["LOCK -> FREEZE for 2 people"],
+    );
     for person in [ANN, BOB] {
         assert_eq!(office.announced(person).await, Measure::Freeze);
     }
     let borrower = Some(crate::approvals::by(v1::IdType::IdNumber, ANN));
-    let explained =
-        office.client("li").call(&v1::ExplainRequest { borrower, ..Default::default() }).await;
+    let explained = office
+        .client("li")
+        .call(&v1::ExplainRequest {
+            borrower,
+            ..Default::default()
+        })
+        .await;
     let flags = explained.expect("it answers").flags;
-    assert_eq!(flags.iter().map(|it| &it.notice_ref).collect::<Vec<_>>(), ["N-17", "", "N-17"]);
+    assert_eq!(
+        flags.iter().map(|it| &it.notice_ref).collect::<Vec<_>>(),
+        ["N-17", "", "N-17"]
+    );
 }
 
 #[tokio::test]
@@ -191,10 +248,16 @@ async fn the_prompt_of_a_large_restore_warns_of_interrupted_measures() {
     let warning = &office.done("li", &format!("{RESTORE} --dry-run"))["effect"]["warnings"][0];
     assert_eq!(warning["count"], 45);
     assert_has(&warning.to_string(), &["MEASURE_INTERRUPTED"]);
-    office.tokens.insert("blind", crate::tokens::create(office.acme(), "blind", &["--role=flag"]));
+    office.tokens.insert(
+        "blind",
+        crate::tokens::create(office.acme(), "blind", &["--role=flag"]),
+    );
     let hidden = &office.done("blind", &format!("{RESTORE} --dry-run"))["effect"];
     assert_eq!(hidden["warnings"], serde_json::json!([]));
-    assert_has(&office.at_terminal(RESTORE, "n\n"), &["announced again", "nothing was done"]);
+    assert_has(
+        &office.at_terminal(RESTORE, "n\n"),
+        &["announced again", "nothing was done"],
+    );
 }
 
 #[tokio::test]
@@ -214,7 +277,10 @@ async fn a_restore_without_approval_leaves_no_gap_in_a_measure() {
     .await;
     assert_has(
         &office.at_terminal(RESTORE, "y\n"),
-        &["effect: no measure changes", "1 flag that had stood before raised again"],
+        &[
+            "effect: no measure changes",
+            "1 flag that had stood before raised again",
+        ],
     );
     assert_eq!(effective().await, frozen);
 }
@@ -237,12 +303,21 @@ async fn an_approval_does_not_restore_a_flag_that_was_recalled_or_superseded_mea
     office.done("backend", &format!("{RAISE} BOB"));
     office.done(
         "backend",
-        &format!("{} ANN BOB --rule-version bad", RAISE.replace("HIGH", "CRITICAL")),
+        &format!(
+            "{} ANN BOB --rule-version bad",
+            RAISE.replace("HIGH", "CRITICAL")
+        ),
     );
     let id = office.request(RESTORE);
-    office.done("backend", "flag recall --rule-version doubtful --cause ERROR");
+    office.done(
+        "backend",
+        "flag recall --rule-version doubtful --cause ERROR",
+    );
     office.done("backend", &format!("{} BOB", RAISE.replace("HIGH", "LOW")));
-    assert_eq!(office.shown(id)["effect"]["measures"], moves("LOCK", "NONE", 1));
+    assert_eq!(
+        office.shown(id)["effect"]["measures"],
+        moves("LOCK", "NONE", 1)
+    );
     let warning = &office.shown(id)["effect"]["warnings"][0];
     assert_has(&warning.to_string(), &["FLAG_NOT_RESTORED", r#""count":2"#]);
     office.done("wang", &format!("{} --effect LOCK:NONE=1", approve(id)));
@@ -255,8 +330,11 @@ async fn an_approval_does_not_restore_a_flag_that_was_recalled_or_superseded_mea
 async fn a_recall_that_has_grown_during_its_prompt_is_confirmed_again() {
     let office = faulty("").await;
     let mut command = office.terminal(RECALL);
-    let mut child =
-        command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("it starts");
     let mut screen = BufReader::new(child.stdout.take().expect("it is piped"));
     let mut keys = child.stdin.take().expect("it is piped");
     screen.skip_until(b'?').expect("it asks");
@@ -264,7 +342,10 @@ async fn a_recall_that_has_grown_during_its_prompt_is_confirmed_again() {
     keys.write_all(b"y\nn\n").expect("it reads");
     let rest = std::io::read_to_string(screen).expect("it is text");
     child.wait().expect("it ends");
-    assert_has(&rest, &["has changed meanwhile", "2 flags", "nothing was done"]);
+    assert_has(
+        &rest,
+        &["has changed meanwhile", "2 flags", "nothing was done"],
+    );
 }
 
 #[tokio::test]
@@ -277,9 +358,15 @@ async fn a_separate_restore_needs_no_notice_for_an_older_flag() {
         cause: v1::WithdrawCause::Error.into(),
         ..Default::default()
     };
-    let (_, counts) =
-        office.client("backend").recall_and_restore(request).await.expect("it is restored");
-    assert_eq!((counts.raised, office.announced(ANN).await), (1, Measure::Freeze));
+    let (_, counts) = office
+        .client("backend")
+        .recall_and_restore(request)
+        .await
+        .expect("it is restored");
+    assert_eq!(
+        (counts.raised, office.announced(ANN).await),
+        (1, Measure::Freeze)
+    );
 }
 
 #[tokio::test]
@@ -296,8 +383,12 @@ async fn a_retry_and_the_audit_log_show_which_flags_were_restored() {
         ..Default::default()
     };
     for _ in 0..2 {
-        let counts =
-            office.client("li").send_recall(request.clone()).await.expect("it is applied").counts;
+        let counts = office
+            .client("li")
+            .send_recall(request.clone())
+            .await
+            .expect("it is applied")
+            .counts;
         assert_eq!((counts.raised, counts.refused), (1, 1));
     }
     assert_eq!(office.acts().await, ["RECALL", "FLAG_RAISED"]);

@@ -11,7 +11,11 @@ const FLAG: &str =
 async fn a_request_is_listed_for_its_requester_and_previewed_without_a_look_up() {
     let office = Office::open(&format!("{STRICT}lookups.log = 'lookups'\n")).await;
     let own = async |token: &str| {
-        office.client(token).call(&v1::ListOwnRequestsRequest {}).await.expect("it answers")
+        office
+            .client(token)
+            .call(&v1::ListOwnRequestsRequest {})
+            .await
+            .expect("it answers")
     };
     assert_eq!(office.run("li", FLAG).code, PENDING);
     let id = own("li-2").await.pending[0].id;
@@ -23,20 +27,42 @@ async fn a_request_is_listed_for_its_requester_and_previewed_without_a_look_up()
         effect_only: true,
         ..Default::default()
     };
-    let approve = preview(Action::Approve(v1::ApproveRequest { id, ..Default::default() }));
+    let approve = preview(Action::Approve(v1::ApproveRequest {
+        id,
+        ..Default::default()
+    }));
     let shown = wang.call(&approve).await.expect("it answers");
     assert_eq!((shown.before, shown.after), (None, None));
-    assert_eq!(shown.effect.expect("an effect").measures[0].to(), v1::Measure::Freeze);
-    let refused = wang.call(&preview(Action::Override(v1::OverrideRequest::default()))).await;
-    assert!(format!("{refused:?}").contains("effect_only"), "{refused:?}");
-    let mut log = wang.call(&v1::ListLookupsRequest::default()).await.expect("it answers");
+    assert_eq!(
+        shown.effect.expect("an effect").measures[0].to(),
+        v1::Measure::Freeze
+    );
+    let refused = wang
+        .call(&preview(Action::Override(v1::OverrideRequest::default())))
+        .await;
+    assert!(
+        format!("{refused:?}").contains("effect_only"),
+        "{refused:?}"
+    );
+    let mut log = wang
+        .call(&v1::ListLookupsRequest::default())
+        .await
+        .expect("it answers");
     while let Some(part) = log.message().await.expect("it answers") {
-        assert!(part.lookups.iter().all(|it| !it.caller.contains("wang")), "{part:?}");
+        assert!(
+            part.lookups.iter().all(|it| !it.caller.contains("wang")),
+            "{part:?}"
+        );
     }
 
-    office.done("wang", &format!("review reject {id} --by desk --why unproven"));
+    office.done(
+        "wang",
+        &format!("review reject {id} --by desk --why unproven"),
+    );
     let listed = own("li-2").await;
-    let ([], [decided]) = (&listed.pending[..], &listed.decided[..]) else { panic!("{listed:?}") };
+    let ([], [decided]) = (&listed.pending[..], &listed.decided[..]) else {
+        panic!("{listed:?}")
+    };
     assert_eq!(
         [&decided.outcome, &decided.by, &decided.why],
         ["APPROVAL_REJECTED", "Wang", "unproven"]

@@ -17,8 +17,14 @@ async fn start() -> Sandbox {
 
 impl Sandbox {
     fn run(&self, mut program: Command, words: &str) -> Output {
-        program.env("INTERLOCK_NODE", self.facts()["socket"].as_str().expect("text"));
-        program.args(words.split(' ')).output().expect("the program runs")
+        program.env(
+            "INTERLOCK_NODE",
+            self.facts()["socket"].as_str().expect("text"),
+        );
+        program
+            .args(words.split(' '))
+            .output()
+            .expect("the program runs")
     }
 
     fn json(&self, words: &str) -> Value {
@@ -39,30 +45,52 @@ fn parsed(output: &Output) -> Value {
 }
 
 fn assert_counter_failure(output: &Output) {
-    assert!(!output.status.success() && output.stdout.is_empty(), "{output:?}");
-    assert!(String::from_utf8_lossy(&output.stderr).contains("COUNTER_UNAVAILABLE"), "{output:?}");
+    assert!(
+        !output.status.success() && output.stdout.is_empty(),
+        "{output:?}"
+    );
+    assert!(
+        String::from_utf8_lossy(&output.stderr).contains("COUNTER_UNAVAILABLE"),
+        "{output:?}"
+    );
 }
 
 #[tokio::test]
 async fn a_ring_is_checked_explained_and_disputed() {
     let sandbox = start().await;
-    let checked = sandbox.json(&format!("activity check {RING} --phone +99900000099 --case-ref A"));
-    assert_eq!([&checked["apply"], &checked["decided_by"]], ["REVIEW", "device 1"]);
+    let checked = sandbox.json(&format!(
+        "activity check {RING} --phone +99900000099 --case-ref A"
+    ));
+    assert_eq!(
+        [&checked["apply"], &checked["decided_by"]],
+        ["REVIEW", "device 1"]
+    );
     let counts = |argument: &str| {
-        let mut shared = checked["shared_identifiers"].as_array().expect("a list").iter();
-        shared.find(|it| it["argument"] == argument).expect(argument)["windows"][3]["counts"]
+        let mut shared = checked["shared_identifiers"]
+            .as_array()
+            .expect("a list")
+            .iter();
+        shared
+            .find(|it| it["argument"] == argument)
+            .expect(argument)["windows"][3]["counts"]
             .clone()
     };
     let ring = json!({"people": 29, "lenders": 4, "defaulted": 8, "capped": false});
     assert_eq!([counts("device 1"), counts("phone 1")], [ring, Value::Null]);
 
     let explain = format!("explain {RING}");
-    assert_eq!(sandbox.json(&explain)["counter"]["last_check"]["measure"], "REVIEW");
+    assert_eq!(
+        sandbox.json(&explain)["counter"]["last_check"]["measure"],
+        "REVIEW"
+    );
     sandbox.assert_prints(&explain, "other users of PHONE: fewer than 3");
     let notice = sandbox.json(&format!("{explain} --borrower"));
     assert_eq!(notice["last_check"]["shared_id_types"], json!(["DEVICE"]));
 
-    sandbox.assert_prints(&format!("activity dispute --shared {RING}"), "1 identifier disputed");
+    sandbox.assert_prints(
+        &format!("activity dispute --shared {RING}"),
+        "1 identifier disputed",
+    );
     crate::eventually("the dispute is listed", async || {
         let listed = sandbox.json("dispute list --own");
         (listed["disputes"][0]["shared_id_type"] == "DEVICE")
@@ -80,8 +108,17 @@ async fn unknown_counts_are_opt_in_and_never_zero() {
     let check = format!("activity check {UNKNOWN} --case-ref A --allow-unrecorded --attributes");
     assert_counter_failure(&sandbox.run(program(), &check));
     let checked = sandbox.json(&format!("{check} --allow-unknown-counts"));
-    let fields = ["seen", "attributes", "counts_unknown", "complete", "recorded"];
-    assert_eq!(json!(fields.map(|it| &checked[it])), json!([null, null, true, false, false]));
+    let fields = [
+        "seen",
+        "attributes",
+        "counts_unknown",
+        "complete",
+        "recorded",
+    ];
+    assert_eq!(
+        json!(fields.map(|it| &checked[it])),
+        json!([null, null, true, false, false])
+    );
 
     let lookup = format!("lookup --person {OWES} --attributes");
     assert!(sandbox.json(&lookup)["person"]["attributes"].is_null());
@@ -90,11 +127,20 @@ async fn unknown_counts_are_opt_in_and_never_zero() {
     assert!(attributes["running_loans"].is_null() && attributes["activity_unknown"] == true);
     sandbox.assert_prints(&lookup, "running loans unknown");
     assert!(sandbox.json(&format!("explain {OWES}"))["seen"].is_null());
-    sandbox.assert_prints(&format!("explain {OWES}"), "applications and loans are unknown");
+    sandbox.assert_prints(
+        &format!("explain {OWES}"),
+        "applications and loans are unknown",
+    );
     sandbox.assert_prints(&format!("protect {OWES}"), "loans in this name: unknown");
 
     let checked = sandbox.json(&format!("activity check {OWES} --case-ref B --attributes"));
-    assert_eq!([&checked["seen"]["loans"], &checked["attributes"]["running_loans"]], [3, 3]);
+    assert_eq!(
+        [
+            &checked["seen"]["loans"],
+            &checked["attributes"]["running_loans"]
+        ],
+        [3, 3]
+    );
     assert_eq!(checked["activities"][0]["measure"], "REDUCE_LIMIT");
     sandbox.end().await;
 }
@@ -104,7 +150,9 @@ async fn a_drawdown_is_checked_once_the_customer_has_a_loan() {
     let sandbox = start().await;
     let check = format!("loan check L-1 {OWES}");
     sandbox.assert_prints(&check, "NO_SUCH_ENTRY");
-    sandbox.json(&format!("activity record --kind GRANTED --case-ref L-1 {OWES}"));
+    sandbox.json(&format!(
+        "activity record --kind GRANTED --case-ref L-1 {OWES}"
+    ));
     sandbox.assert_prints(&check, "apply REDUCE_LIMIT");
     assert_counter_failure(&sandbox.run(program(), &format!("loan check L-1 {UNKNOWN}")));
     sandbox.end().await;

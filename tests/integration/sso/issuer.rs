@@ -59,8 +59,15 @@ groups = {{ risk = ["review", "watch"], desk = ["lookup"] }}
         for (name, value) in changes.as_object().expect("an object") {
             claims[name] = value.clone();
         }
-        let signed = format!("{}.{}", encode(header.to_string()), encode(claims.to_string()));
-        let signature = self.key.sign(&SystemRandom::new(), signed.as_bytes()).expect("randomness");
+        let signed = format!(
+            "{}.{}",
+            encode(header.to_string()),
+            encode(claims.to_string())
+        );
+        let signature = self
+            .key
+            .sign(&SystemRandom::new(), signed.as_bytes())
+            .expect("randomness");
         format!("{signed}.{}", encode(signature))
     }
 }

@@ -8,7 +8,9 @@ use super::issuer::{ISSUER, Issuer, now};
 fn verify(key_set: &str, token: &str, now: i64) -> Result<i64, String> {
     let keys = KeySet::parse(key_set.as_bytes()).expect("a key set");
     let identity = IdToken::parse(token).and_then(|it| it.verify(&keys, ISSUER, "console", 0, now));
-    identity.map(|it| it.valid_until).map_err(|error| error.to_string())
+    identity
+        .map(|it| it.valid_until)
+        .map_err(|error| error.to_string())
 }
 
 #[test]
@@ -16,7 +18,10 @@ fn an_id_token_needs_the_right_issuer_audience_and_age() {
     let (issuer, now) = (Issuer::new("a"), now());
     let check = |claims| verify(&issuer.key_set(), &issuer.token(&claims), now);
     assert_eq!(check(json!({"iat": now - 299})), Ok(now + 1));
-    assert_eq!(check(json!({"iat": now + 30, "exp": now + 60})), Ok(now + 60));
+    assert_eq!(
+        check(json!({"iat": now + 30, "exp": now + 60})),
+        Ok(now + 60)
+    );
     assert!(check(json!({"aud": ["console"]})).is_ok());
     assert!(check(json!({"aud": ["wiki", "console"], "azp": "console"})).is_ok());
     for (claims, expected) in [
@@ -67,10 +72,19 @@ fn a_path_leads_into_nested_claims_whose_names_may_have_dots() {
         IdToken::parse(&token).and_then(|it| it.verify(&keys, ISSUER, "console", 0, now()));
     let identity = identity.expect("a valid token");
     assert_eq!(identity.texts("realm_access.roles"), ["risk", "desk"]);
-    assert_eq!(identity.text("https://a.example/apps.risk.console.name"), Some("li"));
+    assert_eq!(
+        identity.text("https://a.example/apps.risk.console.name"),
+        Some("li")
+    );
     assert_eq!(identity.text("a.b"), Some("literal"));
     assert!(identity.is_withheld("teams") && !identity.is_withheld("roles"));
-    for path in ["realm_access", "realm_access.", "realm_access.roles.0", "roles", "."] {
+    for path in [
+        "realm_access",
+        "realm_access.",
+        "realm_access.roles.0",
+        "roles",
+        ".",
+    ] {
         assert!(identity.texts(path).is_empty(), "{path}");
     }
 }
@@ -105,10 +119,20 @@ fn only_the_providers_signature_makes_an_id_token() {
 
 #[test]
 fn a_provider_needs_tls_except_on_loopback() {
-    for url in ["https://a.example/x", "http://localhost:1", "http://127.0.0.2", "http://[::1]"] {
+    for url in [
+        "https://a.example/x",
+        "http://localhost:1",
+        "http://127.0.0.2",
+        "http://[::1]",
+    ] {
         assert!(secure_url(url).is_ok(), "{url}");
     }
-    for url in ["http://a.example", "http://localhost@a.example", "http://192.0.2.1", "a.example"] {
+    for url in [
+        "http://a.example",
+        "http://localhost@a.example",
+        "http://192.0.2.1",
+        "a.example",
+    ] {
         assert!(secure_url(url).is_err(), "{url}");
     }
 }

@@ -34,15 +34,27 @@ impl Company {
 
     pub(crate) fn new(name: &str, directory: PathBuf) -> Self {
         fs::create_dir_all(&directory).expect("the directory is writable");
-        Self { name: name.to_owned(), directory }
+        Self {
+            name: name.to_owned(),
+            directory,
+        }
     }
 
     fn command(&self, line: &str) -> Command {
-        assert!(!line.contains("..") && !line.contains(" /"), "not its own file: {line}");
+        assert!(
+            !line.contains("..") && !line.contains(" /"),
+            "not its own file: {line}"
+        );
         let mut command = program();
-        command.current_dir(&self.directory).args(line.split_whitespace());
+        command
+            .current_dir(&self.directory)
+            .args(line.split_whitespace());
         // Signing must work without a node.
-        let socket = if line.starts_with("charter sign") { "absent" } else { "interlock" };
+        let socket = if line.starts_with("charter sign") {
+            "absent"
+        } else {
+            "interlock"
+        };
         command.env("INTERLOCK_NODE", format!("unix:{socket}.sock"));
         command
     }
@@ -67,15 +79,20 @@ impl Company {
     #[track_caller]
     pub(crate) fn warns(&self, line: &str, expected: &str) -> Value {
         let output = self.attempt(line);
-        assert!(output.stderr.contains(expected), "expected {expected:?} in {output:?}");
+        assert!(
+            output.stderr.contains(expected),
+            "expected {expected:?} in {output:?}"
+        );
         output.success()
     }
 
     /// Repeats a command until its JSON meets a condition.
     pub(crate) async fn until(&self, line: &str, is_met: impl Fn(&Value) -> bool) -> Value {
-        eventually(&format!("{}: {line}", self.name), async || match self.attempt(line) {
-            output if is_met(&output.json) => Ok(output.json),
-            output => Err(format!("{output:?}")),
+        eventually(&format!("{}: {line}", self.name), async || {
+            match self.attempt(line) {
+                output if is_met(&output.json) => Ok(output.json),
+                output => Err(format!("{output:?}")),
+            }
         })
         .await
     }
@@ -95,12 +112,19 @@ impl Company {
 
     /// Waits for a draft, reviews it, and saves it as `HASH.json`.
     pub(crate) async fn review(&self, hash: &str) -> Value {
-        self.until(&format!("charter review {hash} --out {hash}.json"), Value::is_object).await
+        self.until(
+            &format!("charter review {hash} --out {hash}.json"),
+            Value::is_object,
+        )
+        .await
     }
 
     /// The command that signs a file into `FILE.sig`.
     pub(crate) fn signing(&self, file: &str) -> String {
-        format!("charter sign {file} --member {} --key governance.key --out {file}.sig", self.name)
+        format!(
+            "charter sign {file} --member {} --key governance.key --out {file}.sig",
+            self.name
+        )
     }
 
     /// Reviews and signs a draft, and returns the command that votes for it.
@@ -116,8 +140,10 @@ impl Company {
 
     /// Waits until its node lists this many drafts.
     pub(crate) async fn lists(&self, count: usize) {
-        self.until("charter review", |it| it["drafts"].as_array().map(Vec::len) == Some(count))
-            .await;
+        self.until("charter review", |it| {
+            it["drafts"].as_array().map(Vec::len) == Some(count)
+        })
+        .await;
     }
 
     /// Has these members vote for its draft, and applies it once their votes have arrived.
@@ -125,7 +151,8 @@ impl Company {
         for voter in voters {
             voter.vote(hash).await;
         }
-        self.until(&format!("charter apply {hash}"), |it| it["holds"] == true).await;
+        self.until(&format!("charter apply {hash}"), |it| it["holds"] == true)
+            .await;
     }
 }
 

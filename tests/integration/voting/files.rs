@@ -22,17 +22,25 @@ async fn files_saved_on_windows_work_or_name_the_cause() {
     acme.write("unix.toml", &edited);
     acme.warns("charter review unix.toml", "different line endings");
     acme.run(&acme.signing("unix.toml"));
-    acme.attempt("charter vote unix.toml.sig").fails_with("different line endings");
+    acme.attempt("charter vote unix.toml.sig")
+        .fails_with("different line endings");
     let refused = acme.attempt(&format!("charter apply {hash} --signature unix.toml.sig"));
-    assert!(refused.json["idle"].to_string().contains("different line endings"), "{refused:?}");
+    assert!(
+        refused.json["idle"]
+            .to_string()
+            .contains("different line endings"),
+        "{refused:?}"
+    );
 
     acme.run(&format!("charter review {hash} --out v2.json"));
     acme.write("v2.json", &saved_on_windows(&acme.read("v2.json")));
-    acme.attempt(&format!("charter review {hash} --out v2.json")).fails_with("not overwritten");
+    acme.attempt(&format!("charter review {hash} --out v2.json"))
+        .fails_with("not overwritten");
     assert_eq!(short_hash(&acme.run("charter show v2.json")), hash);
     acme.run(&acme.signing("v2.json"));
     acme.write("v2.sig", &saved_on_windows(&acme.read("v2.json.sig")));
-    acme.attempt("charter vote v2.json").fails_with("expected a signature");
+    acme.attempt("charter vote v2.json")
+        .fails_with("expected a signature");
     acme.run("charter vote v2.sig");
     assert_eq!(short_hash(&acme.run("charter apply v2.json")), hash);
 }
@@ -41,19 +49,29 @@ async fn files_saved_on_windows_work_or_name_the_cause() {
 async fn a_draft_whose_chain_was_altered_is_not_signed() {
     let consortium = Consortium::start_governed(&["acme"], 1).await;
     let [acme] = &Company::all::<1>(&consortium);
-    acme.adopt(&acme.propose("--limit retention=400d"), &[acme]).await;
+    acme.adopt(&acme.propose("--limit retention=400d"), &[acme])
+        .await;
     let hash = acme.propose("--limit retention=500d");
     acme.review(&hash).await;
     let saved = acme.read(&format!("{hash}.json"));
     let mut shortened: serde_json::Value = serde_json::from_str(&saved).expect("it is JSON");
-    shortened["chain"]["charters"].as_array_mut().expect("a list").pop();
+    shortened["chain"]["charters"]
+        .as_array_mut()
+        .expect("a list")
+        .pop();
     for (text, cause) in [
         (saved.replace("400d\\\"", "500d\\\""), "does not verify"),
-        (saved.replace("500d\\\"", "501d\\\""), "has changed since it was saved"),
+        (
+            saved.replace("500d\\\"", "501d\\\""),
+            "has changed since it was saved",
+        ),
         (format!("```json\n{saved}```\n"), "remove the text before"),
         (shortened.to_string(), "version 3 would be refused"),
         (shortened["chain"].to_string(), "expected a draft"),
-        (saved.replace("charter draft 1", "charter draft 2"), "unknown kind"),
+        (
+            saved.replace("charter draft 1", "charter draft 2"),
+            "unknown kind",
+        ),
         (saved[..saved.len() / 2].to_owned(), "EOF"),
     ] {
         acme.write("v3.json", &text);
@@ -66,7 +84,10 @@ async fn a_draft_whose_chain_was_altered_is_not_signed() {
     // A chain that ends early still verifies, and would hide that the draft discards version 2.
     let adopted = acme.run("charter show");
     acme.run("charter propose --base charter.toml --out sibling.toml");
-    let resolves = format!("resolves = [{}, {}]\n", adopted["hash"], adopted["previous"]);
+    let resolves = format!(
+        "resolves = [{}, {}]\n",
+        adopted["hash"], adopted["previous"]
+    );
     acme.write("sibling.toml", &(resolves + &acme.read("sibling.toml")));
     shortened["draft"] = acme.read("sibling.toml").into();
     shortened["hash"] = acme.run("charter show sibling.toml")["hash"].clone();

@@ -16,24 +16,42 @@ async fn a_late_batch_of_admissions_needs_no_option_unless_it_changes_more() {
     acme.run("charter export --out chain.json");
     for member in ["dune", "echo"] {
         let address = crate::process::reserve_address();
-        acme.run(&format!("join chain.json --member {member} --address {address}"));
+        acme.run(&format!(
+            "join chain.json --member {member} --address {address}"
+        ));
     }
     let batch = "--join dune/dune.join echo/echo.join --quorum 3 --effective-from +0s";
     let hash = acme.propose(&format!("{batch} --out v2.toml"));
-    acme.prints(&format!("charter review {hash} --out v2.json"), "--out acme.v2.sig\n");
-    acme.prints(&format!("charter review {hash} --plain --out old.toml"), "ID.v2.sig --late");
+    acme.prints(
+        &format!("charter review {hash} --out v2.json"),
+        "--out acme.v2.sig\n",
+    );
+    acme.prints(
+        &format!("charter review {hash} --plain --out old.toml"),
+        "ID.v2.sig --late",
+    );
 
     // An edit invalidates the hint, and a wrong hint misleads nobody who has the chain.
-    let text = acme.read("v2.toml").replace("\nquorum = 3", "\nquorum = 3\nrelease_k = 1");
+    let text = acme
+        .read("v2.toml")
+        .replace("\nquorum = 3", "\nquorum = 3\nrelease_k = 1");
     acme.write("edited.toml", &text);
-    acme.attempt(&acme.signing("edited.toml")).fails_with("say --late");
+    acme.attempt(&acme.signing("edited.toml"))
+        .fails_with("say --late");
     let (hint, rest) = text.split_once('\n').expect("the hint is the first line");
     let (hint, _) = hint.rsplit_once(' ').expect("it ends with a checksum");
-    let checksum = Charter::parse("edited.toml", rest).expect("it is valid").id();
+    let checksum = Charter::parse("edited.toml", rest)
+        .expect("it is valid")
+        .id();
     acme.write("edited.toml", &format!("{hint} {checksum}\n{rest}"));
-    acme.warns("charter review edited.toml --out edited.json", "need --late");
-    acme.attempt(&acme.signing("edited.json")).fails_with("say --late");
-    acme.attempt("charter apply edited.toml").fails_with("say --late");
+    acme.warns(
+        "charter review edited.toml --out edited.json",
+        "need --late",
+    );
+    acme.attempt(&acme.signing("edited.json"))
+        .fails_with("say --late");
+    acme.attempt("charter apply edited.toml")
+        .fails_with("say --late");
 
     for signer in [bolt, cato] {
         signer.write("v2.toml", &acme.read("v2.toml"));
@@ -62,23 +80,47 @@ async fn every_step_warns_of_an_early_pepper_and_prints_a_command_that_avoids_it
         "charter vote v2.toml.sig",
     ] {
         let warnings = acme.attempt(command).stderr;
-        assert!(warnings.contains(OUTAGE) && warnings.contains(REMEDY), "{command}: {warnings}");
+        assert!(
+            warnings.contains(OUTAGE) && warnings.contains(REMEDY),
+            "{command}: {warnings}"
+        );
     }
     acme.warns("charter review v2.toml", "interlock charter withdraw ");
-    acme.prints("charter publish v2.toml", "in time for every lender to install the pepper");
-    acme.write("old.toml", acme.read("v2.toml").split_once('\n').expect("it has a hint").1);
+    acme.prints(
+        "charter publish v2.toml",
+        "in time for every lender to install the pepper",
+    );
+    acme.write(
+        "old.toml",
+        acme.read("v2.toml")
+            .split_once('\n')
+            .expect("it has a hint")
+            .1,
+    );
     acme.warns(&acme.signing("old.toml"), "if it is new in this version");
 
     let remedy = acme.attempt(REMEDY);
     assert!(!remedy.stderr.contains(OUTAGE), "{remedy:?}");
     acme.adopt(&short_hash(&remedy.success()), &[acme]).await;
-    acme.warns("charter propose --supersede --rules 4 --effective-from +1h --out v3.toml", OUTAGE);
+    acme.warns(
+        "charter propose --supersede --rules 4 --effective-from +1h --out v3.toml",
+        OUTAGE,
+    );
     acme.warns(&acme.signing("v3.toml"), OUTAGE);
     acme.warns("charter apply v3.toml --signature v3.toml.sig", OUTAGE);
-    for command in ["charter propose --retire acme/1 --out v4.toml", &acme.signing("v4.toml")] {
+    for command in [
+        "charter propose --retire acme/1 --out v4.toml",
+        &acme.signing("v4.toml"),
+    ] {
         let unrelated = acme.attempt(command);
-        assert!(unrelated.code == Some(0) && !unrelated.stderr.contains(OUTAGE), "{unrelated:?}");
-        assert!(!unrelated.stderr.contains("trustee"), "acme is still active: {unrelated:?}");
+        assert!(
+            unrelated.code == Some(0) && !unrelated.stderr.contains(OUTAGE),
+            "{unrelated:?}"
+        );
+        assert!(
+            !unrelated.stderr.contains("trustee"),
+            "acme is still active: {unrelated:?}"
+        );
     }
 }
 
@@ -87,16 +129,20 @@ async fn a_proposer_sees_its_overtaken_draft_until_it_replaces_or_withdraws_it()
     let mut consortium = Consortium::start_governed(&["acme"], 1).await;
     let [acme] = &Company::all::<1>(&consortium);
     let first = acme.propose("--limit disputes_a_day=7");
-    acme.adopt(&acme.propose("--limit disputes_a_day=8"), &[acme]).await;
+    acme.adopt(&acme.propose("--limit disputes_a_day=8"), &[acme])
+        .await;
     consortium.nodes[0].terminate().await;
     let _running = consortium.run(1).await;
     let notice = format!("your draft {first} of version 2 was overtaken");
     acme.prints("charter review", &notice);
     acme.prints("node status", &format!("({first}) was overtaken"));
-    acme.attempt(&format!("charter apply {first}")).fails_with(&notice);
+    acme.attempt(&format!("charter apply {first}"))
+        .fails_with(&notice);
 
     let second = acme.propose("--limit disputes_a_day=7");
-    acme.adopt(&acme.propose("--limit disputes_a_day=9"), &[acme]).await;
+    acme.adopt(&acme.propose("--limit disputes_a_day=9"), &[acme])
+        .await;
     acme.run(&format!("charter withdraw {second}"));
-    acme.until("charter review", |it| it["overtaken_drafts"] == json!([])).await;
+    acme.until("charter review", |it| it["overtaken_drafts"] == json!([]))
+        .await;
 }

@@ -15,21 +15,42 @@ use crate::program::terminal::{terminal, typing};
 async fn a_published_draft_whose_time_has_passed_needs_the_late_option() {
     let consortium = Consortium::start_governed(&["acme"], 1).await;
     let [acme] = &Company::all::<1>(&consortium);
-    assert_eq!(acme.attempt("charter propose").code, Some(2), "it needs --out or --publish");
-    acme.warns("charter propose --effective-from +0s --out v2.toml --publish", "need --late");
+    assert_eq!(
+        acme.attempt("charter propose").code,
+        Some(2),
+        "it needs --out or --publish"
+    );
+    acme.warns(
+        "charter propose --effective-from +0s --out v2.toml --publish",
+        "need --late",
+    );
     let hash = short_hash(&acme.warns("charter publish v2.toml", "need --late"));
     acme.prints(
         "charter publish v2.toml --node unix:interlock.sock",
         &format!("apply {hash} --late --node"),
     );
-    acme.warns(&format!("charter review {hash} --out v2.json"), "need --late");
-    acme.attempt(&acme.signing("v2.json")).fails_with("say --late");
-    acme.prints(&format!("charter review {hash} --out v2.json"), "--out acme.v2.sig --late");
-    acme.prints("charter propose --effective-from +0s --out other.toml", "--out ID.v2.sig --late");
+    acme.warns(
+        &format!("charter review {hash} --out v2.json"),
+        "need --late",
+    );
+    acme.attempt(&acme.signing("v2.json"))
+        .fails_with("say --late");
+    acme.prints(
+        &format!("charter review {hash} --out v2.json"),
+        "--out acme.v2.sig --late",
+    );
+    acme.prints(
+        "charter propose --effective-from +0s --out other.toml",
+        "--out ID.v2.sig --late",
+    );
     acme.prints("charter review other.toml", "--out ID.sig --late");
-    acme.prints(&format!("{} --late", acme.signing("v2.json")), "OTHER.sig --late");
+    acme.prints(
+        &format!("{} --late", acme.signing("v2.json")),
+        "OTHER.sig --late",
+    );
     acme.prints("charter vote v2.json.sig", &format!("apply {hash} --late"));
-    acme.attempt(&format!("charter apply {hash}")).fails_with("say --late");
+    acme.attempt(&format!("charter apply {hash}"))
+        .fails_with("say --late");
     acme.run(&format!("charter apply {hash} --late"));
 }
 
@@ -37,7 +58,11 @@ async fn a_published_draft_whose_time_has_passed_needs_the_late_option() {
 async fn signers_see_the_pending_changes_that_a_draft_brings_forward() {
     let consortium = Consortium::start_governed(&["acme"], 1).await;
     let [acme] = &Company::all::<1>(&consortium);
-    acme.adopt(&acme.propose("--limit retention=400d --effective-from +100d"), &[acme]).await;
+    acme.adopt(
+        &acme.propose("--limit retention=400d --effective-from +100d"),
+        &[acme],
+    )
+    .await;
     let same_date = acme.attempt("charter propose --supersede --rules 4 --out v3.toml");
     assert!(
         same_date.code == Some(0) && !same_date.stderr.contains("brought forward"),
@@ -45,7 +70,10 @@ async fn signers_see_the_pending_changes_that_a_draft_brings_forward() {
     );
     let hash = acme.propose("--supersede --rules 4 --effective-from +1h");
     acme.review(&hash).await;
-    acme.warns(&acme.signing(&format!("{hash}.json")), "brought forward: + limits.retention: 400d");
+    acme.warns(
+        &acme.signing(&format!("{hash}.json")),
+        "brought forward: + limits.retention: 400d",
+    );
 }
 
 #[tokio::test]
@@ -63,11 +91,19 @@ async fn a_fork_is_resolved_by_a_vote_that_names_what_it_undoes() {
     all_at(&nodes, 1).await;
 
     acme.warns("charter propose --out plain.toml", "the charter has forked");
-    acme.attempt("charter publish plain.toml").fails_with("--resolves");
-    acme.warns("charter propose --resolves --out lower.toml", "~ rules: 3 -> 2");
-    acme.warns("charter review lower.toml --out lower.json", "~ rules: 3 -> 2");
+    acme.attempt("charter publish plain.toml")
+        .fails_with("--resolves");
+    acme.warns(
+        "charter propose --resolves --out lower.toml",
+        "~ rules: 3 -> 2",
+    );
+    acme.warns(
+        "charter review lower.toml --out lower.json",
+        "~ rules: 3 -> 2",
+    );
     acme.warns(&acme.signing("lower.json"), "~ rules: 3 -> 2");
-    acme.adopt(&acme.propose("--resolves --rules 3"), &[acme, bolt]).await;
+    acme.adopt(&acme.propose("--resolves --rules 3"), &[acme, bolt])
+        .await;
     all_at(&nodes, 2).await;
 }
 
@@ -85,13 +121,17 @@ async fn a_node_that_is_cut_off_says_so() {
     consortium.nodes[0].start();
     consortium.nodes[0].answers().await;
     acme.prints("charter review", "until these members are reachable: bolt");
-    acme.attempt("charter review abcd").fails_with("This node cannot reach bolt");
+    acme.attempt("charter review abcd")
+        .fails_with("This node cannot reach bolt");
     assert!(apply_next(&consortium).contains(WARNING));
     consortium.nodes[1].start();
     consortium.connected(2).await;
     assert!(!apply_next(&consortium).contains(WARNING));
     consortium.nodes[1].terminate().await;
-    acme.until("charter review", |it| it["unreachable_members"][0] == "bolt").await;
+    acme.until("charter review", |it| {
+        it["unreachable_members"][0] == "bolt"
+    })
+    .await;
     assert!(apply_next(&consortium).contains("this node cannot reach bolt"));
 }
 
@@ -102,8 +142,14 @@ async fn a_vote_says_whose_drafts_it_cannot_check_and_waits_for_its_proposer() {
     let hash = acme.propose("--limit disputes_a_day=7");
     let vote = bolt.prepare_vote(&hash).await;
     consortium.nodes[0].terminate().await;
-    bolt.until("charter review", |it| it["unreachable_members"][0] == "acme").await;
-    assert_eq!(bolt.warns(&vote, "cannot check for competing drafts from acme")["queued"], true);
+    bolt.until("charter review", |it| {
+        it["unreachable_members"][0] == "acme"
+    })
+    .await;
+    assert_eq!(
+        bolt.warns(&vote, "cannot check for competing drafts from acme")["queued"],
+        true
+    );
     bolt.prints(&vote, "will deliver the vote later");
     consortium.nodes[0].start();
     consortium.connected(2).await;
@@ -122,9 +168,19 @@ async fn the_effect_of_voided_records_is_evaluated_once_at_a_terminal() {
     let key = consortium.enrol("acme").1;
     let hash = acme.propose(&format!("--retire acme/1=0 --add-feed acme/2={key}"));
     acme.vote(&hash).await;
-    let applied = typing(terminal(&["charter", "apply", &hash, "--node", &node.api()]), "y\n");
-    assert!(applied.code == Some(0) && applied.stdout.contains("the measure rises"), "{applied:?}");
+    let applied = typing(
+        terminal(&["charter", "apply", &hash, "--node", &node.api()]),
+        "y\n",
+    );
+    assert!(
+        applied.code == Some(0) && applied.stdout.contains("the measure rises"),
+        "{applied:?}"
+    );
     let calls = r#"interlock_api_calls_total{method="ListVoidedRecords",token="",code="OK"}"#;
     let calls = metric(&metrics, calls).await;
-    assert_eq!(calls.as_deref(), Some("3"), "a list before and after the prompt, and one effect");
+    assert_eq!(
+        calls.as_deref(),
+        Some("3"),
+        "a list before and after the prompt, and one effect"
+    );
 }

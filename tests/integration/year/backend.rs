@@ -25,7 +25,11 @@ pub(super) struct Backend {
 impl Backend {
     /// Registers these borrowers as customers, so that their stories are checked in the stream.
     pub(super) async fn start(node: &Node, borrowers: Vec<usize>) -> Self {
-        let token = create(node, "loans", &["--backend", "--role", "lookup,watch,flag,apply"]);
+        let token = create(
+            node,
+            "loans",
+            &["--backend", "--role", "lookup,watch,flag,apply"],
+        );
         let client = owner(node).with_token(&token).expect("the token is valid");
         let client = client.with_timeout(crate::DEADLINE);
         let customers = borrowers.iter().map(|&who| v1::Customer {
@@ -33,11 +37,22 @@ impl Backend {
             identifiers: vec![id_number(who)],
             ..Default::default()
         });
-        let request =
-            v1::AddCustomersRequest { customers: customers.collect(), ..Default::default() };
-        client.call(&request).await.expect("the customers are valid");
+        let request = v1::AddCustomersRequest {
+            customers: customers.collect(),
+            ..Default::default()
+        };
+        client
+            .call(&request)
+            .await
+            .expect("the customers are valid");
         let accounts = follow(node, &token).await;
-        Self { book: BTreeMap::new(), borrowers, client, token, accounts }
+        Self {
+            book: BTreeMap::new(),
+            borrowers,
+            client,
+            token,
+            accounts,
+        }
     }
 
     /// Starts again from a snapshot, because a restore makes cursors invalid.
@@ -46,11 +61,17 @@ impl Backend {
     }
 
     pub(super) fn enforced(&self, who: usize) -> Measure {
-        self.accounts.borrow().get(&format!("C-{who}")).copied().unwrap_or(Measure::None)
+        self.accounts
+            .borrow()
+            .get(&format!("C-{who}"))
+            .copied()
+            .unwrap_or(Measure::None)
     }
 
     pub(super) fn loan(&mut self, who: usize) -> &mut Loan {
-        self.book.get_mut(&who).expect("the story has a loan at this lender")
+        self.book
+            .get_mut(&who)
+            .expect("the story has a loan at this lender")
     }
 
     pub(super) async fn look_up(&self) -> Vec<(usize, Measure)> {
@@ -61,7 +82,11 @@ impl Backend {
             brief: true,
             ..Default::default()
         };
-        let answer = self.client.call(&request).await.expect("the look-up is answered");
+        let answer = self
+            .client
+            .call(&request)
+            .await
+            .expect("the look-up is answered");
         let measures = answer.applicants.iter().map(v1::ApplicantDecision::apply);
         self.borrowers.iter().copied().zip(measures).collect()
     }
@@ -76,7 +101,11 @@ impl Backend {
             attributes: true,
             ..Default::default()
         };
-        let answer = self.client.call(&request).await.expect("the check is answered");
+        let answer = self
+            .client
+            .call(&request)
+            .await
+            .expect("the check is answered");
         // Readiness is not tested: after each step of the clock, peers seem to have been silent.
         assert!(answer.complete && !answer.counts_partial, "{answer:?}");
         answer
@@ -91,7 +120,11 @@ impl Backend {
             attributes: true,
             ..Default::default()
         };
-        let answer = self.client.call(&request).await.expect("the check is answered");
+        let answer = self
+            .client
+            .call(&request)
+            .await
+            .expect("the check is answered");
         assert!(answer.complete && !answer.counts_partial, "{answer:?}");
         answer
     }
@@ -99,7 +132,10 @@ impl Backend {
     /// Checks before paying out, and shares the loan at once.
     pub(super) async fn lend(&mut self, who: usize, now: Time) {
         let measure = self.check(who, now).await.apply();
-        assert!(measure < Measure::Review, "borrower {who} gets no loan: {measure:?}");
+        assert!(
+            measure < Measure::Review,
+            "borrower {who} gets no loan: {measure:?}"
+        );
         self.book.insert(who, Loan::new(who, now));
         let report = self.loan(who).report(now);
         assert_eq!(self.send(vec![report]).await, []);
@@ -112,8 +148,14 @@ impl Backend {
             case_ref: loan_number(who),
             ..Default::default()
         }];
-        let request = v1::RecordActivityRequest { activities, ..Default::default() };
-        self.client.call(&request).await.expect("the loan is recorded");
+        let request = v1::RecordActivityRequest {
+            activities,
+            ..Default::default()
+        };
+        self.client
+            .call(&request)
+            .await
+            .expect("the loan is recorded");
         self.book.insert(who, Loan::new(who, now));
         self.loan(who).documents.push(passport(who));
     }
@@ -125,8 +167,15 @@ impl Backend {
             ..Default::default()
         }];
         let cause = v1::WithdrawCause::Repaid.into();
-        let request = v1::CloseActivityRequest { activities, cause, ..Default::default() };
-        self.client.call(&request).await.expect("the close is answered");
+        let request = v1::CloseActivityRequest {
+            activities,
+            cause,
+            ..Default::default()
+        };
+        self.client
+            .call(&request)
+            .await
+            .expect("the close is answered");
         self.book.remove(&who);
     }
 
@@ -142,15 +191,26 @@ impl Backend {
         if loans.is_empty() {
             return Vec::new();
         }
-        let request = v1::ReportLoansRequest { loans, ..Default::default() };
-        let mut outcomes = self.client.call(&request).await.expect("it is answered").outcomes;
+        let request = v1::ReportLoansRequest {
+            loans,
+            ..Default::default()
+        };
+        let mut outcomes = self
+            .client
+            .call(&request)
+            .await
+            .expect("it is answered")
+            .outcomes;
         outcomes.retain(|it| it.result() != v1::LoanResult::Applied);
         outcomes
     }
 }
 
 fn applicant(who: usize) -> v1::Applicant {
-    v1::Applicant { identifiers: vec![id_number(who)], ..Default::default() }
+    v1::Applicant {
+        identifiers: vec![id_number(who)],
+        ..Default::default()
+    }
 }
 
 /// Mirrors the customers' stream until the node stops.
@@ -161,7 +221,11 @@ async fn follow(node: &Node, token: &str) -> watch::Receiver<BTreeMap<String, Me
         changes: vec![v1::DecisionChange::Applied.into()],
         ..Default::default()
     };
-    let response = node.platform().await.watch_decisions(with_token(request, token)).await;
+    let response = node
+        .platform()
+        .await
+        .watch_decisions(with_token(request, token))
+        .await;
     let mut stream = response.expect("the stream opens").into_inner();
     let (sender, accounts) = watch::channel(BTreeMap::new());
     tokio::spawn(async move {
@@ -171,7 +235,9 @@ async fn follow(node: &Node, token: &str) -> watch::Receiver<BTreeMap<String, Me
                 Some(Kind::Event(event)) => event.customers,
                 _ => continue,
             };
-            let measures = customers.iter().map(|it| (it.reference.clone(), it.apply()));
+            let measures = customers
+                .iter()
+                .map(|it| (it.reference.clone(), it.apply()));
             sender.send_modify(|accounts| accounts.extend(measures));
         }
     });

@@ -45,7 +45,11 @@ impl Loan {
     /// Whether it belongs in the nightly list. A sale or a settlement is listed once.
     pub(super) fn is_listed(&self) -> bool {
         let has_ended = matches!(self.status, LoanStatus::Settled | LoanStatus::Sold);
-        !has_ended || self.sent.last().is_none_or(|(_, status)| *status != self.status)
+        !has_ended
+            || self
+                .sent
+                .last()
+                .is_none_or(|(_, status)| *status != self.status)
     }
 
     pub(super) fn report(&mut self, as_of: Time) -> v1::LoanReport {
@@ -68,7 +72,11 @@ impl Loan {
         match status {
             LoanStatus::Overdue | LoanStatus::WrittenOff => {
                 report.days_overdue = days.try_into().expect("the instalment is past due");
-                report.set_applied_measure(if days < 60 { Measure::Freeze } else { Measure::Lock });
+                report.set_applied_measure(if days < 60 {
+                    Measure::Freeze
+                } else {
+                    Measure::Lock
+                });
                 report.notice_ref = format!("notice-{}", self.number);
             }
             LoanStatus::Sold => report.buyer.push_str("Harbour Collections"),
@@ -80,8 +88,14 @@ impl Loan {
     /// Replaces every report of arrears with CURRENT.
     pub(super) fn corrections(&mut self) -> Vec<v1::LoanReport> {
         self.status = LoanStatus::Current;
-        let wrong: Vec<_> = self.sent.extract_if(.., |it| it.1 == LoanStatus::Overdue).collect();
-        let correct = |(as_of, _)| v1::LoanReport { correction: true, ..self.report(as_of) };
+        let wrong: Vec<_> = self
+            .sent
+            .extract_if(.., |it| it.1 == LoanStatus::Overdue)
+            .collect();
+        let correct = |(as_of, _)| v1::LoanReport {
+            correction: true,
+            ..self.report(as_of)
+        };
         wrong.into_iter().map(correct).collect()
     }
 }

@@ -26,7 +26,10 @@ const UNTIL_NIGHT: Span = Span::from_secs(14 * 3_600);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_stories_hold_with_a_report_every_tenth_night() {
-    let database = CounterDatabase::Memory { live: Memory::default(), backup: Memory::default() };
+    let database = CounterDatabase::Memory {
+        live: Memory::default(),
+        backup: Memory::default(),
+    };
     Box::pin(play(10, database)).await;
 }
 
@@ -35,20 +38,34 @@ async fn the_stories_hold_with_a_report_every_tenth_night() {
 async fn the_stories_hold_with_a_report_every_night() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
-    let database = CounterDatabase::Postgres { server: Box::new(postgres), backup: String::new() };
+    let database = CounterDatabase::Postgres {
+        server: Box::new(postgres),
+        backup: String::new(),
+    };
     Box::pin(play(1, database)).await;
 }
 
 /// Plays every day that a story names, and of the others one in `stride`.
 async fn play(stride: u16, database: CounterDatabase) {
     let stories = stories();
-    assert!(stories.iter().flat_map(|it| &it.lines).all(|line| line.day < DAYS));
+    assert!(
+        stories
+            .iter()
+            .flat_map(|it| &it.lines)
+            .all(|line| line.day < DAYS)
+    );
     let start: Time = START.parse().expect("a time");
     let mut year = Year::start(Setup::start(start, database).await, &stories).await;
     for day in 0..DAYS {
         let mut today = Vec::new();
         for (who, story) in stories.iter().enumerate() {
-            today.extend(story.lines.iter().filter(|it| it.day == day).map(|line| (who, line)));
+            today.extend(
+                story
+                    .lines
+                    .iter()
+                    .filter(|it| it.day == day)
+                    .map(|line| (who, line)),
+            );
         }
         if today.is_empty() && day % stride != 0 {
             continue;
@@ -63,7 +80,11 @@ async fn play(stride: u16, database: CounterDatabase) {
         year.setup.settle().await;
         year.check_measures(day, &stories).await;
     }
-    assert!(year.mistakes.is_empty(), "wrong answers:\n{}", year.mistakes.join("\n"));
+    assert!(
+        year.mistakes.is_empty(),
+        "wrong answers:\n{}",
+        year.mistakes.join("\n")
+    );
 }
 
 struct Year {
@@ -82,16 +103,26 @@ impl Year {
     async fn start(setup: Setup, stories: &[Story]) -> Self {
         let mut backends = Vec::new();
         for (lender, node) in setup.nodes.iter().enumerate() {
-            let borrowers =
-                (0..stories.len()).filter(|who| !stories[*who].is_hidden_from(lender)).collect();
+            let borrowers = (0..stories.len())
+                .filter(|who| !stories[*who].is_hidden_from(lender))
+                .collect();
             backends.push(Backend::start(node, borrowers).await);
         }
         let staff = setup.nodes.iter().map(Staff::new).collect();
-        Self { setup, backends, staff, failing: None, ends: BTreeMap::new(), mistakes: Vec::new() }
+        Self {
+            setup,
+            backends,
+            staff,
+            failing: None,
+            ends: BTreeMap::new(),
+            mistakes: Vec::new(),
+        }
     }
 
     async fn play_line(&mut self, who: usize, title: &str, line: &Line) {
-        let Some((lender, event)) = line.event else { return };
+        let Some((lender, event)) = line.event else {
+            return;
+        };
         let place = format!("day {}, {title:?} at {}", line.day, LENDERS[lender]);
         println!("{place}");
         self.perform(who, lender, event).await;
@@ -99,15 +130,22 @@ impl Year {
             self.setup.settle().await;
         }
         if event == Event::AsksWhy {
-            let letter = self.staff[lender].notice(&self.setup.nodes[lender], who).await.text;
+            let letter = self.staff[lender]
+                .notice(&self.setup.nodes[lender], who)
+                .await
+                .text;
             for (key, words) in &line.answer {
                 let holds = match *key {
-                    "says" => letter.lines().next().is_some_and(|first| first.contains(words)),
+                    "says" => letter
+                        .lines()
+                        .next()
+                        .is_some_and(|first| first.contains(words)),
                     "omits" => !letter.contains(words),
                     _ => panic!("unknown key {key:?}"),
                 };
                 if !holds {
-                    self.mistakes.push(format!("{place}: expected {key}={words}, got {letter:?}"));
+                    self.mistakes
+                        .push(format!("{place}: expected {key}={words}, got {letter:?}"));
                 }
             }
         } else if event == Event::Applies || !line.answer.is_empty() {
@@ -119,12 +157,14 @@ impl Year {
             if line.answer.iter().any(|(key, _)| *key == "until")
                 && *self.ends.entry((who, line.day)).or_insert(end) != end
             {
-                self.mistakes.push(format!("{place}: another lender was told a different end"));
+                self.mistakes
+                    .push(format!("{place}: another lender was told a different end"));
             }
             for (key, expected) in &line.answer {
                 let got = story::value(&check, key);
                 if got != *expected {
-                    self.mistakes.push(format!("{place}: expected {key}={expected}, got {got}"));
+                    self.mistakes
+                        .push(format!("{place}: expected {key}={expected}, got {got}"));
                 }
             }
         }
@@ -169,7 +209,10 @@ impl Year {
             Event::WinsDispute => staff.resolve(node, who, "UPHELD").await,
             Event::LosesDispute => staff.resolve(node, who, "REJECTED").await,
             Event::HasNoTrace => {
-                assert!(self.setup.has_trace(0, who), "the search finds a lender's own customer");
+                assert!(
+                    self.setup.has_trace(0, who),
+                    "the search finds a lender's own customer"
+                );
                 assert!(!self.setup.has_trace(lender, who));
             }
             Event::CounterIsBackedUp => self.setup.database.back_up(),
@@ -195,8 +238,10 @@ impl Year {
                 backend.follow_again(node).await;
             }
             for failure in failures {
-                self.mistakes
-                    .push(format!("day {day}, a report of {}: {}", node.name, failure.why));
+                self.mistakes.push(format!(
+                    "day {day}, a report of {}: {}",
+                    node.name, failure.why
+                ));
             }
         }
     }
@@ -209,11 +254,16 @@ impl Year {
                 let place = format!("night {day}, {:?} at {lender}", story.title);
                 let expected = story.measure(day);
                 if got != expected {
-                    self.mistakes.push(format!("{place}: expected {expected:?}, got {got:?}"));
+                    self.mistakes
+                        .push(format!("{place}: expected {expected:?}, got {got:?}"));
                 }
                 eventually(&format!("{place}: the stream says {got:?}"), async || {
                     let enforced = backend.enforced(who);
-                    if enforced == got { Ok(()) } else { Err(format!("{enforced:?}")) }
+                    if enforced == got {
+                        Ok(())
+                    } else {
+                        Err(format!("{enforced:?}"))
+                    }
                 })
                 .await;
             }

@@ -32,8 +32,14 @@ const COUNTER_SIGNING_KEY: [u8; 32] = [6; 32];
 
 /// The counter's database, and its last backup.
 pub(super) enum CounterDatabase {
-    Memory { live: Memory, backup: Memory },
-    Postgres { server: Box<Postgres>, backup: String },
+    Memory {
+        live: Memory,
+        backup: Memory,
+    },
+    Postgres {
+        server: Box<Postgres>,
+        backup: String,
+    },
 }
 
 impl CounterDatabase {
@@ -41,11 +47,19 @@ impl CounterDatabase {
         match self {
             Self::Memory { live, .. } => Store::Memory(live.clone()),
             Self::Postgres { server, .. } => {
-                server.create_database("counter").expect("the database is created");
-                let settings =
-                    Settings { url: server.url("counter"), password: None, ca_pem: None };
+                server
+                    .create_database("counter")
+                    .expect("the database is created");
+                let settings = Settings {
+                    url: server.url("counter"),
+                    password: None,
+                    ca_pem: None,
+                };
                 Store::Postgres(
-                    Database::new(&settings).expect("the URL is valid").session().into(),
+                    Database::new(&settings)
+                        .expect("the URL is valid")
+                        .session()
+                        .into(),
                 )
             }
         }
@@ -62,7 +76,9 @@ impl CounterDatabase {
         match self {
             Self::Memory { live, backup } => live.restore(backup),
             Self::Postgres { server, backup } => {
-                server.restore("counter", backup).expect("the dump is restored");
+                server
+                    .restore("counter", backup)
+                    .expect("the dump is restored");
             }
         }
     }
@@ -94,13 +110,22 @@ impl Setup {
         };
         options.initialise().await.expect("the store is set up");
         let address = reserve_address();
-        let counter = Counter::start(options, &address).await.expect("the counter starts");
+        let counter = Counter::start(options, &address)
+            .await
+            .expect("the counter starts");
         for node in &mut nodes {
             configure(node, &address, now);
             node.start();
         }
         let channels = connect(&nodes).await;
-        Self { nodes, channels, clock, _counter: counter, database, dir }
+        Self {
+            nodes,
+            channels,
+            clock,
+            _counter: counter,
+            database,
+            dir,
+        }
     }
 
     pub(super) fn now(&self) -> Time {
@@ -121,19 +146,41 @@ impl Setup {
                 let status = client.get_status(v1::GetStatusRequest {}).await;
                 let status = status.expect("the node answers").into_inner();
                 let counter = status.counter.expect("the node has a counter");
-                if counter.unsent == 0 { Ok(status.frontier) } else { Err(format!("{counter:?}")) }
+                if counter.unsent == 0 {
+                    Ok(status.frontier)
+                } else {
+                    Err(format!("{counter:?}"))
+                }
             });
-            for v1::FeedHead { member, feed, sequence, .. } in frontier.await {
+            for v1::FeedHead {
+                member,
+                feed,
+                sequence,
+                ..
+            } in frontier.await
+            {
                 if member == name && sequence > 0 {
-                    after.push(v1::KnownRecord { member, feed, sequence });
+                    after.push(v1::KnownRecord {
+                        member,
+                        feed,
+                        sequence,
+                    });
                 }
             }
         }
-        self.clock.stepped().expect("the clock is stepped").move_to(to);
+        self.clock
+            .stepped()
+            .expect("the clock is stepped")
+            .move_to(to);
         for channel in &self.channels {
             let mut client = SteppingClient::new(channel.clone());
-            let request = v1::StepRequest { to: Some(timestamp(to)), after: after.clone() };
-            soon("the clock moves", client.step(request)).await.expect("the time is later");
+            let request = v1::StepRequest {
+                to: Some(timestamp(to)),
+                after: after.clone(),
+            };
+            soon("the clock moves", client.step(request))
+                .await
+                .expect("the time is later");
         }
     }
 
@@ -143,9 +190,18 @@ impl Setup {
         eventually("a node notices the loss", async || {
             let mut resent = 0;
             for node in &self.nodes {
-                resent += node.status().await.counter.expect("a counter").resent_entries;
+                resent += node
+                    .status()
+                    .await
+                    .counter
+                    .expect("a counter")
+                    .resent_entries;
             }
-            if resent > 0 { Ok(()) } else { Err("nothing was resent".to_owned()) }
+            if resent > 0 {
+                Ok(())
+            } else {
+                Err("nothing was resent".to_owned())
+            }
         })
         .await;
         // This saves the wait for each node's next poll.
@@ -157,8 +213,9 @@ impl Setup {
 
     /// Whether any file of a lender has the borrower's tag.
     pub(super) fn has_trace(&self, lender: usize, who: usize) -> bool {
-        let report =
-            self.nodes[0].ask(&format!("report person --id-number {}", person(who))).success();
+        let report = self.nodes[0]
+            .ask(&format!("report person --id-number {}", person(who)))
+            .success();
         let text = report["identifiers"][0]["tags"][0].as_str().expect("a tag");
         let tag = unhex(text).expect("hexadecimal digits");
         files(&self.nodes[lender].home)
@@ -171,7 +228,10 @@ impl Setup {
         let name = LENDERS[lender];
         let backup = format!("{name}-{}.backup", self.now().micros());
         let api = self.nodes[lender].api();
-        run(self.dir.path(), &format!("store backup --out {backup} --node {api}"));
+        run(
+            self.dir.path(),
+            &format!("store backup --out {backup} --node {api}"),
+        );
         self.settle().await;
         let unrelated_flag = "flag raise --device dev-1 --reason FRAUD_SUSPECTED --severity LOW \
                               --confidence 50 --applied-measure REVIEW --notice-ref N-0";
@@ -182,7 +242,10 @@ impl Setup {
         let node = &mut self.nodes[lender];
         node.kill();
         std::fs::remove_dir_all(node.path("state/data")).expect("the store exists");
-        run(self.dir.path(), &format!("store restore --backup {backup} --data {name}/state/data"));
+        run(
+            self.dir.path(),
+            &format!("store restore --backup {backup} --data {name}/state/data"),
+        );
         node.reconfigure(|config| config["clock"]["stands_at"] = now.to_string().into());
         node.start();
         self.channels = connect(&self.nodes).await;
@@ -204,7 +267,10 @@ fn found(dir: &Path) -> Vec<Node> {
             reserve_address()
         );
         let created: Value = serde_json::from_str(&run(dir, &init)).expect("the output is JSON");
-        members.push(format!("--member {}", created["line"].as_str().expect("the member's line")));
+        members.push(format!(
+            "--member {}",
+            created["line"].as_str().expect("the member's line")
+        ));
         nodes.push(Node::new(name, dir.join(name), address));
     }
     run(dir, "key generate --pepper pepper.key");
@@ -214,7 +280,10 @@ fn found(dir: &Path) -> Vec<Node> {
     let files = "--policy policy.toml --pepper pepper.key --counter-key counter.key";
     run(
         dir,
-        &format!("charter init --name north {files} {} --out charter.json", members.join(" ")),
+        &format!(
+            "charter init --name north {files} {} --out charter.json",
+            members.join(" ")
+        ),
     );
     for node in &nodes {
         for file in ["charter.json", "pepper.key", "counter.key"] {

@@ -53,7 +53,10 @@ pub(super) fn stories() -> Vec<Story> {
         let mut lines = paragraph.lines().filter(|line| !line.starts_with('#'));
         let Some(title) = lines.next() else { continue };
         let lines: Vec<_> = lines.map(line).collect();
-        assert!(lines.is_sorted_by_key(|it| it.day), "{title}: the days are out of order");
+        assert!(
+            lines.is_sorted_by_key(|it| it.day),
+            "{title}: the days are out of order"
+        );
         stories.push(Story { title, lines });
     }
     stories
@@ -80,22 +83,33 @@ impl Event {
 impl Story {
     /// Whether this lender must never learn of the borrower, and so does not register them.
     pub(super) fn is_hidden_from(&self, lender: usize) -> bool {
-        self.lines.iter().any(|it| it.event == Some((lender, Event::HasNoTrace)))
+        self.lines
+            .iter()
+            .any(|it| it.event == Some((lender, Event::HasNoTrace)))
     }
 
     /// The measure after the night of this day.
     pub(super) fn measure(&self, day: u16) -> Measure {
         let past = self.lines.iter().filter(|it| it.day <= day);
-        past.rev().find_map(|it| it.measure).unwrap_or(Measure::None)
+        past.rev()
+            .find_map(|it| it.measure)
+            .unwrap_or(Measure::None)
     }
 }
 
 /// The value of a key in the answer to a check.
 pub(super) fn value(check: &v1::CheckApplicationResponse, key: &str) -> String {
-    let attributes = check.attributes.as_ref().expect("the check asked for attributes");
+    let attributes = check
+        .attributes
+        .as_ref()
+        .expect("the check asked for attributes");
     match key {
         "apply" => check.apply().as_str_name().replace("MEASURE_", ""),
-        "applied" => check.counts.expect("the counter answered").lenders.to_string(),
+        "applied" => check
+            .counts
+            .expect("the counter answered")
+            .lenders
+            .to_string(),
         "until" => {
             let start: Time = super::START.parse().expect("a time");
             let day = |at: Time| at.since(start).micros() / Span::from_days(1).micros();
@@ -103,16 +117,28 @@ pub(super) fn value(check: &v1::CheckApplicationResponse, key: &str) -> String {
         }
         "loans" => attributes.running_loans.to_string(),
         "late" => attributes.overdue_lenders.to_string(),
-        "ever_late" => attributes.overdue.last().expect("a window").lenders.to_string(),
-        "repaid" => attributes.repaid_lenders.map_or("unset".to_owned(), |it| it.to_string()),
+        "ever_late" => attributes
+            .overdue
+            .last()
+            .expect("a window")
+            .lenders
+            .to_string(),
+        "repaid" => attributes
+            .repaid_lenders
+            .map_or("unset".to_owned(), |it| it.to_string()),
         _ => panic!("unknown key {key:?}"),
     }
 }
 
 /// When the last of the rules behind a check's measure ends.
 pub(super) fn end(check: &v1::CheckApplicationResponse) -> Option<Time> {
-    let rules = check.activities.iter().filter(|it| it.measure == check.apply);
-    rules.filter_map(|it| interlock_wire::time(&it.until?).ok()).max()
+    let rules = check
+        .activities
+        .iter()
+        .filter(|it| it.measure == check.apply);
+    rules
+        .filter_map(|it| interlock_wire::time(&it.until?).ok())
+        .max()
 }
 
 fn line(text: &'static str) -> Line {
@@ -120,16 +146,26 @@ fn line(text: &'static str) -> Line {
     let [day, lender, words, measure, answer] = [(); 5].map(|()| cells.next().unwrap_or_default());
     let event = (!lender.is_empty()).then(|| {
         let index = LENDERS.iter().position(|it| *it == lender);
-        (index.unwrap_or_else(|| panic!("unknown lender: {text}")), event(words))
+        (
+            index.unwrap_or_else(|| panic!("unknown lender: {text}")),
+            event(words),
+        )
     });
-    assert!(event.is_some() || answer.is_empty(), "an answer needs a lender: {text}");
+    assert!(
+        event.is_some() || answer.is_empty(),
+        "an answer needs a lender: {text}"
+    );
     let measure = (!measure.is_empty()).then(|| {
         Measure::from_str_name(&format!("MEASURE_{measure}"))
             .unwrap_or_else(|| panic!("unknown measure: {text}"))
     });
-    let pairs = answer.split_terminator(';').map(|it| it.trim().split_once('='));
+    let pairs = answer
+        .split_terminator(';')
+        .map(|it| it.trim().split_once('='));
     Line {
-        day: day.parse().unwrap_or_else(|_| panic!("expected a day: {text}")),
+        day: day
+            .parse()
+            .unwrap_or_else(|_| panic!("expected a day: {text}")),
         event,
         measure,
         answer: pairs

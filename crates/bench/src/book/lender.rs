@@ -83,7 +83,10 @@ impl Lender {
             _ => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
         };
         let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
-        std::fs::write(file, format!("{config}\n[clock]\nstands_at = \"{now}\"\n{settings}"))?;
+        std::fs::write(
+            file,
+            format!("{config}\n[clock]\nstands_at = \"{now}\"\n{settings}"),
+        )?;
         let mut counter = None;
         if let Setup::Counter(url) | Setup::Sharing(url) = setup {
             let home = &consortium.nodes[0].home;
@@ -93,14 +96,19 @@ impl Lender {
             )?);
         }
         let node = OwnNode::start(consortium, Tcp::Tls).await?;
-        let token = node.token(&[Role::Flag, Role::Apply, Role::Lookup, Role::Operate]).await?;
+        let token = node
+            .token(&[Role::Flag, Role::Apply, Role::Lookup, Role::Operate])
+            .await?;
         let online = Link {
             channel: node.tcp.connect().await?,
             token: Some(format!("Bearer {token}").parse()?),
         };
         let now: SystemTime = timestamp(now).try_into()?;
         let reports = Reports {
-            link: Link { channel: node.tcp.connect().await?, ..online.clone() },
+            link: Link {
+                channel: node.tcp.connect().await?,
+                ..online.clone()
+            },
             shared_since: matches!(setup, Setup::Sharing(_)).then_some(now),
             flags: Arc::default(),
         };
@@ -132,10 +140,14 @@ impl Lender {
     async fn settle(&self) -> anyhow::Result<()> {
         let mut client = OperatorClient::new(self.online.channel.clone());
         settled("the counter has caught up", async || {
-            let status = client.get_status(self.online.request(v1::GetStatusRequest {})).await?;
+            let status = client
+                .get_status(self.online.request(v1::GetStatusRequest {}))
+                .await?;
             let counter = status.into_inner().counter;
             ensure!(
-                counter.as_ref().is_none_or(|it| it.keeps_history && !it.copying && it.unsent == 0),
+                counter
+                    .as_ref()
+                    .is_none_or(|it| it.keeps_history && !it.copying && it.unsent == 0),
                 "{counter:?}"
             );
             Ok(())
@@ -216,7 +228,11 @@ impl Lender {
             error = self.run_clock() => return Err(error),
             never = start_checks => never,
         };
-        let latencies = checks.join_all().await.into_iter().collect::<anyhow::Result<_>>()?;
+        let latencies = checks
+            .join_all()
+            .await
+            .into_iter()
+            .collect::<anyhow::Result<_>>()?;
         Ok(Turn { latencies, ..turn })
     }
 
@@ -234,8 +250,13 @@ impl Lender {
 
     async fn advance(&self, by: Duration) -> anyhow::Result<()> {
         self.now.set(self.now.get() + by);
-        let request = v1::StepRequest { to: Some(self.now.get().into()), after: Vec::new() };
-        SteppingClient::new(self.online.channel.clone()).step(self.online.request(request)).await?;
+        let request = v1::StepRequest {
+            to: Some(self.now.get().into()),
+            after: Vec::new(),
+        };
+        SteppingClient::new(self.online.channel.clone())
+            .step(self.online.request(request))
+            .await?;
         Ok(())
     }
 }
@@ -247,14 +268,28 @@ impl LoanSink for Reports {
             granted_at: self.shared_since.map(Into::into),
             ..report(it, as_of)
         });
-        let request = v1::ReportLoansRequest { loans: reports.collect(), ..Default::default() };
+        let request = v1::ReportLoansRequest {
+            loans: reports.collect(),
+            ..Default::default()
+        };
         let mut client = LoansClient::new(self.link.channel.clone());
-        let outcomes = client.report_loans(self.link.request(request)).await?.into_inner().outcomes;
-        ensure!(outcomes.len() == loans.len(), "expected an outcome for each loan");
-        let failed = outcomes.iter().find(|it| it.result() != v1::LoanResult::Applied);
+        let outcomes = client
+            .report_loans(self.link.request(request))
+            .await?
+            .into_inner()
+            .outcomes;
+        ensure!(
+            outcomes.len() == loans.len(),
+            "expected an outcome for each loan"
+        );
+        let failed = outcomes
+            .iter()
+            .find(|it| it.result() != v1::LoanResult::Applied);
         ensure!(failed.is_none(), "a report was not applied: {failed:?}");
         let statements = outcomes.iter().flat_map(|it| &it.statements);
-        let flags = statements.filter(|it| it.kind() == v1::DerivedKind::Flag).count();
+        let flags = statements
+            .filter(|it| it.kind() == v1::DerivedKind::Flag)
+            .count();
         self.flags.fetch_add(flags as u64, Ordering::Relaxed);
         Ok(())
     }

@@ -37,12 +37,18 @@ pub(super) trait LoanSink: Clone + Send + 'static {
 impl Loans {
     /// A book with 5% in arrears.
     pub(super) const fn mixed(count: u64) -> Self {
-        Self { count, overdue_every: 20 }
+        Self {
+            count,
+            overdue_every: 20,
+        }
     }
 
     /// A book that is wholly in arrears.
     pub(super) const fn overdue(count: u64) -> Self {
-        Self { count, overdue_every: 1 }
+        Self {
+            count,
+            overdue_every: 1,
+        }
     }
 
     /// Sends every loan, with one batch in flight on each connection.
@@ -58,7 +64,8 @@ impl Loans {
             callers.spawn(async move {
                 for batch in batches {
                     let numbers = batch * BATCH..self.count.min((batch + 1) * BATCH);
-                    sink.store(numbers.map(|it| self.loan(it, night)).collect(), as_of).await?;
+                    sink.store(numbers.map(|it| self.loan(it, night)).collect(), as_of)
+                        .await?;
                 }
                 anyhow::Ok(())
             });
@@ -81,7 +88,12 @@ impl Loans {
             }
         } else {
             let balance = 500 + 60_000_u32.saturating_sub(days / 30 * 500);
-            Loan { borrower, days_overdue: 0, balance, overdue_amount: 0 }
+            Loan {
+                borrower,
+                days_overdue: 0,
+                balance,
+                overdue_amount: 0,
+            }
         }
     }
 }

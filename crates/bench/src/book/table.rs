@@ -40,7 +40,10 @@ impl Table {
             let upsert = client.prepare(UPSERT).await?;
             connections.push(Upserts(Arc::new(client), upsert));
         }
-        Ok(Self { server, connections })
+        Ok(Self {
+            server,
+            connections,
+        })
     }
 
     /// A case in which each turn is a night.
@@ -48,7 +51,9 @@ impl Table {
         let mut nights = 0;
         let case = Case::new(async move |_| {
             nights += 1;
-            loans.send(&self.connections, nights - 1, SystemTime::now()).await
+            loans
+                .send(&self.connections, nights - 1, SystemTime::now())
+                .await
         });
         case.served_by(self.server.processes.clone())
     }
@@ -56,16 +61,28 @@ impl Table {
 
 impl LoanSink for Upserts {
     async fn store(&mut self, loans: Vec<Loan>, as_of: SystemTime) -> anyhow::Result<()> {
-        let (numbers, borrowers): (Vec<_>, Vec<_>) =
-            loans.iter().map(|it| (it.borrower.case_ref(), it.borrower.id_number())).unzip();
+        let (numbers, borrowers): (Vec<_>, Vec<_>) = loans
+            .iter()
+            .map(|it| (it.borrower.case_ref(), it.borrower.id_number()))
+            .unzip();
         let column = |of: fn(&Loan) -> u32| loans.iter().map(of).map(i64::from).collect::<Vec<_>>();
-        let (days, balances, overdue) =
-            (column(|it| it.days_overdue), column(|it| it.balance), column(|it| it.overdue_amount));
+        let (days, balances, overdue) = (
+            column(|it| it.days_overdue),
+            column(|it| it.balance),
+            column(|it| it.overdue_amount),
+        );
         let Self(client, upsert) = &*self;
         let rows = client
-            .execute(upsert, &[&numbers, &borrowers, &days, &balances, &overdue, &as_of])
+            .execute(
+                upsert,
+                &[&numbers, &borrowers, &days, &balances, &overdue, &as_of],
+            )
             .await?;
-        ensure!(rows == loans.len() as u64, "expected {} rows, got {rows}", loans.len());
+        ensure!(
+            rows == loans.len() as u64,
+            "expected {} rows, got {rows}",
+            loans.len()
+        );
         Ok(())
     }
 }

@@ -69,7 +69,11 @@ impl Database {
     /// Makes a checkpoint, and returns the bytes of write-ahead log so far.
     pub(crate) fn checkpoint(&self) -> anyhow::Result<f64> {
         self.server.sql(PLAIN, "CHECKPOINT")?;
-        Ok(self.server.sql(PLAIN, "SELECT pg_current_wal_lsn() - '0/0'")?.trim().parse()?)
+        Ok(self
+            .server
+            .sql(PLAIN, "SELECT pg_current_wal_lsn() - '0/0'")?
+            .trim()
+            .parse()?)
     }
 
     /// Copies a counter's rows under other keys, which are spread like real ones. No check reads a copy.
@@ -79,10 +83,18 @@ impl Database {
                 .replace(":table", table)
                 .replace(":columns", columns)
                 .replace(":factor", &factor.to_string());
-            anyhow::Ok(connect(&self.server, name).await?.batch_execute(&script).await?)
+            anyhow::Ok(
+                connect(&self.server, name)
+                    .await?
+                    .batch_execute(&script)
+                    .await?,
+            )
         };
         tokio::try_join!(
-            copy("counter_subjects", "sha256(subject || int4send(n)), version, due_at + n, value"),
+            copy(
+                "counter_subjects",
+                "sha256(subject || int4send(n)), version, due_at + n, value"
+            ),
             copy(
                 "counter_index",
                 "overlay(key PLACING sha256(key || int4send(n)) FROM length(key) - 31), value"

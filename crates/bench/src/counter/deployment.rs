@@ -29,7 +29,11 @@ pub(crate) fn set_up_counter(interlock: &Path, home: &Path, url: &str) -> anyhow
     }
     // The program may be 0.3.0, which does not know the setting.
     let help = process::run(program::command(interlock).args(["counter", "init", "-h"]))?;
-    let history = if help.contains("--recover") { "history = true" } else { "" };
+    let history = if help.contains("--recover") {
+        "history = true"
+    } else {
+        ""
+    };
     let key_check = CounterKey::new(&COUNTER_KEY).check();
     let config = format!(
         "charter = 'charter.json'\nsigning_key = 'signing.key'\nkey_check = '{key_check}'\n\
@@ -44,7 +48,9 @@ pub(crate) fn set_up_counter(interlock: &Path, home: &Path, url: &str) -> anyhow
     std::fs::write(home.join("node.toml"), config)?;
     let [mut init, run_counter] = ["init", "run"].map(|verb| {
         let mut command = program::command(interlock);
-        command.args(["counter", verb, "--config"]).arg(home.join("counter.toml"));
+        command
+            .args(["counter", verb, "--config"])
+            .arg(home.join("counter.toml"));
         command
     });
     process::run(&mut init)?;
@@ -65,11 +71,25 @@ impl<'a> Deployment<'a> {
         database: &'a Database,
         name: &'static str,
     ) -> anyhow::Result<Self> {
-        let consortium = found(&site.interlock, &site.directory.join(name), 1, Notice::Default)?;
-        let run_counter =
-            set_up_counter(&site.interlock, &consortium.nodes[0].home, &database.create(name)?)?;
+        let consortium = found(
+            &site.interlock,
+            &site.directory.join(name),
+            1,
+            Notice::Default,
+        )?;
+        let run_counter = set_up_counter(
+            &site.interlock,
+            &consortium.nodes[0].home,
+            &database.create(name)?,
+        )?;
         let node = OwnNode::start(consortium, Tcp::Plain).await?;
-        let mut this = Self { database, name, node, run_counter, counter: None };
+        let mut this = Self {
+            database,
+            name,
+            node,
+            run_counter,
+            counter: None,
+        };
         this.start_counter().await?;
         Ok(this)
     }
@@ -77,7 +97,9 @@ impl<'a> Deployment<'a> {
     /// Checks at least this many applications, and returns their number.
     pub(super) async fn check(&self, count: u64, device: Device) -> anyhow::Result<u64> {
         let mut callers = self.callers(CALLERS, device).await?;
-        Ok(drive(&mut callers, Budget::Operations(count)).await?.operations)
+        Ok(drive(&mut callers, Budget::Operations(count))
+            .await?
+            .operations)
     }
 
     /// The same, followed by a vacuum and a checkpoint.
@@ -118,12 +140,18 @@ impl<'a> Deployment<'a> {
 
     fn servers(&self) -> Processes {
         let counter = Processes::These(self.counter.iter().map(Process::id).collect());
-        Processes::All(vec![self.node.process(), counter, self.database.processes()])
+        Processes::All(vec![
+            self.node.process(),
+            counter,
+            self.database.processes(),
+        ])
     }
 
     async fn callers(&self, count: usize, device: Device) -> anyhow::Result<Vec<Checks>> {
         let channels = self.node.channels(count).await?.into_iter();
-        Ok(channels.map(|it| Checks(ActivitiesClient::new(it), device)).collect())
+        Ok(channels
+            .map(|it| Checks(ActivitiesClient::new(it), device))
+            .collect())
     }
 
     async fn start_counter(&mut self) -> anyhow::Result<()> {

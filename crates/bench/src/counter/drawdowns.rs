@@ -31,9 +31,15 @@ impl Drawdowns {
         });
         let activities = loans.collect();
         client
-            .record_activity(v1::RecordActivityRequest { activities, ..Default::default() })
+            .record_activity(v1::RecordActivityRequest {
+                activities,
+                ..Default::default()
+            })
             .await?;
-        Ok(Self { client, borrowers: borrowers.cycle() })
+        Ok(Self {
+            client,
+            borrowers: borrowers.cycle(),
+        })
     }
 }
 
@@ -42,12 +48,23 @@ impl Caller for Drawdowns {
         let borrower = Borrower(self.borrowers.next().context("expected a loan")?);
         let identifiers = vec![borrower.subject()];
         let request = v1::CheckDrawdownRequest {
-            applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+            applicant: Some(v1::Applicant {
+                identifiers,
+                ..Default::default()
+            }),
             loan: borrower.case_ref(),
             ..Default::default()
         };
-        let counts = self.client.check_drawdown(request).await?.into_inner().counts;
-        ensure!(counts.is_some_and(|it| it.loans == 1), "expected one running loan");
+        let counts = self
+            .client
+            .check_drawdown(request)
+            .await?
+            .into_inner()
+            .counts;
+        ensure!(
+            counts.is_some_and(|it| it.loans == 1),
+            "expected one running loan"
+        );
         Ok(1)
     }
 }

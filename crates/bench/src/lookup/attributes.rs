@@ -28,10 +28,19 @@ pub(super) async fn rows(node: &OwnNode, schedule: Schedule) -> anyhow::Result<V
             ..borrower.flag()
         };
         client
-            .raise_flags(v1::RaiseFlagsRequest { flags: vec![flag], ..Default::default() })
+            .raise_flags(v1::RaiseFlagsRequest {
+                flags: vec![flag],
+                ..Default::default()
+            })
             .await?;
     }
-    let case = |attributes| node.case([History { client: client.clone(), borrower, attributes }]);
+    let case = |attributes| {
+        node.case([History {
+            client: client.clone(),
+            borrower,
+            attributes,
+        }])
+    };
     let [with, plain] = schedule.compare([true, false].map(case)).await?;
     let plain = plain.latency("  floor: without attributes");
     let with = with.latency(format!("one caller, {FLAGS} flags, with attributes"));
@@ -47,10 +56,20 @@ struct History {
 impl Caller for History {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let (subjects, attributes) = (vec![self.borrower.subject()], self.attributes);
-        let request = v1::LookupRequest { subjects, attributes, ..Default::default() };
+        let request = v1::LookupRequest {
+            subjects,
+            attributes,
+            ..Default::default()
+        };
         let found = self.client.lookup(request).await?.into_inner();
-        let mut history = found.decisions.iter().filter_map(|it| it.attributes.as_ref());
-        ensure!(history.any(|it| it.overdue_lenders == 1) == attributes, "unexpected attributes");
+        let mut history = found
+            .decisions
+            .iter()
+            .filter_map(|it| it.attributes.as_ref());
+        ensure!(
+            history.any(|it| it.overdue_lenders == 1) == attributes,
+            "unexpected attributes"
+        );
         Ok(1)
     }
 }

@@ -11,7 +11,12 @@ pub(super) struct JsonEmptyCalls(pub HttpClient);
 
 impl Caller for JsonEmptyCalls {
     async fn call(&mut self) -> anyhow::Result<u64> {
-        self.0.json(Request::post("/grpc.health.v1.Health/Check"), "{}".to_owned()).await?;
+        self.0
+            .json(
+                Request::post("/grpc.health.v1.Health/Check"),
+                "{}".to_owned(),
+            )
+            .await?;
         Ok(1)
     }
 }
@@ -25,7 +30,11 @@ pub(super) struct JsonLookups {
 
 impl JsonLookups {
     pub(super) fn new(client: HttpClient, applicants: Applicants) -> Self {
-        Self { client, applicants, flagged: format!(r#""apply":"{}""#, MEASURE.as_str_name()) }
+        Self {
+            client,
+            applicants,
+            flagged: format!(r#""apply":"{}""#, MEASURE.as_str_name()),
+        }
     }
 }
 
@@ -36,7 +45,10 @@ impl Caller for JsonLookups {
             r#"{{"subjects":[{{"identifier":{{"idType":"ID_TYPE_ID_NUMBER","value":"{}"}}}}]}}"#,
             borrower.id_number()
         );
-        let answer = self.client.json(Request::post("/interlock.v1.Platform/Lookup"), body).await?;
+        let answer = self
+            .client
+            .json(Request::post("/interlock.v1.Platform/Lookup"), body)
+            .await?;
         check_answer(borrower.is_flagged(), answer.contains(&self.flagged))?;
         Ok(1)
     }

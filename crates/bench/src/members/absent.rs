@@ -52,7 +52,11 @@ pub(super) async fn run(nodes: &[Node]) -> anyhow::Result<Vec<Row>> {
         let lock = Lock::read(node, cursor).await?;
         times.insert(lock.effective);
         announced.push(lock.announced_at.duration_since(sent).unwrap_or_default());
-        enforced.push(lock.enforced_at.duration_since(lock.effective).unwrap_or_default());
+        enforced.push(
+            lock.enforced_at
+                .duration_since(lock.effective)
+                .unwrap_or_default(),
+        );
     }
 
     let records = running[1].status().await?.records;
@@ -66,15 +70,32 @@ pub(super) async fn run(nodes: &[Node]) -> anyhow::Result<Vec<Row>> {
         times.insert(lock.effective);
         caught_up.push(lock.enforced_at.duration_since(started)?);
     }
-    ensure!(times.len() == 1, "the lock has several effective times: {times:?}");
+    ensure!(
+        times.len() == 1,
+        "the lock has several effective times: {times:?}"
+    );
 
-    let name = format!("effective times of a lock, {} of {} stopped", stopped.len(), nodes.len());
+    let name = format!(
+        "effective times of a lock, {} of {} stopped",
+        stopped.len(),
+        nodes.len()
+    );
     Ok(vec![
         Row::of(name, times.len() as f64, "times").aim("1"),
-        Row::spans("  running nodes: from the flag to the announcement", announced),
-        Row::spans("  running nodes: from the effective time to the lock", enforced),
+        Row::spans(
+            "  running nodes: from the flag to the announcement",
+            announced,
+        ),
+        Row::spans(
+            "  running nodes: from the effective time to the lock",
+            enforced,
+        ),
         Row::spans("  stopped nodes: from the start to the lock", caught_up),
-        Row::of("  until all have started and caught up", all_caught_up.as_secs_f64(), "s"),
+        Row::of(
+            "  until all have started and caught up",
+            all_caught_up.as_secs_f64(),
+            "s",
+        ),
     ])
 }
 
@@ -86,13 +107,18 @@ impl Lock {
     }
 
     async fn watch(node: &Node, cursor: &str) -> anyhow::Result<Self> {
-        let request = v1::WatchDecisionsRequest { cursor: cursor.to_owned(), ..Default::default() };
+        let request = v1::WatchDecisionsRequest {
+            cursor: cursor.to_owned(),
+            ..Default::default()
+        };
         let mut client = PlatformClient::new(node.connect_to_follow().await?);
         let mut events = client.watch_decisions(request).await?.into_inner();
         let mut first = None;
         loop {
             let message = events.message().await?.context("the watch ended")?;
-            let Some(Kind::Event(event)) = message.kind else { continue };
+            let Some(Kind::Event(event)) = message.kind else {
+                continue;
+            };
             if event.to() != Measure::Lock {
                 continue;
             }
@@ -100,7 +126,11 @@ impl Lock {
             let announced_at = *first.get_or_insert(recorded);
             if event.change() == DecisionChange::Effective {
                 let effective = event.at.context("expected a time")?.try_into()?;
-                return Ok(Self { announced_at, enforced_at: recorded, effective });
+                return Ok(Self {
+                    announced_at,
+                    enforced_at: recorded,
+                    effective,
+                });
             }
         }
     }

@@ -42,7 +42,11 @@ pub(super) async fn run(
     let round = bytes_per_round(&site.interlock, &directory, members, every).await?;
     let floor = reference_round.unwrap_or(round);
     let daily = |every: Span| Span::from_days(1).micros() as f64 / every.micros() as f64;
-    let beside = if reference.is_some() { "the reference" } else { "a round a minute" };
+    let beside = if reference.is_some() {
+        "the reference"
+    } else {
+        "a round a minute"
+    };
     let name = format!("a day's acknowledgements, beside {beside}");
     Ok(vec![
         Row::of(name, round * daily(every) / 1e6, "MB")
@@ -70,14 +74,20 @@ async fn bytes_per_round(
     let mut records = 0;
     let mut bytes = 0.0;
     for round in 1..=ROUNDS {
-        mesh::for_each(&nodes, async |it| mesh::raise(it, Borrower::next().flag()).await).await?;
+        mesh::for_each(&nodes, async |it| {
+            mesh::raise(it, Borrower::next().flag()).await
+        })
+        .await?;
         records += members as u64;
         mesh::have_records(&nodes, records).await?;
         at = at.plus(every);
         step(&nodes, at.minus(MARGIN)).await?;
         sleep(Duration::from_secs(1)).await;
         let before = stored_bytes(&nodes[0])?;
-        ensure!(nodes[0].status().await?.records == records, "acknowledged before {every}");
+        ensure!(
+            nodes[0].status().await?.records == records,
+            "acknowledged before {every}"
+        );
         at = at.plus(MARGIN);
         step(&nodes, at).await?;
         records += members as u64;
@@ -94,7 +104,10 @@ async fn step(nodes: &[Node], to: Time) -> anyhow::Result<()> {
     let mut steps = JoinSet::new();
     for node in nodes {
         let mut client = SteppingClient::new(node.connect_to_follow().await?);
-        let request = StepRequest { to: Some(to.into()), after: Vec::new() };
+        let request = StepRequest {
+            to: Some(to.into()),
+            after: Vec::new(),
+        };
         steps.spawn(async move { client.step(request).await });
     }
     for stepped in steps.join_all().await {

@@ -35,8 +35,14 @@ impl Cost {
             mesh::raise(node, Borrower::next().flag()).await?;
             seconds.tick().await;
         }
-        let cores = processes.cpu_time()?.saturating_sub(before).div_duration_f64(begun.elapsed());
-        let memory = ids.into_iter().map(resident_bytes).sum::<anyhow::Result<u64>>()?;
+        let cores = processes
+            .cpu_time()?
+            .saturating_sub(before)
+            .div_duration_f64(begun.elapsed());
+        let memory = ids
+            .into_iter()
+            .map(resident_bytes)
+            .sum::<anyhow::Result<u64>>()?;
         mesh::have_records(nodes, FLAGS as u64).await?;
         let members = nodes.len();
         Ok(Self {
@@ -52,9 +58,13 @@ impl Cost {
         // Near 100%, the machine limits the CPU time, and the ratio is too low.
         let percent = self.cpu_ms_per_second * self.members as f64 / cores / 10.0;
         Ok([
-            Row::of(format!("a node's CPU, {sizes}"), self.cpu_ms_per_second, "ms/s")
-                .over(floor.cpu_ms_per_second)
-                .aim("<= 3"),
+            Row::of(
+                format!("a node's CPU, {sizes}"),
+                self.cpu_ms_per_second,
+                "ms/s",
+            )
+            .over(floor.cpu_ms_per_second)
+            .aim("<= 3"),
             Row::of("  all nodes' share of this machine", percent, "%"),
             Row::of(format!("a node's memory, {sizes}"), self.memory_mib, "MiB")
                 .over(floor.memory_mib)

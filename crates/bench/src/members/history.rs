@@ -39,13 +39,19 @@ pub(super) async fn run(site: &Site, members: usize) -> anyhow::Result<Vec<Row>>
     for signature in versions.iter_mut().flat_map(|it| &mut it.signatures) {
         signature.signature.0[9] ^= 1;
     }
-    start(node, &versions, VERSIONS).await.context("a start verifies stored signatures")?;
+    start(node, &versions, VERSIONS)
+        .await
+        .context("a start verifies stored signatures")?;
 
     let name = format!("CPU of a start, {members} members, {VERSIONS} stored versions beside 1");
     Ok(vec![
         Row::of(name, stored.cpu_ms, "ms").over(floor.cpu_ms),
         Row::of("  if the charter file is an export", exported.cpu_ms, "ms"),
-        Row::of("  the start that verifies and stores them", new.cpu_ms, "ms"),
+        Row::of(
+            "  the start that verifies and stores them",
+            new.cpu_ms,
+            "ms",
+        ),
         Row::of("  memory after the start", stored.memory_mib, "MiB").over(floor.memory_mib),
     ])
 }
@@ -61,8 +67,15 @@ fn generate(mut text: String) -> anyhow::Result<Vec<SignedCharter>> {
         text = text.replace(&id, &keys);
     }
     let mut newest = Charter::parse("charter", &text)?;
-    let signers: Vec<_> = newest.member_ids().into_iter().take(newest.quorum as usize).collect();
-    let mut versions = vec![SignedCharter { document: text, signatures: Vec::new() }];
+    let signers: Vec<_> = newest
+        .member_ids()
+        .into_iter()
+        .take(newest.quorum as usize)
+        .collect();
+    let mut versions = vec![SignedCharter {
+        document: text,
+        signatures: Vec::new(),
+    }];
     for days_ago in (1..VERSIONS).rev() {
         let from = now().minus(Span::from_days(days_ago));
         let signed = Consortium::amendment(&newest, from, |text| text, &signers);
@@ -74,7 +87,10 @@ fn generate(mut text: String) -> anyhow::Result<Vec<SignedCharter>> {
 
 /// Starts and stops the node with these versions in its charter file.
 async fn start(node: &Node, file: &[SignedCharter], expected: u16) -> anyhow::Result<Start> {
-    std::fs::write(node.home.join("charter.json"), serde_json::to_string(&ChainFile::of(file))?)?;
+    std::fs::write(
+        node.home.join("charter.json"),
+        serde_json::to_string(&ChainFile::of(file))?,
+    )?;
     node.start()?;
     mesh::wait_for(node, "answer", async || Ok(node.status().await.is_ok())).await?;
     let id = process_id(node)?;
@@ -83,7 +99,10 @@ async fn start(node: &Node, file: &[SignedCharter], expected: u16) -> anyhow::Re
         memory_mib: resident_bytes(id)? as f64 / 1_048_576.0,
     };
     let version = node.status().await?.charter_version;
-    ensure!(version == u32::from(expected), "expected version {expected}, got {version}");
+    ensure!(
+        version == u32::from(expected),
+        "expected version {expected}, got {version}"
+    );
     node.stop().await?;
     Ok(start)
 }

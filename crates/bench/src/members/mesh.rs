@@ -41,7 +41,11 @@ pub(super) async fn start(nodes: &[Node]) -> anyhow::Result<()> {
         .await
     })
     .await?;
-    eprintln!("{} nodes are connected after {} s", nodes.len(), begun.elapsed().as_secs());
+    eprintln!(
+        "{} nodes are connected after {} s",
+        nodes.len(),
+        begun.elapsed().as_secs()
+    );
     Ok(())
 }
 
@@ -49,7 +53,10 @@ pub(super) async fn start(nodes: &[Node]) -> anyhow::Result<()> {
 pub(super) async fn have_records(nodes: &[Node], count: u64) -> anyhow::Result<()> {
     let what = format!("have {count} records");
     for_each(nodes, async |node| {
-        wait_for(node, &what, async || Ok(node.status().await?.records >= count)).await
+        wait_for(node, &what, async || {
+            Ok(node.status().await?.records >= count)
+        })
+        .await
     })
     .await
 }
@@ -59,14 +66,20 @@ pub(super) async fn for_each(
     nodes: &[Node],
     work: impl AsyncFn(&Node) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    stream::iter(nodes).map(Ok).try_for_each_concurrent(CALLED_TOGETHER, |node| work(node)).await
+    stream::iter(nodes)
+        .map(Ok)
+        .try_for_each_concurrent(CALLED_TOGETHER, |node| work(node))
+        .await
 }
 
 /// Raises a flag. An overloaded node may refuse it at first.
 pub(super) async fn raise(node: &Node, flag: v1::FlagDraft) -> anyhow::Result<()> {
     let idempotency_key = flag.case_ref.clone();
-    let request =
-        v1::RaiseFlagsRequest { flags: vec![flag], idempotency_key, ..Default::default() };
+    let request = v1::RaiseFlagsRequest {
+        flags: vec![flag],
+        idempotency_key,
+        ..Default::default()
+    };
     wait_for(node, "take a flag", async || {
         node.platform().await?.raise_flags(request.clone()).await?;
         Ok(true)
@@ -85,6 +98,11 @@ pub(super) async fn wait_for(
         Ok(())
     };
     let waited = Box::pin(retry(PATIENCE, MAX_POLL, poll)).await;
-    ensure!(!node.has_ended()?, "{} has exited:\n{}", node.name, node.log_end());
+    ensure!(
+        !node.has_ended()?,
+        "{} has exited:\n{}",
+        node.name,
+        node.log_end()
+    );
     waited.with_context(|| format!("{} does not {what}:\n{}", node.name, node.log_end()))
 }

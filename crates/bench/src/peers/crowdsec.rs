@@ -38,21 +38,44 @@ impl CrowdSec {
         std::fs::create_dir_all(directory)?;
         let address = reserve_address()?;
         std::fs::write(directory.join("profiles.yaml"), PROFILES)?;
-        std::fs::write(directory.join("config.yaml"), configuration(directory, address))?;
+        std::fs::write(
+            directory.join("config.yaml"),
+            configuration(directory, address),
+        )?;
         let secret = interlock_record::hex(&interlock_node::system::clock::random::<16>()?);
         for arguments in [
-            &["machines", "add", "bench", "--password", &secret, "--file", "machine.yaml"][..],
+            &[
+                "machines",
+                "add",
+                "bench",
+                "--password",
+                &secret,
+                "--file",
+                "machine.yaml",
+            ][..],
             &["bouncers", "add", "bench", "--key", &secret],
         ] {
             let mut cscli = Command::new("cscli");
-            cscli.args(["--config", "config.yaml"]).args(arguments).current_dir(directory);
+            cscli
+                .args(["--config", "config.yaml"])
+                .args(arguments)
+                .current_dir(directory);
             let ended = cscli.output().context("cannot run cscli")?;
-            ensure!(ended.status.success(), "cscli: {}", String::from_utf8_lossy(&ended.stderr));
+            ensure!(
+                ended.status.success(),
+                "cscli: {}",
+                String::from_utf8_lossy(&ended.stderr)
+            );
         }
         let mut command = Command::new("crowdsec");
         command.args(["-c", "config.yaml", "-no-cs", "-no-capi"]);
         let process = spawn(&mut command, directory)?;
-        let mut this = Self { address, secret, authorization: String::new(), process };
+        let mut this = Self {
+            address,
+            secret,
+            authorization: String::new(),
+            process,
+        };
         listening(&this, directory).await?;
         this.authorization = this.log_in().await?;
         Ok(this)
@@ -61,9 +84,15 @@ impl CrowdSec {
     async fn log_in(&self) -> anyhow::Result<String> {
         let request = Request::post("/v1/watchers/login").header(USER_AGENT, AGENT);
         let body = json!({"machine_id": "bench", "password": self.secret}).to_string();
-        let answer = HttpClient::tcp(self.address).await?.json(request, body).await?;
+        let answer = HttpClient::tcp(self.address)
+            .await?
+            .json(request, body)
+            .await?;
         let answer: Value = serde_json::from_str(&answer)?;
-        Ok(format!("Bearer {}", answer["token"].as_str().context("expected a token")?))
+        Ok(format!(
+            "Bearer {}",
+            answer["token"].as_str().context("expected a token")?
+        ))
     }
 }
 
@@ -113,7 +142,9 @@ impl Connection for LocalApi {
         for (place, borrower) in borrowers.iter().enumerate() {
             let number = borrower.id_number();
             let request = Request::get(format!("/v1/decisions?scope=borrower&value={number}"));
-            let request = request.header(USER_AGENT, AGENT).header("x-api-key", &self.key);
+            let request = request
+                .header(USER_AGENT, AGENT)
+                .header("x-api-key", &self.key);
             let answer = self.client.json(request, String::new()).await?;
             listed |= u64::from(answer.contains(&number)) << place;
         }
@@ -138,7 +169,10 @@ impl Connection for LocalApi {
         let request = Request::post("/v1/alerts").header(USER_AGENT, AGENT);
         let request = request.header(AUTHORIZATION, &self.authorization);
         let ids = self.client.json(request, alerts.to_string()).await?;
-        ensure!(serde_json::from_str::<Vec<String>>(&ids)?.len() == 1, "expected an alert's id");
+        ensure!(
+            serde_json::from_str::<Vec<String>>(&ids)?.len() == 1,
+            "expected an alert's id"
+        );
         Ok(())
     }
 }

@@ -64,10 +64,17 @@ pub(crate) fn start_with(
     }
     server.restart()?;
     for &(name, value) in settings {
-        ensure!(server.sql(DATABASE, &format!("SHOW {name}"))? == value, "{name} is not set");
+        ensure!(
+            server.sql(DATABASE, &format!("SHOW {name}"))? == value,
+            "{name} is not set"
+        );
     }
     let status = std::fs::read_to_string(directory.join("data/postmaster.pid"))?;
-    let postmaster = status.lines().next().context("postmaster.pid is empty")?.parse()?;
+    let postmaster = status
+        .lines()
+        .next()
+        .context("postmaster.pid is empty")?
+        .parse()?;
     Ok((server, Processes::Family(postmaster)))
 }
 
@@ -125,13 +132,27 @@ impl Connection for Arc<Session> {
     }
 
     async fn add(&mut self, borrowers: Range<u64>) -> anyhow::Result<()> {
-        let (numbers, cases): (Vec<_>, Vec<_>) =
-            borrowers.map(Borrower).map(|it| (it.id_number(), it.case_ref())).unzip();
+        let (numbers, cases): (Vec<_>, Vec<_>) = borrowers
+            .map(Borrower)
+            .map(|it| (it.id_number(), it.case_ref()))
+            .unzip();
         let added = match (&numbers[..], &cases[..]) {
-            ([number], [case]) => self.client.execute(&self.insert_one, &[number, case]).await?,
-            _ => self.client.execute(&self.insert_many, &[&numbers, &cases]).await?,
+            ([number], [case]) => {
+                self.client
+                    .execute(&self.insert_one, &[number, case])
+                    .await?
+            }
+            _ => {
+                self.client
+                    .execute(&self.insert_many, &[&numbers, &cases])
+                    .await?
+            }
         };
-        ensure!(added == numbers.len() as u64, "expected {} rows, got {added}", numbers.len());
+        ensure!(
+            added == numbers.len() as u64,
+            "expected {} rows, got {added}",
+            numbers.len()
+        );
         Ok(())
     }
 }

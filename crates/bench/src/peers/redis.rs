@@ -26,9 +26,24 @@ impl Redis {
         std::fs::create_dir_all(directory)?;
         let address = reserve_address()?;
         let mut command = Command::new("redis-server");
-        command.args(["--bind", &address.ip().to_string(), "--port", &address.port().to_string()]);
-        command.args(["--appendonly", "yes", "--appendfsync", "always", "--save", ""]);
-        let this = Self { address, process: spawn(&mut command, directory)? };
+        command.args([
+            "--bind",
+            &address.ip().to_string(),
+            "--port",
+            &address.port().to_string(),
+        ]);
+        command.args([
+            "--appendonly",
+            "yes",
+            "--appendfsync",
+            "always",
+            "--save",
+            "",
+        ]);
+        let this = Self {
+            address,
+            process: spawn(&mut command, directory)?,
+        };
         listening(&this, directory).await?;
         Ok(this)
     }
@@ -41,7 +56,12 @@ impl Server for Redis {
         let stream = TcpStream::connect(self.address).await?;
         stream.set_nodelay(true)?;
         let stream = BufReader::new(stream);
-        Ok(RedisConnection { stream, keys_per_command: 1, request: Vec::new(), line: Vec::new() })
+        Ok(RedisConnection {
+            stream,
+            keys_per_command: 1,
+            request: Vec::new(),
+            line: Vec::new(),
+        })
     }
 
     fn processes(&self) -> Processes {
@@ -60,7 +80,10 @@ pub(super) struct RedisConnection {
 impl RedisConnection {
     /// Reads with `MGET` instead of `GET`.
     pub(super) fn keys_per_command(self, keys_per_command: usize) -> Self {
-        Self { keys_per_command, ..self }
+        Self {
+            keys_per_command,
+            ..self
+        }
     }
 
     fn push_command(&mut self, name: &str, arguments: usize) -> std::io::Result<()> {
@@ -105,7 +128,8 @@ impl Connection for RedisConnection {
     async fn look_up(&mut self, borrowers: &[Borrower]) -> anyhow::Result<u64> {
         for keys in borrowers.chunks(self.keys_per_command) {
             self.push_command(if keys.len() == 1 { "GET" } else { "MGET" }, keys.len())?;
-            keys.iter().try_for_each(|borrower| self.push_argument(&borrower.id_number()))?;
+            keys.iter()
+                .try_for_each(|borrower| self.push_argument(&borrower.id_number()))?;
         }
         self.flush().await?;
         let mut listed = 0;
@@ -123,7 +147,11 @@ impl Connection for RedisConnection {
         }
         self.flush().await?;
         let reply = self.read_line().await?;
-        ensure!(reply == b"+OK", "Redis replied {:?}", String::from_utf8_lossy(reply));
+        ensure!(
+            reply == b"+OK",
+            "Redis replied {:?}",
+            String::from_utf8_lossy(reply)
+        );
         Ok(())
     }
 }

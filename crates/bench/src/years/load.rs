@@ -43,14 +43,24 @@ const ACTIVE_DAYS: u64 = 60;
 
 pub(super) fn consortium() -> Consortium {
     // The sample policy is a file of its own; in a charter, its tables are below `policy`.
-    let policy = include_str!("../../../../node-config/policy.toml").lines().map(|line| {
-        let name = line.trim_start_matches('[');
-        let brackets = &line[..line.len() - name.len()];
-        if brackets.is_empty() { format!("{line}\n") } else { format!("{brackets}policy.{name}\n") }
-    });
+    let policy = include_str!("../../../../node-config/policy.toml")
+        .lines()
+        .map(|line| {
+            let name = line.trim_start_matches('[');
+            let brackets = &line[..line.len() - name.len()];
+            if brackets.is_empty() {
+                format!("{line}\n")
+            } else {
+                format!("{brackets}policy.{name}\n")
+            }
+        });
     let limits = format!("[limits]\nmin_keep = \"30d\"\nretention = \"{RETENTION_DAYS}d\"\n");
     let policy = format!("{limits}[policy]\n{}", policy.collect::<String>());
-    Consortium::new(&Shape { members: MEMBERS, policy: &policy, ..Shape::default() })
+    Consortium::new(&Shape {
+        members: MEMBERS,
+        policy: &policy,
+        ..Shape::default()
+    })
 }
 
 pub(super) struct Load<'a> {
@@ -74,7 +84,9 @@ impl<'a> Load<'a> {
             consortium,
             flags,
             dice: Dice::new(1),
-            others: (1..MEMBERS).map(|member| (feed(member, 1), FeedHead::empty())).collect(),
+            others: (1..MEMBERS)
+                .map(|member| (feed(member, 1), FeedHead::empty()))
+                .collect(),
             planned: BTreeMap::new(),
             repayments: BTreeMap::new(),
             day: 0,
@@ -85,7 +97,9 @@ impl<'a> Load<'a> {
     /// The borrowers who are active on a day.
     pub(super) fn borrowers(&self, day: u16) -> Vec<SubjectTag> {
         let per_day = self.flags * BORROWERS_PER_FLAG;
-        (0..ACTIVE_DAYS * per_day).map(|number| tag(u64::from(day) * per_day + number)).collect()
+        (0..ACTIVE_DAYS * per_day)
+            .map(|number| tag(u64::from(day) * per_day + number))
+            .collect()
     }
 
     pub(super) fn run_day(&mut self, day: u16, node: &mut Node<'_>) -> anyhow::Result<()> {
@@ -145,7 +159,11 @@ impl<'a> Load<'a> {
         let now = self.now();
         let mut statements = Vec::new();
         for number in 0..self.flags {
-            let severity = if number % 2 == 0 { Severity::High } else { Severity::Medium };
+            let severity = if number % 2 == 0 {
+                Severity::High
+            } else {
+                Severity::Medium
+            };
             let (subject, case_ref) = (self.borrower(), Some(self.case(feed)));
             statements.push(Statement::Flag(Flag {
                 severity,
@@ -163,16 +181,25 @@ impl<'a> Load<'a> {
     fn follow_up(&mut self, feed: FeedId, statement: &Statement, id: StatementId) {
         let is_withdrawn = self.dice.below(3) == 0;
         let mut plan = |days: u16, statement| {
-            self.planned.entry((self.day + days, feed)).or_default().push(statement);
+            self.planned
+                .entry((self.day + days, feed))
+                .or_default()
+                .push(statement);
         };
-        let withdraw =
-            Statement::Withdraw(Withdraw { statement: id, cause: WithdrawCause::Repaid });
+        let withdraw = Statement::Withdraw(Withdraw {
+            statement: id,
+            cause: WithdrawCause::Repaid,
+        });
         match statement {
             Statement::Flag(_) => {
                 if is_withdrawn {
                     plan(WITHDRAWN_AFTER_DAYS, withdraw);
                 }
-                let life = if is_withdrawn { WITHDRAWN_AFTER_DAYS } else { FLAG_DAYS };
+                let life = if is_withdrawn {
+                    WITHDRAWN_AFTER_DAYS
+                } else {
+                    FLAG_DAYS
+                };
                 if feed != own() {
                     plan(life + RETENTION_DAYS + 1, erase(id));
                 }
@@ -189,7 +216,10 @@ impl<'a> Load<'a> {
         let mut statements = self.news(own());
         statements.extend(self.planned.remove(&(self.day, own())).unwrap_or_default());
         let calls = (0..).zip(&statements).map(|(ticket, statement)| {
-            let request = Some(IdempotencyKey::new(hex(&self.bytes::<16>()), Digest(self.bytes())));
+            let request = Some(IdempotencyKey::new(
+                hex(&self.bytes::<16>()),
+                Digest(self.bytes()),
+            ));
             let statements = vec![SaltedDraft::new(self.bytes(), statement.clone())];
             Input::publish(ticket, statements, request)
         });
@@ -198,7 +228,11 @@ impl<'a> Load<'a> {
             if let Effect::Written { ticket, response } = effect
                 && let Some(result) = response.published()
             {
-                self.follow_up(own(), &statements[usize::try_from(ticket)?], result?.statements[0]);
+                self.follow_up(
+                    own(),
+                    &statements[usize::try_from(ticket)?],
+                    result?.statements[0],
+                );
             }
         }
         Ok(())
@@ -232,7 +266,10 @@ impl<'a> Load<'a> {
                 granted_at: None,
                 application: None,
             };
-            self.repayments.entry(self.day + LOAN_DAYS).or_default().push(report.clone());
+            self.repayments
+                .entry(self.day + LOAN_DAYS)
+                .or_default()
+                .push(report.clone());
             reports.push(report);
         }
         let seed = Seed::new(self.bytes());
@@ -240,8 +277,10 @@ impl<'a> Load<'a> {
         for effect in node.step(now, vec![Input::write(0, batch)])? {
             if let Effect::Written { response, .. } = effect
                 && let WriteOutcome::Loans(reported) = response.result?
-                && let Some(outcome) =
-                    reported.outcomes.iter().find(|it| it.result != LoanResult::Stored)
+                && let Some(outcome) = reported
+                    .outcomes
+                    .iter()
+                    .find(|it| it.result != LoanResult::Stored)
             {
                 bail!("a loan report was not stored: {:?}", outcome.caveat);
             }
@@ -256,7 +295,10 @@ impl<'a> Load<'a> {
         loop {
             let found = round.scan(&node.store, &charters, MAX_STATEMENTS)?;
             self.publish_own(found.expired.into_iter().map(erase).collect(), node)?;
-            node.step(self.now(), found.mark.map(Input::Retained).into_iter().collect())?;
+            node.step(
+                self.now(),
+                found.mark.map(Input::Retained).into_iter().collect(),
+            )?;
             if !found.more {
                 return Ok(());
             }
@@ -271,8 +313,10 @@ impl<'a> Load<'a> {
         if statements.is_empty() {
             return Ok(());
         }
-        let statements =
-            statements.into_iter().map(|it| SaltedDraft::new(self.bytes(), it)).collect();
+        let statements = statements
+            .into_iter()
+            .map(|it| SaltedDraft::new(self.bytes(), it))
+            .collect();
         for effect in node.step(self.now(), vec![Input::publish(0, statements, None)])? {
             if let Effect::Written { response, .. } = effect {
                 response.result?;
@@ -289,7 +333,11 @@ impl<'a> Load<'a> {
             news.push(self.activity(feed, ActivityKind::Granted, now));
         }
         let planned = self.planned.remove(&(self.day, feed)).unwrap_or_default();
-        self.deliver(feed, news.chunks(1).chain(planned.chunks(MAX_STATEMENTS)), node)
+        self.deliver(
+            feed,
+            news.chunks(1).chain(planned.chunks(MAX_STATEMENTS)),
+            node,
+        )
     }
 
     fn deliver<'b>(
@@ -301,14 +349,24 @@ impl<'a> Load<'a> {
         let mut records = Vec::new();
         for body in bodies {
             let now = self.now();
-            let head = self.others.get_mut(&feed).context("expected another member")?;
+            let head = self
+                .others
+                .get_mut(&feed)
+                .context("expected another member")?;
             let record = sign(self.consortium, feed, head, (now, &mut self.dice), body)?;
             for (index, statement) in (0..).zip(body) {
                 self.follow_up(feed, statement, statement_id(&record.id(), index));
             }
             records.push(record);
         }
-        node.step(self.now(), vec![Input::Records { from: feed.member, records }]).map(drop)
+        node.step(
+            self.now(),
+            vec![Input::Records {
+                from: feed.member,
+                records,
+            }],
+        )
+        .map(drop)
     }
 
     /// Every member names the heads of all others, which makes the day's records final.
@@ -318,9 +376,15 @@ impl<'a> Load<'a> {
         for by in others {
             let heads = node.replica.heads().iter().filter(|(feed, _)| *feed != by);
             let heads = heads.filter_map(|(feed, head)| {
-                Some(SeenHead { feed: *feed, sequence: head.sequence, id: head.id? })
+                Some(SeenHead {
+                    feed: *feed,
+                    sequence: head.sequence,
+                    id: head.id?,
+                })
             });
-            let seen = [Statement::Seen(Seen { heads: heads.collect() })];
+            let seen = [Statement::Seen(Seen {
+                heads: heads.collect(),
+            })];
             self.deliver(*by, seen.chunks(1), node)?;
         }
         Ok(())
@@ -332,7 +396,10 @@ fn own() -> FeedId {
 }
 
 fn erase(statement: StatementId) -> Statement {
-    Statement::Erase(Erase { statement, ground: EraseGround::Retention })
+    Statement::Erase(Erase {
+        statement,
+        ground: EraseGround::Retention,
+    })
 }
 
 fn tag(borrower: u64) -> SubjectTag {

@@ -109,9 +109,12 @@ impl<'a> Node<'a> {
         let keys = || tables(&self.directory.join("content-keys"));
         let (before, old_keys) = (written()?, keys()?);
         let report = destroy(&self.store, &self.keys, Scope::Queued)?;
-        let new_keys = keys()?.into_iter().filter(|(path, _)| !old_keys.contains_key(path));
+        let new_keys = keys()?
+            .into_iter()
+            .filter(|(path, _)| !old_keys.contains_key(path));
         let new_keys: u64 = new_keys.map(|(_, bytes)| bytes).sum();
-        self.purges.push((written()? - before).saturating_sub(new_keys) as f64);
+        self.purges
+            .push((written()? - before).saturating_sub(new_keys) as f64);
         self.step(self.now, report.into_iter().collect()).map(drop)
     }
 
@@ -121,7 +124,8 @@ impl<'a> Node<'a> {
 
     /// Makes a backup, so that there are content keys to destroy.
     pub(super) fn back_up(&self) -> anyhow::Result<()> {
-        self.store.back_up(&self.keys, self.now, &mut std::io::sink())?;
+        self.store
+            .back_up(&self.keys, self.now, &mut std::io::sink())?;
         Ok(())
     }
 
@@ -132,9 +136,21 @@ impl<'a> Node<'a> {
         days: u16,
         borrowers: &[SubjectTag],
     ) -> anyhow::Result<(Self, Sample)> {
-        let Self { consortium, directory, store, keys, replica, now, writer, purges } = self;
+        let Self {
+            consortium,
+            directory,
+            store,
+            keys,
+            replica,
+            now,
+            writer,
+            purges,
+        } = self;
         let pending = store.prefix(Column::Meta, PENDING_ERASURES)?.len();
-        ensure!(pending == 0, "{pending} erasures are not carried out at the end of the day");
+        ensure!(
+            pending == 0,
+            "{pending} erasures are not carried out at the end of the day"
+        );
         let memory = resident_bytes(std::process::id())?;
         let lookup = repeat(|| {
             borrowers
@@ -142,7 +158,9 @@ impl<'a> Node<'a> {
                 .try_for_each(|tag| decision_of(&store, *tag).map(|it| drop(black_box(it))))?;
             Ok(())
         })?;
-        let columns = Column::ALL.iter().map(|column| Ok(store.table_sizes(*column)?.0));
+        let columns = Column::ALL
+            .iter()
+            .map(|column| Ok(store.table_sizes(*column)?.0));
         let columns = columns.collect::<anyhow::Result<_>>()?;
         drop((store, keys));
         let counters = replica.counters();
@@ -157,7 +175,14 @@ impl<'a> Node<'a> {
             statements: counters.statements,
             records: counters.arrivals,
         };
-        Ok((Self { replica, now, ..Self::open(consortium, &directory)? }, sample))
+        Ok((
+            Self {
+                replica,
+                now,
+                ..Self::open(consortium, &directory)?
+            },
+            sample,
+        ))
     }
 }
 
@@ -169,11 +194,22 @@ fn start(
     let store =
         Store::open_with_cache(&directory.join("data"), [1; 8], DEFAULT_CACHE_BYTES / SCALE)?;
     let keys = ContentKeys::open(&directory.join("content-keys"))?;
-    let start = SigningPrecondition::Forced { reason: "a benchmark".to_owned(), last_signed: None };
-    let retention =
-        RetentionSettings { journal: Some(RETENTION), idempotency_keys: Some(RETENTION) };
+    let start = SigningPrecondition::Forced {
+        reason: "a benchmark".to_owned(),
+        last_signed: None,
+    };
+    let retention = RetentionSettings {
+        journal: Some(RETENTION),
+        idempotency_keys: Some(RETENTION),
+    };
     let mut replica = Replica::open(&store, consortium.opening(feed(0, 1), start))?
-        .with_settings(&store, LocalSettings { retention, ..LocalSettings::default() })?
+        .with_settings(
+            &store,
+            LocalSettings {
+                retention,
+                ..LocalSettings::default()
+            },
+        )?
         .with_encoding(Encoding::Batched)
         .without_clock_check();
     replica.set_seed(Seed::new([1; 32]));

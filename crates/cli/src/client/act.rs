@@ -52,7 +52,13 @@ impl ActArgs {
             let PersonArgs { by, why } = self.person.clone();
             send(
                 &node,
-                request(ActFields { subject, borrower, by, why, idempotency_key: random_key()? }),
+                request(ActFields {
+                    subject,
+                    borrower,
+                    by,
+                    why,
+                    idempotency_key: random_key()?,
+                }),
             )
             .await
         });

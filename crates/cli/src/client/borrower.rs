@@ -72,15 +72,27 @@ impl BorrowerArgs {
     /// # Errors
     /// [`Failure`] when stdin cannot be read, or nobody is named.
     pub(crate) fn applicant(&self) -> anyhow::Result<(v1::Applicant, Vec<String>)> {
-        let named = if self.customer.is_some() { Vec::new() } else { self.subjects.some()? };
+        let named = if self.customer.is_some() {
+            Vec::new()
+        } else {
+            self.subjects.some()?
+        };
         Ok(self.applicant_of(&named))
     }
 
     /// The same for identifiers that have been read.
     pub(crate) fn applicant_of(&self, named: &[Named]) -> (v1::Applicant, Vec<String>) {
-        let (identifiers, labels) =
-            named.iter().map(|it| (it.subject.clone(), it.label.clone())).unzip();
-        (v1::Applicant { identifiers, customer: self.customer.clone().unwrap_or_default() }, labels)
+        let (identifiers, labels) = named
+            .iter()
+            .map(|it| (it.subject.clone(), it.label.clone()))
+            .unzip();
+        (
+            v1::Applicant {
+                identifiers,
+                customer: self.customer.clone().unwrap_or_default(),
+            },
+            labels,
+        )
     }
 }
 
@@ -90,7 +102,10 @@ fn nobody() -> anyhow::Error {
 
 /// The label of an answer's identifier. Those of a customer are not among the arguments.
 pub(crate) fn label(labels: &[String], index: usize) -> String {
-    labels.get(index).cloned().unwrap_or_else(|| format!("identifier {}", index + 1))
+    labels
+        .get(index)
+        .cloned()
+        .unwrap_or_else(|| format!("identifier {}", index + 1))
 }
 
 /// Prints on stderr why identifiers were not looked up, and returns whether all were well-formed.

@@ -66,7 +66,10 @@ pub(crate) async fn next_or_outage<W: Watch>(
 pub(super) fn ca_pem(address: &NodeAddress) -> Result<Option<Vec<u8>>, Failure> {
     let read = |file: PathBuf| {
         interlock_files::read(&file).map_err(|error| {
-            Failure::usage(format!("{CA_VARIABLE}: cannot read {}: {error}", file.display()))
+            Failure::usage(format!(
+                "{CA_VARIABLE}: cannot read {}: {error}",
+                file.display()
+            ))
         })
     };
     ca_file().filter(|_| address.is_tls()).map(read).transpose()
@@ -76,17 +79,28 @@ pub(super) fn options(address: &NodeAddress, timeout: Duration) -> Result<Option
     let ca_pem = ca_pem(address)?;
     let token = env::var_os(TOKEN_VARIABLE).filter(|token| !token.is_empty());
     let token = token.map(|token| token.into_string().map_err(|_| Error::InvalidToken));
-    Ok(Options { token: token.transpose()?, ca_pem, timeout, on_warning: Some(warn_once) })
+    Ok(Options {
+        token: token.transpose()?,
+        ca_pem,
+        timeout,
+        on_warning: Some(warn_once),
+    })
 }
 
 /// Prints a node's warning on stderr, unless an earlier call had the same one.
 pub(super) fn warn_once(warning: &str) {
     static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
-    if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(warning.to_owned()) {
+    if PRINTED
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+        .insert(warning.to_owned())
+    {
         say(&format!("warning: {warning}"));
     }
 }
 
 pub(super) fn ca_file() -> Option<PathBuf> {
-    env::var_os(CA_VARIABLE).filter(|file| !file.is_empty()).map(PathBuf::from)
+    env::var_os(CA_VARIABLE)
+        .filter(|file| !file.is_empty())
+        .map(PathBuf::from)
 }

@@ -50,8 +50,9 @@ pub(crate) struct ListArgs {
 }
 
 fn condition(text: &str) -> Result<(String, String), &'static str> {
-    let (title, value) =
-        text.split_once('=').ok_or("expected TITLE=VALUE, such as status=overdue")?;
+    let (title, value) = text
+        .split_once('=')
+        .ok_or("expected TITLE=VALUE, such as status=overdue")?;
     Ok((title.to_owned(), value.to_owned()))
 }
 
@@ -87,7 +88,9 @@ pub(crate) struct Origin {
 impl fmt::Display for Origin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "line {}", self.line)?;
-        self.sheet.iter().try_for_each(|sheet| write!(f, " of {sheet:?}"))
+        self.sheet
+            .iter()
+            .try_for_each(|sheet| write!(f, " of {sheet:?}"))
     }
 }
 
@@ -108,17 +111,27 @@ impl<'a> ListUse<'a> {
             Self::Flags(_) => FLAG_COLUMNS.into_iter().chain([CASE]).collect(),
             Self::Lookup(_) | Self::Other => Vec::new(),
         };
-        let options =
-            ListOptions { country, ..self.args().map(ListArgs::options).unwrap_or_default() };
-        let list = read_list(FILE, read_bytes(Path::new("-"))?, id_type, &unused, &options)
-            .map_err(|error| self.with_advice(error))?;
+        let options = ListOptions {
+            country,
+            ..self.args().map(ListArgs::options).unwrap_or_default()
+        };
+        let list = read_list(
+            FILE,
+            read_bytes(Path::new("-"))?,
+            id_type,
+            &unused,
+            &options,
+        )
+        .map_err(|error| self.with_advice(error))?;
         self.check_columns(id_type, &list.summary)?;
         let (mut listed, mut mistakes) = (Listed::default(), Mistakes::new(FILE));
         let mut skipped = BTreeMap::<_, Vec<u64>>::new();
         let mut has_malformed = false;
         for ListRow { sheet, line, value } in list.rows {
-            let on_sheet =
-                sheet.as_ref().map(|name| format!("sheet {name:?}: ")).unwrap_or_default();
+            let on_sheet = sheet
+                .as_ref()
+                .map(|name| format!("sheet {name:?}: "))
+                .unwrap_or_default();
             listed.has_gaps |= !matches!(
                 value,
                 ListValue::Identifier(_)
@@ -141,14 +154,19 @@ impl<'a> ListUse<'a> {
             };
             let cause = match value {
                 ListValue::Identifier(value) => {
-                    listed.has_gaps |=
-                        listed.values.last().is_some_and(|(last, _)| last.line + 1 != line);
+                    listed.has_gaps |= listed
+                        .values
+                        .last()
+                        .is_some_and(|(last, _)| last.line + 1 != line);
                     listed.values.push((Origin { line, sheet }, value));
                     continue;
                 }
                 ListValue::Refused(cause) => {
-                    let on_sheet =
-                        if cause.kind() == CauseKind::OtherSheet { "" } else { &on_sheet };
+                    let on_sheet = if cause.kind() == CauseKind::OtherSheet {
+                        ""
+                    } else {
+                        &on_sheet
+                    };
                     mistakes.add(line, format!("{on_sheet}{cause}"));
                     continue;
                 }
@@ -162,7 +180,10 @@ impl<'a> ListUse<'a> {
             skipped.entry((on_sheet, cause)).or_default().push(line);
         }
         for ((on_sheet, cause), lines) in &skipped {
-            say(&format!("{FILE}: {on_sheet}skipped {}: {cause}", named_lines(lines)));
+            say(&format!(
+                "{FILE}: {on_sheet}skipped {}: {cause}",
+                named_lines(lines)
+            ));
         }
         match mistakes.or(()) {
             Ok(()) if listed.values.is_empty() => {
@@ -171,7 +192,10 @@ impl<'a> ListUse<'a> {
             Ok(()) => Ok(listed),
             Err(refused) if matches!(self, Self::Lookup(_)) && !listed.values.is_empty() => {
                 refused.to_string().lines().for_each(say);
-                Ok(Listed { has_refused: true, ..listed })
+                Ok(Listed {
+                    has_refused: true,
+                    ..listed
+                })
             }
             // The exit code is that of the node's refusal, on which scripts rely.
             Err(refused) if has_malformed => {
@@ -182,7 +206,12 @@ impl<'a> ListUse<'a> {
         }
     }
 
-    fn with_advice(self, OpenError { mut error, remedy, .. }: OpenError) -> FileErrors {
+    fn with_advice(
+        self,
+        OpenError {
+            mut error, remedy, ..
+        }: OpenError,
+    ) -> FileErrors {
         error.cause.append(match remedy.filter(|_| self.args().is_some()) {
             Some(Remedy::ChooseSheet) => ". --sheet NAME chooses a sheet",
             Some(Remedy::MapColumn) => {
@@ -199,8 +228,14 @@ impl<'a> ListUse<'a> {
         for error in &summary.rounded {
             mistakes.add(error.line.into(), error.cause.to_string());
         }
-        let zeros = summary.unread.iter().filter(|it| it.has_zero_arrears && it.concern.is_none());
-        for title in zeros.filter(|_| matches!(self, Self::Flags(_))).map(|it| &it.title) {
+        let zeros = summary
+            .unread
+            .iter()
+            .filter(|it| it.has_zero_arrears && it.concern.is_none());
+        for title in zeros
+            .filter(|_| matches!(self, Self::Flags(_)))
+            .map(|it| &it.title)
+        {
             mistakes.add(1, format!("column {title:?} is not read, and is 0 in some rows: use `loan import`, or flag all with --ignore-column {title:?}"));
         }
         for (unread, concern) in summary.concerns() {
@@ -209,7 +244,11 @@ impl<'a> ListUse<'a> {
             let ignore = format!("--ignore-column {title:?}");
             match (self, concern) {
                 (Self::Flags(_), Concern::Status | Concern::RepaymentDate) => {
-                    let value = if concern == Concern::Status { "VALUE" } else { "" };
+                    let value = if concern == Concern::Status {
+                        "VALUE"
+                    } else {
+                        ""
+                    };
                     let only = format!("{title}={value}");
                     mistakes.add(1, format!("{problem}: select the rows to flag with --only {only:?}, or flag all with {ignore}"));
                 }
@@ -230,7 +269,13 @@ impl<'a> ListUse<'a> {
 impl ListArgs {
     /// Whether any of the options is given.
     pub(super) fn is_given(&self) -> bool {
-        let Self { column, only, ignore_column, sheet, include_hidden } = self;
+        let Self {
+            column,
+            only,
+            ignore_column,
+            sheet,
+            include_hidden,
+        } = self;
         column.is_some()
             || *include_hidden
             || !(only.is_empty() && ignore_column.is_empty() && sheet.is_empty())
@@ -242,7 +287,11 @@ impl ListArgs {
             only: self.only.clone(),
             sheets: self.sheet.clone(),
             ignored: self.ignore_column.clone(),
-            hidden_rows: if self.include_hidden { HiddenRows::Read } else { HiddenRows::Skip },
+            hidden_rows: if self.include_hidden {
+                HiddenRows::Read
+            } else {
+                HiddenRows::Skip
+            },
             ..ListOptions::default()
         }
     }
@@ -253,10 +302,12 @@ fn named_lines(lines: &[u64]) -> String {
     if let [line] = lines {
         return format!("line {line}");
     }
-    let mut runs = lines.chunk_by(|line, next| line + 1 == *next).map(|run| match run {
-        [first, .., last] => format!("{first}-{last}"),
-        _ => run[0].to_string(),
-    });
+    let mut runs = lines
+        .chunk_by(|line, next| line + 1 == *next)
+        .map(|run| match run {
+            [first, .., last] => format!("{first}-{last}"),
+            _ => run[0].to_string(),
+        });
     let mut named: Vec<String> = runs.by_ref().take(MAX_RUNS_NAMED).collect();
     named.extend(runs.next().map(|_| "...".to_owned()));
     format!("{} ({})", counted(lines.len(), "line"), named.join(", "))

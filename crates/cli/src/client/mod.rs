@@ -60,7 +60,12 @@ pub(crate) struct NodeArgs {
     #[arg(long = NODE_OPTION, value_name = "ADDR", help_heading = "Node", help = NODE_HELP)]
     address: Option<NodeAddress>,
     /// Timeout for each call.
-    #[arg(long, value_name = "DURATION", default_value = "10s", help_heading = "Node")]
+    #[arg(
+        long,
+        value_name = "DURATION",
+        default_value = "10s",
+        help_heading = "Node"
+    )]
     pub(crate) timeout: Span,
 }
 
@@ -72,8 +77,13 @@ impl NodeArgs {
 
     /// The `--node` option for a suggested command, with a leading space; empty if it was not given.
     pub(crate) fn option(&self) -> String {
-        let Some(address) = &self.address else { return String::new() };
-        format!(" --node {}", crate::output::quoted(address.to_string().as_ref()))
+        let Some(address) = &self.address else {
+            return String::new();
+        };
+        format!(
+            " --node {}",
+            crate::output::quoted(address.to_string().as_ref())
+        )
     }
 
     /// Reaches the node.
@@ -82,7 +92,11 @@ impl NodeArgs {
     /// [`Failure`] when nobody answers there.
     pub(crate) async fn connect(&self) -> Result<Client, Failure> {
         let timeout = duration(self.timeout);
-        match self.address.clone().map_or_else(usual::named, |address| Ok(Some(address)))? {
+        match self
+            .address
+            .clone()
+            .map_or_else(usual::named, |address| Ok(Some(address)))?
+        {
             Some(address) => connect(&address, timeout).await,
             None => usual::connect(timeout).await,
         }

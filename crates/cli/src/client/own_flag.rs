@@ -20,7 +20,12 @@ pub(crate) async fn own_flag(node: &Client, statement: StatementId) -> Result<St
     let Some(flag) = node.find_flags(request).await?.into_iter().next() else {
         return Ok("It is no flag of this member.".to_owned());
     };
-    let FlagView { reason, subject, case_ref, .. } = &flag;
+    let FlagView {
+        reason,
+        subject,
+        case_ref,
+        ..
+    } = &flag;
     let (subject, at) = (short(subject), time_or_dash(flag.time));
     Ok(format!(
         "It is a flag of this member: {reason} on {subject}, raised at {at}, case {case_ref:?}."

@@ -7,7 +7,12 @@ use interlock_client::{Client, v1};
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PersonArgs {
     /// The person taking this action.
-    #[arg(long, value_name = "NAME", env = "INTERLOCK_BY", help_heading = "Audit")]
+    #[arg(
+        long,
+        value_name = "NAME",
+        env = "INTERLOCK_BY",
+        help_heading = "Audit"
+    )]
     pub by: String,
     /// The reason. Never include a borrower's identifier: the text is stored permanently.
     #[arg(long, value_name = "TEXT", help_heading = "Audit")]
@@ -48,7 +53,10 @@ impl ReasonArgs {
             return false;
         }
         let caller = node.call(&v1::GetCallerRequest {}).await;
-        caller.ok().and_then(|it| it.token).is_some_and(|it| !it.person.is_empty())
+        caller
+            .ok()
+            .and_then(|it| it.token)
+            .is_some_and(|it| !it.person.is_empty())
     }
 
     /// A client that sends the reason with each call.

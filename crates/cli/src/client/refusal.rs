@@ -16,7 +16,11 @@ impl From<Error> for Failure {
             );
             return Self::new(Exit::Pending, text);
         }
-        let exit = if error.is_unavailable() { Exit::Unreachable } else { Exit::Refused };
+        let exit = if error.is_unavailable() {
+            Exit::Unreachable
+        } else {
+            Exit::Refused
+        };
         match &error {
             Error::InvalidAddress(_) => Self::usage(error.to_string()),
             Error::InvalidToken | Error::InsecureToken(_) => {
@@ -56,7 +60,9 @@ impl From<Error> for Failure {
 
 /// The failure of a command that takes `--idempotency-key`.
 pub(crate) fn write_failure(error: Error) -> Failure {
-    let Error::Unconfirmed { key, cause } = error else { return error.into() };
+    let Error::Unconfirmed { key, cause } = error else {
+        return error.into();
+    };
     let cause = Failure::from(*cause);
     let message = format!("{cause}; it may be written: try again with --idempotency-key {key}");
     Failure::new(Exit::Unreachable, message)
@@ -64,14 +70,23 @@ pub(crate) fn write_failure(error: Error) -> Failure {
 
 /// Replaces a client error in the chain by its [`Failure`], keeping the context around it.
 pub(crate) fn with_advice(error: anyhow::Error) -> anyhow::Error {
-    let Some(cause) = error.root_cause().downcast_ref::<Error>() else { return error };
+    let Some(cause) = error.root_cause().downcast_ref::<Error>() else {
+        return error;
+    };
     let failure = anyhow::Error::from(Failure::from(cause.clone()));
-    error.chain().rev().skip(1).fold(failure, |inner, context| inner.context(context.to_string()))
+    error
+        .chain()
+        .rev()
+        .skip(1)
+        .fold(failure, |inner, context| inner.context(context.to_string()))
 }
 
 fn connect_advice(cause: &str) -> String {
     if cause.contains("CaUsedAsEndEntity") {
-        format!("the node's certificate is that of an authority: see {}", manual::WHO_MAY_CALL)
+        format!(
+            "the node's certificate is that of an authority: see {}",
+            manual::WHO_MAY_CALL
+        )
     } else if cause.contains("not valid for name") {
         "use a name or address that the node's certificate has".to_owned()
     } else if cause.contains("certificate") {
@@ -96,8 +111,14 @@ mod tests {
     #[test]
     fn advice_is_added_under_context_and_only_writes_name_their_key() {
         let address = "unix:a.sock".parse().expect("an address");
-        let cause = Box::new(Error::Disconnected { address, cause: "reset".to_owned() });
-        let error = Error::Unconfirmed { key: "k".to_owned(), cause };
+        let cause = Box::new(Error::Disconnected {
+            address,
+            cause: "reset".to_owned(),
+        });
+        let error = Error::Unconfirmed {
+            key: "k".to_owned(),
+            cause,
+        };
         let lost = "lost the node at unix:a.sock (reset): is it running?";
         let advised = with_advice(anyhow::Error::from(error.clone()).context("b").context("a"));
         assert_eq!(format!("{advised:#}"), format!("a: b: {lost}"));

@@ -18,16 +18,36 @@ pub(crate) struct SubjectArgs {
     /// An identity number of the node's country, or with its own, such as "KEN 999000001"; - reads
     /// stdin, either one number per line or a table (CSV or Excel), which keeps them out of the
     /// shell history and the process list.
-    #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        allow_hyphen_values = true,
+        help_heading = "Subject"
+    )]
     id_number: Vec<String>,
     /// A telephone number, by default in the node's country; - reads stdin.
-    #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        allow_hyphen_values = true,
+        help_heading = "Subject"
+    )]
     phone: Vec<String>,
     /// A bank card number; - reads stdin.
-    #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        allow_hyphen_values = true,
+        help_heading = "Subject"
+    )]
     bank_card: Vec<String>,
     /// A device identifier; - reads stdin.
-    #[arg(long, value_name = "ID", allow_hyphen_values = true, help_heading = "Subject")]
+    #[arg(
+        long,
+        value_name = "ID",
+        allow_hyphen_values = true,
+        help_heading = "Subject"
+    )]
     device: Vec<String>,
     /// A passport's issuing country and number, such as "USA 910239248"; - reads stdin. Passports
     /// and both kinds of permit require a charter with rules = 2 or later.
@@ -39,10 +59,20 @@ pub(crate) struct SubjectArgs {
     )]
     passport: Vec<String>,
     /// A mainland travel permit of a Hong Kong, Macao or Taiwan resident; - reads stdin.
-    #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        allow_hyphen_values = true,
+        help_heading = "Subject"
+    )]
     travel_permit: Vec<String>,
     /// A foreigner's permanent residence card; - reads stdin.
-    #[arg(long, value_name = "NUMBER", allow_hyphen_values = true, help_heading = "Subject")]
+    #[arg(
+        long,
+        value_name = "NUMBER",
+        allow_hyphen_values = true,
+        help_heading = "Subject"
+    )]
     residence_permit: Vec<String>,
     /// A subject's tag, 64 hexadecimal digits.
     #[arg(long, value_name = "HEX", help_heading = "Subject")]
@@ -102,7 +132,10 @@ impl SubjectArgs {
     /// [`Failure`] as for [`Self::some`].
     pub(crate) fn looked_up(&self, list: &ListArgs, country: Country) -> anyhow::Result<Subjects> {
         let Subjects { named, has_refused } = self.read(ListUse::Lookup(list), country)?;
-        Ok(Subjects { named: some(named)?, has_refused })
+        Ok(Subjects {
+            named: some(named)?,
+            has_refused,
+        })
     }
 
     /// The country in which to read stdin. The node is asked only if that has identity numbers or phones.
@@ -113,7 +146,12 @@ impl SubjectArgs {
         &self,
         node: impl Future<Output = Result<Client, Failure>>,
     ) -> Result<Country, Failure> {
-        if !self.id_number.iter().chain(&self.phone).any(|value| value == STDIN) {
+        if !self
+            .id_number
+            .iter()
+            .chain(&self.phone)
+            .any(|value| value == STDIN)
+        {
             return Ok(Country::default());
         }
         Ok(node.await?.country().await?)
@@ -129,7 +167,11 @@ impl SubjectArgs {
             ("device", IdType::Device, &self.device),
             ("passport", IdType::Passport, &self.passport),
             ("travel-permit", IdType::TravelPermit, &self.travel_permit),
-            ("residence-permit", IdType::ResidencePermit, &self.residence_permit),
+            (
+                "residence-permit",
+                IdType::ResidencePermit,
+                &self.residence_permit,
+            ),
         ] {
             let mut number = 0_u32;
             let mut add = |value, origin: Option<Origin>, place: Option<String>| {
@@ -149,7 +191,7 @@ impl SubjectArgs {
                 }
                 if std::mem::replace(&mut stdin_read, true) {
                     return Err(
-                        Failure::usage("expected - once: stdin can be read only once").into()
+                        Failure::usage("expected - once: stdin can be read only once").into(),
                     );
                 }
                 let listed = list.read(id_type, country)?;
@@ -165,13 +207,18 @@ impl SubjectArgs {
             return Err(Failure::usage(message).into());
         }
         named.extend((1u32..).zip(&self.tag).map(|(number, tag)| Named {
-            subject: v1::Subject { by: Some(By::Tag(tag.as_bytes().to_vec())) },
+            subject: v1::Subject {
+                by: Some(By::Tag(tag.as_bytes().to_vec())),
+            },
             id_type: None,
             label: format!("tag {number}"),
             origin: None,
         }));
         if named.len() > MAX_SUBJECTS {
-            let message = format!("expected at most {MAX_SUBJECTS} subjects, got {}", named.len());
+            let message = format!(
+                "expected at most {MAX_SUBJECTS} subjects, got {}",
+                named.len()
+            );
             return Err(Failure::usage(message).into());
         }
         Ok(Subjects { named, has_refused })
@@ -191,7 +238,11 @@ impl SubjectArgs {
     /// [`Failure`] also for a list in stdin or two different ID numbers: those are several people.
     pub(super) fn of_one_person(&self) -> anyhow::Result<Vec<Named>> {
         let named = self.without_list()?;
-        if self.id_number.windows(2).any(|pair| !is_same_number(&pair[0], &pair[1])) {
+        if self
+            .id_number
+            .windows(2)
+            .any(|pair| !is_same_number(&pair[0], &pair[1]))
+        {
             return Err(Failure::usage("expected one subject, got several").into());
         }
         Ok(named)
@@ -242,10 +293,15 @@ fn is_same_number(one: &str, other: &str) -> bool {
 /// An identity number without its country and punctuation, for a comparison that does not know the node's country.
 fn bare_number(raw: &str) -> String {
     let id = normalise(IdType::IdNumber, raw, NEWEST_RULES);
-    let number = id
-        .as_ref()
-        .map_or(raw, |id| id.reveal().split_once(' ').map_or(id.reveal(), |(_, rest)| rest));
-    number.replace(|c: char| !c.is_alphanumeric(), "").trim_start_matches('0').to_uppercase()
+    let number = id.as_ref().map_or(raw, |id| {
+        id.reveal()
+            .split_once(' ')
+            .map_or(id.reveal(), |(_, rest)| rest)
+    });
+    number
+        .replace(|c: char| !c.is_alphanumeric(), "")
+        .trim_start_matches('0')
+        .to_uppercase()
 }
 
 fn some(named: Vec<Named>) -> anyhow::Result<Vec<Named>> {
@@ -270,16 +326,30 @@ mod tests {
     }
 
     fn parsed(words: &[&str]) -> SubjectArgs {
-        Line::try_parse_from([&["x"], words].concat()).expect("the words parse").subjects
+        Line::try_parse_from([&["x"], words].concat())
+            .expect("the words parse")
+            .subjects
     }
 
     #[test]
     fn subjects_are_labelled_without_their_identifier() {
         let tag = "ab".repeat(32);
-        let args =
-            parsed(&["--phone", "13800138000", "--device", "d1", "--device", "d2", "--tag", &tag]);
-        let labels: Vec<String> =
-            args.any().expect("four subjects").into_iter().map(|named| named.label).collect();
+        let args = parsed(&[
+            "--phone",
+            "13800138000",
+            "--device",
+            "d1",
+            "--device",
+            "d2",
+            "--tag",
+            &tag,
+        ]);
+        let labels: Vec<String> = args
+            .any()
+            .expect("four subjects")
+            .into_iter()
+            .map(|named| named.label)
+            .collect();
         assert_eq!(labels, ["phone 1", "device 1", "device 2", "tag 1"]);
         assert!(args.one().is_err());
     }

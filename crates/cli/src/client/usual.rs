@@ -29,9 +29,13 @@ pub(super) fn named() -> Result<Option<NodeAddress>, Failure> {
     if let Some(address) = BEFORE_COMMAND.get() {
         return Ok(Some(address.clone()));
     }
-    let Some(text) = env::var_os(VARIABLE).filter(|text| !text.is_empty()) else { return Ok(None) };
+    let Some(text) = env::var_os(VARIABLE).filter(|text| !text.is_empty()) else {
+        return Ok(None);
+    };
     let address = text.to_string_lossy().parse();
-    address.map(Some).map_err(|error| Failure::usage(format!("{VARIABLE}: {error}")))
+    address
+        .map(Some)
+        .map_err(|error| Failure::usage(format!("{VARIABLE}: {error}")))
 }
 
 /// Whether commands find the node there although nobody names it.
@@ -56,7 +60,10 @@ pub(super) async fn connect(timeout: Duration) -> Result<Client, Failure> {
 pub(crate) fn connect_anonymously(address: Option<NodeAddress>) -> Result<Client, Failure> {
     let address = address.map_or_else(named, |address| Ok(Some(address)))?;
     let address = address.map_or_else(|| LOOPBACK.parse(), Ok)?;
-    let options = Options { ca_pem: ca_pem(&address)?, ..Options::default() };
+    let options = Options {
+        ca_pem: ca_pem(&address)?,
+        ..Options::default()
+    };
     Ok(Client::connect_lazy(&address, options)?)
 }
 
@@ -91,12 +98,21 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let socket = format!("unix:{}", dir.path().join("a.sock").display());
         let nowhere = "http://127.0.0.1:1";
-        let error = first_of([&socket, nowhere], limit).await.expect_err("nobody is there");
+        let error = first_of([&socket, nowhere], limit)
+            .await
+            .expect_err("nobody is there");
         let error = error.to_string();
-        assert!(error.contains(&socket) && error.contains(nowhere), "{error}");
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        assert!(
+            error.contains(&socket) && error.contains(nowhere),
+            "{error}"
+        );
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0")
+            .await
+            .expect("a port");
         let there = format!("http://{}", listener.local_addr().expect("bound"));
-        let found = first_of([&socket, &there], limit).await.expect("it listens");
+        let found = first_of([&socket, &there], limit)
+            .await
+            .expect("it listens");
         assert_eq!(found.address().to_string(), there);
     }
 }

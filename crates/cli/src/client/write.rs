@@ -114,9 +114,15 @@ impl<R: Args + AttachReason> WriteArgs<R> {
 
         send: impl AsyncFnOnce(&Client, Q) -> Result<PublishView, Error>,
     ) -> anyhow::Result<Exit> {
-        let view = send(&self.connect().await?, request).await.map_err(write_failure)?;
+        let view = send(&self.connect().await?, request)
+            .await
+            .map_err(write_failure)?;
         show_written(output, &view)?;
-        Ok(if view.count(StatementEffect::Refused) > 0 { Exit::Refused } else { Exit::Done })
+        Ok(if view.count(StatementEffect::Refused) > 0 {
+            Exit::Refused
+        } else {
+            Exit::Done
+        })
     }
 }
 
@@ -143,7 +149,10 @@ mod tests {
 
     #[test]
     fn random_keys_differ_and_keys_have_a_length() {
-        let (one, two) = (random_key().expect("randomness"), random_key().expect("randomness"));
+        let (one, two) = (
+            random_key().expect("randomness"),
+            random_key().expect("randomness"),
+        );
         assert_ne!(one, two);
         assert!(key(&one).is_ok());
         assert!(key("").is_err());

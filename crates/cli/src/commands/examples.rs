@@ -28,7 +28,10 @@ fn folded(help: &str, width: usize) -> String {
         }
         None => text.to_owned(),
     };
-    help.split("\n\n").map(paragraph).collect::<Vec<_>>().join("\n\n")
+    help.split("\n\n")
+        .map(paragraph)
+        .collect::<Vec<_>>()
+        .join("\n\n")
 }
 
 /// An example, with a backslash at the end of each line but the last. What it says after a `#` goes above it.
@@ -37,11 +40,17 @@ fn example(line: &str, width: usize) -> String {
         return line.to_owned();
     }
     if let Some((command, comment)) = line.split_once(" # ") {
-        return format!("  # {}\n{}", comment.trim(), example(command.trim_end(), width));
+        return format!(
+            "  # {}\n{}",
+            comment.trim(),
+            example(command.trim_end(), width)
+        );
     }
     let (mut lines, mut rest, mut quote) = (Vec::new(), line.to_owned(), None);
     while rest.chars().count() > width {
-        let Some(place) = place_of_break(&rest, quote, width - " \\".len()) else { break };
+        let Some(place) = place_of_break(&rest, quote, width - " \\".len()) else {
+            break;
+        };
         let after = rest.split_off(place);
         if after.starts_with(' ') {
             lines.push(format!("{rest} \\"));
@@ -71,7 +80,11 @@ fn place_of_break(line: &str, mut quote: Option<char>, most: usize) -> Option<us
             (',', Some(_)) if depth == 0 => comma = Some(place + 1),
             (' ', None) if depth == 0 && place > begin => {
                 blank = Some(place);
-                option = if line[place..].starts_with(" -") { blank } else { option };
+                option = if line[place..].starts_with(" -") {
+                    blank
+                } else {
+                    option
+                };
             }
             _ => {}
         }
@@ -100,7 +113,9 @@ mod tests {
     fn read(examples: &str) -> Vec<String> {
         let joined = examples.replace("\\\n", "");
         let commands = joined.lines().filter(|line| !line.contains("# "));
-        commands.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+        commands
+            .map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "))
+            .collect()
     }
 
     #[test]
@@ -112,9 +127,14 @@ mod tests {
             // Explanations need neither.
             if has_consent && command.get_name() != "explain" {
                 let help = command.get_after_help().expect("an example").to_string();
-                let examples = help.split("\n\n").find_map(|it| it.strip_prefix("Example:\n"));
+                let examples = help
+                    .split("\n\n")
+                    .find_map(|it| it.strip_prefix("Example:\n"));
                 for line in read(examples.expect("an example")) {
-                    assert!(line.contains("--purpose") && line.contains("--consent"), "{line}");
+                    assert!(
+                        line.contains("--purpose") && line.contains("--consent"),
+                        "{line}"
+                    );
                 }
             }
         }
@@ -129,16 +149,24 @@ mod tests {
             left.extend(below.zip(written.get_subcommands().cloned()));
             let name = shown.get_name().to_owned();
             let help = |command: &Command| {
-                command.get_after_help().map(ToString::to_string).unwrap_or_default()
+                command
+                    .get_after_help()
+                    .map(ToString::to_string)
+                    .unwrap_or_default()
             };
             let (help, written) = (help(&shown), help(&written));
             for line in help.lines() {
                 assert!(line.chars().count() <= WIDTH, "{name}: {line}");
             }
             let page = shown.render_long_help().to_string();
-            assert!(page.ends_with(&format!("{}\n", help.trim_end())), "{name}: {page}");
+            assert!(
+                page.ends_with(&format!("{}\n", help.trim_end())),
+                "{name}: {page}"
+            );
             let examples = |help: &str| {
-                help.split("\n\n").find_map(|text| text.strip_prefix("Example:\n")).map(read)
+                help.split("\n\n")
+                    .find_map(|text| text.strip_prefix("Example:\n"))
+                    .map(read)
             };
             if !written.contains(" # ") {
                 assert_eq!(examples(&help), examples(&written), "{name}");

@@ -17,12 +17,30 @@ type AddCommands = fn(Command) -> Command;
 
 /// Each group's heading and commands.
 const GROUPS: [(&str, AddCommands); 6] = [
-    ("Lending platforms: look up and report borrowers", PlatformCommand::augment_subcommands),
-    ("Reviewers: examine and correct decisions", ReviewerCommand::augment_subcommands),
-    ("Operators: run a node", OperatorCommand::augment_subcommands),
-    ("Consortium: agree on members and rules", GovernanceCommand::augment_subcommands),
-    ("Simulation: test policies before you adopt them", SimulationCommand::augment_subcommands),
-    ("Shell: set up this program", ProgramCommand::augment_subcommands),
+    (
+        "Lending platforms: look up and report borrowers",
+        PlatformCommand::augment_subcommands,
+    ),
+    (
+        "Reviewers: examine and correct decisions",
+        ReviewerCommand::augment_subcommands,
+    ),
+    (
+        "Operators: run a node",
+        OperatorCommand::augment_subcommands,
+    ),
+    (
+        "Consortium: agree on members and rules",
+        GovernanceCommand::augment_subcommands,
+    ),
+    (
+        "Simulation: test policies before you adopt them",
+        SimulationCommand::augment_subcommands,
+    ),
+    (
+        "Shell: set up this program",
+        ProgramCommand::augment_subcommands,
+    ),
 ];
 
 /// The commands of the recommended set-up. With the lines around it, it fits a terminal of 80 by 24.
@@ -56,9 +74,16 @@ or the INTERLOCK_NODE environment variable; the default is the local node.
 pub(super) fn groups() -> Vec<(&'static str, Vec<Command>)> {
     let shown = |add: AddCommands| {
         let group = add(Command::new(""));
-        group.get_subcommands().filter(|command| !command.is_hide_set()).cloned().collect()
+        group
+            .get_subcommands()
+            .filter(|command| !command.is_hide_set())
+            .cloned()
+            .collect()
     };
-    GROUPS.iter().map(|(heading, add)| (*heading, shown(*add))).collect()
+    GROUPS
+        .iter()
+        .map(|(heading, add)| (*heading, shown(*add)))
+        .collect()
 }
 
 /// The template of the page: clap fills in what is in braces.
@@ -67,7 +92,10 @@ pub(crate) fn template() -> String {
     let (header, literal) = (styles.get_header(), styles.get_literal());
     let groups = groups();
     let names = groups.iter().flat_map(|(_, commands)| commands);
-    let width = names.map(|command| command.get_name().len()).max().unwrap_or(0);
+    let width = names
+        .map(|command| command.get_name().len())
+        .max()
+        .unwrap_or(0);
     let mut page = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     page.push_str(OVERVIEW);
     let _ = writeln!(page, "Tutorial:   {}", manual::TUTORIAL.file().display());
@@ -75,13 +103,19 @@ pub(crate) fn template() -> String {
     for (heading, commands) in &groups {
         let _ = write!(page, "\n{header}{heading}{header:#}\n");
         for command in commands {
-            let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+            let about = command
+                .get_about()
+                .map(ToString::to_string)
+                .unwrap_or_default();
             let name = command.get_name();
             let _ = writeln!(page, "  {literal}{name:<width$}{literal:#}  {about}");
         }
     }
     page.push_str(AFTER_COMMANDS);
-    let _ = write!(page, "\n{header}Options{header:#}\n{{options}}{{after-help}}");
+    let _ = write!(
+        page,
+        "\n{header}Options{header:#}\n{{options}}{{after-help}}"
+    );
     page
 }
 
@@ -99,10 +133,18 @@ mod tests {
         let mut program = Cli::command_with_help();
         let help = program.render_help().to_string();
         // `help` is clap's own: the page says what it does in words.
-        for command in program.get_subcommands().filter(|command| command.get_name() != "help") {
+        for command in program
+            .get_subcommands()
+            .filter(|command| command.get_name() != "help")
+        {
             let line = format!("\n  {} ", command.get_name());
             let times = help.matches(&line).count();
-            assert_eq!(times, usize::from(!command.is_hide_set()), "{}", command.get_name());
+            assert_eq!(
+                times,
+                usize::from(!command.is_hide_set()),
+                "{}",
+                command.get_name()
+            );
         }
         for line in help.lines() {
             assert!(line.chars().count() <= WIDTH, "{line:?} is too long");
@@ -112,13 +154,23 @@ mod tests {
     #[test]
     fn the_first_screen_leads_to_real_commands_and_the_manual() {
         let mut program = Cli::command_with_help();
-        for line in super::OVERVIEW.trim().lines().take_while(|line| !line.is_empty()) {
-            let name = line["Set up".len()..].split_whitespace().next().expect("a command");
+        for line in super::OVERVIEW
+            .trim()
+            .lines()
+            .take_while(|line| !line.is_empty())
+        {
+            let name = line["Set up".len()..]
+                .split_whitespace()
+                .next()
+                .expect("a command");
             assert!(program.find_subcommand(name).is_some(), "{name}");
         }
         let help = program.render_help().to_string();
         let screen: String = help.lines().take(24).collect();
-        assert!(screen.contains("tutorial.md") && screen.contains("production.md"), "{help}");
+        assert!(
+            screen.contains("tutorial.md") && screen.contains("production.md"),
+            "{help}"
+        );
     }
 
     /// Phrases that neither the help nor the proto comments may use, separated by commas.
@@ -134,7 +186,9 @@ mod tests {
         let words = text.split(|c: char| !c.is_alphanumeric() && c != '\'');
         let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
         let text = format!(" {} ", words.join(" "));
-        AVOIDED.split(',').find(|phrase| text.contains(&format!(" {phrase} ")))
+        AVOIDED
+            .split(',')
+            .find(|phrase| text.contains(&format!(" {phrase} ")))
     }
 
     #[test]
@@ -143,9 +197,18 @@ mod tests {
         while let Some(mut command) = left.pop() {
             left.extend(command.get_subcommands().cloned());
             let help = command.render_long_help().to_string();
-            assert_eq!(avoided_phrase(&help), None, "in the help of {}", command.get_name());
+            assert_eq!(
+                avoided_phrase(&help),
+                None,
+                "in the help of {}",
+                command.get_name()
+            );
             let names_release = (1..10).any(|minor| help.contains(&format!(" 0.{minor}.0")));
-            assert!(!names_release, "the help of {} names a release", command.get_name());
+            assert!(
+                !names_release,
+                "the help of {} names a release",
+                command.get_name()
+            );
         }
     }
 
@@ -158,12 +221,20 @@ mod tests {
             if path.is_dir() {
                 let entries = std::fs::read_dir(&path).expect("the directory is readable");
                 left.extend(entries.map(|entry| entry.expect("the entry is readable").path()));
-            } else if path.extension().is_some_and(|extension| extension == "proto") {
+            } else if path
+                .extension()
+                .is_some_and(|extension| extension == "proto")
+            {
                 let source = std::fs::read_to_string(&path).expect("the file is readable");
                 let comments = source.lines().filter_map(|line| line.split_once("//"));
                 let comments: Vec<&str> = comments.map(|(_, comment)| comment).collect();
                 // Identifiers in backticks are exempt, because released names cannot change.
-                let prose = comments.join(" ").split('`').step_by(2).collect::<Vec<_>>().join(" ");
+                let prose = comments
+                    .join(" ")
+                    .split('`')
+                    .step_by(2)
+                    .collect::<Vec<_>>()
+                    .join(" ");
                 assert_eq!(avoided_phrase(&prose), None, "in {}", path.display());
                 checked += 1;
             }
@@ -189,7 +260,11 @@ mod tests {
             "clock",
             "retention",
         ] {
-            let header = if table.is_empty() { String::new() } else { format!("[{table}]\n") };
+            let header = if table.is_empty() {
+                String::new()
+            } else {
+                format!("[{table}]\n")
+            };
             std::fs::write(wrong.path(), format!("{header}nothing = 1\n")).expect("it is ours");
             let error =
                 interlock_node::Config::load(wrong.path()).expect_err("there is no such setting");

@@ -35,12 +35,23 @@ fn runnable(parent: &str, command: &Command) -> Vec<(String, Command)> {
 
 /// Help text as one line of Markdown.
 fn escaped(text: &impl ToString) -> String {
-    let text = text.to_string().split_whitespace().collect::<Vec<_>>().join(" ");
+    let text = text
+        .to_string()
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ");
     let escape = |(index, part): (usize, &str)| match index % 2 {
-        0 => part.replace('<', "\\<").replace('*', "\\*").replace('[', "\\["),
+        0 => part
+            .replace('<', "\\<")
+            .replace('*', "\\*")
+            .replace('[', "\\["),
         _ => part.to_owned(),
     };
-    text.split('`').enumerate().map(escape).collect::<Vec<_>>().join("`")
+    text.split('`')
+        .enumerate()
+        .map(escape)
+        .collect::<Vec<_>>()
+        .join("`")
 }
 
 fn describe(option: &Arg) -> Description {
@@ -48,8 +59,12 @@ fn describe(option: &Arg) -> Description {
     let names = option.get_value_names().map(|names| names.join(" "));
     let value =
         takes_value.then(|| names.unwrap_or_else(|| option.get_id().as_str().to_uppercase()));
-    let words: Vec<_> =
-        option.get_long().map(|it| format!("--{it}")).into_iter().chain(value).collect();
+    let words: Vec<_> = option
+        .get_long()
+        .map(|it| format!("--{it}"))
+        .into_iter()
+        .chain(value)
+        .collect();
     let mut meaning = option.get_help().map(escaped).unwrap_or_default();
     meaning = format!("{}.", meaning.trim_end_matches('.'));
     let values = option.get_possible_values();
@@ -61,8 +76,10 @@ fn describe(option: &Arg) -> Description {
     if !values.is_empty() {
         let _ = write!(meaning, " One of `{}`.", values.join("`, `"));
     }
-    if let Some(default) =
-        option.get_default_values().first().filter(|it| takes_value && !it.is_empty())
+    if let Some(default) = option
+        .get_default_values()
+        .first()
+        .filter(|it| takes_value && !it.is_empty())
     {
         let _ = write!(meaning, " Default: `{}`.", default.display());
     }
@@ -73,7 +90,10 @@ fn describe(option: &Arg) -> Description {
 }
 
 fn options(command: &Command) -> impl Iterator<Item = Description> {
-    command.get_arguments().filter(|it| !it.is_hide_set()).map(describe)
+    command
+        .get_arguments()
+        .filter(|it| !it.is_hide_set())
+        .map(describe)
 }
 
 /// A command's options as a list. An optional one that is in `described` becomes a link to that
@@ -93,12 +113,18 @@ fn option_list(
             "[Common options](#common-options)".to_owned()
         } else if first != name && !meaning.ends_with("Required.") {
             let anchor = first.replace(' ', "-");
-            format!("As for [{}](#{anchor})", first.trim_start_matches("interlock "))
+            format!(
+                "As for [{}](#{anchor})",
+                first.trim_start_matches("interlock ")
+            )
         } else {
             let _ = writeln!(list, "- {option}: {meaning}");
             continue;
         };
-        let spelling = option.split([' ', '`']).nth(1).expect("an option starts with a backtick");
+        let spelling = option
+            .split([' ', '`'])
+            .nth(1)
+            .expect("an option starts with a backtick");
         links.entry(link).or_default().push(format!("`{spelling}`"));
     }
     for (link, names) in links {
@@ -109,15 +135,28 @@ fn option_list(
 }
 
 fn page() -> String {
-    let of_group = |top: &[Command]| top.iter().flat_map(|it| runnable("interlock", it)).collect();
-    let groups: Vec<(_, Vec<_>)> =
-        groups().iter().map(|(name, top)| (*name, of_group(top))).collect();
+    let of_group = |top: &[Command]| {
+        top.iter()
+            .flat_map(|it| runnable("interlock", it))
+            .collect()
+    };
+    let groups: Vec<(_, Vec<_>)> = groups()
+        .iter()
+        .map(|(name, top)| (*name, of_group(top)))
+        .collect();
     let mut uses = BTreeMap::<_, usize>::new();
-    for option in groups.iter().flat_map(|it| &it.1).flat_map(|(_, command)| options(command)) {
+    for option in groups
+        .iter()
+        .flat_map(|it| &it.1)
+        .flat_map(|(_, command)| options(command))
+    {
         *uses.entry(option).or_default() += 1;
     }
     // Of several options with one spelling, only the most used is common.
-    let mut by_use: Vec<_> = uses.into_iter().filter(|(_, count)| *count >= COMMON_FROM).collect();
+    let mut by_use: Vec<_> = uses
+        .into_iter()
+        .filter(|(_, count)| *count >= COMMON_FROM)
+        .collect();
     by_use.sort_by_key(|(_, count)| *count);
     let common: BTreeMap<_, _> = by_use.into_iter().map(|(option, _)| option).collect();
     let mut page = INTRODUCTION.to_owned();
@@ -133,7 +172,10 @@ fn page() -> String {
             }
         }
     }
-    let _ = writeln!(page, "\n## Common options\n\nThe identifiers are {IDENTIFIERS}.\n");
+    let _ = writeln!(
+        page,
+        "\n## Common options\n\nThe identifiers are {IDENTIFIERS}.\n"
+    );
     for (option, meaning) in common {
         let _ = writeln!(page, "- {option}: {meaning}");
     }
@@ -142,7 +184,10 @@ fn page() -> String {
 
 #[test]
 fn every_command_and_option_is_in_the_manual() {
-    const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/commands.md");
+    const PAGE: &str = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../docs/reference/commands.md"
+    );
     let generated = page();
     if std::env::var_os("INTERLOCK_WRITE_DOCS").is_some() {
         std::fs::write(PAGE, &generated).expect("the page is writable");

@@ -44,13 +44,17 @@ pub(crate) fn with_current_names(mut words: Vec<OsString>) -> Vec<OsString> {
     let places = command_words(&words);
     let is_named = |name: &str| {
         let given = places.iter().map(|place| words[*place].to_str());
-        given.take(name.split(' ').count()).eq(name.split(' ').map(Some))
+        given
+            .take(name.split(' ').count())
+            .eq(name.split(' ').map(Some))
     };
     let Some((released, current)) = RELEASED.iter().find(|(name, _)| is_named(name)) else {
         return words;
     };
-    let (mut current, places) =
-        (current.split(' ').map(OsString::from), &places[..released.split(' ').count()]);
+    let (mut current, places) = (
+        current.split(' ').map(OsString::from),
+        &places[..released.split(' ').count()],
+    );
     if let [first, second] = *places {
         // The second word first, so that the first keeps its place.
         words.splice(second..=second, current.next_back());
@@ -64,14 +68,21 @@ pub(crate) fn with_current_names(mut words: Vec<OsString>) -> Vec<OsString> {
 /// The positions of the first two words that may name a command.
 fn command_words(words: &[OsString]) -> Vec<usize> {
     let mut places = Vec::new();
-    let mut words = words.iter().map(|word| word.to_string_lossy()).enumerate().skip(1);
+    let mut words = words
+        .iter()
+        .map(|word| word.to_string_lossy())
+        .enumerate()
+        .skip(1);
     while places.len() < 2
         && let Some((place, word)) = words.next()
     {
         if PROGRAM_OPTIONS.contains(&&*word) {
             words.next();
         } else if word.starts_with('-') {
-            if !PROGRAM_OPTIONS.iter().any(|option| word.starts_with(option)) {
+            if !PROGRAM_OPTIONS
+                .iter()
+                .any(|option| word.starts_with(option))
+            {
                 break;
             }
         } else if word != "help" {
@@ -91,16 +102,32 @@ mod tests {
     use crate::cli::Cli;
 
     fn current(line: &str) -> String {
-        let words = ["interlock"].into_iter().chain(line.split(' ')).map(OsString::from).collect();
-        with_current_names(words)[1..].join(" ".as_ref()).into_string().expect("text")
+        let words = ["interlock"]
+            .into_iter()
+            .chain(line.split(' '))
+            .map(OsString::from)
+            .collect();
+        with_current_names(words)[1..]
+            .join(" ".as_ref())
+            .into_string()
+            .expect("text")
     }
 
     #[test]
     fn only_the_name_of_a_command_is_replaced() {
         for (line, expected) in [
-            ("--node status -o json status", "--node status -o json node status"),
-            ("-ojson --node=a help cure", "-ojson --node=a help flag cure"),
-            ("sim --output json replay replay", "events --output json evaluate replay"),
+            (
+                "--node status -o json status",
+                "--node status -o json node status",
+            ),
+            (
+                "-ojson --node=a help cure",
+                "-ojson --node=a help flag cure",
+            ),
+            (
+                "sim --output json replay replay",
+                "events --output json evaluate replay",
+            ),
             ("scenario population --seed 1", "events generate --seed 1"),
             ("restore --from backup", "store restore --from backup"),
             ("policy check status", "policy check status"),
@@ -148,7 +175,10 @@ mod tests {
 
     #[test]
     fn the_manual_uses_current_names() {
-        let mut left = vec![PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs"))];
+        let mut left = vec![PathBuf::from(concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../docs"
+        ))];
         while let Some(path) = left.pop() {
             if path.is_dir() {
                 let entries = std::fs::read_dir(&path).expect("the directory is readable");
@@ -156,8 +186,9 @@ mod tests {
             } else if path.extension().is_some_and(|it| it == "md") && !path.ends_with("upgrade.md")
             {
                 let page = std::fs::read_to_string(&path).expect("the page is readable");
-                for rest in
-                    ["`interlock ", "$ interlock "].iter().flat_map(|it| page.split(it).skip(1))
+                for rest in ["`interlock ", "$ interlock "]
+                    .iter()
+                    .flat_map(|it| page.split(it).skip(1))
                 {
                     let command = rest.split(['`', '\n']).next().unwrap_or_default();
                     assert_eq!(current(command), command, "in {}", path.display());

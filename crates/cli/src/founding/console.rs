@@ -12,8 +12,13 @@ use interlock_i18n::Language;
 /// way of another sandbox.
 pub(crate) async fn bind(address: &str, language: Option<Language>) -> anyhow::Result<Console> {
     let node = Client::connect_lazy(&address.parse()?, Options::default())?;
-    let config = Config { language, ..Config::new((Ipv4Addr::LOCALHOST, 0).into()) };
-    Console::bind(node, config).await.context("cannot start the console")
+    let config = Config {
+        language,
+        ..Config::new((Ipv4Addr::LOCALHOST, 0).into())
+    };
+    Console::bind(node, config)
+        .await
+        .context("cannot start the console")
 }
 
 /// Serves until it is dropped. Returns only on failure.

@@ -26,7 +26,9 @@ impl Nodes {
             };
             let node = interlock_node::run(materials, FirstSignature::Careful, Tcp, stop, |_| {});
             running.spawn(async move {
-                Box::pin(node).await.with_context(|| format!("the node of {member}"))
+                Box::pin(node)
+                    .await
+                    .with_context(|| format!("the node of {member}"))
             });
         }
         Self { running, stop }

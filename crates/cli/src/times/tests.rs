@@ -2,8 +2,14 @@ use proptest::prelude::*;
 
 use super::*;
 
-const SINCE: Reading = Reading { duration: Direction::Ago, day: Edge::Beginning };
-const UNTIL: Reading = Reading { duration: Direction::Ahead, day: Edge::End };
+const SINCE: Reading = Reading {
+    duration: Direction::Ago,
+    day: Edge::Beginning,
+};
+const UNTIL: Reading = Reading {
+    duration: Direction::Ahead,
+    day: Edge::End,
+};
 
 fn time(text: &str) -> Time {
     text.parse().expect(text)
@@ -25,14 +31,42 @@ fn a_time_is_read_as_people_type_it() {
         ("+30d", "2027-01-23T10:00:00Z", "2027-01-23T10:00:00Z"),
         ("2026-12-24", "2026-12-23T16:00:00Z", "2026-12-24T16:00:00Z"),
         ("2026-12-31", "2026-12-30T16:00:00Z", "2026-12-31T16:00:00Z"),
-        ("2026-12-24 18:30", "2026-12-24T10:30:00Z", "2026-12-24T10:30:00Z"),
-        ("2026-12-24T18:30:05", "2026-12-24T10:30:05Z", "2026-12-24T10:30:05Z"),
-        ("2026-12-24T18:30:00Z", "2026-12-24T18:30:00Z", "2026-12-24T18:30:00Z"),
-        ("2026-12-24T18:30:00+08", "2026-12-24T10:30:00Z", "2026-12-24T10:30:00Z"),
-        ("2026-12-24 18:30:00.5+05:30", "2026-12-24T13:00:00.5Z", "2026-12-24T13:00:00.5Z"),
+        (
+            "2026-12-24 18:30",
+            "2026-12-24T10:30:00Z",
+            "2026-12-24T10:30:00Z",
+        ),
+        (
+            "2026-12-24T18:30:05",
+            "2026-12-24T10:30:05Z",
+            "2026-12-24T10:30:05Z",
+        ),
+        (
+            "2026-12-24T18:30:00Z",
+            "2026-12-24T18:30:00Z",
+            "2026-12-24T18:30:00Z",
+        ),
+        (
+            "2026-12-24T18:30:00+08",
+            "2026-12-24T10:30:00Z",
+            "2026-12-24T10:30:00Z",
+        ),
+        (
+            "2026-12-24 18:30:00.5+05:30",
+            "2026-12-24T13:00:00.5Z",
+            "2026-12-24T13:00:00.5Z",
+        ),
     ] {
-        assert_eq!(read_in("Asia/Shanghai", text, SINCE).as_deref(), Ok(since), "{text}");
-        assert_eq!(read_in("Asia/Shanghai", text, UNTIL).as_deref(), Ok(until), "{text}");
+        assert_eq!(
+            read_in("Asia/Shanghai", text, SINCE).as_deref(),
+            Ok(since),
+            "{text}"
+        );
+        assert_eq!(
+            read_in("Asia/Shanghai", text, UNTIL).as_deref(),
+            Ok(until),
+            "{text}"
+        );
     }
 }
 
@@ -95,16 +129,28 @@ fn what_may_be_misread_is_refused() {
         "２０２６-12-24",
     ] {
         let error = read_in("Asia/Shanghai", text, SINCE).expect_err(text);
-        assert!(error.contains("2026-12-24 18:30") && error.contains("+30d"), "{error}");
+        assert!(
+            error.contains("2026-12-24 18:30") && error.contains("+30d"),
+            "{error}"
+        );
     }
 }
 
 #[test]
 fn days_and_hours_follow_the_clocks_of_the_zone() {
     // 23 hours long, and in Cairo the day begins at one o'clock.
-    assert_eq!(read_in("Europe/Berlin", "2026-03-29", SINCE), Ok("2026-03-28T23:00:00Z".into()));
-    assert_eq!(read_in("Europe/Berlin", "2026-03-29", UNTIL), Ok("2026-03-29T22:00:00Z".into()));
-    assert_eq!(read_in("Africa/Cairo", "2026-04-24", SINCE), Ok("2026-04-23T22:00:00Z".into()));
+    assert_eq!(
+        read_in("Europe/Berlin", "2026-03-29", SINCE),
+        Ok("2026-03-28T23:00:00Z".into())
+    );
+    assert_eq!(
+        read_in("Europe/Berlin", "2026-03-29", UNTIL),
+        Ok("2026-03-29T22:00:00Z".into())
+    );
+    assert_eq!(
+        read_in("Africa/Cairo", "2026-04-24", SINCE),
+        Ok("2026-04-23T22:00:00Z".into())
+    );
     for text in ["2026-03-29 02:30", "2026-10-25 02:30"] {
         let error = read_in("Europe/Berlin", text, SINCE).expect_err(text);
         assert!(error.contains("twice or never in Europe/Berlin"), "{error}");
@@ -127,7 +173,10 @@ fn a_terminal_shows_the_offset() {
     ] {
         assert_eq!(in_zone(at, &named(zone)), shown);
     }
-    assert_eq!(in_zone(Time::MAX, &named("Asia/Shanghai")), Time::MAX.to_string());
+    assert_eq!(
+        in_zone(Time::MAX, &named("Asia/Shanghai")),
+        Time::MAX.to_string()
+    );
 }
 
 proptest! {
@@ -154,7 +203,11 @@ fn the_times_in_a_text_are_shown_in_the_readers_time_zone() {
     let text = "NONE until 2027-01-23T14:38:33.808371Z, or (2026-12-24T00:00:00Z): never 24Z";
     let shown = "NONE until 2027-01-23T22:38:33+08, or (2026-12-24T08:00:00+08): never 24Z";
     assert_eq!(with_times_in(text, &named("Asia/Shanghai")), shown);
-    assert_eq!(localised(text), text, "nobody reads the tests' output at a terminal");
+    assert_eq!(
+        localised(text),
+        text,
+        "nobody reads the tests' output at a terminal"
+    );
 }
 
 #[test]

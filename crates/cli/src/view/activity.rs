@@ -36,7 +36,9 @@ impl Render for Vec<ActivityView> {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let threshold = worded("THRESHOLD", "OF");
         let titles = ["MEASURE", "COUNTS", "WITHIN", "LENDERS", threshold, "UNTIL"];
-        let mut table = Table::new(&titles).right(&["LENDERS", threshold]).indented(2);
+        let mut table = Table::new(&titles)
+            .right(&["LENDERS", threshold])
+            .indented(2);
         for rule in self {
             table.row([
                 rule.measure.to_string(),
@@ -47,17 +49,38 @@ impl Render for Vec<ActivityView> {
                 time_or_dash(rule.until),
             ]);
         }
-        if table.is_empty() { Ok(()) } else { writeln!(f, "{table}") }
+        if table.is_empty() {
+            Ok(())
+        } else {
+            writeln!(f, "{table}")
+        }
     }
 }
 
 impl Render for LastCheckView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let at = time_or_dash(self.at);
-        let check = if self.drawdown { "drawdown check" } else { "check" };
-        writeln!(f, "\nlast {check}, {at}: {}; {}", self.measure, self.seen.shown())?;
-        let shared = self.shared_identifiers.iter().map(|it| (it.id_type.to_string(), it));
-        write!(f, "{}{}", self.activities.shown(), SharedTables(shared.collect()))
+        let check = if self.drawdown {
+            "drawdown check"
+        } else {
+            "check"
+        };
+        writeln!(
+            f,
+            "\nlast {check}, {at}: {}; {}",
+            self.measure,
+            self.seen.shown()
+        )?;
+        let shared = self
+            .shared_identifiers
+            .iter()
+            .map(|it| (it.id_type.to_string(), it));
+        write!(
+            f,
+            "{}{}",
+            self.activities.shown(),
+            SharedTables(shared.collect())
+        )
     }
 }
 
@@ -67,12 +90,23 @@ pub(crate) struct ActivityTable<'a>(pub &'a ExplanationView);
 
 impl fmt::Display for ActivityTable<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ExplanationView { counts: seen, activities, .. } = self.0;
+        let ExplanationView {
+            counts: seen,
+            activities,
+            ..
+        } = self.0;
         match seen {
-            Some(SeenView { lenders: 0, loans: 0, .. }) => return Ok(()),
+            Some(SeenView {
+                lenders: 0,
+                loans: 0,
+                ..
+            }) => return Ok(()),
             Some(seen) => writeln!(f, "\napplications and loans: {}", seen.shown())?,
             None if activities.is_empty() => return Ok(()),
-            None => writeln!(f, "\napplications and loans from before the switch to the counter:")?,
+            None => writeln!(
+                f,
+                "\napplications and loans from before the switch to the counter:"
+            )?,
         }
         activities.render(f)
     }
@@ -84,7 +118,13 @@ pub(crate) struct SharedTables<'a>(pub Vec<(String, &'a SharedIdentifierView)>);
 
 impl fmt::Display for SharedTables<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (label, SharedIdentifierView { windows, review, .. }) in &self.0 {
+        for (
+            label,
+            SharedIdentifierView {
+                windows, review, ..
+            },
+        ) in &self.0
+        {
             if windows.iter().all(|it| it.counts.is_none()) {
                 writeln!(f, "other users of {label}: fewer than 3")?;
                 continue;

@@ -14,21 +14,36 @@ impl Render for RuleView {
         if self.entered {
             return f.write_str("met");
         }
-        let Amounts { points, issuers, peer_permille } = self.missing;
-        let missing: Vec<String> =
-            [(points, "points"), (issuers, "witnesses"), (peer_permille, "peers in 1000")]
-                .iter()
-                .filter(|(count, _)| *count > 0)
-                .map(|(count, noun)| format!("{count} {noun}"))
-                .collect();
+        let Amounts {
+            points,
+            issuers,
+            peer_permille,
+        } = self.missing;
+        let missing: Vec<String> = [
+            (points, "points"),
+            (issuers, "witnesses"),
+            (peer_permille, "peers in 1000"),
+        ]
+        .iter()
+        .filter(|(count, _)| *count > 0)
+        .map(|(count, noun)| format!("{count} {noun}"))
+        .collect();
         write!(f, "missing {}", missing.join(", "))?;
-        if self.kept { f.write_str(" (enough to keep it)") } else { Ok(()) }
+        if self.kept {
+            f.write_str(" (enough to keep it)")
+        } else {
+            Ok(())
+        }
     }
 }
 
 /// A flag's standing as the API names it, or `HISTORY` for a loan's past arrears.
 pub(crate) fn standing_name(flag: &FlagView) -> &'static str {
-    if flag.is_history() { "HISTORY" } else { flag.standing.name() }
+    if flag.is_history() {
+        "HISTORY"
+    } else {
+        flag.standing.name()
+    }
 }
 
 /// The arithmetic as text: the points of flags, the sums of rules, the changes of the measure.
@@ -50,7 +65,10 @@ impl Arithmetic<'_> {
             "#", "ISSUER", "REASON", "SEVERITY", "OBSERVED", "STANDING", "BASE", "CONF%", "TRUST%",
             "DECAY%", "CURED%", "POINTS", "SUPPORTS", "CASE",
         ];
-        let has_tags = self.flags.windows(2).any(|it| it[0].1.subject != it[1].1.subject);
+        let has_tags = self
+            .flags
+            .windows(2)
+            .any(|it| it[0].1.subject != it[1].1.subject);
         titles.extend(has_tags.then_some("IDENTIFIER"));
         let mut table = Table::new(&titles)
             .right(&["#", "BASE", "CONF%", "TRUST%", "DECAY%", "CURED%", "POINTS"])
@@ -101,7 +119,13 @@ impl Arithmetic<'_> {
             "RULE IS",
         ];
         let mut table = Table::new(&titles).right(&titles[1..8]).indented(2);
-        for MeasureView { measure, sums, rules, .. } in self.measures {
+        for MeasureView {
+            measure,
+            sums,
+            rules,
+            ..
+        } in self.measures
+        {
             for rule in rules {
                 table.row([
                     measure.to_string(),
@@ -116,17 +140,29 @@ impl Arithmetic<'_> {
                 ]);
             }
         }
-        if table.is_empty() { Ok(()) } else { writeln!(f, "\nrules\n{table}") }
+        if table.is_empty() {
+            Ok(())
+        } else {
+            writeln!(f, "\nrules\n{table}")
+        }
     }
 
     fn write_changes(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut table =
-            Table::new(&["AT", "FROM", "TO", "", "BECAUSE OF"]).prose(&["BECAUSE OF"]).indented(2);
+        let mut table = Table::new(&["AT", "FROM", "TO", "", "BECAUSE OF"])
+            .prose(&["BECAUSE OF"])
+            .indented(2);
         let name = |id: &String| {
             let numbered = self.flags.iter().find(|(_, flag)| flag.statement == *id);
             numbered.map_or_else(|| id.clone(), |(number, _)| format!("flag {number}"))
         };
-        for TransitionView { at, from, to, because, activities } in self.transitions {
+        for TransitionView {
+            at,
+            from,
+            to,
+            because,
+            activities,
+        } in self.transitions
+        {
             let planned = if *at > self.now { "planned" } else { "" };
             let mut because: Vec<String> = because.iter().map(name).collect();
             match activities {

@@ -40,8 +40,15 @@ struct Arrears {
 
 impl From<v1::Attributes> for Scorecard {
     fn from(message: v1::Attributes) -> Self {
-        let months: Vec<_> = message.overdue.iter().map(|it| it.calendar_months).collect();
-        let arrears = |(window, calendar_months)| Arrears { window, calendar_months };
+        let months: Vec<_> = message
+            .overdue
+            .iter()
+            .map(|it| it.calendar_months)
+            .collect();
+        let arrears = |(window, calendar_months)| Arrears {
+            window,
+            calendar_months,
+        };
         let it = Attributes::from(message);
         Self {
             risk_points: it.risk_points,
@@ -66,7 +73,12 @@ impl Render for Scorecard {
         let severity =
             |it: Option<Severity>| it.map_or_else(|| "-".to_owned(), |it| it.to_string());
         let history = |partial| if partial { "partial" } else { "complete" }.to_owned();
-        let Self { risk_points, fraud_lenders, open_disputes, .. } = self;
+        let Self {
+            risk_points,
+            fraud_lenders,
+            open_disputes,
+            ..
+        } = self;
         let known = |it: Option<u32>| it.map_or_else(|| "unknown".to_owned(), |it| it.to_string());
         let running_loans = known(self.running_loans);
         writeln!(
@@ -79,15 +91,22 @@ impl Render for Scorecard {
             // Piped output keeps its released lines.
             if screen::is_for_people() {
                 let lenders = known(self.repaid_lenders);
-                writeln!(f, "lenders that reported their last arrears as repaid {lenders}")?;
+                writeln!(
+                    f,
+                    "lenders that reported their last arrears as repaid {lenders}"
+                )?;
             }
         }
-        let mut titles = vec!["REPORTED", "WITHIN", "LENDERS", "MONTHS", "WORST", "HISTORY"];
+        let mut titles = vec![
+            "REPORTED", "WITHIN", "LENDERS", "MONTHS", "WORST", "HISTORY",
+        ];
         // Piped output keeps its released columns.
         titles.extend(screen::is_for_people().then_some("CALENDAR MONTHS"));
         let mut table = Table::new(&titles);
         let mut row = |what: &str, within: String, lenders: u32, rest: [String; 4]| {
-            let cells = [what.to_owned(), within, lenders.to_string()].into_iter().chain(rest);
+            let cells = [what.to_owned(), within, lenders.to_string()]
+                .into_iter()
+                .chain(rest);
             table.row(cells.take(titles.len()));
         };
         let dash = || "-".to_owned();
@@ -97,7 +116,11 @@ impl Render for Scorecard {
             self.overdue_lenders,
             [dash(), severity(self.worst_severity), dash(), dash()],
         );
-        for Arrears { window: it, calendar_months } in &self.overdue {
+        for Arrears {
+            window: it,
+            calendar_months,
+        } in &self.overdue
+        {
             let rest = [
                 it.overdue_months.to_string(),
                 severity(it.worst_severity),
@@ -135,8 +158,14 @@ mod tests {
     #[test]
     fn json_adds_calendar_months_which_are_null_from_an_older_node() {
         for calendar_months in [None, Some(0), Some(2)] {
-            let overdue = vec![v1::OverdueWindow { calendar_months, ..Default::default() }];
-            let message = v1::Attributes { overdue, ..Default::default() };
+            let overdue = vec![v1::OverdueWindow {
+                calendar_months,
+                ..Default::default()
+            }];
+            let message = v1::Attributes {
+                overdue,
+                ..Default::default()
+            };
             let mut expected = json!(Attributes::from(message.clone()));
             expected["overdue"][0]["calendar_months"] = json!(calendar_months);
             assert_eq!(json!(Scorecard::from(message)), expected);

@@ -41,7 +41,10 @@ pub(super) fn write_summary(cluster: &ClusterView, f: &mut fmt::Formatter<'_>) -
         writeln!(f, "PROBLEM      {problem}")?;
     }
     if cluster.settings_differ && cluster.problems.is_empty() {
-        writeln!(f, "SETTINGS     differ from the leader's (interlock node doctor)")?;
+        writeln!(
+            f,
+            "SETTINGS     differ from the leader's (interlock node doctor)"
+        )?;
     }
     let database = match (&cluster.database_error, cluster.synchronous_replication) {
         (Some(error), _) => return writeln!(f, "database     UNAVAILABLE: {error}"),
@@ -67,9 +70,16 @@ fn role(cluster: &ClusterView, node: &ClusterNodeView) -> &'static str {
 impl Render for ClusterView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write_summary(self, f)?;
-        let Self { applied_step, committed_step, .. } = self;
+        let Self {
+            applied_step,
+            committed_step,
+            ..
+        } = self;
         let lag = seconds(self.lag_micros);
-        write!(f, "log          step {applied_step} of {committed_step} applied, lag {lag} s")?;
+        write!(
+            f,
+            "log          step {applied_step} of {committed_step} applied, lag {lag} s"
+        )?;
         let mut table = Table::new(&["NODE", "ROLE", "STEP", "LAST SEEN", "ADDRESS", "VERSION"])
             .right(&["STEP", "LAST SEEN"])
             .indented(2);
@@ -83,6 +93,10 @@ impl Render for ClusterView {
                 node.version.clone(),
             ]);
         }
-        if table.is_empty() { Ok(()) } else { write!(f, "\n{table}") }
+        if table.is_empty() {
+            Ok(())
+        } else {
+            write!(f, "\n{table}")
+        }
     }
 }

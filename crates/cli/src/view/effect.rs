@@ -28,14 +28,27 @@ impl Render for EffectView {
         } else if self.measures_hidden {
             f.write_str("hidden, because the token may not look borrowers up")?;
         } else if self.measures.is_empty() {
-            f.write_str(if self.partial { "unknown" } else { "no measure changes" })?;
+            f.write_str(if self.partial {
+                "unknown"
+            } else {
+                "no measure changes"
+            })?;
         } else {
-            f.write_str(&self.measures.iter().map(change).collect::<Vec<_>>().join(", "))?;
+            f.write_str(
+                &self
+                    .measures
+                    .iter()
+                    .map(change)
+                    .collect::<Vec<_>>()
+                    .join(", "),
+            )?;
         }
         if self.partial {
             f.write_str(" (not counted in full: more people may be affected)")?;
         }
-        self.warnings.iter().try_for_each(|it| write!(f, "; warning: {}", it.shown()))
+        self.warnings
+            .iter()
+            .try_for_each(|it| write!(f, "; warning: {}", it.shown()))
     }
 }
 

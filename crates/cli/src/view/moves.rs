@@ -18,13 +18,25 @@ pub(crate) fn write_moves(
     let titles = [from, to, "COUNT", "FOR EXAMPLE"];
     let mut table = Table::new(&titles[..columns]).right(&["COUNT"]).indented(2);
     for it in moves.iter().filter(|it| it.from != it.to) {
-        let shown: Vec<String> =
-            it.examples.iter().take(examples).map(|it| printable(it)).collect();
-        let cells =
-            [it.from.to_string(), it.to.to_string(), it.count.to_string(), shown.join(", ")];
+        let shown: Vec<String> = it
+            .examples
+            .iter()
+            .take(examples)
+            .map(|it| printable(it))
+            .collect();
+        let cells = [
+            it.from.to_string(),
+            it.to.to_string(),
+            it.count.to_string(),
+            shown.join(", "),
+        ];
         table.row(cells.into_iter().take(columns));
     }
-    if table.is_empty() { Ok(()) } else { write!(f, "\n{table}") }
+    if table.is_empty() {
+        Ok(())
+    } else {
+        write!(f, "\n{table}")
+    }
 }
 
 /// The same below a caption with their number, unless there are none.
@@ -36,7 +48,11 @@ pub(crate) fn write_captioned(
     examples: usize,
 ) -> fmt::Result {
     if !moves.is_empty() {
-        write!(f, "\n{caption}: {}", moves.iter().map(|it| it.count).sum::<u64>())?;
+        write!(
+            f,
+            "\n{caption}: {}",
+            moves.iter().map(|it| it.count).sum::<u64>()
+        )?;
     }
     write_moves(f, titles, moves, examples)
 }
@@ -47,5 +63,11 @@ pub(crate) fn write_kept(
     kept: &[MoveView],
     examples: usize,
 ) -> fmt::Result {
-    write_captioned(f, "kept only through exit_percent", ["KEPT", "OTHERWISE"], kept, examples)
+    write_captioned(
+        f,
+        "kept only through exit_percent",
+        ["KEPT", "OTHERWISE"],
+        kept,
+        examples,
+    )
 }

@@ -33,7 +33,11 @@ impl Render for CounterStatusView {
             write!(f, "UNUSABLE: {}; ", printable(problem))?;
         }
         if let (Some(used), Some(budget), Some(groups)) = (self.used, self.budget, self.groups) {
-            write!(f, "{used} of {budget} identifiers used today, {}, ", counted(groups, "group"))?;
+            write!(
+                f,
+                "{used} of {budget} identifiers used today, {}, ",
+                counted(groups, "group")
+            )?;
         }
         f.write_str(&counted(self.unsent, "unsent write"))
     }
@@ -51,9 +55,18 @@ fn write_signing(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result
 }
 
 fn write_clock(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
-    let Some(clock) = &status.clock else { return Ok(()) };
-    let is_standby = status.cluster.as_ref().is_some_and(|cluster| !cluster.is_leader);
-    let whose = if is_standby { " (reported by the leader)" } else { "" };
+    let Some(clock) = &status.clock else {
+        return Ok(());
+    };
+    let is_standby = status
+        .cluster
+        .as_ref()
+        .is_some_and(|cluster| !cluster.is_leader);
+    let whose = if is_standby {
+        " (reported by the leader)"
+    } else {
+        ""
+    };
     writeln!(f, "clock        {}{whose}", clock.shown())
 }
 
@@ -127,7 +140,11 @@ impl Render for StatusView {
         }
         fmt_customers(self, f)?;
         let late = tallied(self.late_records, "record");
-        write!(f, "late         {late}, {}", tallied(self.late_bursts, "burst"))?;
+        write!(
+            f,
+            "late         {late}, {}",
+            tallied(self.late_bursts, "burst")
+        )?;
         match self.late_feeds.as_slice() {
             [] => writeln!(f)?,
             feeds => writeln!(f, ", ALARM for {}", feeds.join(", "))?,
@@ -144,7 +161,11 @@ impl Render for StatusView {
             .filter(|at| at.subjects > 0)
             .map(|at| format!("{} at {}", at.subjects, at.measure))
             .collect();
-        let subjects = if subjects.is_empty() { "none".to_owned() } else { subjects.join(", ") };
+        let subjects = if subjects.is_empty() {
+            "none".to_owned()
+        } else {
+            subjects.join(", ")
+        };
         write!(f, "subjects     {subjects}")?;
         if self.cluster.is_some() && self.frontier.is_empty() {
             // Only the leader knows the heads.
@@ -174,7 +195,10 @@ fn fmt_readiness(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result
     if let Some(counter) = &status.counter {
         writeln!(f, "counter      {}", counter.shown())?;
     }
-    status.readiness.iter().try_for_each(|verdict| writeln!(f, "readiness    {verdict}"))
+    status
+        .readiness
+        .iter()
+        .try_for_each(|verdict| writeln!(f, "readiness    {verdict}"))
 }
 
 /// The lines that come first: somebody has to act on them.
@@ -190,7 +214,11 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if let Some(charter) = &status.unreadable_charter {
         writeln!(f, "UPGRADE      this node is behind {}", charter.shown())?;
     }
-    if let since @ Some(_) = status.clock.as_ref().and_then(|clock| clock.unconfirmed_since) {
+    if let since @ Some(_) = status
+        .clock
+        .as_ref()
+        .and_then(|clock| clock.unconfirmed_since)
+    {
         writeln!(
             f,
             "CLOCK        unconfirmed since {}, after a jump or downtime: expired data is kept (interlock node clock confirm)",
@@ -198,10 +226,17 @@ fn fmt_alarms(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         )?;
     }
     if status.stepped_clock {
-        writeln!(f, "CLOCK        stands still until it is stepped: a node for plays and tests")?;
+        writeln!(
+            f,
+            "CLOCK        stands still until it is stepped: a node for plays and tests"
+        )?;
     }
     if let Some(loss) = &status.loss {
-        writeln!(f, "STORE        has lost {} (interlock store acknowledge)", loss.shown())?;
+        writeln!(
+            f,
+            "STORE        has lost {} (interlock store acknowledge)",
+            loss.shown()
+        )?;
         if let Some(data) = super::lost_data(loss) {
             writeln!(f, "             {data}")?;
         }
@@ -214,7 +249,12 @@ fn fmt_customers(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result
     if let Some(customers) = &status.customers {
         writeln!(f, "customers    {}", customers.shown())?;
     }
-    if let Some(BrakeView { engaged_at: Some(since), waiting, .. }) = &status.brake {
+    if let Some(BrakeView {
+        engaged_at: Some(since),
+        waiting,
+        ..
+    }) = &status.brake
+    {
         writeln!(
             f,
             "brake        ENGAGED since {}: {} waiting (interlock review brake)",

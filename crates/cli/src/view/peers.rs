@@ -30,7 +30,14 @@ impl Render for PeersView {
             .right(&["BEHIND", "LAG", "REFUSED FRAMES", "RULES"])
             .prose(&["LAST ERROR"])
             // Remarks below the table say the same in words, where it matters.
-            .spare(&["RULES", "REFUSED FRAMES", "LAG", "HEARD AT", "BUDGET", "CLOCK"]);
+            .spare(&[
+                "RULES",
+                "REFUSED FRAMES",
+                "LAG",
+                "HEARD AT",
+                "BUDGET",
+                "CLOCK",
+            ]);
         let yes_no = |yes: bool| if yes { "yes" } else { "no" }.to_owned();
         for peer in &self.peers {
             table.row([
@@ -55,7 +62,12 @@ impl Render for PeersView {
             }
         }
         for refusal in &self.refusals {
-            write!(f, "\nrefused {}: {}", tallied(refusal.count, "time"), refusal.reason)?;
+            write!(
+                f,
+                "\nrefused {}: {}",
+                tallied(refusal.count, "time"),
+                refusal.reason
+            )?;
         }
         Ok(())
     }
@@ -110,8 +122,9 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
     }
     if !peer.refused.is_empty() {
         let refused = peer.refused.iter();
-        let refused: Vec<String> =
-            refused.map(|refusal| format!("{} {}", refusal.count, refusal.reason)).collect();
+        let refused: Vec<String> = refused
+            .map(|refusal| format!("{} {}", refusal.count, refusal.reason))
+            .collect();
         remarks.push(format!("refused: {}", refused.join(", ")));
     }
     if !peer.withholds.is_empty() {
@@ -121,7 +134,11 @@ fn remarks(peer: &PeerView, charter_rules: Option<u32>) -> Vec<String> {
         };
         remarks.push(format!(
             "seems to withhold ({}): lags {} and {} s (of {}), {} undelivered{hidden}",
-            peer.withholds.iter().map(Withholding::name).collect::<Vec<_>>().join(", "),
+            peer.withholds
+                .iter()
+                .map(Withholding::name)
+                .collect::<Vec<_>>()
+                .join(", "),
             tallied(peer.lag_records, "record"),
             peer.lag_seconds,
             peer.lag_feed.as_deref().unwrap_or("-"),
@@ -139,11 +156,17 @@ mod tests {
 
     #[test]
     fn what_is_not_as_it_should_be_is_said_in_words() {
-        let refusal = v1::Refusal { reason: "BAD_SIGNATURE".to_owned(), count: 21 };
+        let refusal = v1::Refusal {
+            reason: "BAD_SIGNATURE".to_owned(),
+            count: 21,
+        };
         let peer = v1::Peer {
             member: "mallory".to_owned(),
             standing: "SHUT".to_owned(),
-            standing_until: Some(prost_types::Timestamp { seconds: 0, nanos: 0 }),
+            standing_until: Some(prost_types::Timestamp {
+                seconds: 0,
+                nanos: 0,
+            }),
             overdrawn: "REFUSED_FRAMES".to_owned(),
             pauses: 6,
             shut_outs: 1,
@@ -158,11 +181,21 @@ mod tests {
             newest_rules: 1,
             ..v1::Peer::default()
         };
-        let honest =
-            v1::Peer { standing: "OPEN".to_owned(), newest_rules: 2, ..v1::Peer::default() };
-        let unheard = v1::Peer { standing: "OPEN".to_owned(), ..v1::Peer::default() };
+        let honest = v1::Peer {
+            standing: "OPEN".to_owned(),
+            newest_rules: 2,
+            ..v1::Peer::default()
+        };
+        let unheard = v1::Peer {
+            standing: "OPEN".to_owned(),
+            ..v1::Peer::default()
+        };
         let peers = vec![peer, honest, unheard];
-        let response = v1::ListPeersResponse { peers, charter_rules: 2, refusals: Vec::new() };
+        let response = v1::ListPeersResponse {
+            peers,
+            charter_rules: 2,
+            refusals: Vec::new(),
+        };
         let text = PeersView::from(response).shown().to_string();
         let remarks: Vec<&str> = text.lines().skip(4).collect();
         assert_eq!(

@@ -10,18 +10,29 @@ use crate::times::{LocalTime, localised};
 
 impl Render for QuotaView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} of {} flags in {} used", self.used, self.flags, self.window)
+        write!(
+            f,
+            "{} of {} flags in {} used",
+            self.used, self.flags, self.window
+        )
     }
 }
 
 impl Render for PublishView {
     /// The statements' ids, one a line and first, so that scripts and people find them.
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for statement in self.statements.iter().filter(|statement| !statement.is_empty()) {
+        for statement in self
+            .statements
+            .iter()
+            .filter(|statement| !statement.is_empty())
+        {
             writeln!(f, "{statement}")?;
         }
         let is_written = |outcome: &&OutcomeView| {
-            !matches!(outcome.effect, StatementEffect::NoEffect | StatementEffect::Refused)
+            !matches!(
+                outcome.effect,
+                StatementEffect::NoEffect | StatementEffect::Refused
+            )
         };
         let written = match self.outcomes.len() {
             0 => self.statements.len(),
@@ -47,7 +58,14 @@ impl Render for PublishView {
             Some(_) => write!(f, ", not in effect")?,
             None => {}
         }
-        if let [OutcomeView { before, after, in_force_at, .. }] = &self.outcomes[..]
+        if let [
+            OutcomeView {
+                before,
+                after,
+                in_force_at,
+                ..
+            },
+        ] = &self.outcomes[..]
             && before != after
         {
             write!(f, "; announced: {before} -> {after}")?;
@@ -67,22 +85,47 @@ impl Render for PublishView {
 pub(crate) fn warnings(written: &PublishView) -> Vec<String> {
     const SHOWN: usize = 10;
     let told = |(number, (statement, outcome)): (usize, (&String, &OutcomeView))| {
-        let OutcomeView { effect, why, stands, room_at, .. } = outcome;
-        let stands = stands.as_ref().map(|id| format!("; {id} stands")).unwrap_or_default();
-        let room =
-            room_at.map(LocalTime).map(|at| format!("; there is room at {at}")).unwrap_or_default();
-        let which = if statement.is_empty() { &format!("flag {number}") } else { statement };
-        let effect = if outcome.not_opened { "NOT_OPENED".to_owned() } else { effect.to_string() };
+        let OutcomeView {
+            effect,
+            why,
+            stands,
+            room_at,
+            ..
+        } = outcome;
+        let stands = stands
+            .as_ref()
+            .map(|id| format!("; {id} stands"))
+            .unwrap_or_default();
+        let room = room_at
+            .map(LocalTime)
+            .map(|at| format!("; there is room at {at}"))
+            .unwrap_or_default();
+        let which = if statement.is_empty() {
+            &format!("flag {number}")
+        } else {
+            statement
+        };
+        let effect = if outcome.not_opened {
+            "NOT_OPENED".to_owned()
+        } else {
+            effect.to_string()
+        };
         let why = localised(why);
         (!why.is_empty()).then(|| format!("{effect}: {which}: {why}{stands}{room}"))
     };
-    let mut warnings: Vec<String> =
-        (1..).zip(written.statements.iter().zip(&written.outcomes)).filter_map(told).collect();
+    let mut warnings: Vec<String> = (1..)
+        .zip(written.statements.iter().zip(&written.outcomes))
+        .filter_map(told)
+        .collect();
     let more = warnings.len().saturating_sub(SHOWN);
     warnings.truncate(SHOWN);
     if more > 0 {
         warnings.push(format!("and {more} more (-o json has all)"));
     }
-    warnings.extend(written.quota.map(|quota| format!("quota: {}", quota.shown())));
+    warnings.extend(
+        written
+            .quota
+            .map(|quota| format!("quota: {}", quota.shown())),
+    );
     warnings
 }

@@ -9,7 +9,13 @@ use crate::times::LocalTime;
 
 impl Render for ActView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let SubjectView { subject, apply, because, apply_until, .. } = &self.decision;
+        let SubjectView {
+            subject,
+            apply,
+            because,
+            apply_until,
+            ..
+        } = &self.decision;
         // An approved import or recall is about no single borrower.
         if subject.is_empty() {
             return write!(f, "entry {} of the audit log", self.audit);
@@ -35,7 +41,14 @@ impl Render for WithEffect<ActView> {
 
 impl Render for LocalActView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { kind, measure, by, why, audit, .. } = self;
+        let Self {
+            kind,
+            measure,
+            by,
+            why,
+            audit,
+            ..
+        } = self;
         let (at, until) = (time_or_dash(self.at), self.until);
         write!(f, "{kind} {measure} by {by} at {at}")?;
         if let Some(until) = until.map(LocalTime) {

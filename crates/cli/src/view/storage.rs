@@ -13,7 +13,10 @@ impl Render for LossView {
         if self.is_store_intact() {
             let records = counted(self.voided_records, "record");
             let [since, until] = [self.since, self.until()].map(super::time_or_dash);
-            return write!(f, "at least {records} from {since} to {until}, voided by the charter");
+            return write!(
+                f,
+                "at least {records} from {since} to {until}, voided by the charter"
+            );
         }
         if let (true, Some(since), Some(until)) = (self.restored, self.since, self.until()) {
             let (since, until) = (LocalTime(since), LocalTime(until));
@@ -27,7 +30,11 @@ impl Render for LossView {
             None => "commits".to_owned(),
         };
         let entries = counted(self.entries, "journal entry");
-        write!(f, "{until}: at least {entries} and {}", counted(self.records, "record"))
+        write!(
+            f,
+            "{until}: at least {entries} and {}",
+            counted(self.records, "record")
+        )
     }
 }
 
@@ -38,8 +45,16 @@ pub(crate) fn lost_data(loss: &LossView) -> Option<String> {
             "list them with `interlock charter voided`, and send the genuine ones again".to_owned(),
         );
     }
-    let kinds = loss.kinds.join(", ").to_lowercase().replace('_', " ").replace("lookup", "look-up");
-    let since = loss.since.filter(|_| !loss.restored).map(|at| format!(" since {}", LocalTime(at)));
+    let kinds = loss
+        .kinds
+        .join(", ")
+        .to_lowercase()
+        .replace('_', " ")
+        .replace("lookup", "look-up");
+    let since = loss
+        .since
+        .filter(|_| !loss.restored)
+        .map(|at| format!(" since {}", LocalTime(at)));
     (!kinds.is_empty()).then(|| format!("may be missing{}: {kinds}", since.unwrap_or_default()))
 }
 
@@ -51,7 +66,10 @@ impl Render for DiskView {
         match self.state {
             DiskState::Low => write!(f, ", NEARLY FULL: make room"),
             DiskState::Full => {
-                write!(f, ", FULL: the node takes no flags and no records until there is room")
+                write!(
+                    f,
+                    ", FULL: the node takes no flags and no records until there is room"
+                )
             }
             _ => Ok(()),
         }

@@ -14,10 +14,23 @@ impl Writer<'_> {
     pub(super) fn activities(&self) -> Option<(Message, Body)> {
         let rules = self.activity_rules(&self.account.activities);
         match self.account.counts {
-            Some(SeenView { lenders: 0, loans: 0, .. }) => None,
-            Some(SeenView { lenders, within, loans }) => {
+            Some(SeenView {
+                lenders: 0,
+                loans: 0,
+                ..
+            }) => None,
+            Some(SeenView {
+                lenders,
+                within,
+                loans,
+            }) => {
                 let lenders = msg!(lenders, count = lenders);
-                let title = msg!(explain_activities, lenders, period = duration(within), loans);
+                let title = msg!(
+                    explain_activities,
+                    lenders,
+                    period = duration(within),
+                    loans
+                );
                 Some((title, rules.unwrap_or(Body::Empty)))
             }
             None => Some((msg!(explain_activities_before_counter), rules?)),
@@ -27,7 +40,10 @@ impl Writer<'_> {
     /// The headline leaves out the measure of a check, because it applies only to that application.
     pub(super) fn check_summary(&self) -> Option<Message> {
         let check = self.last_check().filter(|it| it.measure != Measure::None)?;
-        let rules = check.activities.iter().filter(|it| it.measure == check.measure);
+        let rules = check
+            .activities
+            .iter()
+            .filter(|it| it.measure == check.measure);
         let shared = check
             .shared_identifiers
             .iter()
@@ -36,7 +52,10 @@ impl Writer<'_> {
         id_types.sort_by_key(ToString::to_string);
         id_types.dedup();
         let shared = id_types.into_iter().map(|id_type| {
-            msg!(explain_reason_shared, identifier = msg!(notice_identifier, id_type))
+            msg!(
+                explain_reason_shared,
+                identifier = msg!(notice_identifier, id_type)
+            )
         });
         let reasons = because_of(rules.map(activity_reason).chain(shared).collect())?;
         let time = self.minute_or_dash(check.at);
@@ -56,27 +75,55 @@ impl Writer<'_> {
     pub(super) fn check_counts(&self) -> Option<(Message, Body)> {
         let Some(check) = self.last_check() else {
             let counter = self.account.counter.as_ref()?;
-            return counter.problem.is_none().then(|| (msg!(explain_no_check), Body::Empty));
+            return counter
+                .problem
+                .is_none()
+                .then(|| (msg!(explain_no_check), Body::Empty));
         };
-        let SeenView { lenders, within, loans } = check.seen?;
-        let (time, lenders) = (self.minute_or_dash(check.at), msg!(lenders, count = lenders));
-        let title = msg!(explain_check, time, lenders, period = duration(within), loans);
-        Some((title, self.activity_rules(&check.activities).unwrap_or(Body::Empty)))
+        let SeenView {
+            lenders,
+            within,
+            loans,
+        } = check.seen?;
+        let (time, lenders) = (
+            self.minute_or_dash(check.at),
+            msg!(lenders, count = lenders),
+        );
+        let title = msg!(
+            explain_check,
+            time,
+            lenders,
+            period = duration(within),
+            loans
+        );
+        Some((
+            title,
+            self.activity_rules(&check.activities)
+                .unwrap_or(Body::Empty),
+        ))
     }
 
     pub(super) fn shared_identifiers(&self) -> Option<(Message, Body)> {
-        let rows = self.last_check()?.shared_identifiers.iter().flat_map(|shared| {
-            shared.windows.iter().map(|window| {
-                let [people, lenders, defaulted] = shared_counts(window);
-                vec![
-                    (msg!(column_identifier), Text, msg!(report_id_type, id_type = shared.id_type)),
-                    (msg!(column_within), Text, msg!(days, count = window.days)),
-                    (msg!(column_other_people), Number, people),
-                    (msg!(column_lenders), Number, lenders),
-                    (msg!(column_defaulted), Number, defaulted),
-                ]
-            })
-        });
+        let rows = self
+            .last_check()?
+            .shared_identifiers
+            .iter()
+            .flat_map(|shared| {
+                shared.windows.iter().map(|window| {
+                    let [people, lenders, defaulted] = shared_counts(window);
+                    vec![
+                        (
+                            msg!(column_identifier),
+                            Text,
+                            msg!(report_id_type, id_type = shared.id_type),
+                        ),
+                        (msg!(column_within), Text, msg!(days, count = window.days)),
+                        (msg!(column_other_people), Number, people),
+                        (msg!(column_lenders), Number, lenders),
+                        (msg!(column_defaulted), Number, defaulted),
+                    ]
+                })
+            });
         Some((msg!(explain_shared), self.table(rows)?))
     }
 
@@ -88,11 +135,19 @@ impl Writer<'_> {
         self.table(rules.iter().map(|rule| {
             vec![
                 (msg!(column_measure), Text, name(rule.measure)),
-                (msg!(column_activity), Text, msg!(explain_activity_kind, kind = rule.kind)),
+                (
+                    msg!(column_activity),
+                    Text,
+                    msg!(explain_activity_kind, kind = rule.kind),
+                ),
                 (msg!(column_within), Text, duration(rule.within)),
                 (msg!(column_lenders), Number, plain(&rule.counted)),
                 (msg!(column_needed), Number, plain(&rule.lenders)),
-                (msg!(column_until), Text, plain(&self.minute_or_dash(rule.until))),
+                (
+                    msg!(column_until),
+                    Text,
+                    plain(&self.minute_or_dash(rule.until)),
+                ),
             ]
         }))
     }
@@ -100,8 +155,12 @@ impl Writer<'_> {
 
 /// A note for each set of counts that may be too low.
 pub fn partial_counts(details: &ExplanationDetails) -> Vec<Message> {
-    let current = details.counts_partial.then(|| msg!(explain_note_counts_partial));
-    let checked = details.last_check_partial.then(|| msg!(explain_note_check_partial));
+    let current = details
+        .counts_partial
+        .then(|| msg!(explain_note_counts_partial));
+    let checked = details
+        .last_check_partial
+        .then(|| msg!(explain_note_check_partial));
     current.into_iter().chain(checked).collect()
 }
 
@@ -110,6 +169,11 @@ pub fn shared_counts(window: &SharedWindowView) -> [Message; 3] {
     let Some(counts) = window.counts else {
         return [msg!(explain_fewer_than_three), plain(ABSENT), plain(ABSENT)];
     };
-    [counts.people, counts.lenders, counts.defaulted]
-        .map(|count| if counts.capped { msg!(explain_at_least, count) } else { plain(&count) })
+    [counts.people, counts.lenders, counts.defaulted].map(|count| {
+        if counts.capped {
+            msg!(explain_at_least, count)
+        } else {
+            plain(&count)
+        }
+    })
 }

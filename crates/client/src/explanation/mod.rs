@@ -109,8 +109,14 @@ pub enum ColumnKind {
 impl Explanation {
     /// Explains `account` in `language`, with all times in `zone`.
     pub fn new(account: &ExplanationView, language: Language, zone: &TimeZone) -> Self {
-        let last_check = account.counter.as_ref().and_then(|it| it.last_check.clone());
-        let details = ExplanationDetails { last_check, ..ExplanationDetails::default() };
+        let last_check = account
+            .counter
+            .as_ref()
+            .and_then(|it| it.last_check.clone());
+        let details = ExplanationDetails {
+            last_check,
+            ..ExplanationDetails::default()
+        };
         Self::with_details(account, &details, language, zone)
     }
 
@@ -122,7 +128,14 @@ impl Explanation {
         zone: &TimeZone,
     ) -> Self {
         let rows = account.flags.iter().map(|flag| vec![flag]).collect();
-        Self::write(&Writer { account, details, rows, lists: Lists::Full, language, zone })
+        Self::write(&Writer {
+            account,
+            details,
+            rows,
+            lists: Lists::Full,
+            language,
+            zone,
+        })
     }
 
     /// As [`Self::with_details`], but each [period](group_periods) has one row, with the id of its last flag.
@@ -134,7 +147,14 @@ impl Explanation {
         zone: &TimeZone,
     ) -> Self {
         let rows = group_periods(&account.flags, &details.cures, |flag| flag);
-        Self::write(&Writer { account, details, rows, lists: Lists::Shortened, language, zone })
+        Self::write(&Writer {
+            account,
+            details,
+            rows,
+            lists: Lists::Shortened,
+            language,
+            zone,
+        })
     }
 
     fn write(writer: &Writer<'_>) -> Self {
@@ -142,7 +162,12 @@ impl Explanation {
         Self {
             headline: render(writer.headline()),
             summary: writer.summary().into_iter().map(render).collect(),
-            notes: writer.notes().into_iter().chain(writer.missing_tags()).map(render).collect(),
+            notes: writer
+                .notes()
+                .into_iter()
+                .chain(writer.missing_tags())
+                .map(render)
+                .collect(),
             sections: writer.sections(),
             as_of: render(writer.as_of()),
             clock_warning: writer.clock_warning().map(render),
@@ -179,7 +204,8 @@ impl Writer<'_> {
     /// The number of the first row with such a flag.
     fn number_of(&self, is_wanted: impl Fn(&FlagView) -> bool) -> Option<u32> {
         let mut rows = (1..).zip(&self.rows);
-        rows.find(|(_, row)| row.iter().copied().any(&is_wanted)).map(|(number, _)| number)
+        rows.find(|(_, row)| row.iter().copied().any(&is_wanted))
+            .map(|(number, _)| number)
     }
 
     /// Formats with `strftime`. A time beyond the range of time zones stays in UTC.

@@ -27,15 +27,21 @@ impl Writer<'_> {
             (Topic::Ids, Some(self.ids())),
         ];
         let sections = sections.into_iter().filter_map(|(topic, content)| {
-            content.map(|(title, body)| Section { topic, title: title.text(self.language), body })
+            content.map(|(title, body)| Section {
+                topic,
+                title: title.text(self.language),
+                body,
+            })
         });
         sections.collect()
     }
 
     /// `None` if there are no rows. All rows must have the same columns.
     pub(super) fn table(&self, rows: impl Iterator<Item = Vec<Cell>>) -> Option<Body> {
-        let column =
-            |(title, kind, _): &Cell| Column { title: title.text(self.language), kind: *kind };
+        let column = |(title, kind, _): &Cell| Column {
+            title: title.text(self.language),
+            kind: *kind,
+        };
         let text = |(_, _, cell): &Cell| cell.text(self.language);
         let mut rows = rows.peekable();
         let columns = rows.peek()?.iter().map(column).collect();
@@ -50,23 +56,41 @@ impl Writer<'_> {
         let has_cases = flags.iter().any(|flag| flag.case_number().is_some());
         let has_types = flags.iter().any(|flag| flag.id_type != flags[0].id_type);
         let has_periods = self.rows.len() < flags.len();
-        let rows =
-            self.numbered().zip(&self.rows).map(|((number, flag), period)| {
+        let rows = self
+            .numbered()
+            .zip(&self.rows)
+            .map(|((number, flag), period)| {
                 let mut row = vec![
                     (msg!(column_flag), Number, plain(&number)),
                     (msg!(column_lender), Text, plain(&flag.issuer)),
-                    (msg!(column_reason), Text, msg!(reason, reason = flag.reason)),
-                    (msg!(column_severity), Text, msg!(severity, severity = flag.severity)),
+                    (
+                        msg!(column_reason),
+                        Text,
+                        msg!(reason, reason = flag.reason),
+                    ),
+                    (
+                        msg!(column_severity),
+                        Text,
+                        msg!(severity, severity = flag.severity),
+                    ),
                     (msg!(column_observed), Text, self.observed(period)),
                 ];
                 row.extend(
                     has_periods.then(|| (msg!(column_flag_count), Number, plain(&period.len()))),
                 );
                 row.extend(has_types.then(|| {
-                    (msg!(column_identifier), Text, msg!(report_id_type, id_type = flag.id_type))
+                    (
+                        msg!(column_identifier),
+                        Text,
+                        msg!(report_id_type, id_type = flag.id_type),
+                    )
                 }));
                 row.extend(has_cases.then(|| {
-                    (msg!(column_case), Text, plain(flag.case_number().unwrap_or_default()))
+                    (
+                        msg!(column_case),
+                        Text,
+                        plain(flag.case_number().unwrap_or_default()),
+                    )
                 }));
                 row
             });
@@ -99,19 +123,31 @@ impl Writer<'_> {
     }
 
     fn rules(&self) -> Option<(Message, Body)> {
-        let ExplanationView { measures, flags, .. } = self.account;
+        let ExplanationView {
+            measures, flags, ..
+        } = self.account;
         if flags.is_empty() {
             return None;
         }
-        let rules = measures.iter().flat_map(|measure| iter::repeat(measure).zip(&measure.rules));
+        let rules = measures
+            .iter()
+            .flat_map(|measure| iter::repeat(measure).zip(&measure.rules));
         let has_peers = rules.clone().any(|(_, rule)| rule.needs.peer_permille > 0);
         let rows = rules.map(|(measure, rule)| {
             let (sums, needs) = (&measure.sums, &rule.needs);
             let whole = |number: u64| number.to_string();
             let mut row = vec![
                 (msg!(column_measure), Text, name(measure.measure)),
-                (msg!(column_points), Number, progress(sums.points, needs.points, whole)),
-                (msg!(column_witnesses), Number, progress(sums.issuers, needs.issuers, whole)),
+                (
+                    msg!(column_points),
+                    Number,
+                    progress(sums.points, needs.points, whole),
+                ),
+                (
+                    msg!(column_witnesses),
+                    Number,
+                    progress(sums.issuers, needs.issuers, whole),
+                ),
             ];
             if has_peers {
                 let peers = progress(sums.peer_permille, needs.peer_permille, percent);
@@ -125,14 +161,31 @@ impl Writer<'_> {
     }
 
     fn changes(&self) -> (Message, Body) {
-        let ExplanationView { at, freshness, transitions, .. } = self.account;
+        let ExplanationView {
+            at,
+            freshness,
+            transitions,
+            ..
+        } = self.account;
         let now = freshness.as_of.max(*at);
         let rows = transitions.iter().map(|change| {
             vec![
-                (msg!(column_time), Text, plain(&self.minute_or_dash(change.at))),
+                (
+                    msg!(column_time),
+                    Text,
+                    plain(&self.minute_or_dash(change.at)),
+                ),
                 (msg!(column_from), Text, name(change.from)),
                 (msg!(column_to), Text, name(change.to)),
-                (plain(""), Text, if change.at > now { msg!(explain_planned) } else { plain("") }),
+                (
+                    plain(""),
+                    Text,
+                    if change.at > now {
+                        msg!(explain_planned)
+                    } else {
+                        plain("")
+                    },
+                ),
                 (msg!(column_evidence), Prose, self.evidence(change)),
             ]
         });
@@ -153,20 +206,30 @@ impl Writer<'_> {
     }
 
     fn actions(&self) -> Option<(Message, Body)> {
-        let event =
-            |LocalActView { kind, measure, at, until, by, why, audit, .. }: &LocalActView| {
-                let action = msg!(explain_action_kind, kind, measure = name(*measure));
-                let until = until.map(|until| self.minute(until));
-                let text = msg!(explain_action, action, until, by, why, entry = audit);
-                (self.minute_or_dash(*at), text.text(self.language))
-            };
+        let event = |LocalActView {
+                         kind,
+                         measure,
+                         at,
+                         until,
+                         by,
+                         why,
+                         audit,
+                         ..
+                     }: &LocalActView| {
+            let action = msg!(explain_action_kind, kind, measure = name(*measure));
+            let until = until.map(|until| self.minute(until));
+            let text = msg!(explain_action, action, until, by, why, entry = audit);
+            (self.minute_or_dash(*at), text.text(self.language))
+        };
         let events: Vec<_> = self.account.local.iter().map(event).collect();
         (!events.is_empty()).then(|| (msg!(explain_actions), Body::Events(events)))
     }
 
     fn ids(&self) -> (Message, Body) {
         let decision = &self.account.decision;
-        let flags = self.numbered().map(|(number, it)| (msg!(explain_flag, number), &it.statement));
+        let flags = self
+            .numbered()
+            .map(|(number, it)| (msg!(explain_flag, number), &it.statement));
         let ids = iter::once((msg!(explain_borrower), &decision.subject)).chain(flags);
         let ids = ids.map(|(label, id)| (label.text(self.language), id.clone()));
         (msg!(explain_ids), Body::Ids(ids.collect()))
@@ -183,7 +246,15 @@ fn items(items: impl Iterator<Item = Message>) -> Message {
 
 /// The base points and the factors that change them, or why the flag does not count.
 fn calculation(flag: &FlagView) -> Message {
-    let FlagView { standing, base, confidence, trust, decay, cured, .. } = *flag;
+    let FlagView {
+        standing,
+        base,
+        confidence,
+        trust,
+        decay,
+        cured,
+        ..
+    } = *flag;
     if flag.is_history() {
         return msg!(explain_history);
     }
@@ -205,14 +276,22 @@ fn shortfall(rule: &RuleView) -> Message {
     if rule.entered {
         return msg!(explain_rule_met);
     }
-    let Amounts { points, issuers, peer_permille } = rule.missing;
+    let Amounts {
+        points,
+        issuers,
+        peer_permille,
+    } = rule.missing;
     let missing = [
         (points > 0).then(|| msg!(explain_missing_points, count = points)),
         (issuers > 0).then(|| msg!(explain_missing_witnesses, count = issuers)),
         (peer_permille > 0).then(|| msg!(explain_missing_peers, share = percent(peer_permille))),
     ];
     let missing = items(missing.into_iter().flatten());
-    if rule.kept { msg!(explain_rule_kept, missing) } else { msg!(explain_rule_unmet, missing) }
+    if rule.kept {
+        msg!(explain_rule_kept, missing)
+    } else {
+        msg!(explain_rule_unmet, missing)
+    }
 }
 
 /// "current/required", or a dash if nothing is required.

@@ -17,12 +17,21 @@ const PRESENT_MICROS: u64 = 60_000_000;
 
 impl Writer<'_> {
     pub(super) fn headline(&self) -> Message {
-        let ExplanationView { at, decision, freshness, .. } = self.account;
+        let ExplanationView {
+            at,
+            decision,
+            freshness,
+            ..
+        } = self.account;
         let times = at.zip(freshness.as_of);
         let times = times.filter(|(at, now)| at.micros().abs_diff(now.micros()) > PRESENT_MICROS);
         let how = match decision.because {
             AppliedBecause::Decided | AppliedBecause::Unspecified => None,
-            because => Some(msg!(explain_how, because, decided = name(decision.own.effective))),
+            because => Some(msg!(
+                explain_how,
+                because,
+                decided = name(decision.own.effective)
+            )),
         };
         msg!(
             explain_headline,
@@ -45,74 +54,147 @@ impl Writer<'_> {
     }
 
     fn period(&self) -> Option<Message> {
-        let ExplanationView { decision, borrower, transitions, local, .. } = self.account;
+        let ExplanationView {
+            decision,
+            borrower,
+            transitions,
+            local,
+            ..
+        } = self.account;
         let since = borrower.since.map(|since| self.minute(since));
         let Some(end) = decision.apply_until else {
             return (decision.apply != Measure::None).then(|| msg!(explain_period_open, since));
         };
         let until = self.minute(end);
         let change = transitions.iter().find(|change| change.at == Some(end));
-        Some(match change.filter(|change| change.from == decision.apply) {
-            Some(change) if change.to == Measure::None => msg!(explain_period_lifted, since, until),
-            Some(change) => msg!(explain_period_followed, since, until, next = name(change.to)),
-            None if local.iter().any(|action| action.until == Some(end)) => {
-                msg!(explain_period_expires, since, until)
-            }
-            None => msg!(explain_period_changes, since, until),
-        })
+        Some(
+            match change.filter(|change| change.from == decision.apply) {
+                Some(change) if change.to == Measure::None => {
+                    msg!(explain_period_lifted, since, until)
+                }
+                Some(change) => msg!(
+                    explain_period_followed,
+                    since,
+                    until,
+                    next = name(change.to)
+                ),
+                None if local.iter().any(|action| action.until == Some(end)) => {
+                    msg!(explain_period_expires, since, until)
+                }
+                None => msg!(explain_period_changes, since, until),
+            },
+        )
     }
 
     fn reasons(&self) -> Option<Message> {
-        let ExplanationView { decision, borrower, activities, .. } = self.account;
+        let ExplanationView {
+            decision,
+            borrower,
+            activities,
+            ..
+        } = self.account;
         if decision.apply == Measure::None {
             return None;
         }
-        let reported = borrower.reasons.iter().map(|principal| self.reported(principal.reason));
+        let reported = borrower
+            .reasons
+            .iter()
+            .map(|principal| self.reported(principal.reason));
         // Only rules that would trigger the measure on their own.
-        let met = activities.iter().filter(|it| it.until.is_some() && it.measure >= decision.apply);
+        let met = activities
+            .iter()
+            .filter(|it| it.until.is_some() && it.measure >= decision.apply);
         because_of(reported.chain(met.map(activity_reason)).collect())
     }
 
     /// A reason and its reporters. There are none if only this member's own decision counts it.
     fn reported(&self, reason: Term<Reason>) -> Message {
-        let ExplanationView { decision, flags, .. } = self.account;
+        let ExplanationView {
+            decision, flags, ..
+        } = self.account;
         let flags = flags.iter().filter(|flag| {
             flag.reason == reason && flag.points > 0 && flag.supports >= decision.apply
         });
         let issuers: BTreeSet<&str> = flags.map(|flag| flag.issuer.as_str()).collect();
-        let lenders =
-            Message::list(issuers.into_iter().map(Message::verbatim), msg!(separator_comma));
-        msg!(explain_reason_reported, reason = msg!(reason, reason), lenders)
+        let lenders = Message::list(
+            issuers.into_iter().map(Message::verbatim),
+            msg!(separator_comma),
+        );
+        msg!(
+            explain_reason_reported,
+            reason = msg!(reason, reason),
+            lenders
+        )
     }
 
     fn consortium(&self) -> Message {
-        let DecisionView { announced, effective, since, effective_until, .. } =
-            self.account.decision.consortium;
+        let DecisionView {
+            announced,
+            effective,
+            since,
+            effective_until,
+            ..
+        } = self.account.decision.consortium;
         let measure = name(announced);
         if announced == effective {
-            return msg!(explain_consortium, measure, since = since.map(|at| self.minute(at)));
+            return msg!(
+                explain_consortium,
+                measure,
+                since = since.map(|at| self.minute(at))
+            );
         }
         let until = effective_until.map(|until| self.minute(until));
-        msg!(explain_consortium_pending, measure, effective = name(effective), until)
+        msg!(
+            explain_consortium_pending,
+            measure,
+            effective = name(effective),
+            until
+        )
     }
 
     fn earlier(&self) -> Option<Message> {
-        let EndingView { measure, because, since, at, .. } =
-            *self.account.borrower.ended.as_ref()?;
+        let EndingView {
+            measure,
+            because,
+            since,
+            at,
+            ..
+        } = *self.account.borrower.ended.as_ref()?;
         let (since, until) = (since.map(|since| self.minute(since)), self.minute(at?));
         let cause = msg!(explain_end_cause, cause = because);
-        Some(msg!(explain_earlier, measure = name(measure), since, until, cause))
+        Some(msg!(
+            explain_earlier,
+            measure = name(measure),
+            since,
+            until,
+            cause
+        ))
     }
 
     pub(super) fn notes(&self) -> Vec<Message> {
-        let ExplanationView { decision, borrower, hints, .. } = self.account;
+        let ExplanationView {
+            decision,
+            borrower,
+            hints,
+            ..
+        } = self.account;
         let is_suspected = decision.apply != Measure::None
-            && borrower.reasons.iter().any(|principal| principal.reason == Reason::FraudSuspected);
+            && borrower
+                .reasons
+                .iter()
+                .any(|principal| principal.reason == Reason::FraudSuspected);
         let caution = is_suspected.then(|| msg!(explain_note_suspicion));
         let caution = caution.filter(|caution| !caution.text(self.language).is_empty());
-        let hints = hints.iter().filter_map(|hint| self.hint(hint)).chain(self.counter_problem());
+        let hints = hints
+            .iter()
+            .filter_map(|hint| self.hint(hint))
+            .chain(self.counter_problem());
         let hints = hints.chain(partial_counts(self.details));
-        caution.into_iter().chain(hints).map(|note| msg!(explain_note, note)).collect()
+        caution
+            .into_iter()
+            .chain(hints)
+            .map(|note| msg!(explain_note, note))
+            .collect()
     }
 
     /// `None` if the headline or the summary already says it.
@@ -123,9 +205,16 @@ impl Writer<'_> {
             | Hint::Refused { .. }
             | Hint::Exempted { .. }
             | Hint::Overridden { .. } => return None,
-            Hint::OwnDecision { announced, effective } => {
+            Hint::OwnDecision {
+                announced,
+                effective,
+            } => {
                 let effective = (announced != effective).then(|| name(*effective));
-                msg!(explain_note_own_decision, measure = name(*announced), effective)
+                msg!(
+                    explain_note_own_decision,
+                    measure = name(*announced),
+                    effective
+                )
             }
             Hint::VerifyIdentity => msg!(explain_note_verify_identity),
             Hint::SplitEvidence => msg!(explain_note_split_evidence),
@@ -133,20 +222,43 @@ impl Writer<'_> {
             Hint::WouldApply { measure } => {
                 msg!(explain_note_would_apply, measure = name(*measure))
             }
-            Hint::Disputed { flag, issuer, deadline } => {
-                let disputed = (1u32..).zip(&self.account.flags).find(|(number, _)| number == flag);
+            Hint::Disputed {
+                flag,
+                issuer,
+                deadline,
+            } => {
+                let disputed = (1u32..)
+                    .zip(&self.account.flags)
+                    .find(|(number, _)| number == flag);
                 let row = disputed.and_then(|(_, it)| self.number_of(|other| other == it));
                 let flag = row.unwrap_or(*flag);
-                msg!(explain_note_disputed, flag, issuer, deadline = self.minute(*deadline))
+                msg!(
+                    explain_note_disputed,
+                    flag,
+                    issuer,
+                    deadline = self.minute(*deadline)
+                )
             }
-            Hint::CountOnce { issuer, reason, flags } => {
-                msg!(explain_note_count_once, issuer, count = flags, reason = msg!(reason, reason))
+            Hint::CountOnce {
+                issuer,
+                reason,
+                flags,
+            } => {
+                msg!(
+                    explain_note_count_once,
+                    issuer,
+                    count = flags,
+                    reason = msg!(reason, reason)
+                )
             }
             Hint::Held { flags } => msg!(explain_note_held, count = *flags),
             Hint::Degraded(verdict) => verdict.warning()?,
             Hint::Unheard { members } if self.lists == Lists::Full => {
                 let members = members.iter().map(Message::verbatim);
-                msg!(explain_note_stale, members = Message::list(members, msg!(separator_items))?)
+                msg!(
+                    explain_note_stale,
+                    members = Message::list(members, msg!(separator_items))?
+                )
             }
             Hint::Unheard { members } => msg!(explain_note_stale, members = member_list(members)?),
             Hint::UnreadableCharter(charter) => {
@@ -158,7 +270,9 @@ impl Writer<'_> {
 
     pub(super) fn as_of(&self) -> Message {
         let zone_name = |at: Time| {
-            self.zone.iana_name().map_or_else(|| self.local(at, "UTC%:z"), str::to_owned)
+            self.zone
+                .iana_name()
+                .map_or_else(|| self.local(at, "UTC%:z"), str::to_owned)
         };
         let time = self.minute_or_dash(self.account.freshness.as_of);
         msg!(explain_as_of, time, zone = self.account.at.map(zone_name))
@@ -166,14 +280,20 @@ impl Writer<'_> {
 
     pub(super) fn missing_tags(&self) -> Option<Message> {
         let decision = &self.account.decision;
-        let translated = decision.warning_diagnostic.as_ref().and_then(diagnostic::message);
+        let translated = decision
+            .warning_diagnostic
+            .as_ref()
+            .and_then(diagnostic::message);
         let problem = translated.unwrap_or_else(|| Message::verbatim(&decision.warning));
         (!decision.warning.is_empty()).then(|| msg!(explain_note_incomplete, problem))
     }
 
     pub(super) fn clock_warning(&self) -> Option<Message> {
         let clock = self.account.freshness.clock.as_ref()?;
-        let translated = clock.problem_diagnostic.as_ref().and_then(diagnostic::message);
+        let translated = clock
+            .problem_diagnostic
+            .as_ref()
+            .and_then(diagnostic::message);
         let problem = translated.or_else(|| clock.problem.as_ref().map(Message::verbatim))?;
         Some(msg!(explain_clock_warning, state = clock.state, problem))
     }
@@ -192,5 +312,9 @@ pub fn activity_reason(rule: &ActivityView) -> Message {
 /// `None` if there are no reasons.
 pub(super) fn because_of(mut reasons: Vec<Message>) -> Option<Message> {
     let last = reasons.pop()?;
-    Some(msg!(explain_reasons, others = Message::list(reasons, msg!(separator_reasons)), last))
+    Some(msg!(
+        explain_reasons,
+        others = Message::list(reasons, msg!(separator_reasons)),
+        last
+    ))
 }

@@ -10,17 +10,26 @@ use crate::view::{ActKind, AppliedBecause, EndedBecause, Hint, Standing};
 fn every_api_name_has_its_wording() {
     let lock = name(Measure::Lock.into());
     // The skipped values are UNSPECIFIED and the ordinary case, which needs no remark.
-    let standings =
-        Standing::ALL[2..].iter().map(|it| (it.name(), msg!(explain_not_counted, standing = it)));
-    let endings =
-        EndedBecause::ALL.iter().map(|it| (it.name(), msg!(explain_end_cause, cause = it)));
+    let standings = Standing::ALL[2..]
+        .iter()
+        .map(|it| (it.name(), msg!(explain_not_counted, standing = it)));
+    let endings = EndedBecause::ALL
+        .iter()
+        .map(|it| (it.name(), msg!(explain_end_cause, cause = it)));
     let grounds = AppliedBecause::ALL[2..]
         .iter()
         .map(|it| (it.name(), msg!(explain_how, because = it, decided = lock)));
-    let actions = ActKind::ALL[1..]
-        .iter()
-        .map(|it| (it.name(), msg!(explain_action_kind, kind = it, measure = lock)));
-    let all: Vec<_> = standings.chain(endings).chain(grounds).chain(actions).collect();
+    let actions = ActKind::ALL[1..].iter().map(|it| {
+        (
+            it.name(),
+            msg!(explain_action_kind, kind = it, measure = lock),
+        )
+    });
+    let all: Vec<_> = standings
+        .chain(endings)
+        .chain(grounds)
+        .chain(actions)
+        .collect();
     assert_eq!(all.len(), 9 + 11 + 7 + 4, "{all:?}");
     for (name, message) in all {
         for language in Language::ALL {
@@ -45,7 +54,10 @@ fn terms_of_a_newer_node_are_shown_untranslated() {
         msg!(reason, reason = Term::<Reason>::Unknown(99)),
         msg!(severity, severity = Term::<Severity>::Unknown(99)),
     ] {
-        assert_eq!(Language::ALL.map(|language| message.text(language)), ["UNKNOWN_99"; 2]);
+        assert_eq!(
+            Language::ALL.map(|language| message.text(language)),
+            ["UNKNOWN_99"; 2]
+        );
     }
 }
 
@@ -59,7 +71,10 @@ fn durations_use_the_largest_whole_unit() {
         ("1500ms", ["1500ms", "1500ms"]),
     ] {
         let message = duration(span.parse().expect(span));
-        assert_eq!(Language::ALL.map(|language| message.text(language)), expected);
+        assert_eq!(
+            Language::ALL.map(|language| message.text(language)),
+            expected
+        );
     }
 }
 
@@ -69,7 +84,11 @@ fn a_clock_problem_is_translated_if_it_has_a_code() {
     for (problem_diagnostic, expected) in [(Some(skewed), "快 90.000 秒"), (None, "the sentence")]
     {
         let problem = "the sentence".to_owned();
-        let clock = v1::ClockStatus { problem, problem_diagnostic, ..Default::default() };
+        let clock = v1::ClockStatus {
+            problem,
+            problem_diagnostic,
+            ..Default::default()
+        };
         let mut account = ExplanationView::from(v1::ExplainResponse::default());
         account.freshness.clock = Some(clock.into());
         let explanation = Explanation::new(&account, Language::Chinese, &TimeZone::UTC);
@@ -81,20 +100,34 @@ fn a_clock_problem_is_translated_if_it_has_a_code() {
 #[test]
 fn absent_members_are_shortened_only_with_periods() {
     let mut account = ExplanationView::from(v1::ExplainResponse::default());
-    let members = ["bolt", "cord", "dune", "echo", "fern"].map(str::to_owned).into();
+    let members = ["bolt", "cord", "dune", "echo", "fern"]
+        .map(str::to_owned)
+        .into();
     account.hints = vec![Hint::Unheard { members }];
     let details = ExplanationDetails::default();
 
     let full = Explanation::with_details(&account, &details, Language::English, &TimeZone::UTC);
-    assert!(full.notes[0].ends_with("bolt, cord, dune, echo, fern"), "{full:?}");
+    assert!(
+        full.notes[0].ends_with("bolt, cord, dune, echo, fern"),
+        "{full:?}"
+    );
     let short = Explanation::with_periods(&account, &details, Language::English, &TimeZone::UTC);
-    assert!(short.notes[0].contains("dune") && !short.notes[0].contains("echo"), "{short:?}");
+    assert!(
+        short.notes[0].contains("dune") && !short.notes[0].contains("echo"),
+        "{short:?}"
+    );
 }
 
 /// The explanation in Chinese and in English, in the format of `Debug`.
 fn with_counter(problem: &str, last_check: Option<v1::LastCheck>) -> [String; 2] {
-    let counter = Some(v1::CounterPart { problem: problem.to_owned(), last_check });
-    let account = ExplanationView::from(v1::ExplainResponse { counter, ..Default::default() });
+    let counter = Some(v1::CounterPart {
+        problem: problem.to_owned(),
+        last_check,
+    });
+    let account = ExplanationView::from(v1::ExplainResponse {
+        counter,
+        ..Default::default()
+    });
     assert_eq!(account.counts, None);
     Language::ALL.map(|it| format!("{:?}", Explanation::new(&account, it, &TimeZone::UTC)))
 }
@@ -103,18 +136,35 @@ fn with_counter(problem: &str, last_check: Option<v1::LastCheck>) -> [String; 2]
 fn without_a_last_check_borrowing_is_unknown() {
     for problem in ["", "the counter is down"] {
         let [chinese, english] = with_counter(problem, None);
-        assert!(chinese.contains("未知") && english.contains("unknown"), "{chinese}{english}");
-        assert_eq!(english.contains("no application check"), problem.is_empty(), "{english}");
+        assert!(
+            chinese.contains("未知") && english.contains("unknown"),
+            "{chinese}{english}"
+        );
+        assert_eq!(
+            english.contains("no application check"),
+            problem.is_empty(),
+            "{english}"
+        );
     }
 }
 
 #[test]
 fn hidden_and_capped_counts_are_shown_as_bounds() {
-    let counts = v1::SharedCounts { people: 30, lenders: 4, defaulted: 2, capped: true };
+    let counts = v1::SharedCounts {
+        people: 30,
+        lenders: 4,
+        defaulted: 2,
+        capped: true,
+    };
     let windows =
         [(1, None), (7, Some(counts))].map(|(days, counts)| v1::SharedWindow { days, counts });
     let id_type = v1::IdType::Device.into();
-    let shared = v1::SharedIdentifier { index: 0, id_type, windows: windows.into(), review: true };
+    let shared = v1::SharedIdentifier {
+        index: 0,
+        id_type,
+        windows: windows.into(),
+        review: true,
+    };
     let check = v1::LastCheck {
         measure: v1::Measure::Review.into(),
         shared_identifiers: vec![shared],
@@ -134,8 +184,13 @@ fn hidden_and_capped_counts_are_shown_as_bounds() {
 
 #[test]
 fn a_shared_identifier_is_named_once_and_only_as_a_reason_for_review() {
-    let shared = [v1::IdType::Device, v1::IdType::Phone, v1::IdType::Device]
-        .map(|it| v1::SharedIdentifier { id_type: it.into(), review: true, ..Default::default() });
+    let shared = [v1::IdType::Device, v1::IdType::Phone, v1::IdType::Device].map(|it| {
+        v1::SharedIdentifier {
+            id_type: it.into(),
+            review: true,
+            ..Default::default()
+        }
+    });
     for (measure, mentions) in [(v1::Measure::Review, 1), (v1::Measure::ReduceLimit, 0)] {
         let check = v1::LastCheck {
             measure: measure.into(),

@@ -20,7 +20,10 @@ impl Client {
     ) -> Result<PublishView, Error> {
         let key = ensure_key(&mut request.idempotency_key)?;
         let response: v1::PublishResponse = self.write(&request, key).await?;
-        check_ground(request.ground, response.outcomes.first().map_or(0, |it| it.ground))?;
+        check_ground(
+            request.ground,
+            response.outcomes.first().map_or(0, |it| it.ground),
+        )?;
         Ok(response.into())
     }
 
@@ -37,7 +40,10 @@ impl Client {
         let response: v1::DisputeActivityResponse = match self.write(&request, key).await {
             Err(error) if request.identifiers_of.is_some() && misses_subject(&error) => {
                 let feature = "disputes of phones, cards and devices";
-                return Err(Error::Unsupported { address: self.address().clone(), feature });
+                return Err(Error::Unsupported {
+                    address: self.address().clone(),
+                    feature,
+                });
             }
             result => result?,
         };
@@ -55,8 +61,10 @@ impl Client {
         let covers = |it: &v1::OpenDispute| {
             it.flag == id.0 || it.other_cases.iter().any(|case| case.flag == id.0)
         };
-        let mut pages =
-            self.pages(v1::ListDisputesRequest { own_only: true, ..Default::default() });
+        let mut pages = self.pages(v1::ListDisputesRequest {
+            own_only: true,
+            ..Default::default()
+        });
         while let Some(page) = pages.next().await? {
             if let Some(found) = page.disputes.into_iter().find(covers) {
                 return Ok(Some(found.into()));

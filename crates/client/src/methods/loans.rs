@@ -26,7 +26,9 @@ impl Client {
         &self,
         request: v1::ReportLoansRequest,
     ) -> Result<Vec<LoanOutcomeView>, Error> {
-        self.call(&PreviewLoans(request)).await.map(LoanOutcomeView::all)
+        self.call(&PreviewLoans(request))
+            .await
+            .map(LoanOutcomeView::all)
     }
 
     /// The stored state of up to 1,000 loans. Unknown numbers are omitted.

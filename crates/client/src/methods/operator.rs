@@ -46,7 +46,8 @@ impl Client {
         if code.is_empty() {
             return Ok(Country::CHINA);
         }
-        code.parse().map_err(|error| Error::InvalidResponse(format!("country: {error}")))
+        code.parse()
+            .map_err(|error| Error::InvalidResponse(format!("country: {error}")))
     }
 
     /// The node's connections to the other members.
@@ -101,7 +102,9 @@ impl Client {
         let name = format!("the charters of the node at {}", self.address());
         let signed = self.charters().await?;
         let Some((first, later)) = signed.split_first() else {
-            return Err(Error::InvalidResponse(format!("{name}: expected at least one")));
+            return Err(Error::InvalidResponse(format!(
+                "{name}: expected at least one"
+            )));
         };
         let first = Charter::parse(&name, &first.document)
             .map_err(|error| Error::InvalidResponse(error.to_string()))?;
@@ -125,8 +128,14 @@ impl Client {
         let mut newest: BTreeMap<String, u32> =
             peers.map(|peer| (peer.member, peer.newest_rules)).collect();
         // An older program does not say it, and knows the first rules only.
-        newest.insert(status.member, status.cluster_rules.unwrap_or(status.newest_rules).max(1));
-        Ok(KnownRules { consortium: status.consortium, newest })
+        newest.insert(
+            status.member,
+            status.cluster_rules.unwrap_or(status.newest_rules).max(1),
+        );
+        Ok(KnownRules {
+            consortium: status.consortium,
+            newest,
+        })
     }
 
     /// Every charter version that the node knows. The signatures are not verified.
@@ -135,14 +144,16 @@ impl Client {
     /// When the node refuses or is unavailable.
     pub async fn charters(&self) -> Result<Vec<SignedCharter>, Error> {
         let stalled = |error| match error {
-            Error::TimedOut { .. } => {
-                self.error(&Status::deadline_exceeded("it stopped sending its charter versions"))
-            }
+            Error::TimedOut { .. } => self.error(&Status::deadline_exceeded(
+                "it stopped sending its charter versions",
+            )),
             error => error,
         };
         let invalid = |what| {
             let address = self.address();
-            Error::InvalidResponse(format!("the node at {address} sent an invalid charter: {what}"))
+            Error::InvalidResponse(format!(
+                "the node at {address} sent an invalid charter: {what}"
+            ))
         };
         let mut stream = self.stream(&v1::ListChartersRequest::default()).await?;
         let mut signed = Vec::new();
@@ -164,5 +175,8 @@ fn from_wire(charter: v1::SignedCharter) -> Result<SignedCharter, String> {
                 .map_err(|error| error.to_string())
         })
         .collect::<Result<_, _>>()?;
-    Ok(SignedCharter { document, signatures })
+    Ok(SignedCharter {
+        document,
+        signatures,
+    })
 }

@@ -69,8 +69,12 @@ impl Client {
         at: Option<Time>,
     ) -> Result<(ExplanationView, ExplanationDetails), Error> {
         let (subject, borrower) = borrower.into().into_fields();
-        let request =
-            v1::ExplainRequest { subject, borrower, at: at.map(timestamp), ..Default::default() };
+        let request = v1::ExplainRequest {
+            subject,
+            borrower,
+            at: at.map(timestamp),
+            ..Default::default()
+        };
         self.explain_request(request).await
     }
 
@@ -106,8 +110,13 @@ impl Client {
         let (subject, borrower) = borrower.into().into_fields();
         let language = language.code().to_owned();
         let at = at.map(timestamp);
-        let request =
-            v1::GetNoticeRequest { subject, borrower, language, at, ..Default::default() };
+        let request = v1::GetNoticeRequest {
+            subject,
+            borrower,
+            language,
+            at,
+            ..Default::default()
+        };
         self.call(&request).await.map(Into::into)
     }
 
@@ -119,12 +128,21 @@ impl Client {
         &self,
         request: v1::ExportDecisionRequest,
     ) -> Result<Vec<u8>, Error> {
-        let needs_audit = [&request.purpose, &request.consent, &request.by, &request.why]
-            .iter()
-            .any(|text| !text.is_empty());
+        let needs_audit = [
+            &request.purpose,
+            &request.consent,
+            &request.by,
+            &request.why,
+        ]
+        .iter()
+        .any(|text| !text.is_empty());
         let mut chunks = self.call(&request).await?;
         let mut bytes = Vec::new();
-        while let Some(message) = chunks.message().await.map_err(|status| self.error(&status))? {
+        while let Some(message) = chunks
+            .message()
+            .await
+            .map_err(|status| self.error(&status))?
+        {
             if needs_audit && !message.audited {
                 return Err(Error::Unsupported {
                     address: self.address().clone(),
@@ -181,12 +199,18 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn customer_references(&self) -> Result<BTreeSet<String>, Error> {
-        let request =
-            v1::ListCustomersRequest { page_size: CUSTOMERS_PER_PAGE, ..Default::default() };
+        let request = v1::ListCustomersRequest {
+            page_size: CUSTOMERS_PER_PAGE,
+            ..Default::default()
+        };
         let mut pages = self.pages(request);
         let mut references = BTreeSet::new();
         while let Some(page) = pages.next().await? {
-            references.extend(page.customers.into_iter().map(|customer| customer.reference));
+            references.extend(
+                page.customers
+                    .into_iter()
+                    .map(|customer| customer.reference),
+            );
         }
         Ok(references)
     }

@@ -49,7 +49,9 @@ impl Client {
         document: String,
         mut progress: impl FnMut(u64),
     ) -> Result<CharterReviewView, Error> {
-        let request = v1::ReviewCharterRequest { document: document.into_bytes() };
+        let request = v1::ReviewCharterRequest {
+            document: document.into_bytes(),
+        };
         let mut stream = self.call(&request).await?;
         while let Some(part) = stream.message().await.map_err(|it| self.review_error(it))? {
             progress(part.progress);
@@ -63,7 +65,11 @@ impl Client {
     /// A node can refuse a review after it has begun, and a retry does not help then.
     fn review_error(&self, status: Status) -> Error {
         let error = Error::from_status(self.address(), &status);
-        if error.reason().is_some() { error } else { broken(status) }
+        if error.reason().is_some() {
+            error
+        } else {
+            broken(status)
+        }
     }
 }
 
@@ -87,6 +93,10 @@ mod tests {
             (refused.reason(), refused.is_unavailable()),
             (Some(&ErrorReason::TooMany), false)
         );
-        assert!(client.review_error(Status::internal("reset")).is_unavailable());
+        assert!(
+            client
+                .review_error(Status::internal("reset"))
+                .is_unavailable()
+        );
     }
 }

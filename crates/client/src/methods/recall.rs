@@ -63,13 +63,29 @@ pub struct RecallResult {
 
 impl From<v1::PublishResponse> for RecallResult {
     fn from(mut response: v1::PublishResponse) -> Self {
-        let (effect, count) = (response.effect.take().map(Into::into), response.restored as usize);
+        let (effect, count) = (
+            response.effect.take().map(Into::into),
+            response.restored as usize,
+        );
         let (mut recall, mut counts) = (PublishView::from(response), RestoreCounts::default());
-        let statements = recall.statements.split_off(recall.statements.len().saturating_sub(count));
-        let outcomes = recall.outcomes.split_off(recall.outcomes.len().saturating_sub(count));
-        let restored = PublishView { statements, outcomes, ..recall.clone() };
+        let statements = recall
+            .statements
+            .split_off(recall.statements.len().saturating_sub(count));
+        let outcomes = recall
+            .outcomes
+            .split_off(recall.outcomes.len().saturating_sub(count));
+        let restored = PublishView {
+            statements,
+            outcomes,
+            ..recall.clone()
+        };
         counts.add(&restored);
-        Self { recall, restored: (count > 0).then_some(restored), counts, effect }
+        Self {
+            recall,
+            restored: (count > 0).then_some(restored),
+            counts,
+            effect,
+        }
     }
 }
 
@@ -104,7 +120,10 @@ impl Client {
         request: &v1::RecallRequest,
     ) -> Result<RecallPreview, Error> {
         let (summary, replaced) = self.read_recall_preview(request).await?;
-        Ok(RecallPreview { summary: summary.into(), replaced })
+        Ok(RecallPreview {
+            summary: summary.into(),
+            replaced,
+        })
     }
 
     /// Previews a recall whose replaced flags are to be restored, and sets `request.restore` if
@@ -116,7 +135,10 @@ impl Client {
         &self,
         request: &mut v1::RecallRequest,
     ) -> Result<(RecallPreview, RestorePlan), Error> {
-        let asked = v1::RecallRequest { restore: true, ..request.clone() };
+        let asked = v1::RecallRequest {
+            restore: true,
+            ..request.clone()
+        };
         let (summary, replaced) = self.read_recall_preview(&asked).await?;
         let is_recalled =
             summary.already_recalled.unwrap_or(summary.flags == 0) && !replaced.is_empty();
@@ -132,8 +154,18 @@ impl Client {
             RestoreOrder::AfterRecall
         };
         request.restore = order == RestoreOrder::WithRecall;
-        let plan = RestorePlan { order, needs_approval, fits: summary.can_restore };
-        Ok((RecallPreview { summary: summary.into(), replaced }, plan))
+        let plan = RestorePlan {
+            order,
+            needs_approval,
+            fits: summary.can_restore,
+        };
+        Ok((
+            RecallPreview {
+                summary: summary.into(),
+                replaced,
+            },
+            plan,
+        ))
     }
 
     /// What an action would do to people; `None` if the node is too old to tell.
@@ -166,7 +198,10 @@ impl Client {
         &self,
         request: &v1::RecallRequest,
     ) -> Result<(v1::RecallSummary, Vec<v1::FlagDraft>), Error> {
-        let mut stream = self.for_recall(request).call(&PreviewRecall(request.clone())).await?;
+        let mut stream = self
+            .for_recall(request)
+            .call(&PreviewRecall(request.clone()))
+            .await?;
         let broken = |status| Error::IncompletePreview(Some(Box::new(status)));
         let mut replaced = Vec::new();
         // No timeout: the node may scan many flags between two messages.
@@ -227,7 +262,9 @@ impl Restore<'_> {
     /// # Errors
     /// As [`Client::raise_flags`]. The next call repeats the batch with the same key.
     pub async fn next(&mut self) -> Result<Option<PublishView>, Error> {
-        let Some(flags) = self.flags.chunks(MAX_SUBJECTS).nth(self.batch) else { return Ok(None) };
+        let Some(flags) = self.flags.chunks(MAX_SUBJECTS).nth(self.batch) else {
+            return Ok(None);
+        };
         let request = v1::RaiseFlagsRequest {
             flags: flags.to_vec(),
             idempotency_key: format!("{}-{}", self.key, self.batch),

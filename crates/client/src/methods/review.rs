@@ -51,7 +51,12 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn find_approval(&self, id: u64) -> Result<Option<v1::Approval>, Error> {
-        let found = self.call(&v1::ListApprovalsRequest { id, ..Default::default() }).await?;
+        let found = self
+            .call(&v1::ListApprovalsRequest {
+                id,
+                ..Default::default()
+            })
+            .await?;
         Ok(found.approvals.into_iter().find(|it| it.id == id))
     }
 
@@ -89,7 +94,10 @@ impl Client {
     }
 
     fn filters_unsupported(&self) -> Error {
-        Error::Unsupported { address: self.address().clone(), feature: "filtering this list" }
+        Error::Unsupported {
+            address: self.address().clone(),
+            feature: "filtering this list",
+        }
     }
 
     /// Lists one page of the audit log.
@@ -135,7 +143,12 @@ impl Client {
             ..Default::default()
         };
         let looked_up = self.call(&request).await?;
-        Ok(looked_up.decisions.into_iter().next().unwrap_or_default().subject)
+        Ok(looked_up
+            .decisions
+            .into_iter()
+            .next()
+            .unwrap_or_default()
+            .subject)
     }
 
     /// Verifies the audit log's hash chain up to its current head.
@@ -177,8 +190,10 @@ impl Client {
         let Some(Timestamp { seconds, nanos: 0 }) = seen.filter(|_| !subject.is_empty()) else {
             return Ok(seen);
         };
-        let mut pages =
-            self.pages(v1::ListQueueRequest { limit: QUEUE_PAGE, ..Default::default() });
+        let mut pages = self.pages(v1::ListQueueRequest {
+            limit: QUEUE_PAGE,
+            ..Default::default()
+        });
         while let Some(page) = pages.next().await? {
             if let Some(item) = page.items.into_iter().find(|item| item.subject == subject) {
                 return Ok(item.since.filter(|since| since.seconds == seconds).or(seen));

@@ -37,7 +37,10 @@ impl Client {
             time: time(record.time),
             statements: record.statements.into_iter().collect(),
         });
-        Ok(VoidedPage { records: records.collect(), more: page.more })
+        Ok(VoidedPage {
+            records: records.collect(),
+            more: page.more,
+        })
     }
 
     /// An older node reports only the head, so every record up to it may matter.
@@ -46,10 +49,20 @@ impl Client {
         request: &v1::ListVoidedRecordsRequest,
     ) -> Result<v1::ListVoidedRecordsResponse, Error> {
         let heads = self.call(&v1::GetStatusRequest {}).await?.frontier;
-        let head = heads.iter().find(|it| it.member == request.member && it.feed == request.feed);
-        let mut later = (request.after_sequence..head.map_or(0, |it| it.sequence))
-            .map(|before| v1::VoidedRecord { sequence: before + 1, ..Default::default() });
+        let head = heads
+            .iter()
+            .find(|it| it.member == request.member && it.feed == request.feed);
+        let mut later = (request.after_sequence..head.map_or(0, |it| it.sequence)).map(|before| {
+            v1::VoidedRecord {
+                sequence: before + 1,
+                ..Default::default()
+            }
+        });
         let records = later.by_ref().take(MAX_VOIDED_RECORDS).collect();
-        Ok(v1::ListVoidedRecordsResponse { records, more: later.next().is_some(), effect: None })
+        Ok(v1::ListVoidedRecordsResponse {
+            records,
+            more: later.next().is_some(),
+            effect: None,
+        })
     }
 }

@@ -82,9 +82,10 @@ impl Client {
         key: String,
     ) -> Result<V, Error> {
         match self.call(request).await {
-            Err(cause) if cause.is_unavailable() => {
-                Err(Error::Unconfirmed { key, cause: Box::new(cause) })
-            }
+            Err(cause) if cause.is_unavailable() => Err(Error::Unconfirmed {
+                key,
+                cause: Box::new(cause),
+            }),
             result => result.map(V::from),
         }
     }

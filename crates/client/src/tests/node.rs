@@ -66,15 +66,24 @@ impl Node {
     pub(super) fn cluster<const N: usize>(scripts: [Vec<Reply>; N]) -> ([Self; N], Client) {
         let address: NodeAddress = ["unix:test"; N].join(",").parse().expect("an address");
         let served = scripts.map(Self::serve);
-        let connections = address.nodes().zip(served.iter().map(|it| it.1.clone())).collect();
+        let connections = address
+            .nodes()
+            .zip(served.iter().map(|it| it.1.clone()))
+            .collect();
         let token = Bearer::new(&address, None).expect("no token is always valid");
-        (served.map(|it| it.0), Client::new(&address, connections, token, Options::default()))
+        (
+            served.map(|it| it.0),
+            Client::new(&address, connections, token, Options::default()),
+        )
     }
 
     /// Starts a server that accepts one connection.
     fn serve(script: Vec<Reply>) -> (Self, Channel) {
         let script = Arc::new(Mutex::new(script.into()));
-        let node = Self { script, calls: Arc::default() };
+        let node = Self {
+            script,
+            calls: Arc::default(),
+        };
         let (near, far) = tokio::io::duplex(1 << 20);
         let served = node.clone();
         let service = service_fn(move |request: http::Request<Body>| {
@@ -104,7 +113,10 @@ impl Node {
 
     async fn answer(self, path: String, request: Request<Vec<u8>>) -> Result<Vec<Vec<u8>>, Status> {
         if path.starts_with("/grpc.health") {
-            if matches!(self.script.lock().expect("not poisoned").front(), Some(Reply::Silence)) {
+            if matches!(
+                self.script.lock().expect("not poisoned").front(),
+                Some(Reply::Silence)
+            ) {
                 future::pending::<()>().await;
             }
             let status = ServingStatus::Serving.into();
@@ -112,7 +124,12 @@ impl Node {
         }
         let header = request.metadata().get("authorization");
         let authorization = header.map(|value| value.to_str().expect("ASCII").to_owned());
-        let call = Call { path, authorization, at: Instant::now(), body: request.into_inner() };
+        let call = Call {
+            path,
+            authorization,
+            at: Instant::now(),
+            body: request.into_inner(),
+        };
         self.calls.lock().expect("not poisoned").push(call);
         let reply = self.script.lock().expect("not poisoned").pop_front();
         match reply {

@@ -47,7 +47,12 @@ impl AbsenceView {
     /// Says who is absent, or `None` if nobody is. `name` turns a member's id into the name to show.
     pub fn summary(&self, name: impl Fn(&str) -> String) -> Option<Message> {
         let names = member_list(self.members.iter().map(|member| name(member)))?;
-        Some(msg!(absence_summary, count = self.members.len(), total = self.other_members, names))
+        Some(msg!(
+            absence_summary,
+            count = self.members.len(),
+            total = self.other_members,
+            names
+        ))
     }
 
     /// A sentence for each thing that is blocked, or one that says that nothing is.
@@ -78,5 +83,9 @@ pub fn member_list(names: impl IntoIterator<Item = impl Into<String>>) -> Option
         return Message::list(names, msg!(separator_items));
     }
     names.truncate(MAX_NAMED_MEMBERS);
-    Some(msg!(absence_more_members, names = Message::list(names, msg!(separator_items))?, count))
+    Some(msg!(
+        absence_more_members,
+        names = Message::list(names, msg!(separator_items))?,
+        count
+    ))
 }

@@ -59,10 +59,19 @@ impl From<v1::ExplainResponse> for ExplanationView {
             transitions: response.transitions.into_iter().map(Into::into).collect(),
             activities: response.activities.into_iter().map(Into::into).collect(),
             seen: response.counts.unwrap_or_default().into(),
-            counts: response.counter.is_none().then(|| response.counts.unwrap_or_default().into()),
+            counts: response
+                .counter
+                .is_none()
+                .then(|| response.counts.unwrap_or_default().into()),
             counter: response.counter.map(|it| Box::new(it.into())),
             split_evidence: response.split_evidence,
-            local: response.local.unwrap_or_default().acts.into_iter().map(Into::into).collect(),
+            local: response
+                .local
+                .unwrap_or_default()
+                .acts
+                .into_iter()
+                .map(Into::into)
+                .collect(),
             borrower: response.borrower.unwrap_or_default().into(),
             hints: Vec::new(),
             freshness: response.freshness.unwrap_or_default().into(),
@@ -93,7 +102,10 @@ pub struct ExplanationDetails {
 impl From<&v1::ExplainResponse> for ExplanationDetails {
     fn from(response: &v1::ExplainResponse) -> Self {
         // Nodes of 0.3.0 have the check only in the counter's part.
-        let counted = response.counter.as_ref().and_then(|it| it.last_check.as_ref());
+        let counted = response
+            .counter
+            .as_ref()
+            .and_then(|it| it.last_check.as_ref());
         let check = response.last_check.as_ref().or(counted);
         Self {
             cures: CureTimes::new(&response.flags),

@@ -56,6 +56,10 @@ impl From<v1::ActivityAccount> for ActivityView {
 
 impl From<v1::ActivityCounts> for SeenView {
     fn from(counts: v1::ActivityCounts) -> Self {
-        Self { lenders: counts.lenders, within: span(counts.within), loans: counts.loans }
+        Self {
+            lenders: counts.lenders,
+            within: span(counts.within),
+            loans: counts.loans,
+        }
     }
 }

@@ -82,7 +82,15 @@ pub struct PendingItemView {
 
 impl From<v1::PendingChange> for PendingChangeView {
     fn from(
-        v1::PendingChange { act, items, item_count, imported, takes_effect, recall, .. }: v1::PendingChange,
+        v1::PendingChange {
+            act,
+            items,
+            item_count,
+            imported,
+            takes_effect,
+            recall,
+            ..
+        }: v1::PendingChange,
     ) -> Self {
         let items = items.into_iter().map(|it| PendingItemView {
             subject: hex(&it.subject),
@@ -99,7 +107,11 @@ impl From<v1::PendingChange> for PendingChangeView {
             term: it.term,
             loan: it.loan.map(Into::into),
             group: it.group,
-            added_identifiers: it.added_identifiers.into_iter().map(Term::from_wire).collect(),
+            added_identifiers: it
+                .added_identifiers
+                .into_iter()
+                .map(Term::from_wire)
+                .collect(),
             new_facts: it.new_facts,
         });
         Self {
@@ -154,6 +166,10 @@ impl From<v1::Approval> for ApprovalView {
 impl From<v1::ListApprovalsResponse> for ApprovalPage {
     fn from(page: v1::ListApprovalsResponse) -> Self {
         let approvals = page.approvals.into_iter().map(Into::into).collect();
-        Self { approvals, next_page: page.next_page, total: page.total }
+        Self {
+            approvals,
+            next_page: page.next_page,
+            total: page.total,
+        }
     }
 }

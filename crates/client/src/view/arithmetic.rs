@@ -184,11 +184,29 @@ impl From<v1::FlagAccount> for FlagView {
 
 impl From<v1::MeasureAccount> for MeasureView {
     fn from(account: v1::MeasureAccount) -> Self {
-        let v1::MeasureAccount { points, issuers, peer_permille, .. } = account;
-        let sums = Amounts { points, issuers, peer_permille };
+        let v1::MeasureAccount {
+            points,
+            issuers,
+            peer_permille,
+            ..
+        } = account;
+        let sums = Amounts {
+            points,
+            issuers,
+            peer_permille,
+        };
         let rule = |rule: &v1::RuleAccount| {
-            let v1::RuleAccount { points, issuers, peer_permille, .. } = *rule;
-            let needs = Amounts { points, issuers, peer_permille };
+            let v1::RuleAccount {
+                points,
+                issuers,
+                peer_permille,
+                ..
+            } = *rule;
+            let needs = Amounts {
+                points,
+                issuers,
+                peer_permille,
+            };
             RuleView {
                 needs,
                 exit_points: rule.exit_points,
@@ -208,11 +226,29 @@ impl From<v1::MeasureAccount> for MeasureView {
 
 impl From<&timeline::MeasureScore> for MeasureView {
     fn from(account: &timeline::MeasureScore) -> Self {
-        let timeline::MeasureScore { points, issuers, peer_permille, .. } = *account;
-        let sums = Amounts { points, issuers, peer_permille };
+        let timeline::MeasureScore {
+            points,
+            issuers,
+            peer_permille,
+            ..
+        } = *account;
+        let sums = Amounts {
+            points,
+            issuers,
+            peer_permille,
+        };
         let rule = |account: &timeline::RuleEvaluation| {
-            let Rule { points, issuers, peer_permille, .. } = account.rule;
-            let needs = Amounts { points, issuers, peer_permille };
+            let Rule {
+                points,
+                issuers,
+                peer_permille,
+                ..
+            } = account.rule;
+            let needs = Amounts {
+                points,
+                issuers,
+                peer_permille,
+            };
             RuleView {
                 needs,
                 exit_points: account.exit_points,

@@ -66,8 +66,15 @@ impl From<v1::Attributes> for Attributes {
             worst_severity: it.worst_severity().try_into().ok(),
             partial: it.partial,
         };
-        let lenders =
-            |v1::LenderWindow { days, lenders, partial }| LenderWindow { days, lenders, partial };
+        let lenders = |v1::LenderWindow {
+                           days,
+                           lenders,
+                           partial,
+                       }| LenderWindow {
+            days,
+            lenders,
+            partial,
+        };
         Self {
             risk_points: it.risk_points,
             overdue_lenders: it.overdue_lenders,

@@ -125,8 +125,13 @@ impl CharterReviewView {
     /// What the draft does to the brake, up to its date or with today's flags.
     pub fn brake_outlook(&self) -> BrakeOutlook {
         let today = self.if_effective_today.as_ref().map(|it| &it.customers);
-        let mut effects = [&self.now, &self.effective, &self.after_notice].into_iter().chain(today);
-        if effects.clone().any(|it| it.brake_engaged && !it.brake_engaged_without) {
+        let mut effects = [&self.now, &self.effective, &self.after_notice]
+            .into_iter()
+            .chain(today);
+        if effects
+            .clone()
+            .any(|it| it.brake_engaged && !it.brake_engaged_without)
+        {
             BrakeOutlook::Engages
         } else if effects.any(|it| it.brake_engaged) {
             BrakeOutlook::EngagedAnyway

@@ -70,7 +70,10 @@ pub struct ClusterNodeView {
 impl ClusterView {
     /// The running nodes that could take over from the leader.
     pub fn eligible_standbys(&self) -> impl Iterator<Item = &ClusterNodeView> {
-        let standbys = self.nodes.iter().filter(|node| Some(&node.name) != self.leader.as_ref());
+        let standbys = self
+            .nodes
+            .iter()
+            .filter(|node| Some(&node.name) != self.leader.as_ref());
         standbys.filter(|node| node.eligible && !node.is_absent())
     }
 }

@@ -85,7 +85,12 @@ pub struct CheckReasonsView {
 
 impl From<v1::SharedIdentifier> for SharedIdentifierView {
     fn from(shared: v1::SharedIdentifier) -> Self {
-        let counts = |v1::SharedCounts { people, lenders, defaulted, capped }| SharedCountsView {
+        let counts = |v1::SharedCounts {
+                          people,
+                          lenders,
+                          defaulted,
+                          capped,
+                      }| SharedCountsView {
             people,
             lenders,
             defaulted,
@@ -106,13 +111,19 @@ impl From<v1::SharedIdentifier> for SharedIdentifierView {
 
 impl From<v1::CounterPart> for CounterPartView {
     fn from(part: v1::CounterPart) -> Self {
-        Self { problem: some(part.problem), last_check: part.last_check.map(Into::into) }
+        Self {
+            problem: some(part.problem),
+            last_check: part.last_check.map(Into::into),
+        }
     }
 }
 
 impl From<v1::LastCheck> for LastCheckView {
     fn from(check: v1::LastCheck) -> Self {
-        let shared = |it: v1::SharedIdentifier| SharedIdentifierView { index: None, ..it.into() };
+        let shared = |it: v1::SharedIdentifier| SharedIdentifierView {
+            index: None,
+            ..it.into()
+        };
         Self {
             at: time(check.at),
             drawdown: check.drawdown,
@@ -130,7 +141,11 @@ impl From<v1::CheckReasons> for CheckReasonsView {
             at: time(reasons.at),
             drawdown: reasons.drawdown,
             activities: reasons.activities.into_iter().map(Into::into).collect(),
-            shared_id_types: reasons.shared_id_types.into_iter().map(Term::from_wire).collect(),
+            shared_id_types: reasons
+                .shared_id_types
+                .into_iter()
+                .map(Term::from_wire)
+                .collect(),
         }
     }
 }

@@ -262,8 +262,16 @@ impl From<v1::Freshness> for FreshnessView {
 
 impl From<v1::UnreadableCharter> for UnreadableCharterView {
     fn from(charter: v1::UnreadableCharter) -> Self {
-        let v1::UnreadableCharter { version, rules, issued_at } = charter;
-        Self { version, rules, issued_at: time(issued_at) }
+        let v1::UnreadableCharter {
+            version,
+            rules,
+            issued_at,
+        } = charter;
+        Self {
+            version,
+            rules,
+            issued_at: time(issued_at),
+        }
     }
 }
 

@@ -19,7 +19,10 @@ impl DiagnosticView {
     /// Returns `None` if an older node sent no code, or a newer node sent an unknown one.
     pub fn from_wire(diagnostic: Option<v1::Diagnostic>) -> Option<Self> {
         let known = diagnostic.filter(|it| it.code() != DiagnosticCode::Unspecified)?;
-        Some(Self { code: known.code(), args: known.args })
+        Some(Self {
+            code: known.code(),
+            args: known.args,
+        })
     }
 
     /// The value of an argument.
@@ -28,7 +31,10 @@ impl DiagnosticView {
     }
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde requires this signature")]
+#[expect(
+    clippy::trivially_copy_pass_by_ref,
+    reason = "serde requires this signature"
+)]
 fn code_name<S: Serializer>(code: &DiagnosticCode, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(code.name())
 }
@@ -43,13 +49,24 @@ mod tests {
     #[test]
     fn only_a_known_code_adds_a_json_key() {
         let key = |problem_diagnostic| {
-            let view =
-                ClockView::from(v1::ClockStatus { problem_diagnostic, ..Default::default() });
+            let view = ClockView::from(v1::ClockStatus {
+                problem_diagnostic,
+                ..Default::default()
+            });
             json!(view).get("problem_diagnostic").cloned()
         };
         let expected = json!({"code": "CLOCK_SKEWED", "args": {"ahead_micros": "-5"}});
-        assert_eq!(key(Some(DiagnosticCode::ClockSkewed.with("ahead_micros", -5))), Some(expected));
-        assert_eq!(key(Some(v1::Diagnostic { code: 9_999, ..Default::default() })), None);
+        assert_eq!(
+            key(Some(DiagnosticCode::ClockSkewed.with("ahead_micros", -5))),
+            Some(expected)
+        );
+        assert_eq!(
+            key(Some(v1::Diagnostic {
+                code: 9_999,
+                ..Default::default()
+            })),
+            None
+        );
         assert_eq!(key(None), None);
     }
 }

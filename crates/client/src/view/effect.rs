@@ -85,26 +85,47 @@ impl From<v1::EffectSummary> for EffectView {
 /// For responses that only count measures, such as an import's plan.
 impl From<&[ChangeView]> for EffectView {
     fn from(changes: &[ChangeView]) -> Self {
-        let measures = changes.iter().filter(|it| it.from != it.to).cloned().collect();
-        Self { measures, ..Self::default() }
+        let measures = changes
+            .iter()
+            .filter(|it| it.from != it.to)
+            .cloned()
+            .collect();
+        Self {
+            measures,
+            ..Self::default()
+        }
     }
 }
 
 impl From<v1::ActResponse> for WithEffect<ActView> {
     fn from(mut response: v1::ActResponse) -> Self {
-        Self { effect: response.effect.take().map(Into::into), view: response.into() }
+        Self {
+            effect: response.effect.take().map(Into::into),
+            view: response.into(),
+        }
     }
 }
 
 impl From<v1::PublishResponse> for WithEffect<PublishView> {
     fn from(mut response: v1::PublishResponse) -> Self {
-        Self { effect: response.effect.take().map(Into::into), view: response.into() }
+        Self {
+            effect: response.effect.take().map(Into::into),
+            view: response.into(),
+        }
     }
 }
 
 impl From<v1::EffectSummary> for ApprovedEffect {
-    fn from(v1::EffectSummary { measures, partial, .. }: v1::EffectSummary) -> Self {
-        Self(v1::EffectSummary { measures, partial, ..Default::default() })
+    fn from(
+        v1::EffectSummary {
+            measures, partial, ..
+        }: v1::EffectSummary,
+    ) -> Self {
+        Self(v1::EffectSummary {
+            measures,
+            partial,
+            ..Default::default()
+        })
     }
 }
 
@@ -118,7 +139,11 @@ impl fmt::Display for ApprovedEffect {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let change = |ChangeView { from, to, subjects }| format!("{from}:{to}={subjects}");
         let parts: Vec<_> = self.0.measures.iter().map(moved).map(change).collect();
-        let changes = if parts.is_empty() { NO_CHANGES } else { &parts.join(",") };
+        let changes = if parts.is_empty() {
+            NO_CHANGES
+        } else {
+            &parts.join(",")
+        };
         write!(f, "{changes}{}", if self.0.partial { PARTIAL } else { "" })
     }
 }
@@ -127,8 +152,10 @@ impl FromStr for ApprovedEffect {
     type Err = InvalidEffect;
 
     fn from_str(text: &str) -> Result<Self, InvalidEffect> {
-        let mut effect =
-            v1::EffectSummary { partial: text.ends_with(PARTIAL), ..Default::default() };
+        let mut effect = v1::EffectSummary {
+            partial: text.ends_with(PARTIAL),
+            ..Default::default()
+        };
         let text = text.strip_suffix(PARTIAL).unwrap_or(text);
         if !text.eq_ignore_ascii_case(NO_CHANGES) {
             let changes: Option<_> = text.split(',').map(parse_change).collect();
@@ -145,11 +172,19 @@ fn parse_change(text: &str) -> Option<v1::MeasureMove> {
     };
     let (from, rest) = text.split_once(':')?;
     let (to, count) = rest.split_once('=')?;
-    Some(v1::MeasureMove { from: measure(from)?, to: measure(to)?, people: count.parse().ok()? })
+    Some(v1::MeasureMove {
+        from: measure(from)?,
+        to: measure(to)?,
+        people: count.parse().ok()?,
+    })
 }
 
 fn moved(it: &v1::MeasureMove) -> ChangeView {
-    ChangeView { from: Term::from_wire(it.from), to: Term::from_wire(it.to), subjects: it.people }
+    ChangeView {
+        from: Term::from_wire(it.from),
+        to: Term::from_wire(it.to),
+        subjects: it.people,
+    }
 }
 
 pub(super) fn measures(changes: &[v1::MeasureChange]) -> Vec<ChangeView> {
@@ -167,13 +202,25 @@ mod tests {
 
     #[test]
     fn an_approved_effect_round_trips_through_text() {
-        for text in
-            ["none", "none,partial", "LOCK:NONE=9,partial", "NONE:LOCK=40,LOCK:UNKNOWN_99=1"]
-        {
-            assert_eq!(text.parse::<ApprovedEffect>().expect(text).to_string(), text);
+        for text in [
+            "none",
+            "none,partial",
+            "LOCK:NONE=9,partial",
+            "NONE:LOCK=40,LOCK:UNKNOWN_99=1",
+        ] {
+            assert_eq!(
+                text.parse::<ApprovedEffect>().expect(text).to_string(),
+                text
+            );
         }
-        for text in ["", "LOCK=1", "NONE:LOCK", "NONE:LOCKED=1", "NONE:LOCK=-1", "none,NONE:LOCK=1"]
-        {
+        for text in [
+            "",
+            "LOCK=1",
+            "NONE:LOCK",
+            "NONE:LOCKED=1",
+            "NONE:LOCK=-1",
+            "none,NONE:LOCK=1",
+        ] {
             assert_eq!(text.parse::<ApprovedEffect>(), Err(InvalidEffect), "{text}");
         }
     }

@@ -330,18 +330,35 @@ mod tests {
 
     #[test]
     fn values_from_a_newer_node_are_serialised() {
-        let flag = v1::FlagAccount { reason: 99, standing: 99, ..Default::default() };
+        let flag = v1::FlagAccount {
+            reason: 99,
+            standing: 99,
+            ..Default::default()
+        };
         let flag = json!(FlagView::from(flag));
-        assert_eq!([&flag["reason"], &flag["standing"]], ["UNKNOWN_99", "UNSPECIFIED"]);
-        let event = v1::DecisionEvent { change: 99, scope: 99, ..Default::default() };
+        assert_eq!(
+            [&flag["reason"], &flag["standing"]],
+            ["UNKNOWN_99", "UNSPECIFIED"]
+        );
+        let event = v1::DecisionEvent {
+            change: 99,
+            scope: 99,
+            ..Default::default()
+        };
         let event = json!(EventView::from(event));
         assert_eq!([&event["change"], &event["scope"]], ["UNKNOWN", "UNKNOWN"]);
-        let disk = v1::DiskSpace { state: "READ_ONLY".to_owned(), ..Default::default() };
+        let disk = v1::DiskSpace {
+            state: "READ_ONLY".to_owned(),
+            ..Default::default()
+        };
         assert_eq!(json!(DiskView::from(disk))["state"], "READ_ONLY");
     }
 
     #[test]
     fn a_dispute_without_a_reason_has_a_dash() {
-        assert_eq!(json!(DisputeView::from(v1::OpenDispute::default()))["reason"], "-");
+        assert_eq!(
+            json!(DisputeView::from(v1::OpenDispute::default()))["reason"],
+            "-"
+        );
     }
 }

@@ -108,8 +108,15 @@ impl Hint {
     /// What there is to say about an account.
     pub(super) fn all(account: &ExplanationView) -> Vec<Self> {
         let mut hints = Vec::new();
-        let SubjectView { apply, consortium, own, because, simulated, would_apply, .. } =
-            &account.decision;
+        let SubjectView {
+            apply,
+            consortium,
+            own,
+            because,
+            simulated,
+            would_apply,
+            ..
+        } = &account.decision;
         if consortium.announced != consortium.effective {
             hints.push(Self::NotYetInForce {
                 announced: consortium.announced,
@@ -119,7 +126,10 @@ impl Hint {
         }
         if (&own.announced, &own.effective) != (&consortium.announced, &consortium.effective) {
             let (announced, effective) = (own.announced, own.effective);
-            hints.push(Self::OwnDecision { announced, effective });
+            hints.push(Self::OwnDecision {
+                announced,
+                effective,
+            });
         }
         let (measure, apply) = (own.effective, *apply);
         match because {
@@ -129,7 +139,12 @@ impl Hint {
             AppliedBecause::Overridden => hints.push(Self::Overridden { apply }),
             _ => {}
         }
-        hints.extend(account.decision.verify_identity.then_some(Self::VerifyIdentity));
+        hints.extend(
+            account
+                .decision
+                .verify_identity
+                .then_some(Self::VerifyIdentity),
+        );
         hints.extend(account.split_evidence.then_some(Self::SplitEvidence));
         if *simulated {
             hints.push(Self::Simulated);
@@ -140,18 +155,29 @@ impl Hint {
         if let Some(verdict) = freshness.degraded() {
             hints.push(Self::Degraded(verdict.clone()));
         } else if !freshness.members_unheard.is_empty() {
-            hints.push(Self::Unheard { members: freshness.members_unheard.clone() });
+            hints.push(Self::Unheard {
+                members: freshness.members_unheard.clone(),
+            });
         }
-        hints.extend(freshness.unreadable_charter.clone().map(Self::UnreadableCharter));
+        hints.extend(
+            freshness
+                .unreadable_charter
+                .clone()
+                .map(Self::UnreadableCharter),
+        );
         if freshness.missing_statements > 0 {
-            hints.push(Self::MissingStatements { count: freshness.missing_statements });
+            hints.push(Self::MissingStatements {
+                count: freshness.missing_statements,
+            });
         }
         hints
     }
 
     /// One hint for each live flag and its copies, and one for a dispute whose flags have all ended.
     fn about_disputes(account: &ExplanationView) -> Vec<Self> {
-        let disputed = (1u32..).zip(&account.flags).filter(|(_, it)| it.dispute_deadline.is_some());
+        let disputed = (1u32..)
+            .zip(&account.flags)
+            .filter(|(_, it)| it.dispute_deadline.is_some());
         let (ended, live): (Vec<_>, Vec<_>) = disputed.partition(|(_, it)| {
             use Standing::{Expired, Replaced, Settled, TakenBack};
             matches!(it.standing, Expired | Replaced | Settled | TakenBack)
@@ -160,18 +186,29 @@ impl Hint {
         // The borrower's list omits copies, and says which disputes are moot.
         let needs_answer = |flag: &FlagView| {
             disputes.is_empty()
-                || disputes.iter().any(|it| it.deadline == flag.dispute_deadline && !it.moot)
+                || disputes
+                    .iter()
+                    .any(|it| it.deadline == flag.dispute_deadline && !it.moot)
         };
-        let mut seen: BTreeSet<_> =
-            live.iter().map(|(_, it)| (&it.issuer, it.dispute_deadline)).collect();
+        let mut seen: BTreeSet<_> = live
+            .iter()
+            .map(|(_, it)| (&it.issuer, it.dispute_deadline))
+            .collect();
         let ended = ended
             .into_iter()
             .filter(|(_, it)| needs_answer(it) && seen.insert((&it.issuer, it.dispute_deadline)));
-        let mut named: Vec<_> =
-            group_copies(live, |it| it.1).iter().map(|it| it[0]).chain(ended).collect();
+        let mut named: Vec<_> = group_copies(live, |it| it.1)
+            .iter()
+            .map(|it| it[0])
+            .chain(ended)
+            .collect();
         named.sort_by_key(|(number, _)| *number);
         let hints = named.into_iter().filter_map(|(flag, it)| {
-            Some(Self::Disputed { flag, issuer: it.issuer.clone(), deadline: it.dispute_deadline? })
+            Some(Self::Disputed {
+                flag,
+                issuer: it.issuer.clone(),
+                deadline: it.dispute_deadline?,
+            })
         });
         hints.collect()
     }
@@ -187,10 +224,18 @@ impl Hint {
         }
         for ((issuer, _), (reason, by_tag)) in cases {
             if let Some(flags) = by_tag.into_values().max().filter(|flags| *flags > 1) {
-                hints.push(Self::CountOnce { issuer: issuer.to_owned(), reason, flags });
+                hints.push(Self::CountOnce {
+                    issuer: issuer.to_owned(),
+                    reason,
+                    flags,
+                });
             }
         }
-        let held = account.flags.iter().filter(|flag| flag.standing == Standing::Held).count();
+        let held = account
+            .flags
+            .iter()
+            .filter(|flag| flag.standing == Standing::Held)
+            .count();
         if held > 0 {
             hints.push(Self::Held { flags: held });
         }

@@ -89,7 +89,11 @@ pub struct UndoPreviewView {
 
 impl From<v1::Import> for ImportView {
     fn from(import: v1::Import) -> Self {
-        let event = |v1::ImportEvent { at, by, why }| ImportEventView { at: time(at), by, why };
+        let event = |v1::ImportEvent { at, by, why }| ImportEventView {
+            at: time(at),
+            by,
+            why,
+        };
         Self {
             id: import.id,
             state: import.state().into(),
@@ -125,9 +129,22 @@ impl From<v1::ImportFile> for ImportFileView {
 
 impl From<v1::PreviewUndoResponse> for UndoPreviewView {
     fn from(preview: v1::PreviewUndoResponse) -> Self {
-        let v1::PreviewUndoResponse { items, restored_flags, partial, kept, over_quota, .. } =
-            preview;
+        let v1::PreviewUndoResponse {
+            items,
+            restored_flags,
+            partial,
+            kept,
+            over_quota,
+            ..
+        } = preview;
         let measures = (!preview.measures_hidden).then(|| measures(&preview.measures));
-        Self { items, restored_flags, measures, partial, kept, over_quota }
+        Self {
+            items,
+            restored_flags,
+            measures,
+            partial,
+            kept,
+            over_quota,
+        }
     }
 }

@@ -116,10 +116,21 @@ impl TryFrom<v1::WatchJournalResponse> for JournalEntryView {
     type Error = Error;
 
     fn try_from(entry: v1::WatchJournalResponse) -> Result<Self, Error> {
-        let v1::WatchJournalResponse { cursor, number, recorded_at, kind, detail } = entry;
+        let v1::WatchJournalResponse {
+            cursor,
+            number,
+            recorded_at,
+            kind,
+            detail,
+        } = entry;
         let invalid = || Error::InvalidResponse(format!("journal entry {number} is malformed"));
         let event = event(&kind, &detail).map_err(|_| invalid())?;
-        Ok(Self { number, cursor, recorded_at: time(recorded_at).ok_or_else(invalid)?, event })
+        Ok(Self {
+            number,
+            cursor,
+            recorded_at: time(recorded_at).ok_or_else(invalid)?,
+            event,
+        })
     }
 }
 
@@ -150,8 +161,12 @@ fn event(kind: &str, detail: &str) -> serde_json::Result<Option<JournalEventView
         "DECISION_ANNOUNCED" => decided(JournalEventView::Announced),
         "DECISION_EFFECTIVE" => decided(JournalEventView::Effective),
         "DECISION_REVISED" => decided(JournalEventView::Revised),
-        "DECISION_APPLIED" => serde_json::from_str(detail).map(JournalEventView::Applied).map(Some),
-        "BREAKER_TRIPPED" => serde_json::from_str(detail).map(JournalEventView::Held).map(Some),
+        "DECISION_APPLIED" => serde_json::from_str(detail)
+            .map(JournalEventView::Applied)
+            .map(Some),
+        "BREAKER_TRIPPED" => serde_json::from_str(detail)
+            .map(JournalEventView::Held)
+            .map(Some),
         "STATEMENT_ERASED" => serde_json::from_str(detail)
             .map(|Erased { statement }| Some(JournalEventView::Erased(statement))),
         _ => Ok(None),

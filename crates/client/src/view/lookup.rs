@@ -108,7 +108,11 @@ impl From<v1::CheckApplicationResponse> for ApplicationView {
             seen: answer.counts.unwrap_or_default().into(),
             counts: (!answer.counts_unknown).then(|| answer.counts.unwrap_or_default().into()),
             activities: answer.activities.into_iter().map(Into::into).collect(),
-            shared_identifiers: answer.shared_identifiers.into_iter().map(Into::into).collect(),
+            shared_identifiers: answer
+                .shared_identifiers
+                .into_iter()
+                .map(Into::into)
+                .collect(),
             activity: hex(&answer.activity),
             known: answer.known,
             recorded: answer.recorded.unwrap_or(!answer.activity.is_empty()),

@@ -123,13 +123,21 @@ mod tests {
 
     #[test]
     fn times_survive_the_wire() {
-        for text in
-            ["1969-12-31T23:59:59.999999Z", "2026-01-01T00:00:00.5Z", "0001-01-01T00:00:00Z"]
-        {
+        for text in [
+            "1969-12-31T23:59:59.999999Z",
+            "2026-01-01T00:00:00.5Z",
+            "0001-01-01T00:00:00Z",
+        ] {
             let at: Time = text.parse().expect(text);
             assert_eq!(time(Some(timestamp(at))), Some(at), "{text}");
         }
-        assert_eq!(time(Some(Timestamp { seconds: i64::MAX, nanos: 0 })), None);
+        assert_eq!(
+            time(Some(Timestamp {
+                seconds: i64::MAX,
+                nanos: 0
+            })),
+            None
+        );
         assert_eq!(time(None), None);
     }
 }

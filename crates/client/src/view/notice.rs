@@ -164,7 +164,10 @@ pub struct ReporterView {
 impl From<v1::BorrowerPart> for BorrowerView {
     fn from(part: v1::BorrowerPart) -> Self {
         let because = part.because().into();
-        let reporter = |it: v1::Reporter| ReporterView { name: it.name, contact: it.contact };
+        let reporter = |it: v1::Reporter| ReporterView {
+            name: it.name,
+            contact: it.contact,
+        };
         let shared = |id_type| (id_type != 0).then(|| Term::from_wire(id_type));
         let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
             reason: Term::from_wire(reason.reason),
@@ -173,7 +176,11 @@ impl From<v1::BorrowerPart> for BorrowerView {
             earlier_arrears: time(reason.earlier_arrears),
             last_reported: time(reason.last_reported),
             disputable: reason.disputable,
-            shared_id_types: reason.shared_id_types.into_iter().map(Term::from_wire).collect(),
+            shared_id_types: reason
+                .shared_id_types
+                .into_iter()
+                .map(Term::from_wire)
+                .collect(),
             reporters: reason.reporters.into_iter().map(reporter).collect(),
         };
         let dispute = |it: v1::BorrowerDispute| BorrowerDisputeView {
@@ -252,8 +259,21 @@ pub struct Notice {
 
 impl From<v1::GetNoticeResponse> for Notice {
     fn from(notice: v1::GetNoticeResponse) -> Self {
-        let v1::GetNoticeResponse { text, borrower, time_zone, warning, readiness, .. } = notice;
+        let v1::GetNoticeResponse {
+            text,
+            borrower,
+            time_zone,
+            warning,
+            readiness,
+            ..
+        } = notice;
         let readiness = readiness.map(Into::into);
-        Self { view: borrower.unwrap_or_default().into(), text, time_zone, warning, readiness }
+        Self {
+            view: borrower.unwrap_or_default().into(),
+            text,
+            time_zone,
+            warning,
+            readiness,
+        }
     }
 }

@@ -195,10 +195,12 @@ pub struct HeadView {
 
 impl From<v1::GetStatusResponse> for StatusView {
     fn from(status: v1::GetStatusResponse) -> Self {
-        let subjects = (0..).zip(&status.subjects).map(|(number, subjects)| SubjectsAt {
-            measure: Term::from_wire(number),
-            subjects: *subjects,
-        });
+        let subjects = (0..)
+            .zip(&status.subjects)
+            .map(|(number, subjects)| SubjectsAt {
+                measure: Term::from_wire(number),
+                subjects: *subjects,
+            });
         let head = |head: &v1::FeedHead| HeadView {
             member: head.member.clone(),
             feed: head.feed,

@@ -204,6 +204,10 @@ pub struct CustomerView {
 
 impl From<v1::KnownCustomer> for CustomerView {
     fn from(customer: v1::KnownCustomer) -> Self {
-        Self { reference: customer.reference, group: customer.group, tags: ids(&customer.tags) }
+        Self {
+            reference: customer.reference,
+            group: customer.group,
+            tags: ids(&customer.tags),
+        }
     }
 }

@@ -19,7 +19,10 @@ pub struct PeersView {
 
 /// Another member.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[expect(clippy::struct_excessive_bools, reason = "the fields are the keys of the JSON output")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the fields are the keys of the JSON output"
+)]
 pub struct PeerView {
     /// The member's id.
     pub member: String,
@@ -94,7 +97,10 @@ pub struct RefusalView {
 
 impl From<v1::Refusal> for RefusalView {
     fn from(refusal: v1::Refusal) -> Self {
-        Self { reason: refusal.reason, count: refusal.count }
+        Self {
+            reason: refusal.reason,
+            count: refusal.count,
+        }
     }
 }
 
@@ -129,7 +135,9 @@ impl From<v1::Peer> for PeerView {
             reached_at: some(peer.reached_at),
             newest_rules: Some(peer.newest_rules).filter(|rules| *rules > 0),
             clock_ahead_micros: peer.clock_ahead_micros,
-            clock_round_trip_micros: peer.clock_ahead_micros.map(|_| peer.clock_round_trip_micros),
+            clock_round_trip_micros: peer
+                .clock_ahead_micros
+                .map(|_| peer.clock_round_trip_micros),
         }
     }
 }

@@ -19,8 +19,9 @@ pub struct CureTimes(BTreeMap<String, Time>);
 impl CureTimes {
     /// Reads the times from the flags of a response.
     pub fn new<'a>(flags: impl IntoIterator<Item = &'a v1::FlagAccount>) -> Self {
-        let cured =
-            flags.into_iter().filter_map(|it| time(it.cured_at).map(|at| (hex(&it.statement), at)));
+        let cured = flags
+            .into_iter()
+            .filter_map(|it| time(it.cured_at).map(|at| (hex(&it.statement), at)));
         Self(cured.collect())
     }
 
@@ -40,9 +41,19 @@ pub fn group_periods<'a, T>(
     let mut cases: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (index, it) in items.iter().map(&flag).enumerate() {
         // Without case references, only the severity separates a lender's loans.
-        let case = (&it.case_ref, it.case_ref.is_empty().then(|| it.severity.name()));
+        let case = (
+            &it.case_ref,
+            it.case_ref.is_empty().then(|| it.severity.name()),
+        );
         let cured_at = cures.0.get(&it.statement);
-        let key = (&it.issuer, &it.subject, it.reason.name(), it.is_history(), case, cured_at);
+        let key = (
+            &it.issuer,
+            &it.subject,
+            it.reason.name(),
+            it.is_history(),
+            case,
+            cured_at,
+        );
         cases.entry(key).or_default().push(index);
     }
     let mut groups: Vec<&[usize]> = Vec::new();
@@ -52,13 +63,22 @@ pub fn group_periods<'a, T>(
         }
     }
     groups.sort_unstable();
-    groups.iter().map(|group| group.iter().map(|index| &items[*index]).collect()).collect()
+    groups
+        .iter()
+        .map(|group| group.iter().map(|index| &items[*index]).collect())
+        .collect()
 }
 
 fn is_repeat(previous: &FlagView, next: &FlagView) -> bool {
     use Standing::{Expired, Replaced, Settled, TakenBack};
     // History flags never counted, so it makes no difference which of them was signed last.
-    let standing = |it: &FlagView| if it.is_history() { Expired } else { it.standing };
+    let standing = |it: &FlagView| {
+        if it.is_history() {
+            Expired
+        } else {
+            it.standing
+        }
+    };
     let state = |it: &FlagView| (it.severity, standing(it), it.cured, it.dispute_deadline);
     let times = previous.observed_at.zip(next.observed_at);
     matches!(next.standing, Expired | Replaced | Settled | TakenBack)
@@ -77,7 +97,10 @@ mod tests {
                 statement: day.to_be_bytes().to_vec(),
                 case_ref: "L-1".to_owned(),
                 standing: v1::Standing::Replaced.into(),
-                observed_at: Some(prost_types::Timestamp { seconds: day * 86_400, nanos: 0 }),
+                observed_at: Some(prost_types::Timestamp {
+                    seconds: day * 86_400,
+                    nanos: 0,
+                }),
                 ..Default::default()
             };
             if changed.contains(&day) {
@@ -86,7 +109,10 @@ mod tests {
             flag
         });
         let cures = CureTimes::new(&flags);
-        group_periods(&flags.map(FlagView::from), &cures, |it| it).iter().map(Vec::len).collect()
+        group_periods(&flags.map(FlagView::from), &cures, |it| it)
+            .iter()
+            .map(Vec::len)
+            .collect()
     }
 
     #[test]
@@ -95,10 +121,23 @@ mod tests {
         assert_eq!(sizes(&[3, 4, 5], |it| it.cured = 100), [3, 3]);
         assert_eq!(sizes(&[1, 3, 5], |it| it.case_ref.push('0')), [3, 3]);
         assert_eq!(sizes(&[1, 3, 5], |it| it.issuer.push('b')), [3, 3]);
-        assert_eq!(sizes(&[3], |it| it.set_severity(v1::Severity::Low)), [3, 1, 1, 1]);
-        assert_eq!(sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::TakenBack)), [3, 3]);
-        assert_eq!(sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::Held)), [3, 1, 1, 1]);
-        assert_eq!(sizes(&[5], |it| it.observed_at.get_or_insert_default().seconds *= 8), [5, 1]);
+        assert_eq!(
+            sizes(&[3], |it| it.set_severity(v1::Severity::Low)),
+            [3, 1, 1, 1]
+        );
+        assert_eq!(
+            sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::TakenBack)),
+            [3, 3]
+        );
+        assert_eq!(
+            sizes(&[3, 4, 5], |it| it.set_standing(v1::Standing::Held)),
+            [3, 1, 1, 1]
+        );
+        assert_eq!(
+            sizes(&[5], |it| it.observed_at.get_or_insert_default().seconds *=
+                8),
+            [5, 1]
+        );
     }
 
     #[test]

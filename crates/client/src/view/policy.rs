@@ -66,8 +66,13 @@ pub struct MoveTotals {
 impl MoveTotals {
     /// Adds up `moves`.
     pub fn of(moves: &[MoveView]) -> Self {
-        let count =
-            |order| moves.iter().filter(|it| it.to.cmp(&it.from) == order).map(|it| it.count).sum();
+        let count = |order| {
+            moves
+                .iter()
+                .filter(|it| it.to.cmp(&it.from) == order)
+                .map(|it| it.count)
+                .sum()
+        };
         Self {
             rise: count(Ordering::Greater),
             fall: count(Ordering::Less),
@@ -77,7 +82,12 @@ impl MoveTotals {
 }
 
 pub(super) fn move_views(moves: Vec<v1::PolicyMove>) -> Vec<MoveView> {
-    let view = |v1::PolicyMove { from, to, count, examples }| MoveView {
+    let view = |v1::PolicyMove {
+                    from,
+                    to,
+                    count,
+                    examples,
+                }| MoveView {
         from: Term::from_wire(from),
         to: Term::from_wire(to),
         count,

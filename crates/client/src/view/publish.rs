@@ -102,15 +102,24 @@ impl From<v1::StatementOutcome> for OutcomeView {
 
 impl From<v1::QuotaUse> for QuotaView {
     fn from(quota: v1::QuotaUse) -> Self {
-        let window = i64::try_from(quota.window_micros).ok().and_then(Span::from_micros);
-        Self { flags: quota.flags, window: window.unwrap_or(Span::MAX), used: quota.used }
+        let window = i64::try_from(quota.window_micros)
+            .ok()
+            .and_then(Span::from_micros);
+        Self {
+            flags: quota.flags,
+            window: window.unwrap_or(Span::MAX),
+            used: quota.used,
+        }
     }
 }
 
 impl PublishView {
     /// How many statements had that effect.
     pub fn count(&self, effect: StatementEffect) -> usize {
-        self.outcomes.iter().filter(|outcome| outcome.effect == effect).count()
+        self.outcomes
+            .iter()
+            .filter(|outcome| outcome.effect == effect)
+            .count()
     }
 }
 

@@ -20,15 +20,28 @@ pub struct ReadinessView {
 impl ReadinessView {
     /// A sentence that says why the node is degraded; `None` if it is ready.
     pub fn warning(&self) -> Option<Message> {
-        let reasons = self.reasons.iter().map(|reason| msg!(degraded_reason, reason));
-        Some(msg!(degraded, reasons = Message::list(reasons, msg!(separator_items))?))
+        let reasons = self
+            .reasons
+            .iter()
+            .map(|reason| msg!(degraded_reason, reason));
+        Some(msg!(
+            degraded,
+            reasons = Message::list(reasons, msg!(separator_items))?
+        ))
     }
 }
 
 impl From<v1::Readiness> for ReadinessView {
     fn from(v1::Readiness { ready, reasons }: v1::Readiness) -> Self {
-        let reason = |number| v1::DegradedReason::try_from(number).unwrap_or_default().into();
-        Self { ready, reasons: reasons.into_iter().map(reason).collect() }
+        let reason = |number| {
+            v1::DegradedReason::try_from(number)
+                .unwrap_or_default()
+                .into()
+        };
+        Self {
+            ready,
+            reasons: reasons.into_iter().map(reason).collect(),
+        }
     }
 }
 

@@ -122,13 +122,21 @@ pub struct FlaggedCaseView {
 
 impl From<v1::FlaggedCase> for FlaggedCaseView {
     fn from(case: v1::FlaggedCase) -> Self {
-        Self { flag: hex(&case.flag), case_ref: case.case_ref, disputed: case.disputed }
+        Self {
+            flag: hex(&case.flag),
+            case_ref: case.case_ref,
+            disputed: case.disputed,
+        }
     }
 }
 
 impl fmt::Display for FlaggedCaseView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let note = if self.disputed { " (also disputed)" } else { "" };
+        let note = if self.disputed {
+            " (also disputed)"
+        } else {
+            ""
+        };
         match self.case_ref.as_str() {
             "" => write!(f, "flag {}{note}", self.flag),
             case => write!(f, "{case:?}{note}"),
@@ -193,7 +201,11 @@ impl From<v1::QueueItem> for QueueView {
             apply: Term::from_wire(item.apply),
             flags: item.flags.into_iter().map(Into::into).collect(),
             flag_count: item.flag_count,
-            customers: item.customers.into_iter().map(|customer| customer.reference).collect(),
+            customers: item
+                .customers
+                .into_iter()
+                .map(|customer| customer.reference)
+                .collect(),
             braked: item.braked,
         }
     }
@@ -211,7 +223,10 @@ impl From<v1::ActResponse> for ActView {
 
 impl From<v1::LocalPart> for LocalView {
     fn from(part: v1::LocalPart) -> Self {
-        Self { subject: hex(&part.subject), acts: part.acts.into_iter().map(Into::into).collect() }
+        Self {
+            subject: hex(&part.subject),
+            acts: part.acts.into_iter().map(Into::into).collect(),
+        }
     }
 }
 
@@ -275,7 +290,11 @@ impl From<v1::AuditEntry> for AuditView {
     }
 }
 
-#[expect(clippy::ref_option, clippy::trivially_copy_pass_by_ref, reason = "serde's signature")]
+#[expect(
+    clippy::ref_option,
+    clippy::trivially_copy_pass_by_ref,
+    reason = "serde's signature"
+)]
 fn reason_or_dash<S: Serializer>(reason: &Option<Term<Reason>>, to: S) -> Result<S::Ok, S::Error> {
     to.serialize_str(&reason.map_or("-".into(), Term::name))
 }

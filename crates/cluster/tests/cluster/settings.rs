@@ -3,7 +3,11 @@
 use interlock_cluster::Settings;
 
 fn settings(url: &str) -> Settings {
-    Settings { url: url.to_owned(), password: None, ca_pem: None }
+    Settings {
+        url: url.to_owned(),
+        password: None,
+        ca_pem: None,
+    }
 }
 
 fn refusal(settings: &Settings) -> String {
@@ -21,9 +25,14 @@ fn plain_connections_to_other_hosts_must_be_asked_for() {
     ] {
         assert_eq!(settings(url).check(), Ok(()), "{url}");
     }
-    for url in ["postgresql://u@localhost,db.invalid/db", "postgresql://db.invalid?sslmode=prefer"]
-    {
-        assert!(refusal(&settings(url)).contains("would not be encrypted"), "{url}");
+    for url in [
+        "postgresql://u@localhost,db.invalid/db",
+        "postgresql://db.invalid?sslmode=prefer",
+    ] {
+        assert!(
+            refusal(&settings(url)).contains("would not be encrypted"),
+            "{url}"
+        );
     }
 }
 
@@ -35,23 +44,47 @@ fn refusals_name_the_cause_and_never_the_password() {
         ("postgresql://u:hunter2@localhost:x/db", "port"),
         ("postgresql://u:a@hunter2@localhost/db", "%40"),
         ("postgresql://localhost:5432/db?password=a@hunter2", "%40"),
-        ("postgresql://u@localhost/db?password=a&hunter2=b", "invalid URL"),
-        ("postgresql://u:hunter2@localhost/db?sslmode=verify-ca", "needs ca_file"),
-        ("postgresql://u:hunter2@localhost/db?sslrootcert=ca.pem", "name that file in ca_file"),
-        ("postgresql://u:hunter2@localhost/db?connect_timeout=5", "connect_timeout"),
-        ("postgresql://u:hunter2@db.invalid/db", "would not be encrypted"),
+        (
+            "postgresql://u@localhost/db?password=a&hunter2=b",
+            "invalid URL",
+        ),
+        (
+            "postgresql://u:hunter2@localhost/db?sslmode=verify-ca",
+            "needs ca_file",
+        ),
+        (
+            "postgresql://u:hunter2@localhost/db?sslrootcert=ca.pem",
+            "name that file in ca_file",
+        ),
+        (
+            "postgresql://u:hunter2@localhost/db?connect_timeout=5",
+            "connect_timeout",
+        ),
+        (
+            "postgresql://u:hunter2@db.invalid/db",
+            "would not be encrypted",
+        ),
     ] {
         let text = refusal(&settings(url));
-        assert!(text.contains(cause) && !text.contains("hunter2"), "{url}: {text}");
+        assert!(
+            text.contains(cause) && !text.contains("hunter2"),
+            "{url}: {text}"
+        );
     }
 }
 
 #[test]
 fn contradictions_are_refused() {
     let password = Some("other".to_owned().into());
-    let twice = Settings { password, ..settings("postgresql://u:p@localhost/db") };
+    let twice = Settings {
+        password,
+        ..settings("postgresql://u:p@localhost/db")
+    };
     assert!(refusal(&twice).contains("both a password"));
-    let with_ca = |url| Settings { ca_pem: Some(b"nothing".to_vec()), ..settings(url) };
+    let with_ca = |url| Settings {
+        ca_pem: Some(b"nothing".to_vec()),
+        ..settings(url)
+    };
     assert!(refusal(&with_ca("postgresql://localhost?sslmode=disable")).contains("contradicts"));
     assert!(refusal(&with_ca("postgresql://localhost")).contains("no certificate"));
 }

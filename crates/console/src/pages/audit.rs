@@ -127,20 +127,35 @@ async fn audit_page(
 ) -> Page {
     let notice = conditions.as_ref().err().cloned();
     let request = conditions.map(Conditions::audit).unwrap_or_default();
-    let request =
-        v1::SearchAuditRequest { start: query.to.unwrap_or(0), limit: ENTRIES_PER_PAGE, ..request };
+    let request = v1::SearchAuditRequest {
+        start: query.to.unwrap_or(0),
+        limit: ENTRIES_PER_PAGE,
+        ..request
+    };
     let found = staff.client.call(&request).await?;
     let mut acts = BTreeSet::from_iter(found.acts);
     acts.extend(Some(filter.action.clone()).filter(|act| !act.is_empty()));
     let name = |act: &str| {
-        msg!(ui_log_act, act, other = msg!(ui_audit_act, act, other = msg!(report_act, act)))
+        msg!(
+            ui_log_act,
+            act,
+            other = msg!(ui_audit_act, act, other = msg!(report_act, act))
+        )
     };
     let entry = |it| Entry::new(staff, it);
     let page = AuditPage {
         staff,
         filter,
-        acts: acts.into_iter().map(|act| (act.clone(), name(&act))).collect(),
-        entries: found.entries.into_iter().filter(|_| notice.is_none()).map(entry).collect(),
+        acts: acts
+            .into_iter()
+            .map(|act| (act.clone(), name(&act)))
+            .collect(),
+        entries: found
+            .entries
+            .into_iter()
+            .filter(|_| notice.is_none())
+            .map(entry)
+            .collect(),
         is_first_page: query.to.is_none(),
         older: (found.next_start > 0 && notice.is_none()).then_some(found.next_start),
         notice,
@@ -199,9 +214,15 @@ impl Entry {
     fn new(staff: &Staff, mut entry: v1::AuditEntry) -> Self {
         let customers = std::mem::take(&mut entry.customers);
         let approver = Some(std::mem::take(&mut entry.approved_by)).filter(|it| !it.is_empty());
-        let effect = entry.effect.take().filter(|it| !it.measures_hidden).map(EffectSummary::new);
+        let effect = entry
+            .effect
+            .take()
+            .filter(|it| !it.measures_hidden)
+            .map(EffectSummary::new);
         let mut view = AuditView::from(entry);
-        let request = view.approval.map(|id| msg!(ui_audit_request, id = id.to_string(), approver));
+        let request = view
+            .approval
+            .map(|id| msg!(ui_audit_request, id = id.to_string(), approver));
         if view.why == NO_REASON {
             view.why.clear();
         }
@@ -213,15 +234,27 @@ impl Entry {
         };
         let measure = view.measure;
         let act = msg!(ui_audit_act, act, other = msg!(report_act, act));
-        let borrower =
-            view.subject.as_deref().and_then(unhex).map(|tag| link(staff, &tag, &customers));
-        Self { view, act, measure, borrower, request, effect }
+        let borrower = view
+            .subject
+            .as_deref()
+            .and_then(unhex)
+            .map(|tag| link(staff, &tag, &customers));
+        Self {
+            view,
+            act,
+            measure,
+            borrower,
+            request,
+            effect,
+        }
     }
 }
 
 impl LookupsPage<'_> {
     fn warnings(&self) -> impl Iterator<Item = Message> {
-        self.missing_nodes.iter().map(|node| msg!(ui_lookups_missing, node = node.as_str()))
+        self.missing_nodes
+            .iter()
+            .map(|node| msg!(ui_lookups_missing, node = node.as_str()))
     }
 
     /// Reads the stream only as far as the page needs.
@@ -263,7 +296,9 @@ impl Lookup {
     fn new(staff: &Staff, logged: v1::LoggedLookup) -> Self {
         let at = time(logged.at).and_then(|at| staff.locale.zoned(at));
         Self {
-            at: at.map(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string()).unwrap_or_default(),
+            at: at
+                .map(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string())
+                .unwrap_or_default(),
             caller: logged.caller,
             purpose: translated_purpose(logged.purpose, staff.locale.language),
             consent: logged.consent,
@@ -275,6 +310,11 @@ impl Lookup {
 
 /// The label and the page of the person whom an entry is about. Opening it is a look-up of its own.
 fn link(staff: &Staff, tag: &[u8], customers: &[String]) -> (Message, String) {
-    let subject = Subject::of_tag(staff, tag, customers, &msg!(ui_purpose, purpose = "COMPLIANCE"));
+    let subject = Subject::of_tag(
+        staff,
+        tag,
+        customers,
+        &msg!(ui_purpose, purpose = "COMPLIANCE"),
+    );
     (subject.label.clone(), subject.remember(staff))
 }

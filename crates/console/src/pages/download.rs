@@ -35,19 +35,30 @@ impl Memory {
     }
 
     pub(super) fn reserve(&self, bytes: usize) -> Option<Reservation> {
-        self.0.clone().try_acquire_many_owned(bytes.div_ceil(MIB).try_into().ok()?).ok()
+        self.0
+            .clone()
+            .try_acquire_many_owned(bytes.div_ceil(MIB).try_into().ok()?)
+            .ok()
     }
 }
 
 impl Download {
     pub(super) fn new(memory: &Memory, max_bytes: usize) -> Self {
-        Self { bytes: Vec::new(), max_bytes, memory: memory.clone(), reserved: Vec::new() }
+        Self {
+            bytes: Vec::new(),
+            max_bytes,
+            memory: memory.clone(),
+            reserved: Vec::new(),
+        }
     }
 
     /// `name` must be plain ASCII, and never a user's text.
     pub(super) fn send(self, name: &str, content_type: &str) -> Response {
         let disposition = format!("attachment; filename=\"{name}\"");
-        let headers = [(CONTENT_TYPE, content_type), (CONTENT_DISPOSITION, &disposition)];
+        let headers = [
+            (CONTENT_TYPE, content_type),
+            (CONTENT_DISPOSITION, &disposition),
+        ];
         (headers, Bytes::from_owner(self)).into_response()
     }
 }
@@ -59,7 +70,8 @@ impl Write for Download {
             return Err(ErrorKind::FileTooLarge.into());
         }
         while self.reserved.len() * MIB < length {
-            self.reserved.push(self.memory.reserve(MIB).ok_or(ErrorKind::OutOfMemory)?);
+            self.reserved
+                .push(self.memory.reserve(MIB).ok_or(ErrorKind::OutOfMemory)?);
         }
         self.bytes.write(bytes)
     }
@@ -83,7 +95,9 @@ mod tests {
     fn a_download_holds_its_memory_until_it_is_sent() {
         let memory = Memory::new(2 * MIB);
         let write = |download: &mut Download, bytes| {
-            download.write_all(&vec![0; bytes]).map_err(|error| error.kind())
+            download
+                .write_all(&vec![0; bytes])
+                .map_err(|error| error.kind())
         };
         let [mut first, mut second] = [(); 2].map(|()| Download::new(&memory, 2 * MIB));
         assert_eq!(write(&mut first, MIB + 1), Ok(()));

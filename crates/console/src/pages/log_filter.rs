@@ -58,8 +58,12 @@ impl LogFilter {
             let Some((label, borrower)) = only_reading(staff, self.q.trim()).await? else {
                 return Ok(Some(msg!(ui_log_unknown_borrower)));
             };
-            let listed =
-                Subject::listed(staff, borrower, &[], &msg!(ui_purpose, purpose = "COMPLIANCE"));
+            let listed = Subject::listed(
+                staff,
+                borrower,
+                &[],
+                &msg!(ui_purpose, purpose = "COMPLIANCE"),
+            );
             *self = self.with_borrower(&Subject { label, ..listed }.remember(staff));
         }
         Ok(None)
@@ -67,7 +71,10 @@ impl LogFilter {
 
     /// The same filter for the person with this Borrower page.
     pub(super) fn with_borrower(&self, page: &str) -> Self {
-        Self { borrower: page.trim_start_matches(&subject::path("")).to_owned(), ..self.clone() }
+        Self {
+            borrower: page.trim_start_matches(&subject::path("")).to_owned(),
+            ..self.clone()
+        }
     }
 
     pub(super) fn query(&self) -> String {
@@ -75,27 +82,46 @@ impl LogFilter {
     }
 
     pub(super) fn borrower_label(&self, staff: &Staff) -> Option<Message> {
-        Subject::find(staff, &self.borrower).ok().map(|it| it.label.clone())
+        Subject::find(staff, &self.borrower)
+            .ok()
+            .map(|it| it.label.clone())
     }
 
     /// The conditions, or what is wrong with them.
     pub(super) fn conditions(&self, staff: &Staff) -> Result<Conditions, Message> {
         let (from, to) = self.period(staff).ok_or_else(|| form_problem("PERIOD"))?;
         let subject = (!self.borrower.is_empty()).then(|| Subject::find(staff, &self.borrower));
-        let subject = subject.transpose().map_err(|_| msg!(ui_problem_not_found_advice))?;
+        let subject = subject
+            .transpose()
+            .map_err(|_| msg!(ui_problem_not_found_advice))?;
         let (person, action) = (self.person.trim().to_owned(), self.action.trim().to_owned());
-        Ok(Conditions { from, to, borrower: subject.map(|it| it.borrower.clone()), person, action })
+        Ok(Conditions {
+            from,
+            to,
+            borrower: subject.map(|it| it.borrower.clone()),
+            person,
+            action,
+        })
     }
 
     fn period(&self, staff: &Staff) -> Option<(Option<Time>, Option<Time>)> {
         let (mut from, mut to) = (None, None);
         if !(self.first.is_empty() && self.from.is_empty()) {
-            let time =
-                if self.from.is_empty() { civil::Time::MIN } else { self.from.parse().ok()? };
-            from = Some(instant(staff, self.first.parse::<Date>().ok()?.to_datetime(time))?);
+            let time = if self.from.is_empty() {
+                civil::Time::MIN
+            } else {
+                self.from.parse().ok()?
+            };
+            from = Some(instant(
+                staff,
+                self.first.parse::<Date>().ok()?.to_datetime(time),
+            )?);
         }
         if !self.last.is_empty() {
-            to = Some(instant(staff, self.last.parse::<Date>().ok()?.tomorrow().ok()?.into())?);
+            to = Some(instant(
+                staff,
+                self.last.parse::<Date>().ok()?.tomorrow().ok()?.into(),
+            )?);
         }
         (to.is_none() || from < to).then_some((from, to))
     }
@@ -103,10 +129,18 @@ impl LogFilter {
 
 impl Conditions {
     pub(super) fn audit(self) -> v1::SearchAuditRequest {
-        let filter =
-            Some(v1::AuditFilter { by: self.person, act: self.action, borrower: self.borrower });
+        let filter = Some(v1::AuditFilter {
+            by: self.person,
+            act: self.action,
+            borrower: self.borrower,
+        });
         let (from, to) = (self.from.map(timestamp), self.to.map(timestamp));
-        v1::SearchAuditRequest { from, to, filter, ..Default::default() }
+        v1::SearchAuditRequest {
+            from,
+            to,
+            filter,
+            ..Default::default()
+        }
     }
 
     pub(super) fn lookups(self) -> v1::ListLookupsRequest {
@@ -115,8 +149,17 @@ impl Conditions {
             Some(purpose) => Language::ALL.iter().map(|it| purpose.text(*it)).collect(),
             None => vec![self.action],
         };
-        let filter = Some(v1::LookupFilter { caller: self.person, purposes });
+        let filter = Some(v1::LookupFilter {
+            caller: self.person,
+            purposes,
+        });
         let (from, to) = (self.from.map(timestamp), self.to.map(timestamp));
-        v1::ListLookupsRequest { from, to, filter, borrower: self.borrower, ..Default::default() }
+        v1::ListLookupsRequest {
+            from,
+            to,
+            filter,
+            borrower: self.borrower,
+            ..Default::default()
+        }
     }
 }

@@ -23,7 +23,10 @@ use crate::staff::Staff;
 pub(crate) fn routes() -> Router {
     Router::new()
         .route("/", get(today::show))
-        .route("/status", get(async |staff: Staff| staff.fragment(&Status { staff: &staff })))
+        .route(
+            "/status",
+            get(async |staff: Staff| staff.fragment(&Status { staff: &staff })),
+        )
         .merge(borrower::routes())
         .merge(action::routes())
         .merge(work::routes())

@@ -101,7 +101,10 @@ pub(super) fn instant(staff: &Staff, at: DateTime) -> Option<Time> {
 
 /// The node's date in the member's zone.
 pub(super) fn today(staff: &Staff) -> Date {
-    staff.locale.zoned(staff.source.as_of).map_or(Date::MAX, |now| now.date())
+    staff
+        .locale
+        .zoned(staff.source.as_of)
+        .map_or(Date::MAX, |now| now.date())
 }
 
 async fn index(staff: Staff) -> Page {
@@ -110,8 +113,14 @@ async fn index(staff: Staff) -> Page {
 }
 
 async fn month(staff: Staff, Form(MonthForm { month, why }): Form<MonthForm>) -> Page {
-    let request = v1::ReportMonthRequest { month, by: String::new(), why: reason(&why)? };
-    let mut report = MonthReport::fetch(&staff.client, &request).await.map_err(Failure::from)?;
+    let request = v1::ReportMonthRequest {
+        month,
+        by: String::new(),
+        why: reason(&why)?,
+    };
+    let mut report = MonthReport::fetch(&staff.client, &request)
+        .await
+        .map_err(Failure::from)?;
     report.source.account = Some(staff.token.name);
     Ok(document(report.html(staff.locale.language)))
 }
@@ -125,7 +134,9 @@ async fn person(staff: Staff, Path(handle): Path<String>, Form(form): Form<Perso
         by: String::new(),
         why: reason(&form.why)?,
     };
-    let mut report = PersonReport::fetch(&staff.client, &request).await.map_err(Failure::from)?;
+    let mut report = PersonReport::fetch(&staff.client, &request)
+        .await
+        .map_err(Failure::from)?;
     report.source.account = Some(staff.token.name);
     Ok(document(report.html(staff.locale.language)))
 }
@@ -161,12 +172,26 @@ async fn export_log(
     let (by, why) = (String::new(), reason(&form.why)?);
     let request = match form.what.as_str() {
         "AUDIT" => {
-            let v1::SearchAuditRequest { from, to, filter, .. } = conditions.audit();
-            ("audit-log", Request::Audit(v1::ExportAuditRequest { from, to, filter, by, why }))
+            let v1::SearchAuditRequest {
+                from, to, filter, ..
+            } = conditions.audit();
+            (
+                "audit-log",
+                Request::Audit(v1::ExportAuditRequest {
+                    from,
+                    to,
+                    filter,
+                    by,
+                    why,
+                }),
+            )
         }
         "LOOKUPS" => {
             let query = Some(conditions.lookups());
-            ("lookup-log", Request::Lookups(v1::ExportLookupsRequest { query, by, why }))
+            (
+                "lookup-log",
+                Request::Lookups(v1::ExportLookupsRequest { query, by, why }),
+            )
         }
         _ => return Err(Problem::NotFound),
     };
@@ -183,38 +208,64 @@ async fn download(
         "json" => (Format::JsonLines, "jsonl", "application/jsonl"),
         _ => (Format::Csv, "csv", CSV),
     };
-    let mut export =
-        Export::start(&staff.client, request).await?.in_language(staff.locale.language);
+    let mut export = Export::start(&staff.client, request)
+        .await?
+        .in_language(staff.locale.language);
     let mut file = Download::new(memory, MAX_EXPORT_BYTES);
-    let rows = export.write(format, &mut file).await.map_err(|error| match error {
-        ExportError::Node(error) => error.into(),
-        ExportError::Write(error) if error.kind() == ErrorKind::OutOfMemory => {
-            Failure::Form("BUSY")
-        }
-        ExportError::Write(_) => Failure::Form("TOO_LARGE"),
-    })?;
+    let rows = export
+        .write(format, &mut file)
+        .await
+        .map_err(|error| match error {
+            ExportError::Node(error) => error.into(),
+            ExportError::Write(error) if error.kind() == ErrorKind::OutOfMemory => {
+                Failure::Form("BUSY")
+            }
+            ExportError::Write(_) => Failure::Form("TOO_LARGE"),
+        })?;
     if format == Format::Csv && rows > MAX_EXCEL_ROWS {
         return Err(Failure::Form("TOO_MANY_ROWS"));
     }
     // Unlike a page, a file has no banner.
     let source = export.source();
-    let caveat =
-        if source.readiness.ready && !source.data_lost { "" } else { "-may-be-incomplete" };
-    Ok(file.send(&format!("{name}-{}{caveat}.{extension}", today(staff)), content_type))
+    let caveat = if source.readiness.ready && !source.data_lost {
+        ""
+    } else {
+        "-may-be-incomplete"
+    };
+    Ok(file.send(
+        &format!("{name}-{}{caveat}.{extension}", today(staff)),
+        content_type,
+    ))
 }
 
 fn page(staff: &Staff, form: &ExportForm, problem: Option<Message>) -> Response {
     let count = if staff.may(&[Role::Audit]) { MONTHS } else { 0 };
-    let months = today(staff).first_of_month().series(-1.month()).take(count).enumerate();
+    let months = today(staff)
+        .first_of_month()
+        .series(-1.month())
+        .take(count)
+        .enumerate();
     let months = months.map(|(age, first)| {
-        let month =
-            first.strftime(&msg!(ui_reports_format_month).text(staff.locale.language)).to_string();
-        let label =
-            if age == 0 { msg!(ui_reports_month_running, month) } else { Message::verbatim(month) };
+        let month = first
+            .strftime(&msg!(ui_reports_format_month).text(staff.locale.language))
+            .to_string();
+        let label = if age == 0 {
+            msg!(ui_reports_month_running, month)
+        } else {
+            Message::verbatim(month)
+        };
         (first.strftime("%Y-%m").to_string(), label)
     });
-    let exports = EXPORTS.into_iter().filter(|(_, role)| staff.may(&[*role])).map(|it| it.0);
-    let page = ReportsPage { months: months.collect(), exports: exports.collect(), form, problem };
+    let exports = EXPORTS
+        .into_iter()
+        .filter(|(_, role)| staff.may(&[*role]))
+        .map(|it| it.0);
+    let page = ReportsPage {
+        months: months.collect(),
+        exports: exports.collect(),
+        form,
+        problem,
+    };
     staff.page(Section::Reports, &Section::Reports.title(), &page)
 }
 
@@ -229,13 +280,17 @@ fn document(html: String) -> Response {
 
 /// The node would accept an empty reason.
 fn reason(why: &str) -> Result<String, Failure> {
-    Some(why.trim().to_owned()).filter(|why| !why.is_empty()).ok_or(Failure::Form("WHY"))
+    Some(why.trim().to_owned())
+        .filter(|why| !why.is_empty())
+        .ok_or(Failure::Form("WHY"))
 }
 
 /// The bounds of a period from its first and last day, either of which may be empty.
 fn period(staff: &Staff, first: &str, last: &str) -> Result<[Option<Time>; 2], Failure> {
     let bound = |text: &str, days_later: i32| {
-        let day = text.parse::<Date>().and_then(|day| day.checked_add(days_later.days()));
+        let day = text
+            .parse::<Date>()
+            .and_then(|day| day.checked_add(days_later.days()));
         match day.ok().and_then(|day| instant(staff, day.into())) {
             None if !text.is_empty() => Err(Failure::Form("PERIOD")),
             at => Ok(at),
@@ -250,7 +305,11 @@ fn period(staff: &Staff, first: &str, last: &str) -> Result<[Option<Time>; 2], F
 
 /// What is wrong with a form, by its variant in the catalogue.
 pub(super) fn form_problem(problem: &'static str) -> Message {
-    msg!(ui_reports_problem, problem, max_days = u32::from(BadLoanCriteria::MAX_WINDOW_DAYS))
+    msg!(
+        ui_reports_problem,
+        problem,
+        max_days = u32::from(BadLoanCriteria::MAX_WINDOW_DAYS)
+    )
 }
 
 impl ExportForm {
@@ -259,15 +318,27 @@ impl ExportForm {
         let (by, why) = (String::new(), reason(&self.why)?);
         let [from, to] = period(staff, &self.from, &self.to)?.map(|it| it.map(timestamp));
         Ok(match self.what.as_str() {
-            "FLAGS" => ("flags", Request::Flags(v1::ExportFlagsRequest { from, to, by, why })),
+            "FLAGS" => (
+                "flags",
+                Request::Flags(v1::ExportFlagsRequest { from, to, by, why }),
+            ),
             "AUDIT" => (
                 "audit-log",
-                Request::Audit(v1::ExportAuditRequest { from, to, by, why, filter: None }),
+                Request::Audit(v1::ExportAuditRequest {
+                    from,
+                    to,
+                    by,
+                    why,
+                    filter: None,
+                }),
             ),
             what @ ("CUSTOMERS" | "DECISIONS") => {
                 let customers = what == "CUSTOMERS";
                 let name = if customers { "customers" } else { "decisions" };
-                (name, Request::Decisions(v1::ExportDecisionsRequest { customers, by, why }))
+                (
+                    name,
+                    Request::Decisions(v1::ExportDecisionsRequest { customers, by, why }),
+                )
             }
             _ => return Err(Failure::Page(Problem::NotFound)),
         })

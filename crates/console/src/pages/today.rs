@@ -56,25 +56,39 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
         if !staff.has_work_list() {
             return Ok(None);
         }
-        WorkList::read(&staff, &position, ROWS, &|_| true).await.map(Some)
+        WorkList::read(&staff, &position, ROWS, &|_| true)
+            .await
+            .map(Some)
     };
     let (work, announcements) = tokio::join!(work, policy::announcements(&staff));
     // The search box needs no leader, and this is the page that staff see first.
     let is_work_unavailable = !staff.source.readiness.ready
         && matches!(&work, Err(Problem::Node(error)) if error.is_unavailable());
     let list = if is_work_unavailable { None } else { work? };
-    let tiles = list.as_ref().map(|it| tiles(&staff, it)).unwrap_or_default();
+    let tiles = list
+        .as_ref()
+        .map(|it| tiles(&staff, it))
+        .unwrap_or_default();
     let declined = list.as_ref().map_or(0, |it| it.declined);
     let (table, overview) = match list {
-        Some(WorkList { mut items, overview, .. }) => {
+        Some(WorkList {
+            mut items,
+            overview,
+            ..
+        }) => {
             items.truncate(ROWS);
-            (Some(WorkTable::new(&staff, &claims, &position, items).await), overview)
+            (
+                Some(WorkTable::new(&staff, &claims, &position, items).await),
+                overview,
+            )
         }
         None => (None, v1::GetOverviewResponse::default()),
     };
     let page = Today {
         staff: &staff,
-        search: staff.may(Section::Borrower.roles()).then(|| SearchForm::new(&staff)),
+        search: staff
+            .may(Section::Borrower.roles())
+            .then(|| SearchForm::new(&staff)),
         unheard: unheard(&staff, &overview.members_unheard),
         days: days(&staff, &overview.days),
         overview,
@@ -87,7 +101,15 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
     Ok(staff.page(Section::Today, &Section::Today.title(), &page))
 }
 
-fn tiles(staff: &Staff, WorkList { items, overview, incomplete, .. }: &WorkList) -> Vec<Tile> {
+fn tiles(
+    staff: &Staff,
+    WorkList {
+        items,
+        overview,
+        incomplete,
+        ..
+    }: &WorkList,
+) -> Vec<Tile> {
     let (has_cases, may_review) = (staff.may(CASE_ROLES), staff.may(&[Role::Review]));
     let open = |kind: Kind| {
         items
@@ -98,9 +120,13 @@ fn tiles(staff: &Staff, WorkList { items, overview, incomplete, .. }: &WorkList)
     let requests = open(Kind::Approvals);
     // Each count, and whether there may be more.
     let counts = [
-        staff
-            .may(&[Role::Dispute])
-            .then(|| (Kind::Disputes, open(Kind::Disputes), incomplete.contains(&Kind::Disputes))),
+        staff.may(&[Role::Dispute]).then(|| {
+            (
+                Kind::Disputes,
+                open(Kind::Disputes),
+                incomplete.contains(&Kind::Disputes),
+            )
+        }),
         (may_review && (staff.four_eyes || requests > 0)).then_some((
             Kind::Approvals,
             requests,
@@ -108,28 +134,50 @@ fn tiles(staff: &Staff, WorkList { items, overview, incomplete, .. }: &WorkList)
         )),
         may_review.then_some((Kind::Remedies, overview.wrongful_count, overview.counting)),
         may_review.then_some((Kind::Reviews, overview.queued, false)),
-        has_cases.then(|| (Kind::Tell, open(Kind::Tell), incomplete.contains(&Kind::Tell))),
+        has_cases.then(|| {
+            (
+                Kind::Tell,
+                open(Kind::Tell),
+                incomplete.contains(&Kind::Tell),
+            )
+        }),
     ];
-    let tiles = counts.into_iter().flatten().map(|(kind, count, has_more)| Tile {
-        count: words::number(count) + if has_more { "+" } else { "" },
-        name: msg!(ui_today_tile, kind = kind.code()),
-        path: Position::start(kind).path(),
-    });
-    let waiting = items.iter().filter(|it| it.is_own_request() && it.stage() == Stage::Waiting);
+    let tiles = counts
+        .into_iter()
+        .flatten()
+        .map(|(kind, count, has_more)| Tile {
+            count: words::number(count) + if has_more { "+" } else { "" },
+            name: msg!(ui_today_tile, kind = kind.code()),
+            path: Position::start(kind).path(),
+        });
+    let waiting = items
+        .iter()
+        .filter(|it| it.is_own_request() && it.stage() == Stage::Waiting);
     let own = Tile {
         count: words::number(waiting.count()),
         name: msg!(ui_today_tile, kind = "MINE"),
-        path: Position { whose: Whose::Mine, ..Position::start(Kind::All) }.path(),
+        path: Position {
+            whose: Whose::Mine,
+            ..Position::start(Kind::All)
+        }
+        .path(),
     };
     tiles.chain(staff.four_eyes.then_some(own)).collect()
 }
 
 fn days(staff: &Staff, days: &[v1::LockDay]) -> Vec<Day> {
-    let most = days.iter().map(|day| day.begun.max(day.lifted)).max().unwrap_or(0).max(1);
+    let most = days
+        .iter()
+        .map(|day| day.begun.max(day.lifted))
+        .max()
+        .unwrap_or(0)
+        .max(1);
     let height = |count: u64| (count * BAR_HEIGHT).div_ceil(most);
     let day = |counts: &v1::LockDay| Day {
         counts: *counts,
-        date: time(counts.start).map(|at| staff.locale.date(at)).unwrap_or_default(),
+        date: time(counts.start)
+            .map(|at| staff.locale.date(at))
+            .unwrap_or_default(),
         begun_height: height(counts.begun),
         lifted_height: height(counts.lifted),
     };

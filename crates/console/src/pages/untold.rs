@@ -27,25 +27,39 @@ pub(super) struct ResultGroup {
 
 impl ResultGroup {
     pub(super) fn all(results: &[v1::UntoldResult]) -> impl Iterator<Item = Self> {
-        let latest = results.iter().filter(|it| !results.iter().any(|other| precedes(it, other)));
+        let latest = results
+            .iter()
+            .filter(|it| !results.iter().any(|other| precedes(it, other)));
         latest.map(|it| Self::ending_with(it, results))
     }
 
     /// `None` if the result is no longer listed.
     pub(super) async fn find(client: &Client, id: u64) -> Result<Option<Self>, Error> {
         let results = client.call(&v1::ListUntoldRequest {}).await?.results;
-        Ok(results.iter().find(|it| it.id == id).map(|it| Self::ending_with(it, &results)))
+        Ok(results
+            .iter()
+            .find(|it| it.id == id)
+            .map(|it| Self::ending_with(it, &results)))
     }
 
     fn ending_with(latest: &v1::UntoldResult, results: &[v1::UntoldResult]) -> Self {
-        let earlier = results.iter().filter(|it| precedes(it, latest)).cloned().collect();
-        Self { latest: latest.clone(), earlier }
+        let earlier = results
+            .iter()
+            .filter(|it| precedes(it, latest))
+            .cloned()
+            .collect();
+        Self {
+            latest: latest.clone(),
+            earlier,
+        }
     }
 }
 
 /// Whether both answer the same dispute of applications and loans, in this order.
 fn precedes(first: &v1::UntoldResult, second: &v1::UntoldResult) -> bool {
-    let (Some(a), Some(b)) = (&first.dispute, &second.dispute) else { return false };
+    let (Some(a), Some(b)) = (&first.dispute, &second.dispute) else {
+        return false;
+    };
     a.flag.is_empty()
         && b.flag.is_empty()
         && (&a.subject, a.since) == (&b.subject, b.since)
@@ -71,11 +85,21 @@ impl Untold {
             let view = Dispute::from(dispute.clone());
             let lender =
                 (!view.issuer_name.is_empty()).then(|| Message::verbatim(&view.issuer_name));
-            let parts = [Some(view.about()), lender, words::record_note(&dispute.flag)];
+            let parts = [
+                Some(view.about()),
+                lender,
+                words::record_note(&dispute.flag),
+            ];
             let about = Message::list(parts.into_iter().flatten(), Message::verbatim(" · "));
-            let facts: Vec<_> =
-                about.map(|about| (msg!(report_about), about)).into_iter().collect();
-            (msg!(ui_history_answered, result = view.state()), view.closed_at, facts)
+            let facts: Vec<_> = about
+                .map(|about| (msg!(report_about), about))
+                .into_iter()
+                .collect();
+            (
+                msg!(ui_history_answered, result = view.state()),
+                view.closed_at,
+                facts,
+            )
         } else {
             let entry = untold.approval.clone().unwrap_or_default();
             let mut facts = Vec::new();
@@ -86,7 +110,10 @@ impl Untold {
             if !entry.requested.is_empty() {
                 facts.insert(
                     0,
-                    (msg!(ui_approval_action), msg!(ui_change_act, act = entry.requested)),
+                    (
+                        msg!(ui_approval_action),
+                        msg!(ui_change_act, act = entry.requested),
+                    ),
                 );
             }
             (msg!(report_act, act = entry.act), time(entry.at), facts)
@@ -94,6 +121,11 @@ impl Untold {
         let details = facts.iter().map(|(_, value)| value.clone()).collect();
         facts.insert(0, (msg!(report_result), result.clone()));
         facts.extend(at.map(|at| (msg!(report_time), Message::verbatim(staff.locale.time(at)))));
-        Self { result, at, facts, details }
+        Self {
+            result,
+            at,
+            facts,
+            details,
+        }
     }
 }

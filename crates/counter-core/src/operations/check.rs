@@ -19,7 +19,10 @@ impl Call {
         response: &mut CallResponse,
     ) -> Result<(), Status> {
         let person = identifiers(check.person.as_ref());
-        let draft = check.application.as_ref().expect("the request was validated");
+        let draft = check
+            .application
+            .as_ref()
+            .expect("the request was validated");
         self.admit("CHECK", person, rows)?;
         let subjects = pseudonyms(person);
         let same = entries(&subjects, rows)
@@ -27,7 +30,10 @@ impl Call {
         let same: Vec<_> = same.map(owned).collect();
         let (subject, application, is_known) = self.record(draft, &same, rows);
         // Without a document, nobody can tell whether two applicants are one person.
-        if application.id_type().try_into().is_ok_and(IdType::is_document)
+        if application
+            .id_type()
+            .try_into()
+            .is_ok_and(IdType::is_document)
             && !check.shared.is_empty()
         {
             let times = (draft.observed_at.min(rows.now), rows.now);
@@ -54,11 +60,19 @@ impl Call {
             is_partial,
             ..rows.answer(self.feed.member, person, &check.shared)
         };
-        let exempt = check.shared.iter().copied().filter(|it| check.exempt.contains(it));
+        let exempt = check
+            .shared
+            .iter()
+            .copied()
+            .filter(|it| check.exempt.contains(it));
         rows.change_answers(&subject, |row| {
-            let own = row.entries.iter_mut().filter(|it| it.member == self.member());
-            let mut answered: Vec<_> =
-                own.filter(|it| it.id == application.id || it.answer.is_some()).collect();
+            let own = row
+                .entries
+                .iter_mut()
+                .filter(|it| it.member == self.member());
+            let mut answered: Vec<_> = own
+                .filter(|it| it.id == application.id || it.answer.is_some())
+                .collect();
             answered
                 .sort_by_key(|it| (it.id == application.id, it.answer.as_ref().map(|it| it.at)));
             for (age, entry) in answered.into_iter().rev().enumerate() {
@@ -97,10 +111,18 @@ pub(super) fn link(
     identifier: &Identifier,
     (named_at, now): (i64, i64),
 ) {
-    let Entry { id, member, observed_at, .. } = application;
+    let Entry {
+        id,
+        member,
+        observed_at,
+        ..
+    } = application;
     let is_added = named_at > *observed_at;
     let is_same = |it: &Entry| it.member == *member && identifier.pseudonyms.contains(&it.linked);
-    if let Some(link) = entries.iter_mut().find(|it| is_same(it) && it.applications.contains(id)) {
+    if let Some(link) = entries
+        .iter_mut()
+        .find(|it| is_same(it) && it.applications.contains(id))
+    {
         // An application that was closed and recorded again has a new date.
         if *observed_at > link.observed_at {
             (link.observed_at, link.is_added) = (*observed_at, false);
@@ -109,14 +131,21 @@ pub(super) fn link(
     }
     // A dispute covers only the applications before it.
     let is_open = |it: &Entry| it.dispute.is_none() && it.closed_at.is_none() && !it.is_added;
-    if let Some(link) = entries.iter_mut().find(|it| !is_added && is_same(it) && is_open(it)) {
+    if let Some(link) = entries
+        .iter_mut()
+        .find(|it| !is_added && is_same(it) && is_open(it))
+    {
         link.applications.push(id.clone());
         link.observed_at = link.observed_at.max(*observed_at);
         link.sealed.clone_from(&application.sealed);
         return;
     }
     let linked = identifier.pseudonyms[0].clone();
-    let id_of = |hash: &[u8]| StatementId::of_counter(Sha256::digest(hash).into()).0.to_vec();
+    let id_of = |hash: &[u8]| {
+        StatementId::of_counter(Sha256::digest(hash).into())
+            .0
+            .to_vec()
+    };
     let mut link_id = id_of(&[member.as_bytes(), subject, id, &linked].concat());
     // A link outlives the application that it is named after, which may be recorded again.
     while entries.iter().any(|it| it.id == link_id) {

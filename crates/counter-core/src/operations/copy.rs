@@ -45,10 +45,17 @@ impl Call {
             // The worker sets the cursor to the mark of this commit.
             rows.changes_of(self.member());
             let is_stale = verdict == Verdict::Stale || sync.cursor.is_none();
-            return Synced { is_lost: verdict == Verdict::Lost, is_stale, ..synced };
+            return Synced {
+                is_lost: verdict == Verdict::Lost,
+                is_stale,
+                ..synced
+            };
         };
         let history = &rows.histories[&query];
-        let last = history.page.last_key_value().map_or(after, |(number, _)| *number);
+        let last = history
+            .page
+            .last_key_value()
+            .map_or(after, |(number, _)| *number);
         // Protobuf messages are merged by concatenating them.
         let page: Vec<u8> = history.page.values().flatten().copied().collect();
         Synced {
@@ -77,18 +84,28 @@ impl Call {
         let after = |part: u8, key: &[u8]| [&[part][..], index::id_of(key), &[0]].concat();
         if let [TOMBSTONES, from @ ..] = token {
             let page = tombstones::page(self.member(), from);
-            response.copies.get_or_insert_default().tombstones =
-                rows.range(&page).into_iter().map(tombstones::read).collect();
-            response.next = rows.cut_at(&page).map(|it| after(TOMBSTONES, it)).unwrap_or_default();
+            response.copies.get_or_insert_default().tombstones = rows
+                .range(&page)
+                .into_iter()
+                .map(tombstones::read)
+                .collect();
+            response.next = rows
+                .cut_at(&page)
+                .map(|it| after(TOMBSTONES, it))
+                .unwrap_or_default();
             return;
         }
         let page = self.entries_page(token);
         let listed = self.listed(&page, rows, response).into_iter();
-        let (subjects, ids): (Vec<_>, Vec<_>) =
-            listed.map(|(subject, it)| (subject.to_vec(), it.id.clone())).unzip();
+        let (subjects, ids): (Vec<_>, Vec<_>) = listed
+            .map(|(subject, it)| (subject.to_vec(), it.id.clone()))
+            .unzip();
         // The first copy after an upgrade visits every row, so it also indexes their defaults.
         for subject in &subjects {
-            if rows.row(subject).is_some_and(|it| it.layout == 0 && !it.defaults.is_empty()) {
+            if rows
+                .row(subject)
+                .is_some_and(|it| it.layout == 0 && !it.defaults.is_empty())
+            {
                 rows.rewrite(subject, |_| ());
             }
         }
@@ -108,7 +125,11 @@ impl Call {
     ) -> Option<usize> {
         let copies = &mut response.copies.get_or_insert_default().entries;
         let (mut served, mut bytes) = (BTreeSet::new(), 0);
-        for (index, subject) in subjects.iter().enumerate().filter(|(_, it)| served.insert(*it)) {
+        for (index, subject) in subjects
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| served.insert(*it))
+        {
             if bytes >= FULL_BYTES {
                 return Some(index);
             }
@@ -119,7 +140,10 @@ impl Call {
                 copies.push(copy(subject, entry));
                 bytes += entry.encoded_len();
                 if entry.answer.is_some() {
-                    response.entries.push(Entry { answer: entry.answer.clone(), ..copied(entry) });
+                    response.entries.push(Entry {
+                        answer: entry.answer.clone(),
+                        ..copied(entry)
+                    });
                     bytes += entry.encoded_len();
                 }
             }
@@ -129,11 +153,20 @@ impl Call {
 
     /// Adds what the call has changed to its owners' lists, and the caller's part to the response.
     pub(super) fn report_changes(&self, rows: &mut Transaction, response: &mut CallResponse) {
-        let Touched { changed, deleted, mut shown } = std::mem::take(&mut rows.touched);
+        let Touched {
+            changed,
+            deleted,
+            mut shown,
+        } = std::mem::take(&mut rows.touched);
         for ((member, id), subject) in changed {
-            let Some(entry) = rows.entry(&member, &subject, &id) else { continue };
+            let Some(entry) = rows.entry(&member, &subject, &id) else {
+                continue;
+            };
             let copy = copy(&subject, entry);
-            rows.changes_of(&member).entries.push(Change { subject, digest: copy.digest() });
+            rows.changes_of(&member).entries.push(Change {
+                subject,
+                digest: copy.digest(),
+            });
             if member == self.member() {
                 shown.remove(&id);
                 response.copies.get_or_insert_default().entries.push(copy);
@@ -142,13 +175,19 @@ impl Call {
         for ((member, _), tombstone) in deleted {
             if member == self.member() {
                 shown.remove(&tombstone.id);
-                response.copies.get_or_insert_default().tombstones.push(tombstone.clone());
+                response
+                    .copies
+                    .get_or_insert_default()
+                    .tombstones
+                    .push(tombstone.clone());
             }
             rows.changes_of(&member).tombstones.push(tombstone);
         }
         for (id, subject) in shown {
             let copies = response.copies.get_or_insert_default();
-            copies.entries.extend(self.entry(&subject, &id, rows).map(|it| copy(&subject, it)));
+            copies
+                .entries
+                .extend(self.entry(&subject, &id, rows).map(|it| copy(&subject, it)));
             copies.tombstones.extend(rows.tombstone(self.member(), &id));
         }
         // Every copy comes with a mark, so that its owner notices if the database loses that state.
@@ -159,7 +198,11 @@ impl Call {
 
     fn entries_page(&self, token: &[u8]) -> Range {
         let from = token.get(1..).unwrap_or_default().to_vec();
-        Range { prefix: List::Entries.key(self.member(), &[]), from, limit: MAX_BATCH }
+        Range {
+            prefix: List::Entries.key(self.member(), &[]),
+            from,
+            limit: MAX_BATCH,
+        }
     }
 }
 
@@ -168,10 +211,18 @@ fn marks(sync: &counter::Sync) -> impl Iterator<Item = &Mark> {
 }
 
 fn copied(entry: &Entry) -> Entry {
-    Entry { documents: entry.documents.clone(), joined: entry.joined.clone(), ..list::shown(entry) }
+    Entry {
+        documents: entry.documents.clone(),
+        joined: entry.joined.clone(),
+        ..list::shown(entry)
+    }
 }
 
 /// The server adds the proof.
 fn copy(subject: &[u8], entry: &Entry) -> EntryCopy {
-    EntryCopy { subject: subject.to_vec(), entry: copied(entry).encode_to_vec(), proof: Vec::new() }
+    EntryCopy {
+        subject: subject.to_vec(),
+        entry: copied(entry).encode_to_vec(),
+        proof: Vec::new(),
+    }
 }

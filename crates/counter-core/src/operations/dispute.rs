@@ -22,8 +22,10 @@ pub(super) fn want(request: &Dispute, rows: &Transaction, query: &mut Query) {
     query
         .subjects
         .extend(entries(&pseudonyms(person), rows).flat_map(|(_, it)| it.default_subjects()));
-    for range in
-        request.shared.iter().flat_map(|it| link_ranges(&person[*it as usize], MAX_LINKS_DISPUTED))
+    for range in request
+        .shared
+        .iter()
+        .flat_map(|it| link_ranges(&person[*it as usize], MAX_LINKS_DISPUTED))
     {
         list::want(range, rows, query);
     }
@@ -51,19 +53,32 @@ impl Call {
                 .filter(|(_, it)| is_asked(it) && self.may_dispute(it, rows));
             for (subject, entry) in found.map(owned).collect::<Vec<_>>() {
                 if self.charge_dispute(rows) {
-                    rows.put(&subject, &Entry { dispute: Some(dispute.clone()), ..entry });
+                    rows.put(
+                        &subject,
+                        &Entry {
+                            dispute: Some(dispute.clone()),
+                            ..entry
+                        },
+                    );
                 } else {
                     response.over_limit += 1;
                 }
             }
-        } else if !self.totals(&subjects, rows).iter().flat_map(|it| &it.dispute).any(is_repeat) {
+        } else if !self
+            .totals(&subjects, rows)
+            .iter()
+            .flat_map(|it| &it.dispute)
+            .any(is_repeat)
+        {
             for index in &request.shared {
                 let is_opened = self.dispute_identifier(&person[*index as usize], &dispute, rows);
                 response.over_limit += u32::from(!is_opened);
             }
         }
         response.disputes = self.totals(&subjects, rows);
-        response.disputes.retain(|it| it.dispute.as_ref().is_some_and(is_repeat));
+        response
+            .disputes
+            .retain(|it| it.dispute.as_ref().is_some_and(is_repeat));
         Ok(())
     }
 
@@ -94,16 +109,29 @@ impl Call {
             identifier.pseudonyms.contains(&it.linked) && self.may_dispute(it, rows)
         });
         for (subject, link) in links.map(owned).collect::<Vec<_>>() {
-            rows.put(&subject, &Entry { dispute: Some(dispute.clone()), ..link });
+            rows.put(
+                &subject,
+                &Entry {
+                    dispute: Some(dispute.clone()),
+                    ..link
+                },
+            );
         }
-        let total =
-            DisputeTotal { dispute: Some(dispute.clone()), entries: 1, shared: identifier.id_type };
+        let total = DisputeTotal {
+            dispute: Some(dispute.clone()),
+            entries: 1,
+            shared: identifier.id_type,
+        };
         rows.update(&dispute.subject, |row| row.disputes.push(total));
         true
     }
 
     fn charge_dispute(&self, rows: &mut Transaction) -> bool {
-        let limit = rows.consortium.charters.limits_at(time(rows.now)).disputes_a_day;
+        let limit = rows
+            .consortium
+            .charters
+            .limits_at(time(rows.now))
+            .disputes_a_day;
         rows.charge(&format!("{}/disputes", self.member()), 1, limit)
     }
 
@@ -111,7 +139,10 @@ impl Call {
         let policy = rows.consortium.charters.policy_at(time(rows.now));
         entry.closed_at.is_none()
             && entry.dispute.is_none()
-            && entry.member.parse().is_ok_and(|owner| policy.may_dispute(self.feed.member, owner))
+            && entry
+                .member
+                .parse()
+                .is_ok_and(|owner| policy.may_dispute(self.feed.member, owner))
     }
 
     pub(super) fn new_dispute(
@@ -120,7 +151,11 @@ impl Call {
         ground: i32,
         rows: &Transaction,
     ) -> EntryDispute {
-        let period = rows.consortium.charters.policy_at(time(rows.now)).dispute_deadline;
+        let period = rows
+            .consortium
+            .charters
+            .policy_at(time(rows.now))
+            .dispute_deadline;
         EntryDispute {
             member: self.member().to_owned(),
             ground,

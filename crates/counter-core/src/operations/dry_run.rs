@@ -29,7 +29,13 @@ impl DryRun {
             file: String::new(),
             recovery: Recovery::default(),
         };
-        Self { consortium: Arc::new(consortium), feed: FeedId { member, number: FeedNumber(1) } }
+        Self {
+            consortium: Arc::new(consortium),
+            feed: FeedId {
+                member,
+                number: FeedNumber(1),
+            },
+        }
     }
 
     /// The entries that exist after some valid `Put` and `Undo` operations at `now`.

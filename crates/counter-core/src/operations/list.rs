@@ -20,16 +20,22 @@ const REPORTING_DAYS: i64 = 30;
 
 /// Asks for a range, and for the subjects that it names.
 pub(super) fn want(range: Range, rows: &Transaction, query: &mut Query) {
-    query
-        .subjects
-        .extend(rows.range(&range).into_iter().map(|(_, it)| index::split(it).0.to_vec()));
+    query.subjects.extend(
+        rows.range(&range)
+            .into_iter()
+            .map(|(_, it)| index::split(it).0.to_vec()),
+    );
     query.ranges.insert(range);
 }
 
 /// An entry for its owner, who must not learn which borrower has disputed an identifier.
 pub(super) fn shown(entry: &Entry) -> Entry {
-    let mut shown =
-        Entry { documents: Vec::new(), joined: Vec::new(), answer: None, ..entry.clone() };
+    let mut shown = Entry {
+        documents: Vec::new(),
+        joined: Vec::new(),
+        answer: None,
+        ..entry.clone()
+    };
     for dispute in shown.dispute.iter_mut().chain(&mut shown.earlier_disputes) {
         (dispute.subject, dispute.token) = Default::default();
     }
@@ -44,11 +50,18 @@ impl Call {
             Of::Disputed(_) => List::Disputed.key(self.member(), &[]),
             Of::Opened(_) => List::Opened.key(self.member(), &[]),
         };
-        Range { prefix, from: list.from.clone(), limit: MAX_BATCH }
+        Range {
+            prefix,
+            from: list.from.clone(),
+            limit: MAX_BATCH,
+        }
     }
 
     pub(super) fn imported(&self, sender: u64) -> Range {
-        self.page(&counter::List { of: Some(Of::Sender(sender)), from: Vec::new() })
+        self.page(&counter::List {
+            of: Some(Of::Sender(sender)),
+            from: Vec::new(),
+        })
     }
 
     pub(super) fn list(
@@ -58,20 +71,31 @@ impl Call {
         response: &mut CallResponse,
     ) {
         let page = self.page(list);
-        response.entries =
-            self.listed(&page, rows, response).into_iter().map(|(_, it)| shown(it)).collect();
+        response.entries = self
+            .listed(&page, rows, response)
+            .into_iter()
+            .map(|(_, it)| shown(it))
+            .collect();
         match list.of {
             Some(Of::Disputed(_)) => {
-                response.entries.retain(|it| it.open_dispute(rows.now).is_some());
+                response
+                    .entries
+                    .retain(|it| it.open_dispute(rows.now).is_some());
                 response.usage = Some(self.usage(rows));
             }
             Some(Of::Opened(_)) => {
-                let subjects = rows.range(&page).into_iter().map(|(_, it)| it.to_vec()).collect();
+                let subjects = rows
+                    .range(&page)
+                    .into_iter()
+                    .map(|(_, it)| it.to_vec())
+                    .collect();
                 let own = entries(&subjects, rows)
                     .map(|(_, it)| it)
                     .filter(|it| it.member == self.member());
-                response.entries =
-                    own.filter(|it| it.dispute_results().next().is_some()).map(shown).collect();
+                response.entries = own
+                    .filter(|it| it.dispute_results().next().is_some())
+                    .map(shown)
+                    .collect();
                 response.disputes = self.totals(&subjects, rows);
             }
             _ => {}
@@ -86,10 +110,13 @@ impl Call {
         response: &mut CallResponse,
     ) -> Vec<Found<'a>> {
         let last = rows.cut_at(page);
-        response.next =
-            last.map(|key| [&key[page.prefix.len()..], &[0]].concat()).unwrap_or_default();
-        let keys =
-            rows.range(page).into_iter().filter(|(key, _)| last.is_none_or(|last| *key <= last));
+        response.next = last
+            .map(|key| [&key[page.prefix.len()..], &[0]].concat())
+            .unwrap_or_default();
+        let keys = rows
+            .range(page)
+            .into_iter()
+            .filter(|(key, _)| last.is_none_or(|last| *key <= last));
         keys.filter_map(|(key, subject)| {
             Some((subject, self.entry(subject, index::id_of(key), rows)?))
         })
@@ -103,10 +130,16 @@ impl Call {
         response: &mut CallResponse,
     ) {
         let subjects = pseudonyms(person);
-        let own =
-            || entries(&subjects, rows).map(|(_, it)| it).filter(|it| it.member == self.member());
+        let own = || {
+            entries(&subjects, rows)
+                .map(|(_, it)| it)
+                .filter(|it| it.member == self.member())
+        };
         response.entries = own().map(shown).collect();
-        response.answer = own().filter_map(|it| it.answer.as_ref()).max_by_key(|it| it.at).cloned();
+        response.answer = own()
+            .filter_map(|it| it.answer.as_ref())
+            .max_by_key(|it| it.at)
+            .cloned();
         response.disputes = self.totals(&subjects, rows);
     }
 
@@ -128,13 +161,24 @@ impl Call {
             );
             let total = groups.entry(key).or_default();
             total.entries += 1;
-            total.dispute =
-                total.dispute.take().into_iter().chain([dispute]).max_by_key(|it| it.answered_at);
+            total.dispute = total
+                .dispute
+                .take()
+                .into_iter()
+                .chain([dispute])
+                .max_by_key(|it| it.answered_at);
         }
-        let of_identifiers =
-            subjects.iter().filter_map(|it| rows.row(it)).flat_map(|row| row.disputes.clone());
+        let of_identifiers = subjects
+            .iter()
+            .filter_map(|it| rows.row(it))
+            .flat_map(|row| row.disputes.clone());
         let all = groups.into_values().chain(of_identifiers);
-        all.filter(|it| it.dispute.as_ref().is_some_and(|it| it.member == self.member())).collect()
+        all.filter(|it| {
+            it.dispute
+                .as_ref()
+                .is_some_and(|it| it.member == self.member())
+        })
+        .collect()
     }
 
     fn usage(&self, rows: &Transaction) -> Usage {
@@ -154,7 +198,10 @@ impl Transaction {
     /// How many groups of members have recently asked a question.
     pub fn reporting_groups(&self) -> u32 {
         let policy = self.consortium.charters.policy_at(time(self.now));
-        let recent = self.usage.iter().filter(|(_, (day, _))| self.day() - day < REPORTING_DAYS);
+        let recent = self
+            .usage
+            .iter()
+            .filter(|(_, (day, _))| self.day() - day < REPORTING_DAYS);
         let members = recent.filter_map(|(account, _)| account.parse::<MemberId>().ok());
         let groups: BTreeSet<_> = members.map(|it| policy.group_of(it)).collect();
         u32::try_from(groups.len()).unwrap_or(u32::MAX)

@@ -13,7 +13,10 @@ use crate::transaction::Transaction;
 
 impl Call {
     pub(super) fn follow_loan(&self, loan: &Loan, rows: &mut Transaction) {
-        let (draft, now) = (loan.draft.as_ref().expect("the request was validated"), rows.now);
+        let (draft, now) = (
+            loan.draft.as_ref().expect("the request was validated"),
+            rows.now,
+        );
         if self.may_be_replay(loan, draft, rows) {
             return show(draft, rows);
         }
@@ -21,8 +24,9 @@ impl Call {
         self.change(&loan.former_ids, rows, |entry| {
             close(entry, WithdrawCause::Error, now);
             (entry.is_closed_by_report, entry.as_of) = (true, loan.as_of);
-            entry.closed_until =
-                entry.closed_until.max(loan.version.and_then(|it| it.closed_until));
+            entry.closed_until = entry
+                .closed_until
+                .max(loan.version.and_then(|it| it.closed_until));
         });
         if let Some((subject, entry)) = returned
             && self.find(&draft.ids, rows).next().is_none()
@@ -32,7 +36,9 @@ impl Call {
         let mut known: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
         remove_duplicates(draft, &mut known, rows);
         let is_shared = !draft.subject.is_empty() && loan.has_run;
-        let has_moved = known.iter().any(|(_, it)| it.id == draft.ids[0] && it.is_reported);
+        let has_moved = known
+            .iter()
+            .any(|(_, it)| it.id == draft.ids[0] && it.is_reported);
         if known.is_empty() && is_shared {
             if self.may_record(loan, draft, rows) {
                 let was_deleted = loan.version.is_some_and(|it| it.closed_until.is_some())
@@ -40,7 +46,10 @@ impl Call {
                 let resumed_at = was_deleted.then_some(now);
                 known.push((
                     draft.subject.clone(),
-                    Entry { resumed_at, ..self.new_entry(draft, now) },
+                    Entry {
+                        resumed_at,
+                        ..self.new_entry(draft, now)
+                    },
                 ));
             } else {
                 show(draft, rows);
@@ -58,14 +67,33 @@ impl Call {
                 && entry.id != draft.ids[0]
             {
                 let (cause, earlier_disputes) = (WithdrawCause::Error.into(), Vec::new());
-                rows.put(&subject, &Entry { cause, earlier_disputes, ..entry.clone() });
+                rows.put(
+                    &subject,
+                    &Entry {
+                        cause,
+                        earlier_disputes,
+                        ..entry.clone()
+                    },
+                );
                 // A report that was resent after a restore has recorded the former id again.
                 if has_moved && entry.senders.is_empty() {
                     continue;
                 }
-                let Draft { ids, id_type, sealed, .. } = draft.clone();
-                (subject, entry) =
-                    (draft.subject.clone(), Entry { id: ids[0].clone(), id_type, sealed, ..entry });
+                let Draft {
+                    ids,
+                    id_type,
+                    sealed,
+                    ..
+                } = draft.clone();
+                (subject, entry) = (
+                    draft.subject.clone(),
+                    Entry {
+                        id: ids[0].clone(),
+                        id_type,
+                        sealed,
+                        ..entry
+                    },
+                );
                 if let Some(replaced) = self.entry(&subject, &entry.id, rows) {
                     keep_disputes(&mut entry, replaced);
                 }
@@ -103,15 +131,34 @@ impl Call {
     ) -> Option<(Pseudonym, Entry)> {
         let home =
             Some(loan.recorded.as_deref().unwrap_or(draft)).filter(|it| !it.subject.is_empty())?;
-        let moved = self.find(&loan.former_ids, rows).map(|(_, it)| it).find(|entry| {
-            let is_same_person = entry.documents.iter().any(|it| home.documents.contains(it));
-            let mut left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
-            let has_moved = loan.recorded.is_some()
-                || left.any(|it| !it.bars_loan && (is_same_person || it.moved_to == entry.id));
-            has_moved && !entry.senders.is_empty() && entry.is_true(rows.now)
-        })?;
-        let Draft { ids, subject, id_type, sealed, documents, .. } = home.clone();
-        let mut entry = Entry { id: ids[0].clone(), id_type, sealed, documents, ..moved.clone() };
+        let moved = self
+            .find(&loan.former_ids, rows)
+            .map(|(_, it)| it)
+            .find(|entry| {
+                let is_same_person = entry.documents.iter().any(|it| home.documents.contains(it));
+                let mut left = draft
+                    .ids
+                    .iter()
+                    .filter_map(|id| rows.tombstone(self.member(), id));
+                let has_moved = loan.recorded.is_some()
+                    || left.any(|it| !it.bars_loan && (is_same_person || it.moved_to == entry.id));
+                has_moved && !entry.senders.is_empty() && entry.is_true(rows.now)
+            })?;
+        let Draft {
+            ids,
+            subject,
+            id_type,
+            sealed,
+            documents,
+            ..
+        } = home.clone();
+        let mut entry = Entry {
+            id: ids[0].clone(),
+            id_type,
+            sealed,
+            documents,
+            ..moved.clone()
+        };
         // These were about the removed document, or follow from the loan's state.
         (entry.dispute, entry.earlier_disputes) = Default::default();
         (entry.defaulted_at, entry.joined) = Default::default();
@@ -121,10 +168,14 @@ impl Call {
     /// Whether the counter may have replaced this state during the period that its node has lost.
     fn may_be_replay(&self, loan: &Loan, draft: &Draft, rows: &Transaction) -> bool {
         // An upheld dispute is final, so no later state can have replaced it.
-        let lost = loan.lost.filter(|_| loan.end() != WithdrawCause::DisputeUpheld);
+        let lost = loan
+            .lost
+            .filter(|_| loan.end() != WithdrawCause::DisputeUpheld);
         let Some(lost) = lost else { return false };
         let ids = [&draft.ids[..], &loan.former_ids[..]].concat();
-        let mut left = ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
+        let mut left = ids
+            .iter()
+            .filter_map(|id| rows.tombstone(self.member(), id));
         let mut entries = self.find(&ids, rows);
         entries.any(|(_, it)| lost.may_have_applied(loan.as_of, it))
             || left.any(|it| lost.may_have_deleted(loan.as_of, &it))
@@ -132,7 +183,10 @@ impl Call {
 
     /// Whether the tombstones of a loan without an entry let this state record it.
     fn may_record(&self, loan: &Loan, draft: &Draft, rows: &Transaction) -> bool {
-        let mut left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
+        let mut left = draft
+            .ids
+            .iter()
+            .filter_map(|id| rows.tombstone(self.member(), id));
         let lifts_bar = |since: i64| loan.is_correction && loan.as_of > since;
         self.barred_since(draft, rows).is_none_or(lifts_bar) && !left.any(|it| it.refuses(loan))
     }
@@ -140,8 +194,12 @@ impl Call {
     /// For a defaulted loan, the other pseudonyms that this member has checked together with its documents.
     fn joined(&self, loan: &Loan, documents: &[Pseudonym], rows: &Transaction) -> Vec<Pseudonym> {
         let ranges = documents.iter().map(|it| index::joined(self.member(), it));
-        let found = ranges.filter(|_| loan.has_defaulted).flat_map(|it| rows.range(&it));
-        let others = found.map(|(_, it)| it.to_vec()).filter(|it| !documents.contains(it));
+        let found = ranges
+            .filter(|_| loan.has_defaulted)
+            .flat_map(|it| rows.range(&it));
+        let others = found
+            .map(|(_, it)| it.to_vec())
+            .filter(|it| !documents.contains(it));
         others.collect::<BTreeSet<_>>().into_iter().collect()
     }
 }
@@ -159,7 +217,9 @@ fn remove_duplicates(draft: &Draft, entries: &mut Vec<(Pseudonym, Entry)>, rows:
         return;
     }
     let standing = entries.iter().filter(|(_, it)| it.stands_for(it.id_type()));
-    let Some(first) = standing.min_by_key(|(_, it)| it.recorded_at).map(|(_, it)| it.clone())
+    let Some(first) = standing
+        .min_by_key(|(_, it)| it.recorded_at)
+        .map(|(_, it)| it.clone())
     else {
         return;
     };
@@ -183,7 +243,12 @@ fn remove_duplicates(draft: &Draft, entries: &mut Vec<(Pseudonym, Entry)>, rows:
 
 /// Gives the node the tombstones of an ignored loan, which it needs to warn the sender.
 fn show(draft: &Draft, rows: &mut Transaction) {
-    rows.touched.shown.extend(draft.ids.iter().map(|id| (id.clone(), draft.subject.clone())));
+    rows.touched.shown.extend(
+        draft
+            .ids
+            .iter()
+            .map(|id| (id.clone(), draft.subject.clone())),
+    );
 }
 
 /// Applies a loan's state to its entry. Returns false if the entry has a later one.
@@ -202,7 +267,10 @@ fn follow(entry: &mut Entry, loan: &Loan, is_shared: bool, now: i64) -> bool {
         loan.overrules
     };
     // Nodes of 0.3.0 send no date.
-    let date = loan.defaulted_at.map(|at| at.max(0).min(now)).or(entry.defaulted_at);
+    let date = loan
+        .defaulted_at
+        .map(|at| at.max(0).min(now))
+        .or(entry.defaulted_at);
     // A node that was restored from a backup may have forgotten the request to share the loan.
     let has_only_ids = loan.draft.iter().all(|it| it.subject.is_empty());
     let defaulted_at = if has_only_ids && !loan.overrules {

@@ -96,7 +96,8 @@ impl Call {
                 want_person(person.as_ref());
                 let person = identifiers(person.as_ref());
                 for index in shared {
-                    rows.user_search(person).want(&person[*index as usize], query);
+                    rows.user_search(person)
+                        .want(&person[*index as usize], query);
                 }
             }
             Operation::Dispute(dispute) => {
@@ -105,13 +106,19 @@ impl Call {
             }
             Operation::Read(person) => want_person(Some(person)),
             Operation::Put(put) => {
-                query.ranges.extend(put.updates.is_empty().then(|| self.position_row()));
-                put.updates.iter().for_each(|it| self.want_update(it, rows, query));
+                query
+                    .ranges
+                    .extend(put.updates.is_empty().then(|| self.position_row()));
+                put.updates
+                    .iter()
+                    .for_each(|it| self.want_update(it, rows, query));
             }
             Operation::Get(get) => {
                 self.want_entries(&get.ids, rows, query);
                 let ids = get.ids.iter().filter(|_| get.with_tombstones);
-                query.ranges.extend(ids.map(|id| tombstones::of_entry(self.member(), id)));
+                query
+                    .ranges
+                    .extend(ids.map(|id| tombstones::of_entry(self.member(), id)));
             }
             Operation::List(list) => list::want(self.page(list), rows, query),
             Operation::Undo(undo) => list::want(self.imported(undo.sender), rows, query),
@@ -129,11 +136,17 @@ impl Call {
     /// # Errors
     /// The refusal for the caller. Nothing has changed.
     pub fn run(&self, rows: &mut Transaction) -> Result<CallResponse, Status> {
-        let mut response = CallResponse { at: rows.now, ..CallResponse::default() };
+        let mut response = CallResponse {
+            at: rows.now,
+            ..CallResponse::default()
+        };
         let (known, (newest, count)) = (|| rows.consortium.charters.known(), &self.charters);
         if !matches!(self.operation, Operation::Offer(_)) {
             if known().count() < *count || known().all(|it| it.id().0[..] != *newest) {
-                return Ok(CallResponse { needs_charters: true, ..response });
+                return Ok(CallResponse {
+                    needs_charters: true,
+                    ..response
+                });
             }
             self.authorise(rows)?;
         }
@@ -147,9 +160,13 @@ impl Call {
                 response.position = self.follow_outbox(put, rows);
             }
             Operation::Get(get) => {
-                response.entries.extend(self.find(&get.ids, rows).map(|(_, it)| list::shown(it)));
+                response
+                    .entries
+                    .extend(self.find(&get.ids, rows).map(|(_, it)| list::shown(it)));
                 let ids = get.ids.iter().filter(|_| get.with_tombstones);
-                response.tombstones.extend(ids.filter_map(|id| rows.tombstone(self.member(), id)));
+                response
+                    .tombstones
+                    .extend(ids.filter_map(|id| rows.tombstone(self.member(), id)));
             }
             Operation::List(list) => self.list(list, rows, &mut response),
             Operation::Undo(undo) => self.undo(undo, rows, &mut response),
@@ -165,7 +182,9 @@ impl Call {
             Operation::Sync(sync) => response.synced = Some(self.sync(sync, rows)),
             Operation::Fetch(fetch) => {
                 let unserved = self.fetch(&fetch.subjects, rows, &mut response);
-                response.next = unserved.map(|it| fetch.subjects[it].clone()).unwrap_or_default();
+                response.next = unserved
+                    .map(|it| fetch.subjects[it].clone())
+                    .unwrap_or_default();
             }
             Operation::Resend(_) => self.apply_updates(&[], rows)?,
             Operation::CopyFrom(token) => self.copy_page(token, rows, &mut response),
@@ -174,7 +193,9 @@ impl Call {
             self.report_changes(rows, &mut response);
         }
         // The order within a row depends on other members' entries.
-        response.entries.sort_by(|a, b| (a.recorded_at, &a.id).cmp(&(b.recorded_at, &b.id)));
+        response
+            .entries
+            .sort_by(|a, b| (a.recorded_at, &a.id).cmp(&(b.recorded_at, &b.id)));
         Ok(response)
     }
 
@@ -188,9 +209,12 @@ impl Call {
             self.update(update, rows);
             // The caller may have missed the response to an earlier attempt.
             let ids = match &update.action {
-                Some(Action::Record(draft) | Action::Loan(Loan { draft: Some(draft), .. })) => {
-                    &draft.ids[..]
-                }
+                Some(
+                    Action::Record(draft)
+                    | Action::Loan(Loan {
+                        draft: Some(draft), ..
+                    }),
+                ) => &draft.ids[..],
                 _ => from_ref(&update.id),
             };
             let named: Vec<_> = self
@@ -216,7 +240,10 @@ impl Call {
                 "a counter needs rules = 3 and policy version 3",
             ));
         }
-        if charters.counter_at(time(rows.now)).is_some_and(|it| it.key_check != self.key_check) {
+        if charters
+            .counter_at(time(rows.now))
+            .is_some_and(|it| it.key_check != self.key_check)
+        {
             return Err(refusal(
                 ErrorReason::CounterWrongKey,
                 "this counter's key_check is not the one in the charter",
@@ -248,14 +275,23 @@ impl Call {
         rows: &mut Transaction,
     ) -> Result<(), Status> {
         // A node may have the next pepper already. Further pseudonyms must be further identifiers.
-        let epochs: BTreeSet<_> =
-            rows.consortium.charters.chain().iter().map(|it| it.pepper_epoch).collect();
-        let cost = person.iter().map(|it| it.pseudonyms.len().div_ceil(epochs.len() + 1)).sum();
+        let epochs: BTreeSet<_> = rows
+            .consortium
+            .charters
+            .chain()
+            .iter()
+            .map(|it| it.pepper_epoch)
+            .collect();
+        let cost = person
+            .iter()
+            .map(|it| it.pseudonyms.len().div_ceil(epochs.len() + 1))
+            .sum();
         let (member, budget, at) = (self.member(), self.budget, rows.now);
         let (limit, used) = match self.operation {
-            Operation::Drawdown(_) => {
-                (budget - budget.div_ceil(5), "the 80% that drawdown checks may use of its")
-            }
+            Operation::Drawdown(_) => (
+                budget - budget.div_ceil(5),
+                "the 80% that drawdown checks may use of its",
+            ),
             _ => (budget, "its"),
         };
         let is_admitted = rows.charge(member, cost, limit)
@@ -274,7 +310,15 @@ impl Call {
         let questions = pseudonyms(person).into_iter().map(|subject| Question {
             at,
             member: member.to_owned(),
-            call: [call, if is_shared(&subject) { SHARED_SUFFIX } else { "" }].concat(),
+            call: [
+                call,
+                if is_shared(&subject) {
+                    SHARED_SUFFIX
+                } else {
+                    ""
+                },
+            ]
+            .concat(),
             subject,
         });
         rows.commit.questions.extend(questions);
@@ -309,7 +353,10 @@ impl Call {
         for id in ids {
             list::want(index::entry(self.member(), id), rows, query);
         }
-        query.subjects.extend(self.find(ids, rows).flat_map(|(_, it)| it.default_subjects()));
+        query.subjects.extend(
+            self.find(ids, rows)
+                .flat_map(|(_, it)| it.default_subjects()),
+        );
     }
 
     /// The caller's entries with these ids. No id leads to another member's entry.
@@ -318,7 +365,9 @@ impl Call {
         ids: &'a [Vec<u8>],
         rows: &'a Transaction,
     ) -> impl Iterator<Item = Found<'a>> {
-        let indexed = ids.iter().flat_map(|id| rows.range(&index::entry(self.member(), id)));
+        let indexed = ids
+            .iter()
+            .flat_map(|id| rows.range(&index::entry(self.member(), id)));
         indexed.filter_map(|(key, subject)| {
             Some((subject, self.entry(subject, index::id_of(key), rows)?))
         })
@@ -346,11 +395,19 @@ impl Call {
 pub fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
     const NAME: &str = "the offered charter";
     let (_, offered) = file::read(NAME, offered)?;
-    if offered.iter().all(|it| rows.consortium.charters.knows(&it.document)) {
+    if offered
+        .iter()
+        .all(|it| rows.consortium.charters.knows(&it.document))
+    {
         return Ok(());
     }
-    let (first, mut later) =
-        file::read(NAME, rows.commit.charters.as_ref().unwrap_or(&rows.consortium.file))?;
+    let (first, mut later) = file::read(
+        NAME,
+        rows.commit
+            .charters
+            .as_ref()
+            .unwrap_or(&rows.consortium.file),
+    )?;
     let known = later.len();
     let mut charters = rows.consortium.charters.clone().with_stored(NAME, &later)?;
     for signed in offered {
@@ -360,7 +417,13 @@ pub fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
         }
     }
     if later.len() > known {
-        later.insert(0, SignedCharter { document: first.text, signatures: Vec::new() });
+        later.insert(
+            0,
+            SignedCharter {
+                document: first.text,
+                signatures: Vec::new(),
+            },
+        );
         rows.commit.charters = Some(serde_json::to_string(&ChainFile::of(&later))?);
         rows.await_members_of(&charters);
     }
@@ -380,7 +443,9 @@ fn entries<'a>(
     subjects: &'a BTreeSet<Pseudonym>,
     rows: &'a Transaction,
 ) -> impl Iterator<Item = Found<'a>> {
-    let found = subjects.iter().filter_map(|it| Some((&it[..], rows.row(it)?)));
+    let found = subjects
+        .iter()
+        .filter_map(|it| Some((&it[..], rows.row(it)?)));
     found.flat_map(|(subject, row)| row.entries.iter().map(move |it| (subject, it)))
 }
 

@@ -11,7 +11,11 @@ use crate::transaction::Transaction;
 impl Call {
     pub(super) fn position_row(&self) -> Range {
         let prefix = [&b"q"[..], self.member().as_bytes(), &[0]].concat();
-        Range { prefix, from: Vec::new(), limit: 1 }
+        Range {
+            prefix,
+            from: Vec::new(),
+            limit: 1,
+        }
     }
 
     /// Stores the position of a `Put`. One without updates gets the stored position.
@@ -25,7 +29,9 @@ impl Call {
             return OutboxPosition::decode(rows.range(&row).pop()?.1).ok();
         }
         if let Some(position) = put.position.filter(|_| rows.consortium.keeps_history()) {
-            rows.commit.index.insert(row.prefix, Some(position.encode_to_vec()));
+            rows.commit
+                .index
+                .insert(row.prefix, Some(position.encode_to_vec()));
         }
         None
     }

@@ -26,15 +26,31 @@ impl Call {
             _ => (None, from_ref(&update.id)),
         };
         self.want_entries(ids, rows, query);
-        if let Some(Draft { ids: current, subject, documents, .. }) = draft {
+        if let Some(Draft {
+            ids: current,
+            subject,
+            documents,
+            ..
+        }) = draft
+        {
             self.want_entries(current, rows, query);
             let all = current.iter().chain(ids);
-            query.ranges.extend(all.map(|id| tombstones::of_entry(self.member(), id)));
+            query
+                .ranges
+                .extend(all.map(|id| tombstones::of_entry(self.member(), id)));
+            query.subjects.extend(
+                documents
+                    .iter()
+                    .chain([subject])
+                    .filter(|it| !it.is_empty())
+                    .cloned(),
+            );
+            let Some(Action::Loan(loan)) = &update.action else {
+                return;
+            };
             query
                 .subjects
-                .extend(documents.iter().chain([subject]).filter(|it| !it.is_empty()).cloned());
-            let Some(Action::Loan(loan)) = &update.action else { return };
-            query.subjects.extend(loan.recorded.iter().map(|it| it.subject.clone()));
+                .extend(loan.recorded.iter().map(|it| it.subject.clone()));
             if loan.has_defaulted {
                 for document in documents {
                     list::want(index::joined(self.member(), document), rows, query);
@@ -69,9 +85,11 @@ impl Call {
                     rows.bar_loan(self.member(), &update.id);
                 }
             }
-            Some(Action::Loan(loan @ Loan { draft: Some(draft), .. }))
-                if is_trustee && loan.end() == WithdrawCause::Repaid =>
-            {
+            Some(Action::Loan(
+                loan @ Loan {
+                    draft: Some(draft), ..
+                },
+            )) if is_trustee && loan.end() == WithdrawCause::Repaid => {
                 self.change(&draft.ids, rows, |it| close(it, WithdrawCause::Repaid, now));
             }
             _ if is_trustee => {}
@@ -98,7 +116,10 @@ impl Call {
                     draft.documents.clone()
                 };
                 self.record(
-                    &Draft { documents, ..draft.clone() },
+                    &Draft {
+                        documents,
+                        ..draft.clone()
+                    },
                     &self.find(&draft.ids, rows).map(owned).collect::<Vec<_>>(),
                     rows,
                 );
@@ -119,7 +140,10 @@ impl Call {
             entry.closed_until = entry.closed_until.max(closed_until);
         });
         if closed_until.is_some() && self.find(id, rows).next().is_none() {
-            let version = LoanVersion { closed_until, reported_at: 0 };
+            let version = LoanVersion {
+                closed_until,
+                reported_at: 0,
+            };
             rows.note_loan_version(self.member(), &update.id, version);
         }
     }
@@ -132,7 +156,10 @@ impl Call {
         same: &[(Pseudonym, Entry)],
         rows: &mut Transaction,
     ) -> (Pseudonym, Entry, bool) {
-        let known = same.iter().find(|(_, it)| it.stands_for(draft.id_type())).cloned();
+        let known = same
+            .iter()
+            .find(|(_, it)| it.stands_for(draft.id_type()))
+            .cloned();
         let is_known = known.is_some();
         let (subject, mut entry) =
             known.unwrap_or_else(|| (draft.subject.clone(), self.new_entry(draft, rows.now)));
@@ -141,7 +168,11 @@ impl Call {
             entry.generation = replaced.generation.saturating_add(1);
             if !replaced.is_true(rows.now) {
                 rows.update(subject, |row| {
-                    for link in row.entries.iter_mut().filter(|it| it.member == replaced.member) {
+                    for link in row
+                        .entries
+                        .iter_mut()
+                        .filter(|it| it.member == replaced.member)
+                    {
                         link.applications.retain(|id| *id != replaced.id);
                     }
                 });
@@ -152,7 +183,12 @@ impl Call {
             entry.resumed_at = Some(rows.now);
         }
         entry.add_sender(draft.sender, &draft.lost_senders);
-        if !entry.is_reported && entry.documents.iter().all(|it| draft.documents.contains(it)) {
+        if !entry.is_reported
+            && entry
+                .documents
+                .iter()
+                .all(|it| draft.documents.contains(it))
+        {
             entry.documents.clone_from(&draft.documents);
         }
         rows.put(&subject, &entry);
@@ -161,23 +197,34 @@ impl Call {
 
     pub(super) fn undo(&self, undo: &Undo, rows: &mut Transaction, response: &mut CallResponse) {
         let page = self.imported(undo.sender);
-        for (subject, mut entry) in
-            self.listed(&page, rows, response).into_iter().map(owned).collect::<Vec<_>>()
+        for (subject, mut entry) in self
+            .listed(&page, rows, response)
+            .into_iter()
+            .map(owned)
+            .collect::<Vec<_>>()
         {
             if entry.is_undone_by(undo) {
                 close(&mut entry, WithdrawCause::Error, rows.now);
             }
-            entry.senders.retain(|it| *it != undo.sender && !undo.repeats.contains(it));
+            entry
+                .senders
+                .retain(|it| *it != undo.sender && !undo.repeats.contains(it));
             rows.put(&subject, &entry);
         }
     }
 
     pub(super) fn was_deleted(&self, draft: &Draft, rows: &Transaction) -> bool {
-        draft.ids.iter().any(|id| rows.tombstone(self.member(), id).is_some())
+        draft
+            .ids
+            .iter()
+            .any(|id| rows.tombstone(self.member(), id).is_some())
     }
 
     pub(super) fn barred_since(&self, draft: &Draft, rows: &Transaction) -> Option<i64> {
-        let left = draft.ids.iter().filter_map(|id| rows.tombstone(self.member(), id));
+        let left = draft
+            .ids
+            .iter()
+            .filter_map(|id| rows.tombstone(self.member(), id));
         Tombstone::barred_since(left).filter(|_| self.find(&draft.ids, rows).next().is_none())
     }
 
@@ -227,7 +274,9 @@ impl Transaction {
     /// Stores an entry, with its default.
     pub(super) fn put(&mut self, subject: &[u8], entry: &Entry) {
         let is_same = |it: &Entry| it.id == entry.id && it.member == entry.member;
-        let old = self.row(subject).and_then(|row| row.entries.iter().find(|it| is_same(it)));
+        let old = self
+            .row(subject)
+            .and_then(|row| row.entries.iter().find(|it| is_same(it)));
         if old == Some(entry) {
             return;
         }
@@ -242,23 +291,34 @@ impl Transaction {
     /// Replaces a loan's default under each of the borrower's documents. Empty rows get it too, because
     /// an earlier application may still arrive.
     pub(super) fn note_default(&mut self, old: Option<&Entry>, entry: &Entry) {
-        let Entry { id, member, documents, .. } = entry;
-        let defaulted = old.into_iter().chain([entry]).filter(|it| it.defaulted_at.is_some());
+        let Entry {
+            id,
+            member,
+            documents,
+            ..
+        } = entry;
+        let defaulted = old
+            .into_iter()
+            .chain([entry])
+            .filter(|it| it.defaulted_at.is_some());
         let noted: BTreeSet<_> = defaulted.flat_map(Entry::default_subjects).collect();
         // Without its entry, nobody could correct a default.
         let expires_at =
             entry.observed_at + activity_kept(interlock_record::ActivityKind::Granted).micros();
-        let default = entry.defaulted_at.filter(|_| !entry.is_retracted()).map(|at| LoanDefault {
-            member: member.clone(),
-            id: id.clone(),
-            at,
-            until: entry
-                .disproved_at()
-                .unwrap_or(i64::MAX)
-                .min(at + LINK_LIFE.micros())
-                .min(expires_at),
-            via: Vec::new(),
-        });
+        let default = entry
+            .defaulted_at
+            .filter(|_| !entry.is_retracted())
+            .map(|at| LoanDefault {
+                member: member.clone(),
+                id: id.clone(),
+                at,
+                until: entry
+                    .disproved_at()
+                    .unwrap_or(i64::MAX)
+                    .min(at + LINK_LIFE.micros())
+                    .min(expires_at),
+                via: Vec::new(),
+            });
         for document in noted {
             if self.row(&document).is_some() {
                 self.update(&document, |row| {
@@ -272,9 +332,12 @@ impl Transaction {
                     } else if entry.joined.contains(&document) {
                         let via = documents.clone();
                         let joined =
-                            default.clone().map(|it| LoanDefault { via, ..it }).filter(|it| {
-                                !was_removed || is_persons(it, &row.entries, row.updated_at)
-                            });
+                            default
+                                .clone()
+                                .map(|it| LoanDefault { via, ..it })
+                                .filter(|it| {
+                                    !was_removed || is_persons(it, &row.entries, row.updated_at)
+                                });
                         row.defaults.extend(joined);
                     }
                 });

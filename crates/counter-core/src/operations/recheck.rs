@@ -24,7 +24,10 @@ impl Call {
         rows: &Transaction,
     ) -> Vec<RepeatedCheck> {
         let person = identifiers(check.person.as_ref());
-        let draft = check.application.as_ref().expect("the request was validated");
+        let draft = check
+            .application
+            .as_ref()
+            .expect("the request was validated");
         let links = self.entries_under(subject, rows).filter(|link| {
             let mut named = check.shared.iter().map(|index| &person[*index as usize]);
             link.applications.contains(&application.id)
@@ -49,15 +52,27 @@ impl Call {
     ) {
         for stale in before.values().filter(|it| it.answer.is_some()) {
             self.record_again(subject, stale, rows);
-            let Some(application) = self.entry(subject, &stale.id, rows).cloned() else { continue };
+            let Some(application) = self.entry(subject, &stale.id, rows).cloned() else {
+                continue;
+            };
             self.date_new_links((subject, &application), stale, before, rows);
-            for check in repeats_of(stale).iter().filter(|it| it.at >= application.recorded_at) {
+            for check in repeats_of(stale)
+                .iter()
+                .filter(|it| it.at >= application.recorded_at)
+            {
                 for old in check.links.iter().filter_map(|id| before.get(id)) {
-                    if rows.tombstone(self.member(), &old.id).is_some_and(|it| it.at >= check.at) {
+                    if rows
+                        .tombstone(self.member(), &old.id)
+                        .is_some_and(|it| it.at >= check.at)
+                    {
                         continue;
                     }
                     let (id_type, pseudonyms) = (old.id_type, vec![old.linked.clone()]);
-                    let named = Identifier { id_type, pseudonyms, is_counted: false };
+                    let named = Identifier {
+                        id_type,
+                        pseudonyms,
+                        is_counted: false,
+                    };
                     let times = (check.observed_at, check.at);
                     rows.update(subject, |row| {
                         link(&mut row.entries, (subject, &application), &named, times);
@@ -71,9 +86,13 @@ impl Call {
     fn record_again(&self, subject: &[u8], stale: &Entry, rows: &mut Transaction) {
         let merged = self.entry(subject, &stale.id, rows).cloned();
         let ended_at = if let Some(entry) = &merged {
-            entry.closed_at.filter(|_| !entry.stands_for(stale.id_type()))
+            entry
+                .closed_at
+                .filter(|_| !entry.stands_for(stale.id_type()))
         } else {
-            rows.tombstone(self.member(), &stale.id).filter(|it| it.deletes(stale)).map(|it| it.at)
+            rows.tombstone(self.member(), &stale.id)
+                .filter(|it| it.deletes(stale))
+                .map(|it| it.at)
         };
         let first = ended_at.and_then(|end| repeats_of(stale).iter().find(|it| it.at > end));
         let Some(check) = first else { return };
@@ -111,9 +130,15 @@ impl Call {
         rows: &mut Transaction,
     ) {
         let own = self.entries_under(subject, rows);
-        let links: Vec<_> = own.filter(|it| it.applications.contains(&stale.id)).cloned().collect();
+        let links: Vec<_> = own
+            .filter(|it| it.applications.contains(&stale.id))
+            .cloned()
+            .collect();
         for link in &links {
-            if before.get(&link.id).is_none_or(|it| it.observed_at != stale.observed_at) {
+            if before
+                .get(&link.id)
+                .is_none_or(|it| it.observed_at != stale.observed_at)
+            {
                 continue;
             }
             let observed_at = application.observed_at;
@@ -124,11 +149,26 @@ impl Call {
             let is_too_early =
                 application.recorded_at == stale.recorded_at && link.observed_at < observed_at;
             let is_new_identifier = link.recorded_at == stale.recorded_at
-                && links.iter().all(|it| it.id == link.id || it.linked != link.linked);
+                && links
+                    .iter()
+                    .all(|it| it.id == link.id || it.linked != link.linked);
             if is_too_late && is_new_identifier {
-                rows.put(subject, &Entry { is_added: true, ..link.clone() });
+                rows.put(
+                    subject,
+                    &Entry {
+                        is_added: true,
+                        ..link.clone()
+                    },
+                );
             } else if is_too_late || is_too_early {
-                rows.put(subject, &Entry { observed_at, is_added: false, ..link.clone() });
+                rows.put(
+                    subject,
+                    &Entry {
+                        observed_at,
+                        is_added: false,
+                        ..link.clone()
+                    },
+                );
             }
         }
     }

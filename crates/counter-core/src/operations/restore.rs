@@ -25,13 +25,21 @@ pub(crate) struct HeldCopies {
 }
 
 impl From<Copies> for HeldCopies {
-    fn from(Copies { entries: copies, tombstones }: Copies) -> Self {
+    fn from(
+        Copies {
+            entries: copies,
+            tombstones,
+        }: Copies,
+    ) -> Self {
         let mut entries = BTreeMap::<_, Vec<Entry>>::new();
         for copy in copies {
             let entry = copy.read();
             entries.entry(copy.subject).or_default().extend(entry);
         }
-        Self { entries, tombstones }
+        Self {
+            entries,
+            tombstones,
+        }
     }
 }
 
@@ -51,7 +59,9 @@ impl Call {
             query.subjects.insert(subject.clone());
             // A link is not indexed by its id, so its tombstone applies when its row is merged.
             for entry in copies.iter().chain(self.entries_under(subject, rows)) {
-                query.ranges.insert(tombstones::of_entry(self.member(), &entry.id));
+                query
+                    .ranges
+                    .insert(tombstones::of_entry(self.member(), &entry.id));
                 if entry.defaulted_at.is_some() {
                     query.subjects.extend(entry.default_subjects());
                 }
@@ -62,11 +72,15 @@ impl Call {
     /// The caller's tombstones that the counter lacks.
     pub(super) fn new_tombstones(&self, rows: &Transaction) -> Vec<Tombstone> {
         let sent = self.held.tombstones.iter();
-        sent.map(|it| Tombstone { at: it.at.min(rows.now + MAX_AHEAD), ..it.clone() })
-            .filter(|it| {
-                rows.tombstone(self.member(), &it.id).is_none_or(|known| it.supersedes(&known))
-            })
-            .collect()
+        sent.map(|it| Tombstone {
+            at: it.at.min(rows.now + MAX_AHEAD),
+            ..it.clone()
+        })
+        .filter(|it| {
+            rows.tombstone(self.member(), &it.id)
+                .is_none_or(|known| it.supersedes(&known))
+        })
+        .collect()
     }
 
     pub(super) fn restore(&self, rows: &mut Transaction) {
@@ -74,13 +88,19 @@ impl Call {
         let mut new = self.new_tombstones(rows);
         new.sort_by_key(|it| it.at);
         for tombstone in &new {
-            subjects.extend(self.find(from_ref(&tombstone.id), rows).map(|(it, _)| it.to_vec()));
+            subjects.extend(
+                self.find(from_ref(&tombstone.id), rows)
+                    .map(|(it, _)| it.to_vec()),
+            );
             rows.put_tombstone(self.member(), tombstone);
         }
         for subject in subjects {
             self.merge(
                 &subject,
-                self.held.entries.get(&subject).map_or(&[][..], Vec::as_slice),
+                self.held
+                    .entries
+                    .get(&subject)
+                    .map_or(&[][..], Vec::as_slice),
                 rows,
             );
         }
@@ -89,9 +109,13 @@ impl Call {
     /// One update takes all of a subject's copies, because links and applications keep each other.
     fn merge(&self, subject: &[u8], copies: &[Entry], rows: &mut Transaction) {
         let by_id = |rows: &Transaction| -> EntriesById {
-            self.entries_under(subject, rows).map(|it| (it.id.clone(), it.clone())).collect()
+            self.entries_under(subject, rows)
+                .map(|it| (it.id.clone(), it.clone()))
+                .collect()
         };
-        rows.touched.shown.extend(copies.iter().map(|it| (it.id.clone(), subject.to_vec())));
+        rows.touched
+            .shown
+            .extend(copies.iter().map(|it| (it.id.clone(), subject.to_vec())));
         let before = by_id(rows);
         let mut merged = EntriesById::new();
         // The links of a case that was recorded again must not extend the life of its predecessor.
@@ -107,10 +131,15 @@ impl Call {
         };
         let stored = before.values().filter(|it| !is_replaced(it, stored.of(it)));
         for entry in stored.chain(copies.iter().filter(|it| !is_replaced(it, sent.of(it)))) {
-            if rows.tombstone(self.member(), &entry.id).is_some_and(|it| it.deletes(entry)) {
+            if rows
+                .tombstone(self.member(), &entry.id)
+                .is_some_and(|it| it.deletes(entry))
+            {
                 continue;
             }
-            let entry = merged.get(&entry.id).map_or_else(|| entry.clone(), |it| it.merged(entry));
+            let entry = merged
+                .get(&entry.id)
+                .map_or_else(|| entry.clone(), |it| it.merged(entry));
             merged.insert(entry.id.clone(), with_dispute_subjects(entry, subject));
         }
         if merged == before {
@@ -124,12 +153,17 @@ impl Call {
         for old in before.values().filter(|it| !after.contains_key(&it.id)) {
             rows.note_default(
                 Some(old),
-                &Entry { cause: WithdrawCause::Error.into(), ..old.clone() },
+                &Entry {
+                    cause: WithdrawCause::Error.into(),
+                    ..old.clone()
+                },
             );
         }
         for entry in after.values().filter(|it| before.get(&it.id) != Some(*it)) {
             rows.note_default(before.get(&entry.id), entry);
-            rows.touched.changed.insert((entry.member.clone(), entry.id.clone()), subject.to_vec());
+            rows.touched
+                .changed
+                .insert((entry.member.clone(), entry.id.clone()), subject.to_vec());
             *rows.restored.entry(self.feed.member).or_default() += 1;
         }
         self.apply_checks_again(subject, &before, rows);
@@ -145,9 +179,18 @@ impl Call {
                 deadline: carried.deadline.min(new.deadline),
                 ..new
             };
-            let is_repeat = entry.earlier_disputes.iter().any(|it| it.since == dispute.since);
+            let is_repeat = entry
+                .earlier_disputes
+                .iter()
+                .any(|it| it.since == dispute.since);
             if entry.closed_at.is_none() && entry.dispute.is_none() && !is_repeat {
-                rows.put(&subject, &Entry { dispute: Some(dispute), ..entry });
+                rows.put(
+                    &subject,
+                    &Entry {
+                        dispute: Some(dispute),
+                        ..entry
+                    },
+                );
             }
         }
     }
@@ -157,7 +200,9 @@ impl Call {
 fn with_dispute_subjects(mut entry: Entry, subject: &[u8]) -> Entry {
     if !entry.is_link() {
         let disputes = entry.dispute.iter_mut().chain(&mut entry.earlier_disputes);
-        disputes.filter(|it| it.subject.is_empty()).for_each(|it| it.subject = subject.to_vec());
+        disputes
+            .filter(|it| it.subject.is_empty())
+            .for_each(|it| it.subject = subject.to_vec());
     }
     entry
 }

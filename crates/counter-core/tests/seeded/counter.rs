@@ -51,13 +51,20 @@ impl Counter {
     pub(crate) fn new() -> Self {
         let mut tables = Tables::default();
         tables.initialise(Settings::default());
-        Self { tables, now: START, stamps: StampClock::default() }
+        Self {
+            tables,
+            now: START,
+            stamps: StampClock::default(),
+        }
     }
 
     /// Runs and commits one call, which must succeed.
     pub(crate) fn call(&mut self, member: &str, operation: Operation) -> CallResponse {
         validate::operation(&operation, member).expect("the call is valid");
-        let feed = FeedId { member: member.parse().expect("a member"), number: FeedNumber(1) };
+        let feed = FeedId {
+            member: member.parse().expect("a member"),
+            number: FeedNumber(1),
+        };
         let known = (CONSORTIUM.charters.newest().id().0.to_vec(), 1);
         let call = Call::new(feed, &Limits::default(), Digest([0; 32]), known, operation);
         let mut rows = Transaction::new(CONSORTIUM.clone());
@@ -70,12 +77,17 @@ impl Counter {
             if query.subjects.is_empty() && query.ranges.is_empty() && query.histories.is_empty() {
                 break;
             }
-            let snapshot = self.tables.read(&query, self.now).expect("the tables exist");
+            let snapshot = self
+                .tables
+                .read(&query, self.now)
+                .expect("the tables exist");
             rows.load(query, snapshot).expect("the rows are intact");
         }
         let response = call.run(&mut rows).expect("the call is accepted");
         if let Some(commit) = rows.finish(|| self.now.cast_unsigned()) {
-            self.tables.commit(commit).expect("no other call is running");
+            self.tables
+                .commit(commit)
+                .expect("no other call is running");
         }
         response
     }

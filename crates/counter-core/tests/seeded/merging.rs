@@ -107,15 +107,26 @@ fn step() -> impl Strategy<Value = Step> {
 fn perform(step: Step, counter: &mut Counter) {
     let now = counter.now;
     let put = |ids: Vec<Vec<u8>>, action: Action| {
-        let update = |id| Update { id, action: Some(action.clone()), queued_at: now };
-        Operation::Put(Put { updates: ids.into_iter().map(update).collect(), ..Put::default() })
+        let update = |id| Update {
+            id,
+            action: Some(action.clone()),
+            queued_at: now,
+        };
+        Operation::Put(Put {
+            updates: ids.into_iter().map(update).collect(),
+            ..Put::default()
+        })
     };
     let operation = match step {
         Step::Check(document) => check(draft(ActivityKind::Applied, document, now)),
         Step::Record(kind, document) => {
             put(vec![Vec::new()], Action::Record(draft(kind, document, now)))
         }
-        Step::Report { document, end, is_correction } => {
+        Step::Report {
+            document,
+            end,
+            is_correction,
+        } => {
             let loan = Loan {
                 draft: Some(draft(ActivityKind::Granted, document, now)),
                 as_of: now,
@@ -141,15 +152,28 @@ fn perform(step: Step, counter: &mut Counter) {
             return;
         }
     };
-    let member = if matches!(step, Step::Dispute(_)) { "bolt" } else { "acme" };
+    let member = if matches!(step, Step::Dispute(_)) {
+        "bolt"
+    } else {
+        "acme"
+    };
     counter.call(member, operation);
 }
 
 /// The current state of acme's entries and tombstones.
 fn copies(counter: &mut Counter) -> Copies {
-    let fetch = Operation::Fetch(Fetch { subjects: DOCUMENTS.map(pseudonym).into() });
-    let entries = counter.call("acme", fetch).copies.unwrap_or_default().entries;
-    Copies { entries, tombstones: counter.call("acme", get_all()).tombstones }
+    let fetch = Operation::Fetch(Fetch {
+        subjects: DOCUMENTS.map(pseudonym).into(),
+    });
+    let entries = counter
+        .call("acme", fetch)
+        .copies
+        .unwrap_or_default()
+        .entries;
+    Copies {
+        entries,
+        tombstones: counter.call("acme", get_all()).tombstones,
+    }
 }
 
 /// What another lender's check counts, and how the disputes stand.
@@ -159,13 +183,26 @@ fn results(counter: &mut Counter) -> (v1::ActivityCounts, v1::Attributes, Vec<En
         disputes.extend(entry.dispute_results());
     }
     let application = draft(ActivityKind::Applied, IdType::IdNumber, counter.now);
-    let application = Draft { ids: vec![vec![u8::MAX; 32]], ..application };
-    let answer = counter.call("bolt", check(application)).answer.expect("a check is answered");
-    (answer.counts.expect("counts"), answer.attributes.expect("attributes"), disputes)
+    let application = Draft {
+        ids: vec![vec![u8::MAX; 32]],
+        ..application
+    };
+    let answer = counter
+        .call("bolt", check(application))
+        .answer
+        .expect("a check is answered");
+    (
+        answer.counts.expect("counts"),
+        answer.attributes.expect("attributes"),
+        disputes,
+    )
 }
 
 fn get_all() -> Operation {
-    Operation::Get(Ids { ids: KINDS.map(ids).concat(), with_tombstones: true })
+    Operation::Get(Ids {
+        ids: KINDS.map(ids).concat(),
+        with_tombstones: true,
+    })
 }
 
 fn check(application: Draft) -> Operation {
@@ -199,12 +236,16 @@ fn person() -> Person {
         pseudonyms: vec![pseudonym(document)],
         is_counted: true,
     };
-    Person { identifiers: DOCUMENTS.map(identifier).into() }
+    Person {
+        identifiers: DOCUMENTS.map(identifier).into(),
+    }
 }
 
 /// A case's id under each document.
 fn ids(kind: ActivityKind) -> Vec<Vec<u8>> {
-    DOCUMENTS.map(|document| [kind as u8, document as u8].repeat(16)).into()
+    DOCUMENTS
+        .map(|document| [kind as u8, document as u8].repeat(16))
+        .into()
 }
 
 fn pseudonym(document: IdType) -> Vec<u8> {

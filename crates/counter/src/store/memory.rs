@@ -19,13 +19,19 @@ pub struct Memory {
 impl Memory {
     /// An empty store that takes its time from this clock instead of the system's.
     pub fn with_clock(clock: Clock) -> Self {
-        Self { clock: Some(clock), ..Self::default() }
+        Self {
+            clock: Some(clock),
+            ..Self::default()
+        }
     }
 
     /// A backup, for [`Self::restore`].
     #[must_use]
     pub fn dump(&self) -> Self {
-        Self { tables: Arc::new(Mutex::new(self.tables().clone())), ..self.clone() }
+        Self {
+            tables: Arc::new(Mutex::new(self.tables().clone())),
+            ..self.clone()
+        }
     }
 
     /// Replaces the contents with those of a backup. A new store in its place leaves this one empty.
@@ -40,9 +46,12 @@ impl Memory {
     /// When the tables do not exist.
     pub fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
         let tables = self.tables();
-        let now =
-            query.now.unwrap_or_else(|| self.clock.as_ref().map_or_else(clock::now, Clock::now));
-        tables.read(query, now.micros()).ok_or(StoreError::NotInitialised)
+        let now = query
+            .now
+            .unwrap_or_else(|| self.clock.as_ref().map_or_else(clock::now, Clock::now));
+        tables
+            .read(query, now.micros())
+            .ok_or(StoreError::NotInitialised)
     }
 
     pub(super) fn tables(&self) -> MutexGuard<'_, Tables> {

@@ -60,10 +60,20 @@ const COMMIT_WITH_HISTORY: &str = concat!(
     durable!()
 );
 
-const CREATE: &str =
-    concat!("SELECT ", durable!(), ";", include_str!("schema.sql"), include_str!("commit.sql"));
-const ADD_HISTORY: &str =
-    concat!("SELECT ", durable!(), ";", include_str!("history.sql"), include_str!("commit.sql"));
+const CREATE: &str = concat!(
+    "SELECT ",
+    durable!(),
+    ";",
+    include_str!("schema.sql"),
+    include_str!("commit.sql")
+);
+const ADD_HISTORY: &str = concat!(
+    "SELECT ",
+    durable!(),
+    ";",
+    include_str!("history.sql"),
+    include_str!("commit.sql")
+);
 
 const HAS_TABLES: &str =
     "SELECT coalesce(to_regclass('counter_settings'), to_regclass('counter_subjects')) IS NOT NULL";
@@ -112,19 +122,29 @@ pub struct Postgres {
 
 impl From<Error> for StoreError {
     fn from(error: Error) -> Self {
-        if error == Error::NotInitialised { Self::NotInitialised } else { Self::Database(error) }
+        if error == Error::NotInitialised {
+            Self::NotInitialised
+        } else {
+            Self::Database(error)
+        }
     }
 }
 
 impl From<Session> for Postgres {
     fn from(session: Session) -> Self {
-        Self { session: Arc::new(session), stamps: StampClock::default() }
+        Self {
+            session: Arc::new(session),
+            stamps: StampClock::default(),
+        }
     }
 }
 
 impl Postgres {
     pub(super) fn reconnected(&self) -> Self {
-        Self { session: Arc::new(self.session.another()), stamps: self.stamps.clone() }
+        Self {
+            session: Arc::new(self.session.another()),
+            stamps: self.stamps.clone(),
+        }
     }
 
     /// The charter's history is written as one value, which gets an extra second for each MiB.
@@ -137,8 +157,18 @@ impl Postgres {
 
     /// One transaction does all of it, so that no instance answers before it sees the recovery.
     pub(super) async fn initialise(&self, settings: &Settings) -> Result<(), StoreError> {
-        let Settings { revision, created_at, identity, charters, recovery } = settings;
-        let history = if identity[0] == HISTORY_SCHEMA { ADD_HISTORY } else { "" };
+        let Settings {
+            revision,
+            created_at,
+            identity,
+            charters,
+            recovery,
+        } = settings;
+        let history = if identity[0] == HISTORY_SCHEMA {
+            ADD_HISTORY
+        } else {
+            ""
+        };
         let recovery = recovery.as_deref().unwrap_or_default();
         let [identity, charters, key, recovery] =
             [&identity[..], charters.as_bytes(), RECOVERY_KEY, recovery]
@@ -153,7 +183,10 @@ impl Postgres {
             ON CONFLICT (key) DO UPDATE SET value = excluded.value;
             {history}"
         );
-        Ok(self.session_to_write(&settings.charters).script(&script).await?)
+        Ok(self
+            .session_to_write(&settings.charters)
+            .script(&script)
+            .await?)
     }
 
     pub(super) async fn add_history(&self) -> Result<(), StoreError> {
@@ -161,11 +194,23 @@ impl Postgres {
     }
 
     pub(super) async fn has_tables(&self) -> Result<bool, StoreError> {
-        Ok(self.session.query(HAS_TABLES, &[]).await?.iter().any(|row| row.get(0)))
+        Ok(self
+            .session
+            .query(HAS_TABLES, &[])
+            .await?
+            .iter()
+            .any(|row| row.get(0)))
     }
 
     pub(super) async fn read(&self, query: &Query) -> Result<Snapshot, StoreError> {
-        let Query { subjects, ranges, histories, due, revision, now } = query;
+        let Query {
+            subjects,
+            ranges,
+            histories,
+            due,
+            revision,
+            now,
+        } = query;
         let parameters: Parameters<'_> = &[
             &now.map(Time::micros),
             &column(subjects, |it| it),
@@ -189,8 +234,10 @@ impl Postgres {
                 return Err(StoreError::NotInitialised);
             }
         }
-        let mut snapshot =
-            Snapshot { ranges: vec![Vec::new(); ranges.len()], ..Snapshot::default() };
+        let mut snapshot = Snapshot {
+            ranges: vec![Vec::new(); ranges.len()],
+            ..Snapshot::default()
+        };
         let mut recovery = None;
         for row in rows {
             let (first, second): (i64, i64) = (row.get(1), row.get(2));
@@ -233,7 +280,10 @@ impl Postgres {
         let [most_rows, most_bytes] = [MAX_PAGE_ROWS, MAX_PAGE_BYTES].map(bigint);
         let rows = self
             .session
-            .query(HISTORY, &[&query.member, &numbers, &after, &most_rows, &most_bytes])
+            .query(
+                HISTORY,
+                &[&query.member, &numbers, &after, &most_rows, &most_bytes],
+            )
             .await?;
         let mut history = History::default();
         for row in rows {
@@ -242,17 +292,32 @@ impl Postgres {
                 (history.oldest, history.newest) = (first, second);
             } else {
                 history.marks.insert(first, mark(first, second, row.get(3)));
-                history.page.extend(row.get::<_, Option<Vec<u8>>>(4).map(|it| (first, it)));
+                history
+                    .page
+                    .extend(row.get::<_, Option<Vec<u8>>>(4).map(|it| (first, it)));
             }
         }
         Ok(history)
     }
 
     pub(super) async fn commit(&self, commit: &Commit) -> Result<Option<Marks>, StoreError> {
-        let Commit { day, revision, read, subjects, index, questions, charges, charters, changes } =
-            commit;
+        let Commit {
+            day,
+            revision,
+            read,
+            subjects,
+            index,
+            questions,
+            charges,
+            charters,
+            changes,
+        } = commit;
         let none = ChangeRows::default();
-        let ChangeRows { token, at, by_member } = changes.as_ref().unwrap_or(&none);
+        let ChangeRows {
+            token,
+            at,
+            by_member,
+        } = changes.as_ref().unwrap_or(&none);
         let parameters: Parameters<'_> = &[
             day,
             revision,
@@ -277,13 +342,18 @@ impl Postgres {
             &column(by_member, |(_, changes)| changes),
             &commit.changes_settings(),
         ];
-        let (statement, count) =
-            if changes.is_some() { (COMMIT_WITH_HISTORY, parameters.len()) } else { (COMMIT, 17) };
+        let (statement, count) = if changes.is_some() {
+            (COMMIT_WITH_HISTORY, parameters.len())
+        } else {
+            (COMMIT, 17)
+        };
         let session = self.session_to_write(charters.as_deref().unwrap_or_default());
         let rows = session.query(statement, &parameters[..count]).await?;
         let numbers: Option<Vec<i64>> = rows.first().and_then(|row| row.get(0));
         Ok(numbers.map(|numbers| {
-            let marks = numbers.into_iter().map(|it| mark(it.cast_unsigned(), *token, *at));
+            let marks = numbers
+                .into_iter()
+                .map(|it| mark(it.cast_unsigned(), *token, *at));
             by_member.keys().cloned().zip(marks).collect()
         }))
     }
@@ -291,8 +361,13 @@ impl Postgres {
     pub(super) async fn questions(&self, subject: &[u8]) -> Result<Vec<Question>, StoreError> {
         let (mut questions, mut last_hour) = (Vec::new(), i64::MIN);
         loop {
-            let rows = self.session.query(QUESTIONS, &[&subject, &last_hour]).await?;
-            let Some(last) = rows.last() else { return Ok(questions) };
+            let rows = self
+                .session
+                .query(QUESTIONS, &[&subject, &last_hour])
+                .await?;
+            let Some(last) = rows.last() else {
+                return Ok(questions);
+            };
             last_hour = last.get(3);
             questions.extend(rows.iter().filter_map(|row| {
                 Some(Question {
@@ -314,7 +389,9 @@ impl Postgres {
         members: &[String],
         before: i64,
     ) -> Result<(), StoreError> {
-        self.session.query(TRIM_CHANGES, &[&members, &before]).await?;
+        self.session
+            .query(TRIM_CHANGES, &[&members, &before])
+            .await?;
         Ok(())
     }
 

@@ -38,7 +38,8 @@ impl Changes {
     /// Every change, ascending by column and key.
     pub fn iter(&self) -> impl Iterator<Item = (Column, &[u8], Option<&[u8]>)> {
         self.0.iter().flat_map(|(column, rows)| {
-            rows.iter().map(|(key, value)| (*column, key.bytes(), value.as_deref()))
+            rows.iter()
+                .map(|(key, value)| (*column, key.bytes(), value.as_deref()))
         })
     }
 
@@ -58,7 +59,8 @@ impl Changes {
             let [start, end] = [from, to].map(|it| rows.partition_point(|key, _| key.bytes() < it));
             Some(rows.get_range(start..end)?.iter())
         });
-        rows.unwrap_or_default().map(|(key, value)| (key.bytes(), value.as_deref()))
+        rows.unwrap_or_default()
+            .map(|(key, value)| (key.bytes(), value.as_deref()))
     }
 
     /// Every change of a column, ascending.
@@ -68,14 +70,18 @@ impl Changes {
 
     pub(super) fn into_rows(self) -> impl Iterator<Item = (Column, Vec<u8>, Option<Vec<u8>>)> {
         self.0.into_iter().flat_map(|(column, rows)| {
-            rows.into_iter().map(move |(key, value)| (column, key.bytes().to_vec(), value))
+            rows.into_iter()
+                .map(move |(key, value)| (column, key.bytes().to_vec(), value))
         })
     }
 }
 
 impl PendingChanges {
     pub(super) fn set(&mut self, column: Column, key: &[u8], value: Option<Vec<u8>>) {
-        self.columns.entry(column).or_default().insert(Key::new(key), value);
+        self.columns
+            .entry(column)
+            .or_default()
+            .insert(Key::new(key), value);
     }
 
     /// Makes room for this many further keys.
@@ -93,20 +99,28 @@ impl PendingChanges {
     /// As [`Changes::range`].
     pub(super) fn range(&self, column: Column, from: &[u8], to: &[u8]) -> Vec<KeyChange<'_>> {
         // An empty range the wrong way round would panic.
-        let Some(rows) = self.columns.get(&column).filter(|_| from < to) else { return Vec::new() };
+        let Some(rows) = self.columns.get(&column).filter(|_| from < to) else {
+            return Vec::new();
+        };
         let mut ordered = self.ordered.borrow_mut();
         let ordered = ordered.entry(column).or_default();
         let known = ordered.len();
         ordered.extend(rows[known..].keys().cloned().zip(known..));
         let found = ordered.range(Key::new(from)..Key::new(to));
         let found = found.filter_map(|(_, position)| rows.get_index(*position));
-        found.map(|(key, value)| (key.bytes(), value.as_deref())).collect()
+        found
+            .map(|(key, value)| (key.bytes(), value.as_deref()))
+            .collect()
     }
 
     pub(super) fn finish(mut self) -> Changes {
         // Room may have been reserved for changes that never came.
         self.columns.retain(|_, rows| !rows.is_empty());
-        for rows in self.columns.values_mut().filter(|rows| !rows.keys().is_sorted()) {
+        for rows in self
+            .columns
+            .values_mut()
+            .filter(|rows| !rows.keys().is_sorted())
+        {
             rows.sort_unstable_keys();
         }
         Changes(self.columns)
@@ -158,8 +172,13 @@ impl Hash for Key {
 impl Ord for Key {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        let (Self::Inline { padded, len }, Self::Inline { padded: others, len: other_len }) =
-            (self, other)
+        let (
+            Self::Inline { padded, len },
+            Self::Inline {
+                padded: others,
+                len: other_len,
+            },
+        ) = (self, other)
         else {
             return self.bytes().cmp(other.bytes());
         };
@@ -186,7 +205,10 @@ mod tests {
     use super::*;
 
     fn key() -> impl Strategy<Value = Vec<u8>> {
-        (vec(0..3_u8, 0..3), prop::sample::select(&[0, INLINE_BYTES - 1][..]))
+        (
+            vec(0..3_u8, 0..3),
+            prop::sample::select(&[0, INLINE_BYTES - 1][..]),
+        )
             .prop_map(|(end, start)| [vec![1; start], end].concat())
     }
 

@@ -27,8 +27,13 @@ pub fn decision_of(
     }
     // One read: changes may be moving from one row to another.
     let (decided, history) = with_history(ledger, subject)?;
-    let Some(mut decided) = decided else { return Ok(None) };
-    for scope in [&mut decided.consortium, &mut decided.own].into_iter().flatten() {
+    let Some(mut decided) = decided else {
+        return Ok(None);
+    };
+    for scope in [&mut decided.consortium, &mut decided.own]
+        .into_iter()
+        .flatten()
+    {
         scope.complete(&history)?;
     }
     Ok(Some(decided))
@@ -44,7 +49,10 @@ pub(crate) fn with_history(
         let row = DecisionRow::decode(&value)?;
         match key[subject.as_bytes().len()..].try_into() {
             Ok(number) => {
-                history.insert(u32::from_be_bytes(number), row.consortium.unwrap_or_default());
+                history.insert(
+                    u32::from_be_bytes(number),
+                    row.consortium.unwrap_or_default(),
+                );
             }
             Err(_) => first = Some(row),
         }
@@ -60,14 +68,19 @@ pub(crate) fn history_key(subject: SubjectTag, number: u32) -> Vec<u8> {
 impl DecisionRow {
     /// Whether earlier changes are in further rows.
     pub(crate) fn is_divided(&self) -> bool {
-        self.consortium.iter().chain(&self.own).any(|scope| scope.earlier.is_some())
+        self.consortium
+            .iter()
+            .chain(&self.own)
+            .any(|scope| scope.earlier.is_some())
     }
 }
 
 impl ScopeRow {
     /// Puts the earlier changes back to the front.
     pub(crate) fn complete(&mut self, history: &History) -> Result<(), LedgerError> {
-        let Some(earlier) = self.earlier.take() else { return Ok(()) };
+        let Some(earlier) = self.earlier.take() else {
+            return Ok(());
+        };
         let (mut transitions, mut effective) = (Vec::new(), Vec::new());
         for number in earlier.rows {
             let part = history.get(&number).ok_or_else(|| LedgerError::Corrupt {

@@ -18,7 +18,10 @@ pub struct Draft<'a> {
     pub(crate) audit_context: AuditFacts,
 }
 
-#[expect(clippy::needless_pass_by_value, reason = "callers build a key for each write")]
+#[expect(
+    clippy::needless_pass_by_value,
+    reason = "callers build a key for each write"
+)]
 impl<'a> Draft<'a> {
     /// A draft without changes.
     pub fn new(ledger: &'a dyn Ledger) -> Self {
@@ -33,13 +36,18 @@ impl<'a> Draft<'a> {
 
     /// A draft on top of this one.
     pub(crate) fn fork(&self) -> Draft<'_> {
-        Draft { encoding: self.encoding, ..Draft::new(self) }
+        Draft {
+            encoding: self.encoding,
+            ..Draft::new(self)
+        }
     }
 
     /// The keys of the rows that this draft has written to a column.
     pub(crate) fn written_keys(&self, column: Column) -> Vec<Vec<u8>> {
         let changed = self.changes.range(column, &[], &KEYS_END).into_iter();
-        changed.filter_map(|(key, value)| value.map(|_| key.to_vec())).collect()
+        changed
+            .filter_map(|(key, value)| value.map(|_| key.to_vec()))
+            .collect()
     }
 
     /// The changes, to be committed.
@@ -131,7 +139,9 @@ impl<'a> Draft<'a> {
         column: Column,
         keys: impl Iterator<Item = &'k [u8]>,
     ) -> Result<(), LedgerError> {
-        let keys: Vec<&[u8]> = keys.filter(|key| self.in_memory(column, key).is_none()).collect();
+        let keys: Vec<&[u8]> = keys
+            .filter(|key| self.in_memory(column, key).is_none())
+            .collect();
         self.prefetched.reserve(column, keys.len());
         for (key, value) in keys.iter().zip(self.ledger.get_many(column, &keys)?) {
             self.prefetched.set(column, key, value);
@@ -141,7 +151,9 @@ impl<'a> Draft<'a> {
 
     #[expect(clippy::option_option, reason = "as `Changes::get`")]
     fn in_memory(&self, column: Column, key: &[u8]) -> Option<Option<&[u8]>> {
-        self.changes.get(column, key).or_else(|| self.prefetched.get(column, key))
+        self.changes
+            .get(column, key)
+            .or_else(|| self.prefetched.get(column, key))
     }
 }
 
@@ -150,7 +162,10 @@ impl<'a> Draft<'a> {
 /// # Errors
 /// [`LedgerError`].
 pub fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<R>, LedgerError> {
-    ledger.get(R::COLUMN, key)?.map(|bytes| R::decode(&bytes)).transpose()
+    ledger
+        .get(R::COLUMN, key)?
+        .map(|bytes| R::decode(&bytes))
+        .transpose()
 }
 
 impl Ledger for Draft<'_> {
@@ -177,6 +192,10 @@ impl Ledger for Draft<'_> {
         most: usize,
     ) -> Result<Vec<Row>, LedgerError> {
         let changed = self.changes.range(column, from, to);
-        merged(|most| self.ledger.range(column, from, to, most), changed.iter().copied(), most)
+        merged(
+            |most| self.ledger.range(column, from, to, most),
+            changed.iter().copied(),
+            most,
+        )
     }
 }

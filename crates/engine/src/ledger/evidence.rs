@@ -28,7 +28,9 @@ pub fn evidence_of(
     ledger: &dyn Ledger,
     subject: SubjectTag,
 ) -> Result<Option<EvidenceRow>, LedgerError> {
-    let Some(bytes) = ledger.get(Column::Evidence, subject.as_bytes())? else { return Ok(None) };
+    let Some(bytes) = ledger.get(Column::Evidence, subject.as_bytes())? else {
+        return Ok(None);
+    };
     if !is_divided(&bytes) {
         return EvidenceRow::from_bytes(subject, &bytes).map(Some);
     }
@@ -49,7 +51,11 @@ fn is_divided(bytes: &[u8]) -> bool {
 
 /// Where the statements begin in a row.
 fn head_bytes(bytes: &[u8]) -> usize {
-    if is_divided(bytes) { HEAD_BYTES.min(bytes.len()) } else { 0 }
+    if is_divided(bytes) {
+        HEAD_BYTES.min(bytes.len())
+    } else {
+        0
+    }
 }
 
 fn statements_of(subject: SubjectTag, bytes: &[u8]) -> Result<Vec<StatementRow>, LedgerError> {
@@ -77,20 +83,30 @@ impl Draft<'_> {
         subject: SubjectTag,
         row: &StatementRow,
     ) -> Result<Option<EvidenceSize>, LedgerError> {
-        let mut head = self.get(Column::Evidence, subject.as_bytes())?.unwrap_or_default();
+        let mut head = self
+            .get(Column::Evidence, subject.as_bytes())?
+            .unwrap_or_default();
         let statements = head.split_off(head_bytes(&head));
         let Some(statements) = EvidenceRow::insert(subject, statements, row, self.encoding)? else {
             return Ok(None);
         };
         let is_large = !head.is_empty() || statements.len() >= LARGE_BYTES;
-        let most = if head.is_empty() { MAX_WHOLE_BYTES } else { MAX_FIRST_BYTES };
+        let most = if head.is_empty() {
+            MAX_WHOLE_BYTES
+        } else {
+            MAX_FIRST_BYTES
+        };
         if statements.len() > most {
             self.divide(subject, &head, &statements)?;
         } else {
             head.extend(statements);
             self.put_bytes(Column::Evidence, subject.0.to_vec(), head);
         }
-        Ok(Some(if is_large { EvidenceSize::Large } else { EvidenceSize::Small }))
+        Ok(Some(if is_large {
+            EvidenceSize::Large
+        } else {
+            EvidenceSize::Small
+        }))
     }
 
     /// Moves the earlier three quarters of a first row to new parts.
@@ -167,7 +183,9 @@ impl Draft<'_> {
                 continue;
             }
             let mut statements = statements_of(subject, &bytes)?;
-            let found = statements.iter().position(|row| (row.position, row.id) == (position, id));
+            let found = statements
+                .iter()
+                .position(|row| (row.position, row.id) == (position, id));
             if !found.is_some_and(|index| edit(&mut statements, index)) {
                 continue;
             }
@@ -191,7 +209,9 @@ impl Draft<'_> {
     /// [`LedgerError`].
     pub(crate) fn drop_empty_evidence(&mut self, subject: SubjectTag) -> Result<bool, LedgerError> {
         let is_empty = |bytes: &[u8]| bytes.len() == head_bytes(bytes);
-        let Some(first) = self.get(Column::Evidence, subject.as_bytes())? else { return Ok(true) };
+        let Some(first) = self.get(Column::Evidence, subject.as_bytes())? else {
+            return Ok(true);
+        };
         if !is_empty(&first) {
             return Ok(false);
         }

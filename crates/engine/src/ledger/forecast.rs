@@ -22,7 +22,11 @@ pub(crate) struct ForecastLedger<'a> {
 
 impl<'a> ForecastLedger<'a> {
     pub(crate) const fn new(stored: &'a dyn Ledger) -> Self {
-        Self { stored, changed: BTreeMap::new(), bytes: 0 }
+        Self {
+            stored,
+            changed: BTreeMap::new(),
+            bytes: 0,
+        }
     }
 
     /// About how much memory the changes take.
@@ -52,7 +56,11 @@ impl<'a> ForecastLedger<'a> {
     }
 
     fn get_stored(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
-        if column == Column::Timers { Ok(None) } else { self.stored.get(column, key) }
+        if column == Column::Timers {
+            Ok(None)
+        } else {
+            self.stored.get(column, key)
+        }
     }
 }
 

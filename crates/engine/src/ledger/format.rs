@@ -70,7 +70,11 @@ impl Feature {
 
     /// The version of such a ledger once it no longer has the feature.
     pub const fn without(self, format: u32) -> u32 {
-        if self.is_in(format) { format - self as u32 } else { format }
+        if self.is_in(format) {
+            format - self as u32
+        } else {
+            format
+        }
     }
 }
 
@@ -81,7 +85,9 @@ pub const fn format_of_backup(format: u32) -> u32 {
 
 fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerError> {
     let bytes = ledger.get(Column::Meta, MetaKey::Format.bytes())?;
-    let format = bytes.and_then(|bytes| bytes.try_into().ok()).map(u32::from_be_bytes);
+    let format = bytes
+        .and_then(|bytes| bytes.try_into().ok())
+        .map(u32::from_be_bytes);
     Ok(format.unwrap_or(BASE_FORMAT))
 }
 

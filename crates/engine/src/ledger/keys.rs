@@ -133,16 +133,27 @@ pub fn feed_key(feed: FeedId) -> Vec<u8> {
 
 /// The key of something that belongs to a feed.
 fn of_feed(feed: FeedId, rest: &[u8]) -> Vec<u8> {
-    [feed.member.padded().as_slice(), &feed.number.0.to_be_bytes(), rest].concat()
+    [
+        feed.member.padded().as_slice(),
+        &feed.number.0.to_be_bytes(),
+        rest,
+    ]
+    .concat()
 }
 
 /// The feed with which a key begins.
 pub fn feed_of_key(key: &[u8]) -> Option<FeedId> {
     let (member, rest) = key.split_at_checked(MemberId::MAX_LEN)?;
-    let end = member.iter().position(|byte| *byte == 0).unwrap_or(member.len());
+    let end = member
+        .iter()
+        .position(|byte| *byte == 0)
+        .unwrap_or(member.len());
     let member = std::str::from_utf8(&member[..end]).ok()?.parse().ok()?;
     let number = rest.get(..4)?.try_into().ok()?;
-    Some(FeedId { member, number: FeedNumber(u32::from_be_bytes(number)) })
+    Some(FeedId {
+        member,
+        number: FeedNumber(u32::from_be_bytes(number)),
+    })
 }
 
 /// A record, by issuer and sequence.
@@ -228,14 +239,22 @@ pub(crate) fn retained_prefix(feed: FeedId) -> Vec<u8> {
 
 /// Such a statement, by the time from which its retention period is counted, its sequence number and its index.
 pub(crate) fn retained_key(feed: FeedId, from: Time, (sequence, index): (u64, u32)) -> Vec<u8> {
-    [&retained_prefix(feed)[..], &ordered(from), &sequence.to_be_bytes(), &index.to_be_bytes()]
-        .concat()
+    [
+        &retained_prefix(feed)[..],
+        &ordered(from),
+        &sequence.to_be_bytes(),
+        &index.to_be_bytes(),
+    ]
+    .concat()
 }
 
 /// The sequence number and index in such a key.
 pub(crate) fn place_of_retained(key: &[u8]) -> Option<(u64, u32)> {
     let (rest, index) = key.split_last_chunk()?;
-    Some((u64::from_be_bytes(*rest.last_chunk()?), u32::from_be_bytes(*index)))
+    Some((
+        u64::from_be_bytes(*rest.last_chunk()?),
+        u32::from_be_bytes(*index),
+    ))
 }
 
 /// The key prefix of pending erasures in the column `meta`, where older programs ignore them. The
@@ -248,7 +267,10 @@ pub const CUSTOMER_CHANGES: &[u8] = b"customer-changes/";
 
 /// A loan, by a digest of its number.
 pub fn loan_key(loan: &str) -> Vec<u8> {
-    let digest = Sha256::new().chain_update(b"interlock/loan/v1\0").chain_update(loan).finalize();
+    let digest = Sha256::new()
+        .chain_update(b"interlock/loan/v1\0")
+        .chain_update(loan)
+        .finalize();
     [LOANS, &digest[..]].concat()
 }
 
@@ -263,7 +285,8 @@ pub fn recall_task_key(arrivals: u64, recall: Position) -> Vec<u8> {
 
 /// The key in the column `recalls` of the recall that such a key names.
 pub fn recall_of_task(key: &[u8]) -> &[u8] {
-    key.get(RECALL_TASKS.len() + size_of::<u64>()..).unwrap_or_default()
+    key.get(RECALL_TASKS.len() + size_of::<u64>()..)
+        .unwrap_or_default()
 }
 
 /// A proof of equivocation.
@@ -309,7 +332,10 @@ pub fn dispute_day(member: MemberId, at: Time) -> (Vec<u8>, Vec<u8>) {
         key.extend(ordered(Time::from_micros(at).unwrap_or(Time::MAX)));
         key
     };
-    (key(day * crate::charter::DAY_MICROS), key((day + 1) * crate::charter::DAY_MICROS))
+    (
+        key(day * crate::charter::DAY_MICROS),
+        key((day + 1) * crate::charter::DAY_MICROS),
+    )
 }
 
 /// A statement whose content is missing.
@@ -337,7 +363,11 @@ pub fn record_of_expiry(key: &[u8]) -> Option<u64> {
 /// Feed, sequence and index of such a key.
 pub fn hole_of_key(key: &[u8]) -> Option<(FeedId, u64, u32)> {
     let index = key.get(MemberId::MAX_LEN + 12..)?;
-    Some((feed_of_key(key)?, sequence_of_key(key)?, u32::from_be_bytes(index.try_into().ok()?)))
+    Some((
+        feed_of_key(key)?,
+        sequence_of_key(key)?,
+        u32::from_be_bytes(index.try_into().ok()?),
+    ))
 }
 
 /// How many bytes of a statement's id its key begins with. The full id is compared in the record,
@@ -393,7 +423,10 @@ pub fn timers_through(now: Time) -> Vec<u8> {
 
 /// Time and subject of a key from [`timer_key`].
 pub fn timer_of_key(key: &[u8]) -> Option<(Time, SubjectTag)> {
-    Some((super::timer_due(key)?, SubjectTag::from_slice(&key[size_of::<i64>()..])?))
+    Some((
+        super::timer_due(key)?,
+        SubjectTag::from_slice(&key[size_of::<i64>()..])?,
+    ))
 }
 
 /// An open dispute. Disputes that this node's member must answer sort first, then the earliest

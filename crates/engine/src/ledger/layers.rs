@@ -21,7 +21,10 @@ pub struct Layers<L> {
 impl<L: Ledger> Layers<L> {
     /// A ledger without uncommitted changes.
     pub const fn new(ledger: L) -> Self {
-        Self { ledger, steps: VecDeque::new() }
+        Self {
+            ledger,
+            steps: VecDeque::new(),
+        }
     }
 
     /// Adds a step's changes.
@@ -58,7 +61,10 @@ impl<L: Ledger> Layers<L> {
 
     #[expect(clippy::option_option, reason = "as `Changes::get`")]
     fn changed(&self, column: Column, key: &[u8]) -> Option<Option<&[u8]>> {
-        self.steps.iter().rev().find_map(|changes| changes.get(column, key))
+        self.steps
+            .iter()
+            .rev()
+            .find_map(|changes| changes.get(column, key))
     }
 }
 
@@ -97,7 +103,10 @@ pub(super) fn merged_values<'a>(
     keys: &[&[u8]],
 ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
     let changes: Vec<_> = keys.iter().map(|key| changed(key)).collect();
-    let unchanged = keys.iter().zip(&changes).filter(|(_, change)| change.is_none());
+    let unchanged = keys
+        .iter()
+        .zip(&changes)
+        .filter(|(_, change)| change.is_none());
     let unchanged: Vec<&[u8]> = unchanged.map(|(key, _)| *key).collect();
     let mut read = ledger.get_many(column, &unchanged)?.into_iter();
     let values = changes.into_iter().map(|change| match change {
@@ -128,7 +137,9 @@ pub(super) fn merged<'a>(
             rows.push(row);
             continue;
         }
-        let Some((key, value)) = changed.next() else { break };
+        let Some((key, value)) = changed.next() else {
+            break;
+        };
         below.next_if(|(replaced, _)| replaced == key);
         rows.extend(value.map(|value| (key.to_vec(), value.to_vec())));
     }
@@ -167,7 +178,11 @@ mod tests {
             let keys = [b"a", b"b", b"c", b"d", b"e"];
             for key in keys {
                 let found = layers.get(Column::Timers, key).expect("memory");
-                assert_eq!(found, ledger.get(Column::Timers, key).expect("memory"), "{key:?}");
+                assert_eq!(
+                    found,
+                    ledger.get(Column::Timers, key).expect("memory"),
+                    "{key:?}"
+                );
             }
             let all = keys.map(<[u8; 1]>::as_slice);
             assert_eq!(
@@ -177,8 +192,12 @@ mod tests {
             for (from, to) in keys.iter().flat_map(|from| keys.map(|to| (*from, to))) {
                 for most in 0..4 {
                     assert_eq!(
-                        layers.range(Column::Timers, from, to, most).expect("memory"),
-                        ledger.range(Column::Timers, from, to, most).expect("memory"),
+                        layers
+                            .range(Column::Timers, from, to, most)
+                            .expect("memory"),
+                        ledger
+                            .range(Column::Timers, from, to, most)
+                            .expect("memory"),
                         "{most} from {from:?} to {to:?}"
                     );
                 }

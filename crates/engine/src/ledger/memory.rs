@@ -56,8 +56,14 @@ impl Ledger for MemoryLedger {
         if from >= to {
             return Ok(Vec::new());
         }
-        let Some(rows) = self.0.get(&column) else { return Ok(Vec::new()) };
-        let rows = rows.range::<[u8], _>((Bound::Included(from), Bound::Excluded(to))).take(most);
-        Ok(rows.map(|(key, value)| (key.clone(), value.clone())).collect())
+        let Some(rows) = self.0.get(&column) else {
+            return Ok(Vec::new());
+        };
+        let rows = rows
+            .range::<[u8], _>((Bound::Included(from), Bound::Excluded(to)))
+            .take(most);
+        Ok(rows
+            .map(|(key, value)| (key.clone(), value.clone()))
+            .collect())
     }
 }

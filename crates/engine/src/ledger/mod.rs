@@ -136,7 +136,10 @@ impl Column {
 
     /// The column with this name.
     pub fn named(name: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|column| column.name() == name)
+        Self::ALL
+            .iter()
+            .copied()
+            .find(|column| column.name() == name)
     }
 
     /// The column's name on disk.
@@ -303,12 +306,22 @@ mod tests {
         let changes = draft.into_changes();
         ledger.commit(&changes);
         for prefix in [&[][..], &[7], &[7, 255], &[255], &[255, 255], &[9]] {
-            let found = ledger.prefix(Column::Timers, prefix).expect("memory does not fail");
+            let found = ledger
+                .prefix(Column::Timers, prefix)
+                .expect("memory does not fail");
             let found: Vec<&[u8]> = found.iter().map(|(key, _)| key.as_slice()).collect();
-            let expected: Vec<&[u8]> =
-                keys.into_iter().filter(|key| key.starts_with(prefix)).collect();
+            let expected: Vec<&[u8]> = keys
+                .into_iter()
+                .filter(|key| key.starts_with(prefix))
+                .collect();
             assert_eq!(found, expected, "{prefix:?}");
         }
-        assert_eq!(ledger.all(Column::Timers).expect("memory does not fail").len(), keys.len());
+        assert_eq!(
+            ledger
+                .all(Column::Timers)
+                .expect("memory does not fail")
+                .len(),
+            keys.len()
+        );
     }
 }

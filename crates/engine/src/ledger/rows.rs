@@ -211,5 +211,8 @@ fn encode_decision(row: &DecisionRow) -> Vec<u8> {
 }
 
 fn corrupt(column: Column, what: &dyn std::fmt::Display) -> LedgerError {
-    LedgerError::Corrupt { column: column.name(), what: what.to_string() }
+    LedgerError::Corrupt {
+        column: column.name(),
+        what: what.to_string(),
+    }
 }

@@ -24,8 +24,11 @@ pub fn timer_due(key: &[u8]) -> Option<Time> {
 
 /// The subjects in a row.
 pub fn timer_subjects<'a>(key: &'a [u8], value: &'a [u8]) -> impl Iterator<Item = SubjectTag> + 'a {
-    let tags =
-        if value.is_empty() { key.get(size_of::<i64>()..).unwrap_or_default() } else { value };
+    let tags = if value.is_empty() {
+        key.get(size_of::<i64>()..).unwrap_or_default()
+    } else {
+        value
+    };
     tags.as_chunks().0.iter().copied().map(SubjectTag)
 }
 
@@ -40,11 +43,18 @@ impl Draft<'_> {
                 if let [(_, subject)] = batch {
                     self.put_key(Column::Timers, timer_key(due, *subject));
                 } else {
-                    let tags = batch.iter().map(|(_, subject)| subject.0).collect::<Vec<_>>();
+                    let tags = batch
+                        .iter()
+                        .map(|(_, subject)| subject.0)
+                        .collect::<Vec<_>>();
                     let tags = tags.into_flattened();
                     let digest = Sha256::digest(&tags);
-                    let key = [&ordered(due), &tags[..KEY_PART_BYTES], &digest[..KEY_PART_BYTES]]
-                        .concat();
+                    let key = [
+                        &ordered(due),
+                        &tags[..KEY_PART_BYTES],
+                        &digest[..KEY_PART_BYTES],
+                    ]
+                    .concat();
                     self.put_bytes(Column::Timers, key, tags);
                 }
             }

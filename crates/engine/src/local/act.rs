@@ -52,7 +52,10 @@ pub struct ActTarget {
 
 impl From<SubjectTag> for ActTarget {
     fn from(tag: SubjectTag) -> Self {
-        Self { identifiers: vec![IdentifierTags::of_tag(tag, None)], customer: None }
+        Self {
+            identifiers: vec![IdentifierTags::of_tag(tag, None)],
+            customer: None,
+        }
     }
 }
 
@@ -71,8 +74,12 @@ pub enum ActKind {
 
 impl ActKind {
     /// Every kind.
-    pub const ALL: &'static [Self] =
-        &[Self::Exemption, Self::Override, Self::Confirmation, Self::Refusal];
+    pub const ALL: &'static [Self] = &[
+        Self::Exemption,
+        Self::Override,
+        Self::Confirmation,
+        Self::Refusal,
+    ];
 
     /// A stable name.
     pub const fn name(self) -> &'static str {

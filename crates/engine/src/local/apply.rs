@@ -113,7 +113,10 @@ impl ApplyInputs<'_> {
     fn adjust(&self, decided: Applied, at: Time) -> Applied {
         if let Some(act) = holding(self.local.overriding.as_ref(), decided.measure, at) {
             let measure = act.measure().min(MAX_OVERRIDE);
-            return Applied { measure, because: AppliedReason::Overridden };
+            return Applied {
+                measure,
+                because: AppliedReason::Overridden,
+            };
         }
         self.limit(decided.measure, at)
             .filter(|limit| limit.measure < decided.measure)
@@ -124,7 +127,10 @@ impl ApplyInputs<'_> {
     fn limit(&self, decided: Measure, at: Time) -> Option<Applied> {
         let exemption = holding(self.local.exemption.as_ref(), decided, at);
         let exemption = exemption.map(|act| (act.measure(), AppliedReason::Exempted));
-        let group = self.local.group_limit.map(|limit| (measure(limit), AppliedReason::Group));
+        let group = self
+            .local
+            .group_limit
+            .map(|limit| (measure(limit), AppliedReason::Group));
         let limits = exemption.into_iter().chain(group);
         let (measure, because) = limits.min_by_key(|(measure, _)| *measure)?;
         Some(Applied { measure, because })
@@ -136,7 +142,11 @@ impl ApplyInputs<'_> {
         let measure = measure.unwrap_or(Measure::None);
         let because = if measure < in_force {
             let refused = self.refusal(in_force, at).is_some();
-            if refused { AppliedReason::Refused } else { AppliedReason::Waits }
+            if refused {
+                AppliedReason::Refused
+            } else {
+                AppliedReason::Waits
+            }
         } else if self.is_manual(measure, at) {
             AppliedReason::Confirmed
         } else {
@@ -167,7 +177,9 @@ impl ApplyInputs<'_> {
         self.local.confirmations.iter().find(|act| {
             act.measure() == measure
                 && act.holds(at)
-                && act.announced_since.is_some_and(|seen| since.micros() <= seen)
+                && act
+                    .announced_since
+                    .is_some_and(|seen| since.micros() <= seen)
         })
     }
 
@@ -208,19 +220,26 @@ impl ApplyInputs<'_> {
     /// Since when the announced measure is at least `measure`, if the policy requires a person for
     /// `measure`.
     pub fn answerable(&self, measure: Measure, at: Time) -> Option<Time> {
-        self.is_manual(measure, at).then(|| self.scope.at_least_since(measure, at)).flatten()
+        self.is_manual(measure, at)
+            .then(|| self.scope.at_least_since(measure, at))
+            .flatten()
     }
 
     /// When the applied measure next changes after `at`, without further input.
     pub fn until(&self, at: Time) -> Option<Time> {
-        let mut later: Vec<Time> = self.unordered_instants().filter(|next| *next > at).collect();
+        let mut later: Vec<Time> = self
+            .unordered_instants()
+            .filter(|next| *next > at)
+            .collect();
         if later.is_empty() {
             return None;
         }
         later.sort_unstable();
         later.dedup();
         let now = self.apply(at).measure;
-        later.into_iter().find(|next| self.apply(*next).measure != now)
+        later
+            .into_iter()
+            .find(|next| self.apply(*next).measure != now)
     }
 
     /// The next instant after `at` at which the result may change.
@@ -246,7 +265,10 @@ impl ApplyInputs<'_> {
         let in_force = self.scope.effective.iter().map(|step| step.at);
         let acts = [&self.local.exemption, &self.local.overriding];
         let acts = acts.into_iter().flatten().filter_map(|act| act.until);
-        let times = decision.chain(in_force).chain(acts).filter_map(Time::from_micros);
+        let times = decision
+            .chain(in_force)
+            .chain(acts)
+            .filter_map(Time::from_micros);
         times.chain(self.policies.switches())
     }
 }
@@ -258,8 +280,20 @@ fn to(step: &TransitionRow) -> Measure {
 impl LocalRow {
     /// What the override, the exemption and the group limit make of a measure.
     pub fn adjusted(&self, measure: Measure, policies: &Schedule, at: Time) -> Measure {
-        let inputs = ApplyInputs { scope: &ScopeRow::default(), policies, local: self };
-        inputs.adjust(Applied { measure, because: AppliedReason::Decided }, at).measure
+        let inputs = ApplyInputs {
+            scope: &ScopeRow::default(),
+            policies,
+            local: self,
+        };
+        inputs
+            .adjust(
+                Applied {
+                    measure,
+                    because: AppliedReason::Decided,
+                },
+                at,
+            )
+            .measure
     }
 }
 
@@ -272,7 +306,11 @@ fn holding(act: Option<&ActRow>, decided: Measure, at: Time) -> Option<&ActRow> 
 
 /// The measures from `measure` down.
 fn up_to(measure: Measure) -> impl Iterator<Item = Measure> {
-    Measure::ALL.iter().rev().copied().filter(move |other| *other <= measure)
+    Measure::ALL
+        .iter()
+        .rev()
+        .copied()
+        .filter(move |other| *other <= measure)
 }
 
 #[cfg(test)]

@@ -17,22 +17,38 @@ pub const DISPUTE_TIMEOUT: Span = Span::from_days(3);
 impl ApprovalRow {
     /// The kind of action that it sets or lifts.
     pub const fn kind(&self) -> ActKind {
-        if self.is_override { ActKind::Override } else { ActKind::Exemption }
+        if self.is_override {
+            ActKind::Override
+        } else {
+            ActKind::Exemption
+        }
     }
 
     /// Whom it is about.
     pub fn target(&self) -> ActTarget {
-        let identifiers = self.identifiers.iter().filter_map(LoanIdentifierRow::identifier);
-        ActTarget { identifiers: identifiers.collect(), customer: self.customer.clone() }
+        let identifiers = self
+            .identifiers
+            .iter()
+            .filter_map(LoanIdentifierRow::identifier);
+        ActTarget {
+            identifiers: identifiers.collect(),
+            customer: self.customer.clone(),
+        }
     }
 
     /// The requested action.
     pub fn act(&self) -> ManualAction {
-        let (measure, until) = (self.terms.measure(), self.terms.ends_at().unwrap_or(Time::MIN));
+        let (measure, until) = (
+            self.terms.measure(),
+            self.terms.ends_at().unwrap_or(Time::MIN),
+        );
         match (self.is_lift, self.is_override) {
             (true, _) => ManualAction::Lift(self.kind()),
             (false, true) => ManualAction::Override { measure, until },
-            (false, false) => ManualAction::Exempt { greatest: measure, until },
+            (false, false) => ManualAction::Exempt {
+                greatest: measure,
+                until,
+            },
         }
     }
 

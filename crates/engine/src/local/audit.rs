@@ -38,7 +38,10 @@ pub struct AuditDetail {
 
 impl From<String> for AuditDetail {
     fn from(text: String) -> Self {
-        Self { text, facts: AuditFacts::default() }
+        Self {
+            text,
+            facts: AuditFacts::default(),
+        }
     }
 }
 
@@ -53,7 +56,12 @@ pub fn append_audit(
 ) -> Result<u64, LedgerError> {
     let key = MetaKey::AuditHead.bytes();
     let head = AuditHead::of_row(draft.row::<AuditHeadRow>(key)?.as_ref());
-    let AuditEntry { person, act, subject, detail } = entry;
+    let AuditEntry {
+        person,
+        act,
+        subject,
+        detail,
+    } = entry;
     let context = draft.audit_context.clone();
     let facts = AuditFacts {
         import: person.import.or(detail.facts.import),
@@ -76,8 +84,14 @@ pub fn append_audit(
         previous: head.hash.0.to_vec(),
     };
     let bytes = row.encode_to_vec();
-    let sealed = SealedRow { hash: hash_of(&bytes), entry: bytes };
-    let head = AuditHeadRow { number: row.number, hash: sealed.hash.0.to_vec() };
+    let sealed = SealedRow {
+        hash: hash_of(&bytes),
+        entry: bytes,
+    };
+    let head = AuditHeadRow {
+        number: row.number,
+        hash: sealed.hash.0.to_vec(),
+    };
     draft.put(number_key(row.number), &sealed);
     draft.put(key.to_vec(), &head);
     Ok(row.number)

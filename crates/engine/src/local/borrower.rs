@@ -66,7 +66,12 @@ pub struct TagReports<'a> {
 impl TagReports<'_> {
     /// The flags that have points, with their indices.
     pub fn counting(&self) -> impl Iterator<Item = (usize, &Flag, &FlagScore)> {
-        let accounts = self.explanation.flags.iter().enumerate().filter(|(_, it)| it.points > 0);
+        let accounts = self
+            .explanation
+            .flags
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| it.points > 0);
         accounts.map(|(index, account)| (index, &self.evidence.flags[index], account))
     }
 }
@@ -79,24 +84,42 @@ fn is_current(score: &FlagScore) -> bool {
 impl<'a> Reports<'a> {
     /// Begins without tags.
     pub const fn new(setting: &'a EvaluationContext<'a>, member: MemberId, at: Time) -> Self {
-        Self { setting, member, at, tags: Vec::new() }
+        Self {
+            setting,
+            member,
+            at,
+            tags: Vec::new(),
+        }
     }
 
     /// Adds a tag of the identifier with this number.
     pub fn add(&mut self, identifier: usize, evidence: &'a Evidence, applied: Measure) {
         let explanation = explain(self.setting, evidence, self.at);
         let disputes = Disputes::new(self.setting.policies, evidence);
-        self.tags.push(TagReports { identifier, applied, evidence, explanation, disputes });
+        self.tags.push(TagReports {
+            identifier,
+            applied,
+            evidence,
+            explanation,
+            disputes,
+        });
     }
 
     /// The measure that applies to the person.
     pub fn applied(&self) -> Measure {
-        self.tags.iter().map(|tag| tag.applied).max().unwrap_or(Measure::None)
+        self.tags
+            .iter()
+            .map(|tag| tag.applied)
+            .max()
+            .unwrap_or(Measure::None)
     }
 
     /// The reasons whose flags support the applied measure, the weightiest first, at most four.
     pub fn principal_reasons(&self) -> Vec<PrincipalReason> {
-        let mut reasons: Vec<_> = Reason::ALL.iter().filter_map(|it| self.principal(*it)).collect();
+        let mut reasons: Vec<_> = Reason::ALL
+            .iter()
+            .filter_map(|it| self.principal(*it))
+            .collect();
         reasons.sort_by_key(|reason| Reverse(reason.points));
         reasons.truncate(MAX_PRINCIPAL_REASONS);
         reasons
@@ -106,9 +129,14 @@ impl<'a> Reports<'a> {
     pub fn is_disputable(&self, tag: &TagReports<'_>, flag: &Flag) -> bool {
         let policies = self.setting.policies;
         let state = |tag: &TagReports<'_>| tag.disputes.blocking(policies, flag, self.at);
-        let mut epochs = self.tags.iter().filter(|other| other.identifier == tag.identifier);
+        let mut epochs = self
+            .tags
+            .iter()
+            .filter(|other| other.identifier == tag.identifier);
         flag.reason != Reason::IdentityTheftVictim
-            && policies.at(self.at).may_dispute(self.member, flag.position.member)
+            && policies
+                .at(self.at)
+                .may_dispute(self.member, flag.position.member)
             && state(tag) == DisputeState::Quiet
             && !epochs.any(|other| matches!(state(other), DisputeState::Resting { .. }))
     }
@@ -124,8 +152,10 @@ impl<'a> Reports<'a> {
     /// has cured, and when it last said so. With `has_document`, a flag on a phone, card or device is
     /// left out, because it may be about another customer.
     pub fn own_measure(&self, has_document: bool) -> Option<(Measure, Time)> {
-        let flags =
-            self.tags.iter().flat_map(|tag| tag.evidence.flags.iter().zip(&tag.explanation.flags));
+        let flags = self
+            .tags
+            .iter()
+            .flat_map(|tag| tag.evidence.flags.iter().zip(&tag.explanation.flags));
         let own = flags.filter(|(flag, account)| {
             flag.position.member == self.member
                 && flag.position.time <= self.at
@@ -133,7 +163,8 @@ impl<'a> Reports<'a> {
                 && (flag.id_type.is_document() || !has_document)
                 && is_current(account)
         });
-        own.map(|(flag, _)| (flag.applied_measure, flag.position.time)).max()
+        own.map(|(flag, _)| (flag.applied_measure, flag.position.time))
+            .max()
     }
 
     /// The measure and time of the member's latest receipt on the selected identifiers. A receipt that
@@ -146,9 +177,9 @@ impl<'a> Reports<'a> {
             .max_by_key(|(_, it)| it.position)?;
         let counts = match &latest.ground {
             ReceiptBasis::Unnamed => true,
-            ReceiptBasis::Flags(flags) => {
-                flags.iter().any(|it| is_current(&tag.explanation.flags[*it]))
-            }
+            ReceiptBasis::Flags(flags) => flags
+                .iter()
+                .any(|it| is_current(&tag.explanation.flags[*it])),
         };
         counts.then_some((latest.measure, latest.position.time))
     }
@@ -161,13 +192,22 @@ impl<'a> Reports<'a> {
         let until = markers.first()?.2.until;
         let id_types = markers.iter().map(|(_, flag, _)| flag.id_type);
         let id_type = id_types.max_by_key(|it| it.is_document())?;
-        Some((until, markers.iter().map(|(_, flag, _)| flag.position.member).collect(), id_type))
+        Some((
+            until,
+            markers
+                .iter()
+                .map(|(_, flag, _)| flag.position.member)
+                .collect(),
+            id_type,
+        ))
     }
 
     fn after_repayment(&self, tag: &TagReports<'_>) -> Measure {
         let mut evidence = tag.evidence.clone();
-        let lenders: BTreeSet<_> =
-            tag.counting().map(|(_, flag, _)| flag.position.member).collect();
+        let lenders: BTreeSet<_> = tag
+            .counting()
+            .map(|(_, flag, _)| flag.position.member)
+            .collect();
         for member in lenders {
             evidence.cures.push(Cure {
                 position: Position::last(member, self.at),
@@ -177,7 +217,9 @@ impl<'a> Reports<'a> {
             });
         }
         evidence.cures.sort_by_key(|cure| cure.position);
-        evidence.activities.retain(|activity| activity.kind != ActivityKind::Granted);
+        evidence
+            .activities
+            .retain(|activity| activity.kind != ActivityKind::Granted);
         timeline(self.setting, &evidence).announced(self.at)
     }
 
@@ -185,7 +227,12 @@ impl<'a> Reports<'a> {
         let applied = self.applied();
         let mut points: BTreeMap<usize, u64> = BTreeMap::new();
         let mut flags = Vec::new();
-        for (index, tag) in self.tags.iter().enumerate().filter(|(_, tag)| tag.applied == applied) {
+        for (index, tag) in self
+            .tags
+            .iter()
+            .enumerate()
+            .filter(|(_, tag)| tag.applied == applied)
+        {
             for (_, flag, account) in tag.counting() {
                 if flag.reason == reason && account.supports >= applied {
                     *points.entry(index).or_default() += account.points;
@@ -200,12 +247,17 @@ impl<'a> Reports<'a> {
         let history = self.periods(reason);
         let current = history.iter().filter(|(.., period)| self.at < period.until);
         // A dispute changes which flags support the measure, but not when the reason was first observed.
-        let dated =
-            current.clone().filter(|(_, flag, _)| flag.id_type.is_document() == has_document);
+        let dated = current
+            .clone()
+            .filter(|(_, flag, _)| flag.id_type.is_document() == has_document);
         let current = current.filter(|(_, flag, _)| issuers.contains(&flag.position.member));
-        let since = dated.map(|(tag, flag, _)| self.first_observed(*tag, flag, &history)).min()?;
-        let past =
-            self.tags.iter().flat_map(|it| scored_arrears(self.setting, it.evidence, self.at));
+        let since = dated
+            .map(|(tag, flag, _)| self.first_observed(*tag, flag, &history))
+            .min()?;
+        let past = self
+            .tags
+            .iter()
+            .flat_map(|it| scored_arrears(self.setting, it.evidence, self.at));
         let past = past.filter(|it| {
             it.reason == reason && it.is_only_history() && issuers.contains(&it.position.member)
         });
@@ -217,7 +269,9 @@ impl<'a> Reports<'a> {
             earlier_arrears: past.map(|it| it.observed_at).min().filter(|at| *at < since),
             last_reported: current.map(|(_, flag, _)| flag.position.time).max()?,
             issuers,
-            disputable: flags.iter().any(|(tag, flag)| self.is_disputable(&self.tags[*tag], flag)),
+            disputable: flags
+                .iter()
+                .any(|(tag, flag)| self.is_disputable(&self.tags[*tag], flag)),
         })
     }
 
@@ -226,10 +280,12 @@ impl<'a> Reports<'a> {
     fn periods(&self, reason: Reason) -> Vec<(usize, &Flag, Period)> {
         let mut all = Vec::new();
         for (index, tag) in self.tags.iter().enumerate() {
-            let valid = periods(self.setting, tag.evidence, reason).into_iter().filter(|period| {
-                period.from <= self.at
-                    && tag.explanation.flags[period.flag].standing != FlagStatus::TakenBack
-            });
+            let valid = periods(self.setting, tag.evidence, reason)
+                .into_iter()
+                .filter(|period| {
+                    period.from <= self.at
+                        && tag.explanation.flags[period.flag].standing != FlagStatus::TakenBack
+                });
             all.extend(valid.map(|period| (index, &tag.evidence.flags[period.flag], period)));
         }
         all.sort_by_key(|(.., period)| Reverse(period.until));

@@ -24,7 +24,11 @@ impl IdentifierTags {
 
     /// An identifier of which only one tag is known.
     pub fn of_tag(tag: SubjectTag, id_type: Option<IdType>) -> Self {
-        Self { id_type, current: tag, all: vec![tag] }
+        Self {
+            id_type,
+            current: tag,
+            all: vec![tag],
+        }
     }
 
     /// Whether it is known to be an identity document. Other identifiers can be shared by several people.
@@ -49,5 +53,8 @@ pub fn preference_key(value: &Normalised) -> (usize, &[u8]) {
 }
 
 fn rank(id_type: Option<IdType>) -> usize {
-    ID_PREFERENCE.iter().position(|it| Some(*it) == id_type).unwrap_or(ID_PREFERENCE.len())
+    ID_PREFERENCE
+        .iter()
+        .position(|it| Some(*it) == id_type)
+        .unwrap_or(ID_PREFERENCE.len())
 }

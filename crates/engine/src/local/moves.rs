@@ -48,7 +48,11 @@ impl MeasureMoves {
 
     /// Counts an account's holder, unless another of their accounts has the same measures.
     pub(crate) fn add_holder(&mut self, measures: (Measure, Measure), account: &Account<'_>) {
-        if account.person.clone().is_none_or(|person| self.counted.insert((person, measures))) {
+        if account
+            .person
+            .clone()
+            .is_none_or(|person| self.counted.insert((person, measures)))
+        {
             self.add(measures, &account.reference);
         }
     }
@@ -63,10 +67,17 @@ impl<'a> Account<'a> {
     ) -> Result<Self, LedgerError> {
         let profile = Profile::read(ledger, &[], Some(reference), epoch)?;
         let person = if profile.customers.len() > 1 {
-            Profile::read(ledger, &profile.identifiers, None, epoch)?.customers.into_keys().next()
+            Profile::read(ledger, &profile.identifiers, None, epoch)?
+                .customers
+                .into_keys()
+                .next()
         } else {
             None
         };
-        Ok(Self { reference, profile, person })
+        Ok(Self {
+            reference,
+            profile,
+            person,
+        })
     }
 }

@@ -32,8 +32,10 @@ impl Overlay {
     /// [`FileError`] with line and what was expected, for anything that is not understood.
     pub fn parse(file: &str, text: &str) -> Read<Self> {
         if text.len() > MAX_POLICY_BYTES {
-            let message =
-                format!("expected at most {MAX_POLICY_BYTES} bytes of overlay, got {}", text.len());
+            let message = format!(
+                "expected at most {MAX_POLICY_BYTES} bytes of overlay, got {}",
+                text.len()
+            );
             return Err(FileError::new(file, 1, message));
         }
         parse_toml(file, text, |table| read(table, text))
@@ -57,12 +59,24 @@ impl Overlay {
         if let Some(peer_receipts) = self.peer_receipts {
             policy.peer_receipts = peer_receipts;
         }
-        let blank = || MeasurePolicy { confirm: Confirm::Auto, rules: Vec::new() };
+        let blank = || MeasurePolicy {
+            confirm: Confirm::Auto,
+            rules: Vec::new(),
+        };
         for (measure, rules) in &self.rules {
-            policy.measures.entry(*measure).or_insert_with(blank).rules.clone_from(rules);
+            policy
+                .measures
+                .entry(*measure)
+                .or_insert_with(blank)
+                .rules
+                .clone_from(rules);
         }
         for measure in &self.manual {
-            policy.measures.entry(*measure).or_insert_with(blank).confirm = Confirm::Manual;
+            policy
+                .measures
+                .entry(*measure)
+                .or_insert_with(blank)
+                .confirm = Confirm::Manual;
         }
         policy
     }
@@ -70,10 +84,19 @@ impl Overlay {
 
 fn read(table: &mut Table<'_>, text: &str) -> Read<Overlay> {
     table.require("version")?.whole(FORMAT..=FORMAT)?;
-    let (default_trust, trust) =
-        table.take("trust").map(|item| trust(&item)).transpose()?.unwrap_or_default();
-    let peers = table.take("peers").map(|item| read_members(&item)).transpose()?;
-    let peer_receipts = table.take("peer_receipts").map(|item| receipts(&item)).transpose()?;
+    let (default_trust, trust) = table
+        .take("trust")
+        .map(|item| trust(&item))
+        .transpose()?
+        .unwrap_or_default();
+    let peers = table
+        .take("peers")
+        .map(|item| read_members(&item))
+        .transpose()?;
+    let peer_receipts = table
+        .take("peer_receipts")
+        .map(|item| receipts(&item))
+        .transpose()?;
     let mut overlay = Overlay {
         text: text.to_owned(),
         default_trust,
@@ -100,9 +123,15 @@ fn receipts(item: &Item<'_>) -> Read<PeerReceipts> {
 fn trust(item: &Item<'_>) -> Read<(Option<u64>, BTreeMap<MemberId, u64>)> {
     let percent = |item: &Item<'_>| item.whole(0..=MAX_TRUST_PERCENT);
     item.table(|table| {
-        let default = table.take("default").map(|item| percent(&item)).transpose()?;
+        let default = table
+            .take("default")
+            .map(|item| percent(&item))
+            .transpose()?;
         let rest = table.take_rest().into_iter().map(|(name, item)| {
-            Ok((name.parse().map_err(|error| item.key_error(error))?, percent(&item)?))
+            Ok((
+                name.parse().map_err(|error| item.key_error(error))?,
+                percent(&item)?,
+            ))
         });
         Ok((default, rest.collect::<Read<_>>()?))
     })

@@ -79,7 +79,13 @@ impl Actor {
 
     /// Restores a stored value.
     pub(crate) const fn from_stored(by: String, why: String, uid: Option<u32>) -> Self {
-        Self { by, why, uid, person: None, import: None }
+        Self {
+            by,
+            why,
+            uid,
+            person: None,
+            import: None,
+        }
     }
 
     /// The node itself.
@@ -89,7 +95,10 @@ impl Actor {
 
     /// The author of an audit entry.
     pub(crate) fn of_entry(entry: AuditRow) -> Self {
-        Self { person: entry.person, ..Self::from_stored(entry.by, entry.why, entry.uid) }
+        Self {
+            person: entry.person,
+            ..Self::from_stored(entry.by, entry.why, entry.uid)
+        }
     }
 
     /// The same author with this reason.
@@ -97,7 +106,10 @@ impl Actor {
     /// # Errors
     /// [`InvalidActor`].
     pub fn with_reason(self, home: Country, why: &str) -> Result<Self, InvalidActor> {
-        check(home, why, MAX_WHY_BYTES).map(|()| Self { why: why.to_owned(), ..self })
+        check(home, why, MAX_WHY_BYTES).map(|()| Self {
+            why: why.to_owned(),
+            ..self
+        })
     }
 
     /// Whether even routine writes are audited: a person's, and those with a reason. An import has one
@@ -129,7 +141,10 @@ impl Actor {
 
 fn check(home: Country, text: &str, most: usize) -> Result<(), InvalidActor> {
     if text.trim().is_empty() || text.len() > most {
-        return Err(InvalidActor::Length { most, got: text.trim().len().max(text.len()) });
+        return Err(InvalidActor::Length {
+            most,
+            got: text.trim().len().max(text.len()),
+        });
     }
     if text.chars().any(char::is_control) {
         return Err(InvalidActor::Control);
@@ -186,7 +201,10 @@ mod tests {
     fn names_and_grounds_have_a_length() {
         let ok = |by: &str, why: &str| Actor::new(by, why, None).map(|_| ()).map_err(|(f, _)| f);
         assert_eq!(ok("li", "w"), Ok(()));
-        assert_eq!(ok(&"b".repeat(MAX_BY_BYTES), &"w".repeat(MAX_WHY_BYTES)), Ok(()));
+        assert_eq!(
+            ok(&"b".repeat(MAX_BY_BYTES), &"w".repeat(MAX_WHY_BYTES)),
+            Ok(())
+        );
         assert_eq!(ok(&"b".repeat(MAX_BY_BYTES + 1), "w"), Err("by"));
         assert_eq!(ok("li", &"w".repeat(MAX_WHY_BYTES + 1)), Err("why"));
         for empty in ["", " "] {
@@ -195,7 +213,13 @@ mod tests {
         }
         assert_eq!(ok("li\n", "w"), Err("by"));
         let (field, error) = Actor::new("li", "id 11010519491231002X", None).expect_err("refused");
-        assert_eq!((field, &error), ("why", &InvalidActor::Identifier(IdType::IdNumber)));
-        assert!(!error.to_string().contains("110105"), "an error does not repeat it: {error}");
+        assert_eq!(
+            (field, &error),
+            ("why", &InvalidActor::Identifier(IdType::IdNumber))
+        );
+        assert!(
+            !error.to_string().contains("110105"),
+            "an error does not repeat it: {error}"
+        );
     }
 }

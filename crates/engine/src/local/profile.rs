@@ -48,7 +48,9 @@ impl TagRows {
         static UNDECIDED: std::sync::LazyLock<ScopeRow> =
             std::sync::LazyLock::new(ScopeRow::default);
         let decision = self.decision.as_ref();
-        decision.and_then(|row| row.own.as_ref().or(row.consortium.as_ref())).unwrap_or(&UNDECIDED)
+        decision
+            .and_then(|row| row.own.as_ref().or(row.consortium.as_ref()))
+            .unwrap_or(&UNDECIDED)
     }
 
     /// The local state as stored, or an empty one.
@@ -59,7 +61,10 @@ impl TagRows {
 
     /// The references of all customers with this tag.
     pub fn references(&self) -> impl Iterator<Item = &String> {
-        self.local.iter().flat_map(|local| &local.customers).map(|customer| &customer.reference)
+        self.local
+            .iter()
+            .flat_map(|local| &local.customers)
+            .map(|customer| &customer.reference)
     }
 }
 
@@ -73,7 +78,9 @@ impl Profile {
         (at, until): (Time, Option<Time>),
     ) {
         let current = self.identifiers.get(identifier).map(|it| it.current);
-        let Some(rows) = self.tags.iter_mut().find(|it| Some(it.tag) == current) else { return };
+        let Some(rows) = self.tags.iter_mut().find(|it| Some(it.tag) == current) else {
+            return;
+        };
         let (mut scope, until) = (rows.scope().clone(), until.filter(|it| *it > at));
         let before = scope.announced(at);
         if measure <= before {
@@ -87,7 +94,9 @@ impl Profile {
         };
         let end = until.map(|it| step(it, measure, scope.announced(it)));
         scope.transitions.retain(|it| it.at <= at.micros());
-        scope.transitions.extend([step(at, before, measure)].into_iter().chain(end));
+        scope
+            .transitions
+            .extend([step(at, before, measure)].into_iter().chain(end));
         rows.decision.get_or_insert_default().own = Some(scope);
     }
 
@@ -104,7 +113,12 @@ impl Profile {
         customer: Option<&str>,
         epoch: u32,
     ) -> Result<Self, LedgerError> {
-        Self::read_with(&|column, key| ledger.get(column, key), given, customer, epoch)
+        Self::read_with(
+            &|column, key| ledger.get(column, key),
+            given,
+            customer,
+            epoch,
+        )
     }
 
     /// As [`Self::read`], from another source of rows, such as a cache.
@@ -117,8 +131,11 @@ impl Profile {
         customer: Option<&str>,
         epoch: u32,
     ) -> Result<Self, E> {
-        let mut profile =
-            Self { identifiers: given.to_vec(), given: given.len(), ..Self::default() };
+        let mut profile = Self {
+            identifiers: given.to_vec(),
+            given: given.len(),
+            ..Self::default()
+        };
         for (index, identifier) in given.iter().enumerate() {
             profile.add_tags(get, index, &identifier.all)?;
         }
@@ -166,8 +183,10 @@ impl Profile {
             let latest = self.latest(kind, rows, yields);
             let applying = latest.map(|(source, act)| (act, yields(source, act)));
             if local.slot(kind).0.map(|act| (act, act.yields)) != applying {
-                *local.to_mut().slot_mut(kind).0 =
-                    applying.map(|(act, yields)| ActRow { yields, ..act.clone() });
+                *local.to_mut().slot_mut(kind).0 = applying.map(|(act, yields)| ActRow {
+                    yields,
+                    ..act.clone()
+                });
             }
         }
         let group_limit = self.group_limit(rows, settings);
@@ -190,7 +209,9 @@ impl Profile {
         target: &TagRows,
         yields: impl Fn(&TagRows, &ActRow) -> bool,
     ) -> Option<(&TagRows, &ActRow)> {
-        let covering = self.actions(kind).filter(|(source, act)| self.covers(source, act, target));
+        let covering = self
+            .actions(kind)
+            .filter(|(source, act)| self.covers(source, act, target));
         let rank =
             |(source, act): &(&TagRows, &ActRow)| (!act.ended, act.audit, source.tag == target.tag);
         let (mut yielding, firm): (Vec<_>, Vec<_>) =
@@ -198,7 +219,10 @@ impl Profile {
         let firm = firm.into_iter().max_by_key(rank);
         // One person's action does not replace an approved lock, even if identifiers are linked afterwards.
         let current = yielding.iter().chain(&firm).filter(|(_, act)| !act.ended);
-        let guarded = current.map(|(_, act)| act.measure()).filter(|it| *it >= LEAST_GUARDED).max();
+        let guarded = current
+            .map(|(_, act)| act.measure())
+            .filter(|it| *it >= LEAST_GUARDED)
+            .max();
         yielding.retain(|(_, act)| Some(act.measure()) >= guarded);
         yielding.into_iter().chain(firm).max_by_key(rank)
     }
@@ -208,14 +232,19 @@ impl Profile {
         let covered = self.tags.iter().filter_map(|rows| self.action(kind, rows));
         let covered = covered.flat_map(|(_, act)| &act.covers);
         let covered = covered.filter_map(|tag| SubjectTag::from_slice(tag));
-        covered.filter(|tag| self.tags.iter().all(|rows| rows.tag != *tag)).collect()
+        covered
+            .filter(|tag| self.tags.iter().all(|rows| rows.tag != *tag))
+            .collect()
     }
 
     /// The stored exemptions or overrides that are not another person's, superseded or displaced.
     pub(crate) fn actions(&self, kind: ActKind) -> impl Iterator<Item = (&TagRows, &ActRow)> {
         self.tags.iter().filter_map(move |rows| {
             let act = rows.local.as_ref()?.slot(kind).0?;
-            let epochs = self.tags.iter().filter(|other| other.identifier == rows.identifier);
+            let epochs = self
+                .tags
+                .iter()
+                .filter(|other| other.identifier == rows.identifier);
             let mut epochs = epochs.filter_map(|other| other.local.as_ref());
             let is_superseded = epochs.any(|other| act.audit < other.slot(kind).1);
             let mut displaced = self.documents().flat_map(|it| &it.stored_local().displaced);
@@ -226,7 +255,9 @@ impl Profile {
 
     /// The tags of the person's identity documents.
     pub(crate) fn documents(&self) -> impl Iterator<Item = &TagRows> {
-        self.tags.iter().filter(|rows| self.identifiers[rows.identifier].is_document())
+        self.tags
+            .iter()
+            .filter(|rows| self.identifiers[rows.identifier].is_document())
     }
 
     fn covers(&self, source: &TagRows, act: &ActRow, target: &TagRows) -> bool {
@@ -244,7 +275,10 @@ impl Profile {
 
     /// Whether nothing shows that an action was made for someone else.
     fn is_holder(&self, act: &ActRow) -> bool {
-        let undocumented = self.customers.values().filter(|it| it.documents().next().is_none());
+        let undocumented = self
+            .customers
+            .values()
+            .filter(|it| it.documents().next().is_none());
         let mut own = self
             .documents()
             .map(|rows| rows.tag)
@@ -262,9 +296,13 @@ impl Profile {
     }
 
     fn group_limit(&self, rows: &TagRows, settings: &LocalSettings) -> Option<u32> {
-        let epochs = self.tags.iter().filter(|other| other.identifier == rows.identifier);
-        let mut registered =
-            epochs.filter_map(|other| other.local.as_ref()).flat_map(|local| &local.customers);
+        let epochs = self
+            .tags
+            .iter()
+            .filter(|other| other.identifier == rows.identifier);
+        let mut registered = epochs
+            .filter_map(|other| other.local.as_ref())
+            .flat_map(|local| &local.customers);
         let limit = if self.is_anonymous() {
             settings.limit_of_groups(registered.map(|customer| &customer.group))
         } else if self.identifiers[rows.identifier].is_document() && registered.next().is_none() {
@@ -277,14 +315,20 @@ impl Profile {
     }
 
     fn document_holders(&self) -> BTreeSet<String> {
-        self.documents().flat_map(TagRows::references).cloned().collect()
+        self.documents()
+            .flat_map(TagRows::references)
+            .cloned()
+            .collect()
     }
 
     /// Adds a customer's identifier, and returns its index and the tags that are new.
     fn merge(&mut self, identifier: IdentifierTags) -> (usize, Vec<SubjectTag>) {
         let mut added = identifier.all.clone();
-        let Some(index) =
-            self.tags.iter().find(|rows| added.contains(&rows.tag)).map(|rows| rows.identifier)
+        let Some(index) = self
+            .tags
+            .iter()
+            .find(|rows| added.contains(&rows.tag))
+            .map(|rows| rows.identifier)
         else {
             self.identifiers.push(identifier);
             return (self.identifiers.len() - 1, added);
@@ -307,7 +351,12 @@ impl Profile {
     ) -> Result<(), E> {
         for &tag in tags {
             let (decision, local) = (read(get, &tag.0)?, read(get, &tag.0)?);
-            self.tags.push(TagRows { tag, identifier, decision, local });
+            self.tags.push(TagRows {
+                tag,
+                identifier,
+                decision,
+                local,
+            });
         }
         Ok(())
     }
@@ -317,7 +366,9 @@ fn read<R: StoredRow, E: From<LedgerError>>(
     get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, E>,
     key: &[u8],
 ) -> Result<Option<Box<R>>, E> {
-    Ok(get(R::COLUMN, key)?.map(|bytes| R::decode(&bytes).map(Box::new)).transpose()?)
+    Ok(get(R::COLUMN, key)?
+        .map(|bytes| R::decode(&bytes).map(Box::new))
+        .transpose()?)
 }
 
 impl LocalRow {
@@ -343,18 +394,27 @@ impl LocalRow {
 impl CustomerRow {
     /// The newest tag of the preferred identifier.
     pub fn preferred(&self) -> Option<SubjectTag> {
-        self.identifier_tags(self.epoch).first().map(|it| it.current)
+        self.identifier_tags(self.epoch)
+            .first()
+            .map(|it| it.current)
     }
 
     /// The customer's identifiers while `epoch` is current. In a row of an older version, each tag
     /// counts as an identifier of unknown type.
     pub fn identifier_tags(&self, epoch: u32) -> Vec<IdentifierTags> {
         if self.identifiers.is_empty() {
-            return self.subjects().map(|tag| IdentifierTags::of_tag(tag, None)).collect();
+            return self
+                .subjects()
+                .map(|tag| IdentifierTags::of_tag(tag, None))
+                .collect();
         }
         let identifiers = self.identifiers.iter().filter_map(|row| {
             let all: Vec<SubjectTag> = self.tags_of(row).collect();
-            let current = row.epochs.iter().rposition(|of_tag| *of_tag <= epoch).unwrap_or(0);
+            let current = row
+                .epochs
+                .iter()
+                .rposition(|of_tag| *of_tag <= epoch)
+                .unwrap_or(0);
             Some(IdentifierTags {
                 id_type: IdType::from_number(row.id_type),
                 current: *all.get(current)?,
@@ -369,10 +429,15 @@ impl CustomerRow {
         let is_document = |row: &&IdentifierRow| {
             IdType::from_number(row.id_type).is_some_and(IdType::is_document)
         };
-        self.identifiers.iter().filter(is_document).flat_map(|row| self.tags_of(row))
+        self.identifiers
+            .iter()
+            .filter(is_document)
+            .flat_map(|row| self.tags_of(row))
     }
 
     fn tags_of(&self, row: &IdentifierRow) -> impl Iterator<Item = SubjectTag> {
-        row.tags.iter().filter_map(|index| SubjectTag::from_slice(self.tags.get(*index as usize)?))
+        row.tags
+            .iter()
+            .filter_map(|index| SubjectTag::from_slice(self.tags.get(*index as usize)?))
     }
 }

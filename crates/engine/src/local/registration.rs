@@ -121,9 +121,14 @@ impl ActionMoves {
         };
         let mut documents = new.row.identifier_tags(new.row.epoch);
         documents.retain(IdentifierTags::is_document);
-        let id_numbers = documents.iter().filter(|it| it.id_type == Some(IdType::IdNumber));
+        let id_numbers = documents
+            .iter()
+            .filter(|it| it.id_type == Some(IdType::IdNumber));
         let has_several_id_numbers = id_numbers.map(|it| it.current).collect::<Tags>().len() > 1;
-        let mut planned = Self { has_several_id_numbers, ..Self::default() };
+        let mut planned = Self {
+            has_several_id_numbers,
+            ..Self::default()
+        };
         // A new customer links nothing without a second document.
         if old.as_ref().map_or(documents.len() < 2, is_same) {
             return Ok(planned);
@@ -134,15 +139,33 @@ impl ActionMoves {
         planned.documents_replaced = is_update
             && old.documents().next().is_some()
             && !old.documents().any(|tag| new.row.has(tag));
-        let mut planner = Planner { ledger, new, old: &old, documents, settings, now, planned };
+        let mut planner = Planner {
+            ledger,
+            new,
+            old: &old,
+            documents,
+            settings,
+            now,
+            planned,
+        };
         for kind in [ActKind::Override, ActKind::Exemption] {
-            let applying = profile.tags.iter().filter_map(|rows| profile.action(kind, rows));
+            let applying = profile
+                .tags
+                .iter()
+                .filter_map(|rows| profile.action(kind, rows));
             let displaced = profile
                 .documents()
                 .filter(|_| kind == ActKind::Override)
-                .flat_map(|rows| rows.stored_local().displaced.iter().map(|act| (rows.tag, act)));
+                .flat_map(|rows| {
+                    rows.stored_local()
+                        .displaced
+                        .iter()
+                        .map(|act| (rows.tag, act))
+                });
             let displaced = displaced.filter(|(_, act)| !act.is_not_for(new.reference));
-            let live = applying.chain(displaced).filter(|(_, act)| act.is_live(now));
+            let live = applying
+                .chain(displaced)
+                .filter(|(_, act)| act.is_live(now));
             let distinct: BTreeMap<_, _> = live.map(|it| (it.1.audit, it)).collect();
             planner.mark_others_actions(kind, |act| distinct.contains_key(&act.audit))?;
             for (source, act) in distinct.into_values() {
@@ -159,10 +182,20 @@ impl ActionMoves {
 
     /// What to tell the caller.
     pub fn warnings(&self) -> impl Iterator<Item = RegistrationWarning> {
-        let moves = self.moves.iter().filter(|it| it.fate != ActionFate::Followed);
-        let replaced = self.documents_replaced.then_some(RegistrationWarning::DocumentsReplaced);
-        let several = self.has_several_id_numbers.then_some(RegistrationWarning::SeveralIdNumbers);
-        replaced.into_iter().chain(several).chain(moves.copied().map(RegistrationWarning::Action))
+        let moves = self
+            .moves
+            .iter()
+            .filter(|it| it.fate != ActionFate::Followed);
+        let replaced = self
+            .documents_replaced
+            .then_some(RegistrationWarning::DocumentsReplaced);
+        let several = self
+            .has_several_id_numbers
+            .then_some(RegistrationWarning::SeveralIdNumbers);
+        replaced
+            .into_iter()
+            .chain(several)
+            .chain(moves.copied().map(RegistrationWarning::Action))
     }
 }
 
@@ -178,5 +211,8 @@ struct Planner<'a> {
 }
 
 fn tags(stored: &[Vec<u8>]) -> Tags {
-    stored.iter().filter_map(|bytes| SubjectTag::from_slice(bytes)).collect()
+    stored
+        .iter()
+        .filter_map(|bytes| SubjectTag::from_slice(bytes))
+        .collect()
 }

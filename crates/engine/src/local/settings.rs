@@ -177,6 +177,9 @@ max_life = "1d"
 ceiling = "LOCK"
 decay = [{ after = "3h", percent = 100 }, { after = "6h", percent = 50 }]"#;
         let policy = Policy::from_toml("p", text).expect("valid");
-        assert_eq!(LoanSettings::max_renewal(&policy), Span::from_secs(2 * 3_600));
+        assert_eq!(
+            LoanSettings::max_renewal(&policy),
+            Span::from_secs(2 * 3_600)
+        );
     }
 }

@@ -18,16 +18,25 @@ impl Profile {
     pub fn since(&self, settings: &LocalSettings, policies: &Schedule, at: Time) -> Option<Time> {
         let history = |rows| {
             let local = self.local(rows, settings);
-            let mut tag = TagHistory { rows, local, policies, mode: settings.mode, recorded: None };
+            let mut tag = TagHistory {
+                rows,
+                local,
+                policies,
+                mode: settings.mode,
+                recorded: None,
+            };
             tag.recorded = tag.rows.decision.as_deref().filter(|row| {
                 let due = row.due.and_then(Time::from_micros);
                 let last = due.map_or(at, |due| due.just_before().min(at));
                 // An action from before a pepper rotation is not stored under the new tag.
-                let has_actions = [ActKind::Exemption, ActKind::Override].into_iter().all(|kind| {
-                    tag.local.slot(kind).0.is_none_or(|act| {
-                        act.ended || rows.local.as_ref().and_then(|it| it.slot(kind).0) == Some(act)
-                    })
-                });
+                let has_actions = [ActKind::Exemption, ActKind::Override]
+                    .into_iter()
+                    .all(|kind| {
+                        tag.local.slot(kind).0.is_none_or(|act| {
+                            act.ended
+                                || rows.local.as_ref().and_then(|it| it.slot(kind).0) == Some(act)
+                        })
+                    });
                 has_actions && !self.is_shared(rows) && row.applied_at(last) == tag.applied(last)
             });
             tag
@@ -39,11 +48,16 @@ impl Profile {
             return Some(since);
         }
         let changes: BTreeSet<_> = tags.iter().flat_map(TagHistory::changes).collect();
-        let start = changes.range(..=at).rfind(|it| applied(it.just_before()) != Some(current));
+        let start = changes
+            .range(..=at)
+            .rfind(|it| applied(it.just_before()) != Some(current));
         // Rows of older versions have the end of the last measure, but not the measure.
-        let recorded =
-            tags.iter().filter_map(|tag| Time::from_micros(tag.recorded?.applied_since?));
-        start.copied().or_else(|| recorded.filter(|it| *it <= at).max())
+        let recorded = tags
+            .iter()
+            .filter_map(|tag| Time::from_micros(tag.recorded?.applied_since?));
+        start
+            .copied()
+            .or_else(|| recorded.filter(|it| *it <= at).max())
     }
 
     /// Whether the measure recorded under a tag reflects another customer's actions and group limit.
@@ -55,7 +69,10 @@ impl Profile {
     /// The start recorded for an account that has all of the person's decided tags.
     fn customer_since(&self, current: Measure, at: Time) -> Option<Time> {
         let decided = || self.tags.iter().filter(|rows| rows.decision.is_some());
-        let accounts = self.customers.values().filter(|it| decided().all(|rows| it.has(rows.tag)));
+        let accounts = self
+            .customers
+            .values()
+            .filter(|it| decided().all(|rows| it.has(rows.tag)));
         let changes = accounts.filter_map(|it| it.last_change.as_ref());
         let valid = changes.filter(|it| measure(it.measure) == current && it.at <= at.micros());
         valid.filter_map(|it| Time::from_micros(it.at)).min()
@@ -74,7 +91,11 @@ struct TagHistory<'a> {
 
 impl TagHistory<'_> {
     fn ground(&self) -> ApplyInputs<'_> {
-        ApplyInputs { scope: self.rows.scope(), policies: self.policies, local: &self.local }
+        ApplyInputs {
+            scope: self.rows.scope(),
+            policies: self.policies,
+            local: &self.local,
+        }
     }
 
     fn applied(&self, at: Time) -> Measure {
@@ -87,11 +108,26 @@ impl TagHistory<'_> {
 
     /// The instants at which the measure may change.
     fn changes(&self) -> BTreeSet<Time> {
-        let LocalRow { exemption, overriding, confirmations, .. } = &*self.local;
-        let acts = exemption.iter().chain(overriding).chain(confirmations).map(|act| act.at);
-        let recorded = self.recorded.into_iter().flat_map(DecisionRow::applied_changes);
+        let LocalRow {
+            exemption,
+            overriding,
+            confirmations,
+            ..
+        } = &*self.local;
+        let acts = exemption
+            .iter()
+            .chain(overriding)
+            .chain(confirmations)
+            .map(|act| act.at);
+        let recorded = self
+            .recorded
+            .into_iter()
+            .flat_map(DecisionRow::applied_changes);
         let mut changes = self.ground().instants();
-        changes.extend(acts.chain(recorded.map(|it| it.at)).filter_map(Time::from_micros));
+        changes.extend(
+            acts.chain(recorded.map(|it| it.at))
+                .filter_map(Time::from_micros),
+        );
         changes
     }
 }

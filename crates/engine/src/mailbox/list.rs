@@ -46,18 +46,28 @@ impl Mailbox {
     pub fn open_drafts(&self, me: MemberId, charters: &Charters, now: Time) -> Vec<OpenDraft> {
         let newest = charters.newest();
         let mut drafts = BTreeMap::new();
-        for (node, offer) in self.offers.iter().filter(|(node, _)| may_govern(**node, charters)) {
+        for (node, offer) in self
+            .offers
+            .iter()
+            .filter(|(node, _)| may_govern(**node, charters))
+        {
             for draft in offer.iter().flat_map(|it| &it.drafts) {
                 drafts.insert((node.member, draft.charter.id()), (draft.clone(), None));
             }
         }
         for own in &self.drafts {
-            drafts.insert((me, own.charter.id()), (own.offered(), Some(own.signatures.clone())));
+            drafts.insert(
+                (me, own.charter.id()),
+                (own.offered(), Some(own.signatures.clone())),
+            );
         }
         let mut open = Vec::new();
         for ((proposer, _), (draft, signatures)) in drafts {
             if check_open(&draft.charter, charters, self.unreadable, now).is_ok() {
-                open.push(OpenDraft { signatures, ..self.describe(draft, proposer, me, newest) });
+                open.push(OpenDraft {
+                    signatures,
+                    ..self.describe(draft, proposer, me, newest)
+                });
             }
         }
         let signed = self.signed_by_group(&open, me, newest);
@@ -70,7 +80,10 @@ impl Mailbox {
 
     /// This node's drafts that another version has overtaken.
     pub fn overtaken_drafts(&self, charters: &Charters, now: Time) -> Vec<&Charter> {
-        let overtaken = self.drafts.iter().filter(|it| it.is_overtaken(charters, now));
+        let overtaken = self
+            .drafts
+            .iter()
+            .filter(|it| it.is_overtaken(charters, now));
         overtaken.map(|it| it.charter.as_ref()).collect()
     }
 
@@ -92,8 +105,15 @@ impl Mailbox {
         is_connected: impl Fn(FeedId) -> bool,
     ) -> MailboxGaps {
         let mut gaps = MailboxGaps::default();
-        for (member, state) in charters.newest().active().filter(|(member, _)| *member != me) {
-            let nodes = state.feeds.keys().map(|number| FeedId { member, number: *number });
+        for (member, state) in charters
+            .newest()
+            .active()
+            .filter(|(member, _)| *member != me)
+        {
+            let nodes = state.feeds.keys().map(|number| FeedId {
+                member,
+                number: *number,
+            });
             let offers: Vec<_> = nodes
                 .filter(|node| may_govern(*node, charters))
                 .filter_map(|node| Some((node, self.offers.get(&node)?.as_deref())))
@@ -108,7 +128,9 @@ impl Mailbox {
             if !offers.is_empty() && offers.iter().all(|(_, offer)| offer.is_none()) {
                 gaps.needing_files.push(member);
             } else if may_be_stale
-                || !offers.iter().any(|(node, offer)| offer.is_some() && is_connected(*node))
+                || !offers
+                    .iter()
+                    .any(|(node, offer)| offer.is_some() && is_connected(*node))
             {
                 gaps.unreachable.push(member);
             }
@@ -124,11 +146,19 @@ impl Mailbox {
         me: MemberId,
         previous: &Charter,
     ) -> OpenDraft {
-        let OfferedDraft { charter, mut signers } = draft;
+        let OfferedDraft {
+            charter,
+            mut signers,
+        } = draft;
         signers.retain(|it| it.counts(previous, &charter));
-        let votes = self.votes_for(proposer).into_iter().filter(|(id, _)| *id == charter.id());
-        let with_votes: BTreeSet<SignerKey> =
-            votes.map(|(_, it)| it.signer()).chain(signers.iter().copied()).collect();
+        let votes = self
+            .votes_for(proposer)
+            .into_iter()
+            .filter(|(id, _)| *id == charter.id());
+        let with_votes: BTreeSet<SignerKey> = votes
+            .map(|(_, it)| it.signer())
+            .chain(signers.iter().copied())
+            .collect();
         let [before, own] = Signers::of_keys(previous, &charter, &with_votes);
         OpenDraft {
             proposer,
@@ -152,12 +182,17 @@ impl Mailbox {
         newest: &Charter,
     ) -> BTreeSet<Digest> {
         let is_in_group = |member: MemberId| newest.group_of(member) == newest.group_of(me);
-        let claimed = open.iter().filter(|it| it.signers.iter().copied().any(is_in_group));
+        let claimed = open
+            .iter()
+            .filter(|it| it.signers.iter().copied().any(is_in_group));
         let voted = self
             .votes
             .iter()
             .filter(|it| it.previous == newest.id() && is_in_group(it.signature.member));
-        claimed.map(|it| it.charter.id()).chain(voted.map(|it| it.draft)).collect()
+        claimed
+            .map(|it| it.charter.id())
+            .chain(voted.map(|it| it.draft))
+            .collect()
     }
 }
 

@@ -84,7 +84,10 @@ pub enum DraftRefused {
     #[error("the draft expired at {0}: propose the change again with a later effective_from")]
     Expired(Time),
     /// The node already has [`MAX_DRAFTS_PER_NODE`] open drafts.
-    #[error("this node already has {} open drafts: withdraw one first", MAX_DRAFTS_PER_NODE)]
+    #[error(
+        "this node already has {} open drafts: withdraw one first",
+        MAX_DRAFTS_PER_NODE
+    )]
     TooManyDrafts,
     /// The node's feed is retired or a trustee's.
     #[error("this node's feed is retired or a trustee's, so it cannot publish or vote")]
@@ -117,10 +120,15 @@ impl Mailbox {
             }
             _ if !may_govern(feed, charters) => return Err(DraftRefused::NotEntitled),
             DraftAction::Publish(charter) => self.publish(charter, charters, now)?,
-            DraftAction::Vote { draft, proposer, signature } => {
+            DraftAction::Vote {
+                draft,
+                proposer,
+                signature,
+            } => {
                 let open = self.open_drafts(feed.member, charters, now);
-                let found =
-                    open.iter().find(|it| it.proposer == proposer && it.charter.id() == draft);
+                let found = open
+                    .iter()
+                    .find(|it| it.proposer == proposer && it.charter.id() == draft);
                 let found = found.ok_or(DraftRefused::UnknownDraft(proposer))?;
                 check_signature(&signature, &found.charter, charters)?;
                 self.add_vote(Vote {
@@ -133,7 +141,12 @@ impl Mailbox {
         };
         // A draft that is published again, as after a restore, regains its earlier votes.
         let mut votes = self.votes_for(feed.member);
-        votes.extend(self.offers.values().flatten().flat_map(|it| it.votes.iter().copied()));
+        votes.extend(
+            self.offers
+                .values()
+                .flatten()
+                .flat_map(|it| it.votes.iter().copied()),
+        );
         Ok(self.collect_signatures(&votes, charters) || changed)
     }
 
@@ -155,7 +168,8 @@ impl Mailbox {
             it.is_overtaken(charters, now)
                 || check_open(&it.charter, charters, unreadable, now).is_ok()
         });
-        self.votes.retain(|it| it.previous == charters.newest().id());
+        self.votes
+            .retain(|it| it.previous == charters.newest().id());
         self.drafts.len() + self.votes.len() < before
     }
 
@@ -164,11 +178,15 @@ impl Mailbox {
         if self.drafts.iter().any(|it| it.charter.id() == charter.id()) {
             return Ok(false);
         }
-        self.drafts.retain(|it| check_open(&it.charter, charters, self.unreadable, now).is_ok());
+        self.drafts
+            .retain(|it| check_open(&it.charter, charters, self.unreadable, now).is_ok());
         if self.drafts.len() >= MAX_DRAFTS_PER_NODE {
             return Err(DraftRefused::TooManyDrafts);
         }
-        self.drafts.push(OwnDraft { charter, signatures: Vec::new() });
+        self.drafts.push(OwnDraft {
+            charter,
+            signatures: Vec::new(),
+        });
         Ok(true)
     }
 
@@ -196,10 +214,16 @@ impl Mailbox {
         charters: &Charters,
     ) -> bool {
         let mut changed = false;
-        for OwnDraft { charter, signatures } in &mut self.drafts {
+        for OwnDraft {
+            charter,
+            signatures,
+        } in &mut self.drafts
+        {
             for (draft, signature) in votes {
                 if *draft == charter.id()
-                    && signatures.iter().all(|it| it.signer() != signature.signer())
+                    && signatures
+                        .iter()
+                        .all(|it| it.signer() != signature.signer())
                     && check_signature(signature, charter, charters).is_ok()
                 {
                     signatures.push(*signature);
@@ -225,8 +249,15 @@ impl OwnDraft {
 
     /// The draft as other members see it.
     fn offered(&self) -> OfferedDraft {
-        let signers: BTreeSet<_> = self.signatures.iter().map(CharterSignature::signer).collect();
-        OfferedDraft { charter: self.charter.clone(), signers }
+        let signers: BTreeSet<_> = self
+            .signatures
+            .iter()
+            .map(CharterSignature::signer)
+            .collect();
+        OfferedDraft {
+            charter: self.charter.clone(),
+            signers,
+        }
     }
 }
 
@@ -234,7 +265,9 @@ impl OwnDraft {
 fn may_govern(feed: FeedId, charters: &Charters) -> bool {
     let member = charters.newest().members.get(&feed.member);
     member.is_some_and(|it| it.status == Status::Active)
-        && charters.feed(feed).is_some_and(|it| it.last.is_none() && it.trustee.is_none())
+        && charters
+            .feed(feed)
+            .is_some_and(|it| it.last.is_none() && it.trustee.is_none())
 }
 
 /// It depends only on the document, so publishing it again does not extend the life of its votes.
@@ -253,7 +286,11 @@ fn check_open(
     }
     charters.with_draft(draft.clone())?;
     let expiry = expires_at(draft);
-    if now < expiry { Ok(()) } else { Err(DraftRefused::Expired(expiry)) }
+    if now < expiry {
+        Ok(())
+    } else {
+        Err(DraftRefused::Expired(expiry))
+    }
 }
 
 fn check_signature(
@@ -264,5 +301,9 @@ fn check_signature(
     if !signature.signer().counts(charters.newest(), draft) {
         return Err(DraftRefused::WrongKey(signature.member));
     }
-    if signature.is_valid(&draft.text) { Ok(()) } else { Err(DraftRefused::InvalidSignature) }
+    if signature.is_valid(&draft.text) {
+        Ok(())
+    } else {
+        Err(DraftRefused::InvalidSignature)
+    }
 }

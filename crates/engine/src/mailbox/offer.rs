@@ -32,8 +32,9 @@ impl Mailbox {
         offer: Option<DraftOffer>,
         charters: &Charters,
     ) -> bool {
-        let has_new_signature =
-            offer.as_ref().is_some_and(|it| self.collect_signatures(&it.votes, charters));
+        let has_new_signature = offer
+            .as_ref()
+            .is_some_and(|it| self.collect_signatures(&it.votes, charters));
         self.offers.insert(from, offer.map(Arc::new));
         has_new_signature
     }

@@ -131,17 +131,29 @@ pub(super) fn export_within(
         if row.erased || !snapshot.had(feed, sequence) {
             continue;
         }
-        let selection = selected.entry(feed).or_default().entry(sequence).or_default();
+        let selection = selected
+            .entry(feed)
+            .or_default()
+            .entry(sequence)
+            .or_default();
         selection.statements.insert(row.position.index);
         selection.concerned = true;
         let (low, high) = concerned.entry(feed).or_insert((sequence, sequence));
         (*low, *high) = (sequence.min(*low), sequence.max(*high));
     }
     for seen in countersign::select_seen(room, ledger, &snapshot, &concerned)? {
-        let selection = selected.entry(seen.source).or_default().entry(seen.sequence).or_default();
+        let selection = selected
+            .entry(seen.source)
+            .or_default()
+            .entry(seen.sequence)
+            .or_default();
         selection.statements.insert(seen.index);
         for (feed, sequence) in seen.names {
-            selected.entry(feed).or_default().entry(sequence).or_default();
+            selected
+                .entry(feed)
+                .or_default()
+                .entry(sequence)
+                .or_default();
         }
     }
     show_ends(ledger, &snapshot, &concerned, &mut selected)?;
@@ -168,7 +180,10 @@ pub(super) fn export_within(
     let bytes = file::seal(&bundle);
     if bytes.len() > room.bundle_bytes && room.seen_bytes > 0 {
         // The charters leave too little room to show finality, but the decision can still be proven.
-        let smaller = OptionalContent { seen_bytes: 0, ..*room };
+        let smaller = OptionalContent {
+            seen_bytes: 0,
+            ..*room
+        };
         return export_within(&smaller, ledger, charters, subject, wanted);
     }
     verify(&bytes, Some(charters.consortium()))?;
@@ -183,7 +198,10 @@ fn check_against_stored(
 ) -> Result<(), ExportError> {
     let stored = decision_of(ledger, subject)?;
     let stored = stored.and_then(|row| row.consortium).unwrap_or_default();
-    let at = bundle.moment.as_ref().and_then(|moment| Time::from_micros(moment.at));
+    let at = bundle
+        .moment
+        .as_ref()
+        .and_then(|moment| Time::from_micros(moment.at));
     if bundle.claim.as_ref() == at.map(|at| claim_of(&stored, at)).as_ref() {
         return Ok(());
     }
@@ -200,11 +218,17 @@ fn show_ends(
 ) -> Result<(), LedgerError> {
     for (feed, (low, _)) in concerned {
         let last = snapshot.charters.feed(*feed).and_then(|feed| feed.last);
-        let Some(last) = last.filter(|last| last.sequence >= *low) else { continue };
+        let Some(last) = last.filter(|last| last.sequence >= *low) else {
+            continue;
+        };
         if snapshot.had(*feed, last.sequence)
             && moment::index(ledger, *feed, last.sequence)?.is_some()
         {
-            selected.entry(*feed).or_default().entry(last.sequence).or_default();
+            selected
+                .entry(*feed)
+                .or_default()
+                .entry(last.sequence)
+                .or_default();
         }
     }
     Ok(())
@@ -225,17 +249,26 @@ fn show_windows(
             .map(|(at, _)| *at)
             .collect();
         for sequence in concerned {
-            let Some(record) = record_at(ledger, *feed, sequence)? else { continue };
+            let Some(record) = record_at(ledger, *feed, sequence)? else {
+                continue;
+            };
             let header = record.verified()?.header().clone();
             let Some((quota, allowance)) = snapshot.charters.quota_at(*feed, header.time) else {
                 continue;
             };
-            let start = header.time.minus(breaker::reach(&quota, allowance.as_ref()));
+            let start = header
+                .time
+                .minus(breaker::reach(&quota, allowance.as_ref()));
             let mut run = Vec::new();
             let mut bytes = 0;
             let mut whole = sequence == 1;
-            for below in (1..sequence).rev().take(usize::try_from(room.run).unwrap_or(usize::MAX)) {
-                let Some(earlier) = record_at(ledger, *feed, below)? else { break };
+            for below in (1..sequence)
+                .rev()
+                .take(usize::try_from(room.run).unwrap_or(usize::MAX))
+            {
+                let Some(earlier) = record_at(ledger, *feed, below)? else {
+                    break;
+                };
                 let earlier = earlier.verified()?;
                 if !records.contains_key(&below) {
                     bytes += earlier.signed().header.len() + 8;
@@ -264,14 +297,21 @@ fn feed_of(
     feed: FeedId,
     selected: &BTreeMap<u64, SelectedRecord>,
 ) -> Result<proto::Feed, LedgerError> {
-    let last = selected.last_key_value().map_or(0, |(sequence, _)| *sequence);
+    let last = selected
+        .last_key_value()
+        .map_or(0, |(sequence, _)| *sequence);
     let provable = last <= room.proven_feed;
-    let mut paths =
-        if provable { feed_paths(ledger, feed, last, selected)? } else { BTreeMap::new() };
+    let mut paths = if provable {
+        feed_paths(ledger, feed, last, selected)?
+    } else {
+        BTreeMap::new()
+    };
     let mut records = Vec::with_capacity(selected.len());
     let mut above = 0;
     for (sequence, selection) in selected.iter().rev() {
-        let Some(row) = record_at(ledger, feed, *sequence)? else { continue };
+        let Some(row) = record_at(ledger, feed, *sequence)? else {
+            continue;
+        };
         let record = row.verified()?;
         let linked = above == sequence + 1;
         let signed = !selection.statements.is_empty() || *sequence == last;
@@ -280,7 +320,11 @@ fn feed_of(
             // Its place cannot be proven, and it has no statements to include.
             continue;
         }
-        let signature = if signed { record.signed().signature.0.to_vec() } else { Vec::new() };
+        let signature = if signed {
+            record.signed().signature.0.to_vec()
+        } else {
+            Vec::new()
+        };
         above = *sequence;
         let concerned = selection.concerned;
         records.push(proto::Record {
@@ -345,7 +389,9 @@ fn statements_of(
     let header = record.header();
     let mut statements = Vec::with_capacity(indices.len());
     for index in indices {
-        let Some(Entry::Kept { salt, statement }) = body.get(*index as usize) else { continue };
+        let Some(Entry::Kept { salt, statement }) = body.get(*index as usize) else {
+            continue;
+        };
         let path = inclusion_proof(&leaves, u64::from(*index)).unwrap_or_default();
         let rules = snapshot.charters.rules_at(header.time);
         let disputes_before = match Statement::decode(statement, rules, header.time) {
@@ -382,8 +428,13 @@ fn forks_of(
 ) -> Result<Vec<Vec<u8>>, LedgerError> {
     let mut proofs = Vec::new();
     for (feed, (_, high)) in concerned {
-        let Some(selected) = snapshot.forks.get(feed) else { continue };
-        let high = snapshot.voids.get(feed).map_or(*high, |void| *void.max(high));
+        let Some(selected) = snapshot.forks.get(feed) else {
+            continue;
+        };
+        let high = snapshot
+            .voids
+            .get(feed)
+            .map_or(*high, |void| *void.max(high));
         for selection in selected.proven_up_to(high) {
             if let Some(row) = row::<ForkRow>(ledger, &fork_key(*feed, selection))? {
                 proofs.push(row.proof);
@@ -394,11 +445,17 @@ fn forks_of(
 }
 
 fn charter(signed: &crate::charter::SignedCharter) -> proto::Charter {
-    let signatures = signed.signatures.iter().map(|signature| proto::CharterSignature {
-        member: signature.member.to_string(),
-        role: signature.role.name().to_owned(),
-        key: signature.key.as_bytes().to_vec(),
-        signature: signature.signature.0.to_vec(),
-    });
-    proto::Charter { document: signed.document.clone(), signatures: signatures.collect() }
+    let signatures = signed
+        .signatures
+        .iter()
+        .map(|signature| proto::CharterSignature {
+            member: signature.member.to_string(),
+            role: signature.role.name().to_owned(),
+            key: signature.key.as_bytes().to_vec(),
+            signature: signature.signature.0.to_vec(),
+        });
+    proto::Charter {
+        document: signed.document.clone(),
+        signatures: signatures.collect(),
+    }
 }

@@ -57,7 +57,10 @@ pub(super) fn check(
     let mut lines: BTreeMap<FeedId, FeedRecords<'_>> = BTreeMap::new();
     for feed in &bundle.feeds {
         let line = feeds::check_feed(feed, &found, &charters, &mut signatures)?;
-        if lines.last_key_value().is_some_and(|(last, _)| *last >= line.feed) {
+        if lines
+            .last_key_value()
+            .is_some_and(|(last, _)| *last >= line.feed)
+        {
             return Err(VerifyError::at(line.feed, "feeds are out of order"));
         }
         within(&line, &heads)?;
@@ -68,8 +71,10 @@ pub(super) fn check(
     let (rows, seen) = statements(&lines, &charters, subject, &mut on_its_word)?;
     let finality = FinalityCheck::new(&charters, &lines, &forks, &heads, seen);
     finality.check(&rows, &mut on_its_word)?;
-    let voids: Vec<(FeedId, u64)> =
-        lines.values().filter_map(|line| Some((line.feed, line.void_from?))).collect();
+    let voids: Vec<(FeedId, u64)> = lines
+        .values()
+        .filter_map(|line| Some((line.feed, line.void_from?)))
+        .collect();
     let decided = evaluate::decide(&charters, &rows, &voids, taken.at)
         .map_err(|error| VerifyError::at("statements", error))?;
     let statements = decided
@@ -93,7 +98,10 @@ pub(super) fn check(
         forks: forks
             .iter()
             .flat_map(|(feed, places)| {
-                places.proven_up_to(u64::MAX).into_iter().map(|at| (*feed, at))
+                places
+                    .proven_up_to(u64::MAX)
+                    .into_iter()
+                    .map(|at| (*feed, at))
             })
             .collect(),
         voids,
@@ -106,10 +114,15 @@ pub(super) fn check(
 /// Checks the chain of charters, from the first on.
 fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, VerifyError> {
     let mut versions = bundle.charters.iter();
-    let first = versions.next().ok_or_else(|| VerifyError::at("charters", "there is none"))?;
+    let first = versions
+        .next()
+        .ok_or_else(|| VerifyError::at("charters", "there is none"))?;
     let at = |version: usize| format!("charter version {version}");
     if !first.signatures.is_empty() {
-        return Err(VerifyError::at(at(1), "the first version must have no signatures"));
+        return Err(VerifyError::at(
+            at(1),
+            "the first version must have no signatures",
+        ));
     }
     let charter = Charter::parse("charter", &first.document)
         .map_err(|error| VerifyError::at(at(1), error))?;
@@ -126,7 +139,10 @@ fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, Ve
             .map_err(|error| VerifyError::at(at(version), error))?
             .ok_or_else(|| VerifyError::at(at(version), "it occurs twice"))?;
         if charters.chain().len() != version || charters.rivals().is_some() {
-            return Err(VerifyError::at(at(version), "it does not follow the one before it"));
+            return Err(VerifyError::at(
+                at(version),
+                "it does not follow the one before it",
+            ));
         }
     }
     Ok(charters)
@@ -148,7 +164,10 @@ fn signed_charter(signed: &proto::Charter) -> Option<SignedCharter> {
         read.is_valid(&signed.document).then_some(read)
     };
     let signatures = signed.signatures.iter().map(read).collect::<Option<_>>()?;
-    Some(SignedCharter { document: signed.document.clone(), signatures })
+    Some(SignedCharter {
+        document: signed.document.clone(),
+        signatures,
+    })
 }
 
 fn moment(
@@ -156,31 +175,54 @@ fn moment(
     charters: &Charters,
 ) -> Result<(DecisionMoment, Heads), VerifyError> {
     let wrong = |why: &str| VerifyError::at("moment", why);
-    let moment = bundle.moment.as_ref().ok_or_else(|| wrong("it is missing"))?;
+    let moment = bundle
+        .moment
+        .as_ref()
+        .ok_or_else(|| wrong("it is missing"))?;
     let mut heads = Heads::new();
     for head in &moment.heads {
         let feed = feed_id(&head.member, head.feed).filter(|feed| charters.feed(*feed).is_some());
         let feed = feed.ok_or_else(|| wrong("a head of a feed that the charter does not name"))?;
         let id = RecordId::from_slice(&head.id);
-        let id =
-            id.filter(|_| head.sequence > 0).ok_or_else(|| wrong("a head without a record"))?;
-        if heads.last_key_value().is_some_and(|(last, _)| *last >= feed) {
+        let id = id
+            .filter(|_| head.sequence > 0)
+            .ok_or_else(|| wrong("a head without a record"))?;
+        if heads
+            .last_key_value()
+            .is_some_and(|(last, _)| *last >= feed)
+        {
             return Err(wrong("heads are out of order"));
         }
         heads.insert(feed, (head.sequence, id));
     }
-    let frontier =
-        frontier_digest(heads.iter().map(|(feed, (sequence, id))| (*feed, *sequence, Some(*id))));
+    let frontier = frontier_digest(
+        heads
+            .iter()
+            .map(|(feed, (sequence, id))| (*feed, *sequence, Some(*id))),
+    );
     if Digest::from_slice(&moment.frontier) != Some(frontier) {
         return Err(wrong("the frontier's digest does not match the heads"));
     }
     let at = Time::from_micros(moment.at).ok_or_else(|| wrong("a time out of range"))?;
-    let known: u64 = heads.values().map(|(sequence, _)| *sequence).fold(0, u64::saturating_add);
+    let known: u64 = heads
+        .values()
+        .map(|(sequence, _)| *sequence)
+        .fold(0, u64::saturating_add);
     if known > moment.arrivals {
-        return Err(wrong("the heads cover more records than the node had received"));
+        return Err(wrong(
+            "the heads cover more records than the node had received",
+        ));
     }
     let entry = deciding_entry(moment)?;
-    Ok((DecisionMoment { at, arrivals: moment.arrivals, frontier, entry }, heads))
+    Ok((
+        DecisionMoment {
+            at,
+            arrivals: moment.arrivals,
+            frontier,
+            entry,
+        },
+        heads,
+    ))
 }
 
 fn deciding_entry(moment: &proto::Moment) -> Result<Option<DecidingEntry>, VerifyError> {
@@ -196,12 +238,20 @@ fn deciding_entry(moment: &proto::Moment) -> Result<Option<DecidingEntry>, Verif
     let kind = KINDS.iter().find(|(number, _)| *number == moment.kind);
     let (_, kind) = kind.ok_or_else(|| wrong("the journal entry is not a decision"))?;
     let term = |number| interlock_record::Measure::from_number(number);
-    let (Some(from), Some(to), Some(changed_at)) =
-        (term(moment.from), term(moment.to), Time::from_micros(moment.changed_at))
-    else {
+    let (Some(from), Some(to), Some(changed_at)) = (
+        term(moment.from),
+        term(moment.to),
+        Time::from_micros(moment.changed_at),
+    ) else {
         return Err(wrong("the journal entry has an invalid measure or time"));
     };
-    Ok(Some(DecidingEntry { entry: moment.entry, kind, from, to, changed_at }))
+    Ok(Some(DecidingEntry {
+        entry: moment.entry,
+        kind,
+        from,
+        to,
+        changed_at,
+    }))
 }
 
 /// Checks that all records of a feed had arrived before the decision.
@@ -213,7 +263,10 @@ fn within(line: &FeedRecords<'_>, heads: &Heads) -> Result<(), VerifyError> {
         });
         if !known {
             let place = format!("{} #{sequence}", line.feed);
-            return Err(VerifyError::at(place, "it had not arrived at the time of the decision"));
+            return Err(VerifyError::at(
+                place,
+                "it had not arrived at the time of the decision",
+            ));
         }
     }
     Ok(())
@@ -233,9 +286,12 @@ fn forks(
             return Err(wrong(&"a proof is not canonically encoded"));
         }
         let feed = proof.feed().map_err(|error| wrong(&error))?;
-        let named = charters.feed(feed).ok_or_else(|| wrong(&"the charter names no such feed"))?;
-        let proof =
-            proof.verify(&charters.consortium(), &named.key).map_err(|error| wrong(&error))?;
+        let named = charters
+            .feed(feed)
+            .ok_or_else(|| wrong(&"the charter names no such feed"))?;
+        let proof = proof
+            .verify(&charters.consortium(), &named.key)
+            .map_err(|error| wrong(&error))?;
         *signatures += 2;
         let place = (feed, proof.sequence());
         if last.is_some_and(|last| last >= place) {
@@ -243,7 +299,10 @@ fn forks(
         }
         last = Some(place);
         let point = ForkPoint::proven_by(proof.proof());
-        places.entry(feed).or_default().note_proof(proof.sequence(), point);
+        places
+            .entry(feed)
+            .or_default()
+            .note_proof(proof.sequence(), point);
     }
     Ok(places)
 }
@@ -280,7 +339,11 @@ fn statements(
                     others += 1;
                 }
                 if let Statement::Seen(heads) = decoded {
-                    seen.push(SeenAt { source: line.feed, sequence: *sequence, seen: heads });
+                    seen.push(SeenAt {
+                        source: line.feed,
+                        sequence: *sequence,
+                        seen: heads,
+                    });
                     continue;
                 }
                 let about = match &decoded {
@@ -303,7 +366,9 @@ fn statements(
                     sequence: *sequence,
                     index: statement.index,
                 };
-                let of_day = record.day_before.saturating_add(u64::from(statement.index) + 1);
+                let of_day = record
+                    .day_before
+                    .saturating_add(u64::from(statement.index) + 1);
                 rows.push(BundleRow {
                     stored: StatementRow::new(
                         position,
@@ -341,7 +406,9 @@ fn statements(
 impl CheckedBundle {
     /// Checks that the decision matches the journal entry that the bundle names.
     pub(super) fn check_entry(&self) -> Result<(), VerifyError> {
-        let Some(entry) = &self.taken.entry else { return Ok(()) };
+        let Some(entry) = &self.taken.entry else {
+            return Ok(());
+        };
         let (scope, at) = (&self.decided, entry.changed_at);
         let so = match entry.kind {
             "ANNOUNCED" => scope.transitions.iter().any(|step| {
@@ -355,6 +422,9 @@ impl CheckedBundle {
             return Ok(());
         }
         let place = format!("journal entry {}", entry.entry);
-        Err(VerifyError::at(place, "the statements do not lead to this entry's decision"))
+        Err(VerifyError::at(
+            place,
+            "the statements do not lead to this entry's decision",
+        ))
     }
 }

@@ -36,8 +36,10 @@ pub(super) fn select_seen(
 ) -> Result<Vec<SelectedSeen>, LedgerError> {
     let newest = snapshot.charters.newest();
     let mut left = candidates(room, ledger, snapshot, concerned)?;
-    let mut missing: BTreeMap<FeedId, usize> =
-        concerned.keys().map(|feed| (*feed, needed(newest, *feed))).collect();
+    let mut missing: BTreeMap<FeedId, usize> = concerned
+        .keys()
+        .map(|feed| (*feed, needed(newest, *feed)))
+        .collect();
     let mut named: BTreeSet<(FeedId, String)> = BTreeSet::new();
     let (mut selected, mut bytes) = (Vec::new(), 0);
     loop {
@@ -48,11 +50,20 @@ pub(super) fn select_seen(
                     && *sequence >= concerned[feed].1
                     && !named.contains(&(*feed, seen.group.clone()))
             });
-            new.map(|(feed, _)| if snapshot.forks.contains_key(feed) { 1_000 } else { 1 }).sum()
+            new.map(|(feed, _)| {
+                if snapshot.forks.contains_key(feed) {
+                    1_000
+                } else {
+                    1
+                }
+            })
+            .sum()
         };
         let best =
             (0..left.len()).max_by_key(|index| (gain(&left[*index]), std::cmp::Reverse(*index)));
-        let Some(best) = best.filter(|best| gain(&left[*best]) > 0) else { break };
+        let Some(best) = best.filter(|best| gain(&left[*best]) > 0) else {
+            break;
+        };
         let settles_a_fork = gain(&left[best]) >= 1_000;
         let seen = left.remove(best);
         if !settles_a_fork && bytes + seen.bytes > room.seen_bytes {
@@ -84,12 +95,21 @@ fn seen_of_other_branches(
 ) -> Result<Vec<SelectedSeen>, LedgerError> {
     let newest = snapshot.charters.newest();
     let mut seen_of_other_branches = Vec::new();
-    for (feed, from) in snapshot.voids.iter().filter(|(feed, _)| concerned.contains_key(feed)) {
+    for (feed, from) in snapshot
+        .voids
+        .iter()
+        .filter(|(feed, _)| concerned.contains_key(feed))
+    {
         let of_line = |seen: &&SelectedSeen| {
-            seen.names.iter().any(|(named, sequence)| named == feed && sequence >= from)
+            seen.names
+                .iter()
+                .any(|(named, sequence)| named == feed && sequence >= from)
         };
-        let line: BTreeSet<&str> =
-            selected.iter().filter(of_line).map(|seen| seen.group.as_str()).collect();
+        let line: BTreeSet<&str> = selected
+            .iter()
+            .filter(of_line)
+            .map(|seen| seen.group.as_str())
+            .collect();
         if line.len() < needed(newest, *feed) {
             continue;
         }
@@ -117,22 +137,32 @@ fn seen_of_other_branch(
     member: MemberId,
     group: &str,
 ) -> Result<Option<SelectedSeen>, LedgerError> {
-    let Some(seen) = row::<SeenRow>(ledger, &seen_key(feed, member))? else { return Ok(None) };
+    let Some(seen) = row::<SeenRow>(ledger, &seen_key(feed, member))? else {
+        return Ok(None);
+    };
     for mark in seen.heads.iter().filter(|mark| mark.sequence >= from) {
-        let source = FeedId { member, number: FeedNumber(mark.source) };
-        let Some(id) = RecordId::from_slice(&mark.id) else { continue };
+        let source = FeedId {
+            member,
+            number: FeedNumber(mark.source),
+        };
+        let Some(id) = RecordId::from_slice(&mark.id) else {
+            continue;
+        };
         let sequence = mark.source_sequence;
         let had = snapshot.had(source, sequence) && is_seen_counted(snapshot, source, sequence);
         if !had || on_line(ledger, feed, mark.sequence, id)? {
             continue;
         }
-        let Some(row) = record_at(ledger, source, sequence)? else { continue };
+        let Some(row) = record_at(ledger, source, sequence)? else {
+            continue;
+        };
         let record = row.verified()?;
         let rules = snapshot.charters.rules_at(record.header().time);
         let names_it = |statement: &Statement| match statement {
-            Statement::Seen(seen) => {
-                seen.heads.iter().any(|head| head.feed == feed && head.id == id)
-            }
+            Statement::Seen(seen) => seen
+                .heads
+                .iter()
+                .any(|head| head.feed == feed && head.id == id),
             _ => false,
         };
         let mut statements = record.statements(rules);
@@ -144,7 +174,14 @@ fn seen_of_other_branch(
         // Include this node's record with the same sequence number, to show that the two differ.
         let place = Some((feed, mark.sequence)).filter(|(feed, at)| snapshot.had(*feed, *at));
         let (names, group) = (place.into_iter().collect(), group.to_owned());
-        return Ok(Some(SelectedSeen { source, sequence, index, names, group, bytes: 0 }));
+        return Ok(Some(SelectedSeen {
+            source,
+            sequence,
+            index,
+            names,
+            group,
+            bytes: 0,
+        }));
     }
     Ok(None)
 }
@@ -162,9 +199,14 @@ fn candidates(
         let mut places: BTreeSet<(FeedId, u64)> = BTreeSet::new();
         let mut came_later = false;
         for feed in concerned.keys().filter(|feed| feed.member != member) {
-            let Some(seen) = row::<SeenRow>(ledger, &seen_key(*feed, member))? else { continue };
+            let Some(seen) = row::<SeenRow>(ledger, &seen_key(*feed, member))? else {
+                continue;
+            };
             for mark in seen.heads {
-                let source = FeedId { member, number: FeedNumber(mark.source) };
+                let source = FeedId {
+                    member,
+                    number: FeedNumber(mark.source),
+                };
                 if snapshot.had(source, mark.source_sequence) {
                     places.insert((source, mark.source_sequence));
                 } else {
@@ -181,16 +223,27 @@ fn candidates(
             if !is_seen_counted(snapshot, source, sequence) {
                 continue;
             }
-            let Some(row) = record_at(ledger, source, sequence)? else { continue };
+            let Some(row) = record_at(ledger, source, sequence)? else {
+                continue;
+            };
             let record = row.verified()?;
             let group = &state.group;
             for (index, names, bytes) in seen_in(ledger, snapshot, &record, concerned, group)? {
-                let counted = names.iter().filter(|(feed, head)| *head >= concerned[feed].1);
+                let counted = names
+                    .iter()
+                    .filter(|(feed, head)| *head >= concerned[feed].1);
                 if !covered.insert(counted.map(|(feed, _)| *feed).collect()) {
                     continue;
                 }
                 let group = group.clone();
-                found.push(SelectedSeen { source, sequence, index, names, group, bytes });
+                found.push(SelectedSeen {
+                    source,
+                    sequence,
+                    index,
+                    names,
+                    group,
+                    bytes,
+                });
             }
         }
     }
@@ -209,12 +262,19 @@ fn recent_records(
     let minutes = (every.micros() / SEEN_EVERY.micros()).unsigned_abs();
     let earliest_micros = snapshot.moment.at - 2 * every.micros();
     let mut records = Vec::new();
-    for (&feed, &(head, _)) in snapshot.heads.iter().filter(|(feed, _)| feed.member == member) {
+    for (&feed, &(head, _)) in snapshot
+        .heads
+        .iter()
+        .filter(|(feed, _)| feed.member == member)
+    {
         for depth in 0..head.min(room.seen_lookback * minutes) {
             let sequence = head - depth;
             if depth >= room.seen_lookback {
                 let index = row::<IndexRow>(ledger, &index_key(feed, sequence))?;
-                if index.and_then(|index| index.time).is_none_or(|time| time < earliest_micros) {
+                if index
+                    .and_then(|index| index.time)
+                    .is_none_or(|time| time < earliest_micros)
+                {
                     break;
                 }
             }
@@ -242,10 +302,14 @@ fn seen_in(
     let mut found = Vec::new();
     let rules = snapshot.charters.rules_at(record.header().time);
     for (index, _, decoded) in record.statements(rules) {
-        let Ok(Statement::Seen(seen)) = decoded else { continue };
+        let Ok(Statement::Seen(seen)) = decoded else {
+            continue;
+        };
         let mut names = Vec::new();
         for head in seen.heads {
-            let named = concerned.get(&head.feed).filter(|(low, _)| head.sequence >= *low);
+            let named = concerned
+                .get(&head.feed)
+                .filter(|(low, _)| head.sequence >= *low);
             let own = snapshot.charters.newest().group_of(head.feed.member) == Some(group);
             if named.is_none() || own || !snapshot.had(head.feed, head.sequence) {
                 continue;
@@ -255,7 +319,9 @@ fn seen_in(
             }
         }
         if !names.is_empty() {
-            let statement = record.signed().body[index as usize].statement().unwrap_or_default();
+            let statement = record.signed().body[index as usize]
+                .statement()
+                .unwrap_or_default();
             let bytes = record.signed().header.len() + statement.len() + SEEN_OVERHEAD_BYTES;
             found.push((index, names, bytes));
         }

@@ -48,14 +48,21 @@ pub(super) fn decide(
     let mut draft = Draft::new(&ledger);
     for (feed, from) in voids {
         let head = FeedHead::empty().to_bytes();
-        draft.put(feed_key(*feed), &HeadRow { head, void_from: Some(*from) });
+        draft.put(
+            feed_key(*feed),
+            &HeadRow {
+                head,
+                void_from: Some(*from),
+            },
+        );
     }
     let changes = draft.into_changes();
     ledger.commit(&changes);
     let mut checked = check_eligibility(&ledger, charters, &statements)?;
     let disputes = rows.iter().filter(|row| row.is_dispute);
-    let before: BTreeMap<StatementId, u64> =
-        disputes.map(|row| (row.stored.id, row.disputes_before)).collect();
+    let before: BTreeMap<StatementId, u64> = disputes
+        .map(|row| (row.stored.id, row.disputes_before))
+        .collect();
     for (placed, ineligible) in &mut checked {
         let most = charters.limits_at(placed.position.time).disputes_a_day;
         let past = before.get(&placed.id).is_some_and(|before| *before >= most);
@@ -63,13 +70,19 @@ pub(super) fn decide(
             *ineligible = Some(Ineligible::TooManyDisputes);
         }
     }
-    let eligible = checked.iter().filter(|(_, ineligible)| ineligible.is_none());
+    let eligible = checked
+        .iter()
+        .filter(|(_, ineligible)| ineligible.is_none());
     let eligible: Vec<PositionedStatement> = eligible.map(|(placed, _)| placed.clone()).collect();
     let (evidence, ids) = assemble(&eligible);
     let setting = EvaluationContext::consortium(charters);
     let scope = scope_row(&timeline(&setting, &evidence), &ids, charters.policies());
     let explanation = explain(&setting, &evidence, at);
-    Ok(Evaluated { checked, scope, explanation })
+    Ok(Evaluated {
+        checked,
+        scope,
+        explanation,
+    })
 }
 
 /// The claim that a bundle must contain for this decision.
@@ -78,10 +91,18 @@ pub(super) fn claim_of(scope: &ScopeRow, at: Time) -> proto::Claim {
         at: step.at,
         from: step.from,
         to: step.to,
-        because: step.because.iter().chain(&step.activities).cloned().collect(),
+        because: step
+            .because
+            .iter()
+            .chain(&step.activities)
+            .cloned()
+            .collect(),
     });
     let effective = scope.effective.iter();
-    let effective = effective.map(|step| proto::Effective { at: step.at, measure: step.measure });
+    let effective = effective.map(|step| proto::Effective {
+        at: step.at,
+        measure: step.measure,
+    });
     proto::Claim {
         transitions: transitions.collect(),
         effective: effective.collect(),
@@ -94,15 +115,24 @@ pub(super) fn claim_of(scope: &ScopeRow, at: Time) -> proto::Claim {
 pub(super) fn decided_as(scope: &ScopeRow, at: Time) -> VerifiedDecision {
     let ids = |step: &TransitionRow| -> Vec<StatementId> {
         let because = step.because.iter().chain(&step.activities);
-        because.filter_map(|id| StatementId::from_slice(id)).collect()
+        because
+            .filter_map(|id| StatementId::from_slice(id))
+            .collect()
     };
     let time = |micros| Time::from_micros(micros).unwrap_or(Time::MAX);
-    let transitions = scope
-        .transitions
+    let transitions = scope.transitions.iter().map(|step| {
+        (
+            time(step.at),
+            measure(step.from),
+            measure(step.to),
+            ids(step),
+        )
+    });
+    let effective: Vec<(Time, Measure)> = scope
+        .effective
         .iter()
-        .map(|step| (time(step.at), measure(step.from), measure(step.to), ids(step)));
-    let effective: Vec<(Time, Measure)> =
-        scope.effective.iter().map(|step| (time(step.at), measure(step.measure))).collect();
+        .map(|step| (time(step.at), measure(step.measure)))
+        .collect();
     VerifiedDecision {
         transitions: transitions.collect(),
         effective,

@@ -34,7 +34,10 @@ pub(super) struct FeedRecords<'a> {
 
 /// The id of a feed from the fields of a message.
 pub(super) fn feed_id(member: &str, number: u32) -> Option<FeedId> {
-    Some(FeedId { member: member.parse().ok()?, number: FeedNumber(number) })
+    Some(FeedId {
+        member: member.parse().ok()?,
+        number: FeedNumber(number),
+    })
 }
 
 /// The hashes of an audit path.
@@ -61,21 +64,31 @@ pub(super) fn check_feed<'a>(
         let sequence = checked_record.header.sequence;
         let place = format!("{id} #{sequence}");
         if checked_record.header.charter_version > charters.newest().version {
-            return Err(VerifyError::at(place, "the bundle lacks this record's charter version"));
+            return Err(VerifyError::at(
+                place,
+                "the bundle lacks this record's charter version",
+            ));
         }
         if let Some((last, before)) = records.last_key_value() {
             if *last >= sequence {
                 return Err(VerifyError::at(place, "records are out of order"));
             }
             if before.header.time >= checked_record.header.time {
-                return Err(VerifyError::at(place, "it is not later than a record before it"));
+                return Err(VerifyError::at(
+                    place,
+                    "it is not later than a record before it",
+                ));
             }
         }
         records.insert(sequence, checked_record);
     }
     link(id, &mut records)?;
     let void_from = (feed.void_from > 0).then_some(feed.void_from);
-    Ok(FeedRecords { feed: id, records, void_from })
+    Ok(FeedRecords {
+        feed: id,
+        records,
+        void_from,
+    })
 }
 
 fn checked_record<'a>(
@@ -100,8 +113,13 @@ fn checked_record<'a>(
     if !signed && !record.statements.is_empty() {
         return Err(refuse(&"statements of a record without its signature"));
     }
-    let checked_record =
-        CheckedRecord { id: record_id(&record.header), header, linked: false, signed, record };
+    let checked_record = CheckedRecord {
+        id: record_id(&record.header),
+        header,
+        linked: false,
+        signed,
+        record,
+    };
     included(&checked_record)?;
     Ok(checked_record)
 }
@@ -118,7 +136,11 @@ fn included(checked_record: &CheckedRecord<'_>) -> Result<(), VerifyError> {
         next = statement.index.saturating_add(1);
         let salt = statement.salt.as_slice().try_into();
         let salt = salt.map_err(|_| VerifyError::at(&place, "a salt of the wrong length"))?;
-        let leaf = Entry::Kept { salt, statement: statement.statement.clone() }.leaf();
+        let leaf = Entry::Kept {
+            salt,
+            statement: statement.statement.clone(),
+        }
+        .leaf();
         let path = digests(&statement.path);
         let (index, size) = (u64::from(statement.index), u64::from(header.statements));
         let shown =
@@ -136,7 +158,10 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
         return Err(VerifyError::at(feed, "a feed without records"));
     };
     if !anchor.signed || !anchor.record.feed_path.is_empty() {
-        return Err(VerifyError::at(feed, "its last record must be signed, without a Merkle path"));
+        return Err(VerifyError::at(
+            feed,
+            "its last record must be signed, without a Merkle path",
+        ));
     }
     let (last, root) = (*last, anchor.header.feed_root);
     let mut next: Option<(u64, Option<RecordId>, bool)> = None;
@@ -145,7 +170,10 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
         let mut linked = *sequence == last;
         if let Some((_, previous, next_linked)) = next.filter(|(next, ..)| *next - 1 == *sequence) {
             if previous != Some(checked_record.id) {
-                return Err(VerifyError::at(place, "the next record has a different predecessor"));
+                return Err(VerifyError::at(
+                    place,
+                    "the next record has a different predecessor",
+                ));
             }
             linked |= next_linked;
         }
@@ -160,7 +188,10 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
             linked = true;
         }
         if !linked && !checked_record.signed {
-            return Err(VerifyError::at(place, "neither signed nor named by a later record"));
+            return Err(VerifyError::at(
+                place,
+                "neither signed nor named by a later record",
+            ));
         }
         checked_record.linked = linked;
         next = Some((*sequence, checked_record.header.previous, linked));

@@ -53,10 +53,22 @@ fn current(ledger: &dyn Ledger, charters: &Charters, at: Time) -> Result<Snapsho
     let heads = heads_at(ledger, arrivals)?;
     let forks = ForkPoints::read(ledger, |_, _| true)?;
     let voids = voids(ledger)?;
-    let moment = proto::Moment { at: at.micros(), arrivals, ..proto::Moment::default() };
+    let moment = proto::Moment {
+        at: at.micros(),
+        arrivals,
+        ..proto::Moment::default()
+    };
     let signed = signed(ledger, charters)?;
     let charters = charters.clone();
-    Ok(Snapshot { moment, heads, charters, signed, forks, voids }.with_frontier())
+    Ok(Snapshot {
+        moment,
+        heads,
+        charters,
+        signed,
+        forks,
+        voids,
+    }
+    .with_frontier())
 }
 
 fn at_entry(
@@ -70,7 +82,9 @@ fn at_entry(
     let row = row
         .filter(|row| row.subject == subject.0 && row.is_whole())
         .ok_or(ExportError::NoSuchEntry { entry })?;
-    let JournalEntry { recorded_at, event, .. } = JournalEntry::from_row(entry, &row)?;
+    let JournalEntry {
+        recorded_at, event, ..
+    } = JournalEntry::from_row(entry, &row)?;
     let (JournalEvent::Announced(decided)
     | JournalEvent::Effective(decided)
     | JournalEvent::Revised { decided, .. }) = &event
@@ -132,7 +146,9 @@ impl Snapshot {
 
     /// Whether the node had a record.
     pub(super) fn had(&self, feed: FeedId, sequence: u64) -> bool {
-        self.heads.get(&feed).is_some_and(|(head, _)| sequence <= *head)
+        self.heads
+            .get(&feed)
+            .is_some_and(|(head, _)| sequence <= *head)
     }
 }
 
@@ -154,7 +170,9 @@ fn heads_at(
 ) -> Result<BTreeMap<FeedId, (u64, RecordId)>, LedgerError> {
     let mut heads = BTreeMap::new();
     for (key, value) in ledger.all(Column::Heads)? {
-        let Some(feed) = feed_of_key(&key) else { continue };
+        let Some(feed) = feed_of_key(&key) else {
+            continue;
+        };
         let head = interlock_record::FeedHead::from_bytes(&HeadRow::decode(&value)?.head);
         let head = head.map_or(0, |head| head.sequence);
         // The records up to `arrived` had arrived, those from `later` on had not.
@@ -192,7 +210,11 @@ fn voids(ledger: &dyn Ledger) -> Result<BTreeMap<FeedId, u64>, LedgerError> {
 
 fn check_retained(ledger: &dyn Ledger, entry: u64) -> Result<(), ExportError> {
     let first = journal_floor(ledger)?.through + 1;
-    if entry < first { Err(ExportError::JournalCut { entry, first }) } else { Ok(()) }
+    if entry < first {
+        Err(ExportError::JournalCut { entry, first })
+    } else {
+        Ok(())
+    }
 }
 
 /// The charter version, forks and void feeds as of a journal entry, replayed from the journal's floor.
@@ -239,9 +261,14 @@ fn chain_up_to(charters: &Charters, version: u32) -> Result<Charters, LedgerErro
     let later: Vec<_> = charters.chain()[1..]
         .iter()
         .take_while(|it| it.version <= version)
-        .map(|it| SignedCharter { document: it.text.clone(), signatures: Vec::new() })
+        .map(|it| SignedCharter {
+            document: it.text.clone(),
+            signatures: Vec::new(),
+        })
         .collect();
-    Charters::first(first).with_stored("charter", &later).map_err(|it| corrupt_charter(&it))
+    Charters::first(first)
+        .with_stored("charter", &later)
+        .map_err(|it| corrupt_charter(&it))
 }
 
 /// The chain's documents and signatures; the first version has no signatures.
@@ -249,7 +276,10 @@ fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>
     let mut all = Vec::with_capacity(charters.chain().len());
     for (index, charter) in charters.chain().iter().enumerate() {
         if index == 0 {
-            all.push(SignedCharter { document: charter.text.clone(), signatures: Vec::new() });
+            all.push(SignedCharter {
+                document: charter.text.clone(),
+                signatures: Vec::new(),
+            });
             continue;
         }
         let row: Option<CharterRow> = row(ledger, &charter_key(charter.version, charter.id()))?;
@@ -258,7 +288,9 @@ fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>
             what: format!("version {} is not there", charter.version),
         })?;
         let mut signed = row.signed()?;
-        signed.signatures.retain(|signature| signature.is_valid(&signed.document));
+        signed
+            .signatures
+            .retain(|signature| signature.is_valid(&signed.document));
         all.push(signed);
     }
     Ok(all)

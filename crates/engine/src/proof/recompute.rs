@@ -83,13 +83,25 @@ pub fn recompute(
 ) -> Result<Recomputed, LedgerError> {
     let feeds = first.members.iter().filter_map(|(member, state)| {
         let number = state.feeds.keys().next()?;
-        Some(FeedId { member: *member, number: *number })
+        Some(FeedId {
+            member: *member,
+            number: *number,
+        })
     });
     // Any member's view will do. Without a feed there are no records.
-    let Some(feed) = feeds.into_iter().next() else { return Ok(Recomputed::default()) };
+    let Some(feed) = feeds.into_iter().next() else {
+        return Ok(Recomputed::default());
+    };
     let replica = Replica::reader(&*fresh, Charters::first(first), feed)?;
     let damaged = Recomputed::default();
-    let mut recomputation = Recomputation { ledger, replica, fresh, now, read_through: 0, damaged };
+    let mut recomputation = Recomputation {
+        ledger,
+        replica,
+        fresh,
+        now,
+        read_through: 0,
+        damaged,
+    };
     recomputation.begin()?;
     let mut result = Recomputed::default();
     for _ in 0..MAX_ROUNDS {
@@ -119,9 +131,16 @@ impl Recomputation<'_> {
     fn step(&mut self, inputs: Vec<Input>) -> Result<(), LedgerError> {
         let mut inputs = inputs;
         loop {
-            let step = self.replica.step(&*self.fresh, self.now, std::mem::take(&mut inputs))?;
+            let step = self
+                .replica
+                .step(&*self.fresh, self.now, std::mem::take(&mut inputs))?;
             let is_needed = |column| !matches!(column, Column::Journal | Column::Timers);
-            self.fresh.write(&mut step.changes.iter().filter(|(column, ..)| is_needed(*column)))?;
+            self.fresh.write(
+                &mut step
+                    .changes
+                    .iter()
+                    .filter(|(column, ..)| is_needed(*column)),
+            )?;
             if !self.replica.is_revisiting() {
                 return Ok(());
             }
@@ -133,21 +152,40 @@ impl Recomputation<'_> {
     fn begin(&mut self) -> Result<(), LedgerError> {
         let charters = signed_charters(self.ledger, 0)?;
         // As if from a peer, because an operator's conflicting versions are refused.
-        let from = *self.replica.charters().member_ids().first().expect("a charter has members");
+        let from = *self
+            .replica
+            .charters()
+            .member_ids()
+            .first()
+            .expect("a charter has members");
         for charter in charters {
-            self.step(vec![Input::Charters { from, charters: vec![charter.clone()] }])?;
+            self.step(vec![Input::Charters {
+                from,
+                charters: vec![charter.clone()],
+            }])?;
             // The step skips a version that does not verify. This finds out why, and is free otherwise.
-            self.replica.charters().with("charter", &charter).map_err(|it| corrupt_charter(&it))?;
+            self.replica
+                .charters()
+                .with("charter", &charter)
+                .map_err(|it| corrupt_charter(&it))?;
         }
         let consortium = self.replica.charters().consortium();
         for (_, value) in self.ledger.all(Column::Forks)? {
             let proof = interlock_record::ForkProof::decode(&ForkRow::decode(&value)?.proof);
             let Ok(proof) = proof else { continue };
-            let key = proof.feed().ok().and_then(|feed| self.replica.charters().feed(feed));
-            let Some(key) = key.map(|named| named.key) else { continue };
+            let key = proof
+                .feed()
+                .ok()
+                .and_then(|feed| self.replica.charters().feed(feed));
+            let Some(key) = key.map(|named| named.key) else {
+                continue;
+            };
             if let Ok(fork) = proof.verify(&consortium, &key) {
                 let from = fork.feed().member;
-                self.step(vec![Input::Forks { from, forks: vec![fork] }])?;
+                self.step(vec![Input::Forks {
+                    from,
+                    forks: vec![fork],
+                }])?;
             }
         }
         Ok(())
@@ -170,8 +208,12 @@ impl Recomputation<'_> {
     fn accept_from(&mut self, after: u64) -> Result<(), LedgerError> {
         let mut from = number_key(after + 1);
         loop {
-            let rows = self.ledger.range_from(Column::Log, &from, MAX_RECORDS_A_STEP)?;
-            let Some((last, _)) = rows.last() else { return Ok(()) };
+            let rows = self
+                .ledger
+                .range_from(Column::Log, &from, MAX_RECORDS_A_STEP)?;
+            let Some((last, _)) = rows.last() else {
+                return Ok(());
+            };
             from.clone_from(last);
             from.push(0);
             let mut inputs = Vec::with_capacity(rows.len());
@@ -181,7 +223,10 @@ impl Recomputation<'_> {
                     Ok(record) => {
                         self.now = self.now.max(record.header().time);
                         let from = record.header().feed.member;
-                        inputs.push(Input::Records { from, records: vec![record] });
+                        inputs.push(Input::Records {
+                            from,
+                            records: vec![record],
+                        });
                     }
                     Err(why) if arrival > self.read_through => {
                         self.damaged.differs(Difference::Record { arrival, why });
@@ -199,40 +244,58 @@ impl Recomputation<'_> {
         let signed = SignedRecord::decode(&row.record).map_err(|error| error.to_string())?;
         let header = interlock_record::peek_header(&signed).map_err(|error| error.to_string())?;
         let charters = self.replica.charters();
-        let named = charters.feed(header.feed).ok_or("the charter names no such feed")?;
+        let named = charters
+            .feed(header.feed)
+            .ok_or("the charter names no such feed")?;
         interlock_record::verify(signed, &charters.consortium(), &named.key)
             .map_err(|error| error.to_string())
     }
 
     fn last_arrival(&self, after: u64) -> Result<u64, LedgerError> {
-        let rows = self.ledger.range_from(Column::Log, &number_key(after + 1), 1)?;
-        Ok(rows.first().and_then(|(key, _)| number_of_key(key)).unwrap_or(after))
+        let rows = self
+            .ledger
+            .range_from(Column::Log, &number_key(after + 1), 1)?;
+        Ok(rows
+            .first()
+            .and_then(|(key, _)| number_of_key(key))
+            .unwrap_or(after))
     }
 
     fn heads_differ(&self) -> Result<Vec<Difference>, LedgerError> {
         let mut differ = Vec::new();
         for (key, value) in self.ledger.all(Column::Heads)? {
-            let Some(feed) = feed_of_key(&key) else { continue };
+            let Some(feed) = feed_of_key(&key) else {
+                continue;
+            };
             let head = FeedHead::from_bytes(&HeadRow::decode(&value)?.head);
             let kept = head.ok().unwrap_or_default();
             let recomputed = self.replica.heads().get(&feed).cloned().unwrap_or_default();
             if kept != recomputed {
                 let (kept, recomputed) = (kept.sequence, recomputed.sequence);
-                differ.push(Difference::Head { feed, kept, recomputed });
+                differ.push(Difference::Head {
+                    feed,
+                    kept,
+                    recomputed,
+                });
             }
         }
         Ok(differ)
     }
 
     fn compare(&mut self) -> Result<Recomputed, LedgerError> {
-        let mut result = Recomputed { records: self.read_through, ..self.damaged.clone() };
+        let mut result = Recomputed {
+            records: self.read_through,
+            ..self.damaged.clone()
+        };
         for difference in self.heads_differ()? {
             result.differs(difference);
         }
         let mut from = Vec::new();
         loop {
             let keys = self.subject_keys(&from)?;
-            let Some(last) = keys.last() else { return Ok(result) };
+            let Some(last) = keys.last() else {
+                return Ok(result);
+            };
             from = [last.as_slice(), &[0]].concat();
             for subject in keys.iter().filter_map(|key| SubjectTag::from_slice(key)) {
                 result.subjects += 1;
@@ -267,11 +330,17 @@ impl Recomputation<'_> {
         if evidence(self.ledger, subject)? != evidence(&*self.fresh, subject)? {
             differ.push(Difference::Evidence { subject });
         }
-        let (kept, recomputed) =
-            (decision(self.ledger, subject)?, decision(&*self.fresh, subject)?);
+        let (kept, recomputed) = (
+            decision(self.ledger, subject)?,
+            decision(&*self.fresh, subject)?,
+        );
         if kept != recomputed {
             let (kept, recomputed) = (describe(&kept), describe(&recomputed));
-            differ.push(Difference::Decision { subject, kept, recomputed });
+            differ.push(Difference::Decision {
+                subject,
+                kept,
+                recomputed,
+            });
         }
         Ok(differ)
     }
@@ -282,9 +351,14 @@ impl Recomputation<'_> {
 fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, LedgerError> {
     let mut row = evidence_of(ledger, subject)?.unwrap_or_default();
     row.statements.retain(|statement| !statement.erased);
-    let placed = row.statements.iter().map(StatementRow::placed).collect::<Result<Vec<_>, _>>()?;
+    let placed = row
+        .statements
+        .iter()
+        .map(StatementRow::placed)
+        .collect::<Result<Vec<_>, _>>()?;
     let orphans: BTreeSet<_> = crate::evidence::orphans(&placed).map(|it| it.id).collect();
-    row.statements.retain(|statement| !orphans.contains(&statement.id));
+    row.statements
+        .retain(|statement| !orphans.contains(&statement.id));
     Ok(row)
 }
 
@@ -302,7 +376,12 @@ fn decision(ledger: &dyn Ledger, subject: SubjectTag) -> Result<ScopeRow, Ledger
 fn describe(scope: &ScopeRow) -> String {
     let time = |micros| Time::from_micros(micros).unwrap_or(Time::MAX);
     let steps = scope.transitions.iter();
-    let steps: Vec<String> =
-        steps.map(|step| format!("{} from {}", measure(step.to), time(step.at))).collect();
-    if steps.is_empty() { "NONE always".to_owned() } else { steps.join(", ") }
+    let steps: Vec<String> = steps
+        .map(|step| format!("{} from {}", measure(step.to), time(step.at)))
+        .collect();
+    if steps.is_empty() {
+        "NONE always".to_owned()
+    } else {
+        steps.join(", ")
+    }
 }

@@ -24,7 +24,9 @@ fn run<'a>(
     line: &'a FeedRecords<'_>,
     sequence: u64,
 ) -> impl Iterator<Item = &'a interlock_record::Header> {
-    (1..sequence).rev().map_while(|below| Some(&line.records.get(&below)?.header))
+    (1..sequence)
+        .rev()
+        .map_while(|below| Some(&line.records.get(&below)?.header))
 }
 
 /// Checks whether the breaker held a record, and how many statements preceded it that day, as far
@@ -67,7 +69,10 @@ pub(super) fn check_hold_and_day(
     };
     match held {
         Some(held) if held != record.held => {
-            return Err(VerifyError::at(place, "the bundle misstates whether the breaker held it"));
+            return Err(VerifyError::at(
+                place,
+                "the bundle misstates whether the breaker held it",
+            ));
         }
         Some(_) => {}
         None => on_its_word.push(format!(
@@ -77,7 +82,10 @@ pub(super) fn check_hold_and_day(
     }
     let most = charters.limits_at(header.time).statements_a_day;
     if record.day_before > at_most(sequence - 1) || (day_whole && record.day_before != day) {
-        return Err(VerifyError::at(place, "the count of earlier statements on its day is wrong"));
+        return Err(VerifyError::at(
+            place,
+            "the count of earlier statements on its day is wrong",
+        ));
     }
     if !day_whole && at_most(sequence) > most {
         on_its_word.push(format!(
@@ -108,18 +116,35 @@ impl<'a> FinalityCheck<'a> {
         seen: Vec<SeenAt>,
     ) -> Self {
         let (named, against) = (BTreeMap::new(), BTreeMap::new());
-        let mut check = Self { charters, lines, forks, named, against };
-        for SeenAt { source, sequence, seen } in seen {
+        let mut check = Self {
+            charters,
+            lines,
+            forks,
+            named,
+            against,
+        };
+        for SeenAt {
+            source,
+            sequence,
+            seen,
+        } in seen
+        {
             if !check.counts(source, sequence) {
                 continue;
             }
-            let Some(group) = charters.newest().group_of(source.member) else { continue };
+            let Some(group) = charters.newest().group_of(source.member) else {
+                continue;
+            };
             for head in seen.heads {
                 if charters.newest().group_of(head.feed.member) == Some(group) {
                     continue;
                 }
-                let Some(line) = lines.get(&head.feed) else { continue };
-                let beyond = heads.get(&head.feed).is_none_or(|(last, _)| head.sequence > *last);
+                let Some(line) = lines.get(&head.feed) else {
+                    continue;
+                };
+                let beyond = heads
+                    .get(&head.feed)
+                    .is_none_or(|(last, _)| head.sequence > *last);
                 let heights = match line.records.get(&head.sequence) {
                     Some(record) if record.id == head.id && record.linked => &mut check.named,
                     Some(record) if record.id != head.id => &mut check.against,
@@ -127,7 +152,10 @@ impl<'a> FinalityCheck<'a> {
                     None if beyond && line.void_from.is_some() => &mut check.against,
                     _ => continue,
                 };
-                heights.entry(head.feed).or_default().name(group, head.sequence);
+                heights
+                    .entry(head.feed)
+                    .or_default()
+                    .name(group, head.sequence);
             }
         }
         check
@@ -136,14 +164,20 @@ impl<'a> FinalityCheck<'a> {
     /// Whether a record's `Seen` statements count: its member is active, and the record precedes
     /// the feed's forks and its end.
     fn counts(&self, source: FeedId, sequence: u64) -> bool {
-        let takes_part = self.charters.newest().active().any(|(id, _)| id == source.member);
+        let takes_part = self
+            .charters
+            .newest()
+            .active()
+            .any(|(id, _)| id == source.member);
         let fork = self.forks.get(&source).and_then(ForkPoints::lowest);
         takes_part && sequence <= last_counted(self.charters, source, fork)
     }
 
     /// How many groups have named this record or a later one.
     fn groups_at(&self, feed: FeedId, sequence: u64) -> usize {
-        self.named.get(&feed).map_or(0, |named| named.groups_at(sequence))
+        self.named
+            .get(&feed)
+            .map_or(0, |named| named.groups_at(sequence))
     }
 
     /// Whether this many groups make a head of the feed final.
@@ -153,11 +187,18 @@ impl<'a> FinalityCheck<'a> {
 
     /// How many groups have seen a record, if its place in its feed is proven.
     pub(super) fn seen_by(&self, position: &Position) -> Countersigned {
-        let feed = FeedId { member: position.member, number: FeedNumber(position.feed.0) };
+        let feed = FeedId {
+            member: position.member,
+            number: FeedNumber(position.feed.0),
+        };
         let line = self.lines.get(&feed);
         let record = line.and_then(|line| line.records.get(&position.sequence));
         let linked = record.is_some_and(|record| record.linked);
-        let groups = if linked { self.groups_at(feed, position.sequence) } else { 0 };
+        let groups = if linked {
+            self.groups_at(feed, position.sequence)
+        } else {
+            0
+        };
         Countersigned {
             groups: groups as u64,
             of: other_groups(self.charters.newest(), feed) as u64,
@@ -204,7 +245,10 @@ impl<'a> FinalityCheck<'a> {
         let places = self.forks.get(&feed).unwrap_or(&none);
         if let Some(from) = line.void_from {
             if ended.is_none() && places.lowest_above(from - 1) != Some(from) {
-                return Err(VerifyError::at(feed, "it is marked void without proof of a fork"));
+                return Err(VerifyError::at(
+                    feed,
+                    "it is marked void without proof of a fork",
+                ));
             }
             if ended.is_none() && self.is_final(feed, from) {
                 return Err(VerifyError::at(feed, "a final record is marked void"));
@@ -221,11 +265,19 @@ impl<'a> FinalityCheck<'a> {
         }
         let Some(top) = top else { return Ok(()) };
         if let Some(last) = ended {
-            let counts = rows.iter().any(|row| row.feed == feed && row.sequence <= last.sequence);
-            let at_end = line.records.get(&last.sequence).filter(|record| record.linked);
+            let counts = rows
+                .iter()
+                .any(|row| row.feed == feed && row.sequence <= last.sequence);
+            let at_end = line
+                .records
+                .get(&last.sequence)
+                .filter(|record| record.linked);
             match at_end {
                 Some(record) if line.void_from.is_none() && Some(record.id) != last.id => {
-                    return Err(VerifyError::at(feed, "the charter names a different last record"));
+                    return Err(VerifyError::at(
+                        feed,
+                        "the charter names a different last record",
+                    ));
                 }
                 None if line.void_from.is_none() && counts => on_its_word.push(format!(
                     "{feed}: its records here lead to #{}, the last that counts",
@@ -245,8 +297,15 @@ impl<'a> FinalityCheck<'a> {
                 ));
             }
             let of_line = |row: &&BundleRow| row.feed == feed && row.sequence >= place;
-            if !rows.iter().filter(of_line).all(|row| line.records[&row.sequence].linked) {
-                return Err(VerifyError::at(feed, "it forked, and a record's branch is not shown"));
+            if !rows
+                .iter()
+                .filter(of_line)
+                .all(|row| line.records[&row.sequence].linked)
+            {
+                return Err(VerifyError::at(
+                    feed,
+                    "it forked, and a record's branch is not shown",
+                ));
             }
         }
         Ok(())
@@ -255,7 +314,10 @@ impl<'a> FinalityCheck<'a> {
     /// Whether more than half of the other groups have named this record or a later one, and fewer
     /// a head of another branch.
     fn is_final(&self, feed: FeedId, place: u64) -> bool {
-        let against = self.against.get(&feed).map_or(0, |against| against.groups_at(place));
+        let against = self
+            .against
+            .get(&feed)
+            .map_or(0, |against| against.groups_at(place));
         self.are_enough(feed, self.groups_at(feed, place)) && !self.are_enough(feed, against)
     }
 }

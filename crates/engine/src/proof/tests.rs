@@ -40,8 +40,14 @@ fn key(number: u8) -> SigningKey {
 }
 
 fn feed(number: u8) -> FeedId {
-    let member = char::from(b'a' + number).to_string().parse().expect("an id");
-    FeedId { member, number: FeedNumber(1) }
+    let member = char::from(b'a' + number)
+        .to_string()
+        .parse()
+        .expect("an id");
+    FeedId {
+        member,
+        number: FeedNumber(1),
+    }
 }
 
 fn charter_text(nonce: u8) -> String {
@@ -101,10 +107,18 @@ impl World {
             later: Vec::new(),
             feed: feed(0),
             signer: Arc::new(key(0)),
-            start: SigningPrecondition::Forced { reason: "alone".into(), last_signed: None },
+            start: SigningPrecondition::Forced {
+                reason: "alone".into(),
+                last_signed: None,
+            },
         };
         let replica = Replica::open(&ledger, opening).expect("it opens");
-        Self { charter, ledger, replica, heads: Default::default() }
+        Self {
+            charter,
+            ledger,
+            replica,
+            heads: Default::default(),
+        }
     }
 
     fn say(&mut self, by: u8, time: Time, statements: &[Statement]) -> VerifiedRecord {
@@ -116,13 +130,20 @@ impl World {
             tag_scheme: TAG_SCHEME,
             pepper_epoch: 1,
         };
-        let body =
-            (1..).zip(statements).map(|(salt, said)| ([salt; 16], said.encode().expect("ok")));
+        let body = (1..)
+            .zip(statements)
+            .map(|(salt, said)| ([salt; 16], said.encode().expect("ok")));
         let head = &self.heads[usize::from(by)];
         let record = seal_record(&key(by), head, context, body.collect()).expect("a record");
         self.heads[usize::from(by)] = head.next(&record).expect("it follows");
-        let inputs = vec![Input::Records { from: feed(by).member, records: vec![record.clone()] }];
-        let step = self.replica.step(&self.ledger, at(1_000), inputs).expect("memory");
+        let inputs = vec![Input::Records {
+            from: feed(by).member,
+            records: vec![record.clone()],
+        }];
+        let step = self
+            .replica
+            .step(&self.ledger, at(1_000), inputs)
+            .expect("memory");
         self.ledger.commit(&step.changes);
         record
     }
@@ -132,12 +153,20 @@ impl World {
         let mut world = Self::new();
         let other = SubjectTag([8; 32]);
         world.say(1, at(1), &[flag(other, at(1))]);
-        world.say(1, at(2), &[flag(other, at(2)), flag(SUBJECT, at(2)), flag(other, at(2))]);
+        world.say(
+            1,
+            at(2),
+            &[flag(other, at(2)), flag(SUBJECT, at(2)), flag(other, at(2))],
+        );
         world.say(1, at(3), &[flag(other, at(3))]);
         let last = world.say(1, at(4), &[flag(other, at(4))]);
         world.say(2, at(5), &[flag(SUBJECT, at(5))]);
         for by in [2, 3] {
-            let head = SeenHead { feed: feed(1), sequence: 4, id: last.id() };
+            let head = SeenHead {
+                feed: feed(1),
+                sequence: 4,
+                id: last.id(),
+            };
             world.say(by, at(6), &[Statement::Seen(Seen { heads: vec![head] })]);
         }
         world
@@ -162,11 +191,27 @@ fn a_lock_is_proven_with_all_that_was_said() {
     let verdict = verify(&world.bundle(), Some(world.replica.charters().consortium()));
     let verdict = verdict.expect("it verifies");
     assert_eq!(verdict.decided.effective_now, Measure::Lock);
-    assert_eq!(verdict.statements.len(), 2, "others' flags are not revealed");
-    let seen: Vec<u64> = verdict.statements.iter().map(|said| said.seen_by.groups).collect();
+    assert_eq!(
+        verdict.statements.len(),
+        2,
+        "others' flags are not revealed"
+    );
+    let seen: Vec<u64> = verdict
+        .statements
+        .iter()
+        .map(|said| said.seen_by.groups)
+        .collect();
     assert_eq!(seen, [2, 0], "nobody named the second member's record");
     assert!(verdict.on_its_word.is_empty(), "{:?}", verdict.on_its_word);
-    assert_eq!(verdict.explanation.flags.iter().map(|flag| flag.points).sum::<u64>(), 100);
+    assert_eq!(
+        verdict
+            .explanation
+            .flags
+            .iter()
+            .map(|flag| flag.points)
+            .sum::<u64>(),
+        100
+    );
 }
 
 #[test]
@@ -196,9 +241,14 @@ fn a_changed_byte_under_a_digest_made_anew_never_makes_another_decision() {
         for bits in [0x01, 0x80] {
             let mut changed = message.to_vec();
             changed[index] ^= bits;
-            let Ok(bundle) = proto::Bundle::decode(changed.as_slice()) else { continue };
+            let Ok(bundle) = proto::Bundle::decode(changed.as_slice()) else {
+                continue;
+            };
             if let Ok(verdict) = verify(&seal(&bundle), None) {
-                assert_eq!(verdict.decided.transitions, proven.transitions, "byte {index}");
+                assert_eq!(
+                    verdict.decided.transitions, proven.transitions,
+                    "byte {index}"
+                );
                 assert_eq!(verdict.decided.effective, proven.effective, "byte {index}");
             }
         }
@@ -217,7 +267,10 @@ fn what_is_not_in_the_one_spelling_or_of_another_version_is_refused() {
     let message = file[MAGIC.len()..file.len() - DIGEST_BYTES].to_vec();
     let unknown = [message.as_slice(), &[0x78, 0x01]].concat();
     assert_eq!(reseal(unknown), VerifyError::NotCanonical);
-    assert!(matches!(reseal(vec![0xff; 9]), VerifyError::Unreadable { .. }));
+    assert!(matches!(
+        reseal(vec![0xff; 9]),
+        VerifyError::Unreadable { .. }
+    ));
     let newer = tampered(&file, |bundle| bundle.version = 2).expect_err("refused");
     assert!(matches!(newer, VerifyError::Unreadable { .. }));
 }
@@ -232,7 +285,10 @@ fn feed_b(bundle: &mut proto::Bundle) -> &mut proto::Feed {
 /// The record of the second member that holds the flag.
 fn record_b(bundle: &mut proto::Bundle) -> &mut proto::Record {
     let records = &mut feed_b(bundle).records;
-    records.iter_mut().find(|record| !record.statements.is_empty()).expect("it has the flag")
+    records
+        .iter_mut()
+        .find(|record| !record.statements.is_empty())
+        .expect("it has the flag")
 }
 
 fn claim(bundle: &mut proto::Bundle) -> &mut proto::Claim {
@@ -248,14 +304,32 @@ fn who_makes_a_bundle_cannot_make_it_say_something_else() {
     let file = World::lock().bundle();
     let foreign = |header: &[u8]| key(9).sign(Domain::Record, header).0.to_vec();
     let changes: Vec<(&str, Change)> = vec![
-        ("a statement left out", Box::new(|b| record_b(b).statements.clear())),
+        (
+            "a statement left out",
+            Box::new(|b| record_b(b).statements.clear()),
+        ),
         ("a feed left out", Box::new(|b| drop(b.feeds.remove(0)))),
-        ("another time", Box::new(|b| claim(b).transitions[0].at += 1)),
-        ("another measure", Box::new(|b| claim(b).transitions[1].to -= 1)),
-        ("another ground", Box::new(|b| claim(b).transitions[0].because[0][0] ^= 1)),
+        (
+            "another time",
+            Box::new(|b| claim(b).transitions[0].at += 1),
+        ),
+        (
+            "another measure",
+            Box::new(|b| claim(b).transitions[1].to -= 1),
+        ),
+        (
+            "another ground",
+            Box::new(|b| claim(b).transitions[0].because[0][0] ^= 1),
+        ),
         ("no transition", Box::new(|b| claim(b).transitions.clear())),
-        ("another time in force", Box::new(|b| claim(b).effective[0].at -= 1)),
-        ("another measure now", Box::new(|b| claim(b).effective_now = 7)),
+        (
+            "another time in force",
+            Box::new(|b| claim(b).effective[0].at -= 1),
+        ),
+        (
+            "another measure now",
+            Box::new(|b| claim(b).effective_now = 7),
+        ),
         ("no claim", Box::new(|b| b.claim = None)),
         (
             "a foreign signature",
@@ -265,12 +339,30 @@ fn who_makes_a_bundle_cannot_make_it_say_something_else() {
             }),
         ),
         ("no signature", Box::new(|b| record_b(b).signature.clear())),
-        ("a signature of zeros", Box::new(|b| record_b(b).signature = vec![0; 64])),
-        ("another salt", Box::new(|b| record_b(b).statements[0].salt[0] ^= 1)),
-        ("another index", Box::new(|b| record_b(b).statements[0].index = 0)),
-        ("an index out of range", Box::new(|b| record_b(b).statements[0].index = u32::MAX)),
-        ("half a path", Box::new(|b| drop(record_b(b).statements[0].path.pop()))),
-        ("a swapped path", Box::new(|b| record_b(b).statements[0].path.reverse())),
+        (
+            "a signature of zeros",
+            Box::new(|b| record_b(b).signature = vec![0; 64]),
+        ),
+        (
+            "another salt",
+            Box::new(|b| record_b(b).statements[0].salt[0] ^= 1),
+        ),
+        (
+            "another index",
+            Box::new(|b| record_b(b).statements[0].index = 0),
+        ),
+        (
+            "an index out of range",
+            Box::new(|b| record_b(b).statements[0].index = u32::MAX),
+        ),
+        (
+            "half a path",
+            Box::new(|b| drop(record_b(b).statements[0].path.pop())),
+        ),
+        (
+            "a swapped path",
+            Box::new(|b| record_b(b).statements[0].path.reverse()),
+        ),
         (
             "a statement twice",
             Box::new(|b| {
@@ -281,18 +373,33 @@ fn who_makes_a_bundle_cannot_make_it_say_something_else() {
         ("a hold", Box::new(|b| record_b(b).held = true)),
         ("a day", Box::new(|b| record_b(b).day_before += 1)),
         ("a void", Box::new(|b| feed_b(b).void_from = 1)),
-        ("records out of order", Box::new(|b| feed_b(b).records.reverse())),
+        (
+            "records out of order",
+            Box::new(|b| feed_b(b).records.reverse()),
+        ),
         ("no feed", Box::new(|b| feed_b(b).feed = 9)),
         ("feeds out of order", Box::new(|b| b.feeds.reverse())),
-        ("another member's feed", Box::new(|b| feed_b(b).member = "d".to_owned())),
-        ("another frontier", Box::new(|b| moment(b).heads[0].sequence += 1)),
+        (
+            "another member's feed",
+            Box::new(|b| feed_b(b).member = "d".to_owned()),
+        ),
+        (
+            "another frontier",
+            Box::new(|b| moment(b).heads[0].sequence += 1),
+        ),
         ("less had come", Box::new(|b| moment(b).arrivals = 1)),
-        ("a head left out", Box::new(|b| drop(moment(b).heads.remove(0)))),
+        (
+            "a head left out",
+            Box::new(|b| drop(moment(b).heads.remove(0))),
+        ),
         ("a decision of an entry", Box::new(|b| moment(b).entry = 1)),
         ("an entry's kind alone", Box::new(|b| moment(b).kind = 3)),
         ("no moment", Box::new(|b| b.moment = None)),
         ("another subject", Box::new(|b| b.subject = vec![8; 32])),
-        ("another consortium", Box::new(|b| b.consortium = vec![8; 32])),
+        (
+            "another consortium",
+            Box::new(|b| b.consortium = vec![8; 32]),
+        ),
         ("no charter", Box::new(|b| b.charters.clear())),
         (
             "another consortium's charter",
@@ -314,7 +421,11 @@ fn who_makes_a_bundle_cannot_make_it_say_something_else() {
     ];
     for (what, change) in changes {
         let verdict = tampered(&file, change);
-        assert!(verdict.is_err(), "{what}: {:?}", verdict.map(|verdict| verdict.decided));
+        assert!(
+            verdict.is_err(),
+            "{what}: {:?}",
+            verdict.map(|verdict| verdict.decided)
+        );
     }
 }
 
@@ -323,9 +434,14 @@ fn a_path_in_the_feed_leads_to_its_own_place_only() {
     let file = World::lock().bundle();
     let paths = |bundle: &proto::Bundle| {
         let records = bundle.feeds[0].records.iter();
-        records.filter(|record| !record.feed_path.is_empty()).count()
+        records
+            .filter(|record| !record.feed_path.is_empty())
+            .count()
     };
-    assert!(paths(&open(&file).expect("a bundle")) > 0, "there is one to try");
+    assert!(
+        paths(&open(&file).expect("a bundle")) > 0,
+        "there is one to try"
+    );
     let refused = tampered(&file, |bundle| {
         for record in &mut feed_b(bundle).records {
             record.feed_path.reverse();
@@ -339,8 +455,11 @@ fn a_path_in_the_feed_leads_to_its_own_place_only() {
     let refused = tampered(&file, |bundle| {
         let records = &mut feed_b(bundle).records;
         let path = records[0].feed_path.clone();
-        records.last_mut().expect("some").feed_path =
-            if path.is_empty() { vec![vec![0; 32]] } else { path };
+        records.last_mut().expect("some").feed_path = if path.is_empty() {
+            vec![vec![0; 32]]
+        } else {
+            path
+        };
     });
     assert!(refused.is_err());
 }
@@ -372,10 +491,15 @@ fn a_proof_of_two_records_in_one_place_takes_the_branch_away_unless_it_is_final(
         with_proof(bundle);
         for feed in &mut bundle.feeds[1..] {
             feed.records.retain(|record| {
-                record.statements.iter().any(|said| said.salt[0] > 1 || feed.member == "c")
+                record
+                    .statements
+                    .iter()
+                    .any(|said| said.salt[0] > 1 || feed.member == "c")
             });
         }
-        bundle.feeds.retain(|feed| feed.member != "d" && !feed.records.is_empty());
+        bundle
+            .feeds
+            .retain(|feed| feed.member != "d" && !feed.records.is_empty());
     });
     assert!(unseen.is_err(), "one group is not enough");
     let foreign = tampered(&named, |bundle| {
@@ -387,11 +511,17 @@ fn a_proof_of_two_records_in_one_place_takes_the_branch_away_unless_it_is_final(
     let step = world.replica.step(
         &world.ledger,
         at(1_000),
-        vec![Input::Records { from: feed(1).member, records: vec![rival] }],
+        vec![Input::Records {
+            from: feed(1).member,
+            records: vec![rival],
+        }],
     );
     world.ledger.commit(&step.expect("memory").changes);
     let verdict = verify(&world.bundle(), None).expect("it verifies");
-    assert_eq!((verdict.forks, verdict.decided.effective_now), (vec![(feed(1), 2)], Measure::Lock));
+    assert_eq!(
+        (verdict.forks, verdict.decided.effective_now),
+        (vec![(feed(1), 2)], Measure::Lock)
+    );
 }
 
 #[test]
@@ -402,7 +532,10 @@ fn an_entry_of_before_arrivals_were_noted_is_refused_with_the_reason() {
     let rows = world.ledger.all(Column::Journal).expect("memory");
     let rows = rows.iter().map(|(key, value)| {
         let number = number_of_key(key).expect("a number");
-        (number, <JournalRow as StoredRow>::decode(value).expect("an entry"))
+        (
+            number,
+            <JournalRow as StoredRow>::decode(value).expect("an entry"),
+        )
     });
     let (number, mut row) = rows
         .into_iter()

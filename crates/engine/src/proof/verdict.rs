@@ -55,7 +55,10 @@ impl VerifyError {
     // By value, so that the many callers need no `&`.
     #[allow(clippy::needless_pass_by_value)]
     pub(super) fn at(place: impl ToString, why: impl ToString) -> Self {
-        Self::Refused { place: place.to_string(), why: why.to_string() }
+        Self::Refused {
+            place: place.to_string(),
+            why: why.to_string(),
+        }
     }
 
     /// A stable name.
@@ -181,7 +184,10 @@ pub fn verify(bytes: &[u8], expected: Option<ConsortiumId>) -> Result<Verdict, V
         return Err(VerifyError::at("claim", "it is missing"));
     };
     if *claim != claim_of(decided, checked.taken.at) {
-        return Err(VerifyError::at("claim", "the statements do not lead to the claimed decision"));
+        return Err(VerifyError::at(
+            "claim",
+            "the statements do not lead to the claimed decision",
+        ));
     }
     checked.check_entry()?;
     let newest = checked.charters.newest();

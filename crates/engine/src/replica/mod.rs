@@ -157,14 +157,21 @@ impl Replica {
     ) -> Result<Step, LedgerError> {
         let before = self.decisions.counts;
         // First, so that the confirmation does not cover a jump that this step detects.
-        if inputs.iter().any(|input| matches!(input, Input::ConfirmClock)) {
+        if inputs
+            .iter()
+            .any(|input| matches!(input, Input::ConfirmClock))
+        {
             self.feeds.clock.confirm();
         }
-        let ticks = inputs.iter().any(|input| matches!(input, Input::Tick | Input::ConfirmClock));
+        let ticks = inputs
+            .iter()
+            .any(|input| matches!(input, Input::Tick | Input::ConfirmClock));
         let StepTime { now, set_back } = self.feeds.begin_step(clock, ticks);
         let is_just_ahead = |at: &Time| now < *at && *at <= now.plus(MAX_LEAD);
-        let mut work =
-            self.begin(ledger, self.decided_ahead.filter(is_just_ahead).unwrap_or(now))?;
+        let mut work = self.begin(
+            ledger,
+            self.decided_ahead.filter(is_just_ahead).unwrap_or(now),
+        )?;
         if set_back {
             revisit_all(RevisitCause::ClockSet, &mut work)?;
         }
@@ -181,8 +188,18 @@ impl Replica {
         }
         self.check_charter(&mut work)?;
         self.feeds.recheck_clock(clock);
-        let Requests { mut writes, looked_up, ticks } = requests;
-        let Self { feeds, publisher, returned, loss, .. } = self;
+        let Requests {
+            mut writes,
+            looked_up,
+            ticks,
+        } = requests;
+        let Self {
+            feeds,
+            publisher,
+            returned,
+            loss,
+            ..
+        } = self;
         returned.note(own, feeds, &mut work);
         if own == 0 && feeds.heads.sequence(feeds.own) > 0 && !publisher.gate.is_head_confirmed() {
             loss.note_reinstallation(&mut work);
@@ -197,13 +214,21 @@ impl Replica {
             executor.tick()?;
         }
         executor.run(WritePhase::Isolated, &mut writes)?;
-        let Self { feeds, decisions, publisher, trimmer, .. } = self;
+        let Self {
+            feeds,
+            decisions,
+            publisher,
+            trimmer,
+            ..
+        } = self;
         if work.uses_counter {
             self.defaults.step(ticks, feeds, &mut work)?;
             self.deferred.step(self.loss.0, &mut work)?;
         }
         member::loans::forget_mistaken_drawdowns(feeds, &mut work)?;
-        feeds.erasures.destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
+        feeds
+            .erasures
+            .destroy_final(&feeds.charters, &mut feeds.forks, &mut work)?;
         if ticks {
             feeds.erasures.destroy_expired(&feeds.charters, &mut work)?;
         }
@@ -213,20 +238,28 @@ impl Replica {
         }
         revisit(&feeds.charters, &mut work)?;
         // Otherwise the step's later records would each need a timer and a second decision.
-        if let Some(last) =
-            work.signed.and(feeds.heads.get(feeds.own)).and_then(|it| it.time).filter(is_just_ahead)
+        if let Some(last) = work
+            .signed
+            .and(feeds.heads.get(feeds.own))
+            .and_then(|it| it.time)
+            .filter(is_just_ahead)
         {
             (work.now, self.decided_ahead) = (last, Some(last));
         }
         decisions.decide_touched(&feeds.charters, &feeds.heads, &mut work)?;
-        self.executor(&mut work).run(WritePhase::Customers, &mut writes)?;
+        self.executor(&mut work)
+            .run(WritePhase::Customers, &mut writes)?;
         for subject in looked_up {
             customers::note_lookup(subject, &mut self.decisions, &self.feeds, &mut work)?;
         }
         self.write_timers.approvals.run(&mut work)?;
-        self.executor(&mut work).run(WritePhase::Actions, &mut writes)?;
-        self.executor(&mut work).run(WritePhase::Brake, &mut writes)?;
-        let Self { feeds, decisions, .. } = self;
+        self.executor(&mut work)
+            .run(WritePhase::Actions, &mut writes)?;
+        self.executor(&mut work)
+            .run(WritePhase::Brake, &mut writes)?;
+        let Self {
+            feeds, decisions, ..
+        } = self;
         // Timers fire last: a record of this same step may withdraw what a timer would put in
         // force.
         if ticks {
@@ -235,12 +268,20 @@ impl Replica {
         decisions.journal_customers(&feeds.charters, &mut work)?;
         feeds.pull_missing(&mut work)?;
         erasure::queue_destruction(&mut work)?;
-        feeds.clock.save(now, work.counters.journal, &mut work.draft);
-        self.executor(&mut work).run(WritePhase::Previews, &mut writes)?;
+        feeds
+            .clock
+            .save(now, work.counters.journal, &mut work.draft);
+        self.executor(&mut work)
+            .run(WritePhase::Previews, &mut writes)?;
         // Callers are answered before the records are pushed: everything they were promised is on disk.
         work.effects.splice(..0, writes.responses);
         let (changes, effects, signed) = self.finish(before, work);
-        Ok(Step { changes, effects, journal: self.counters.journal, signed })
+        Ok(Step {
+            changes,
+            effects,
+            journal: self.counters.journal,
+            signed,
+        })
     }
 
     /// Provides the salts for statements that the replica writes unasked. Without a seed, it writes none.
@@ -263,7 +304,12 @@ impl Replica {
         requests: &mut Requests,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Self { feeds, publisher, mailbox, .. } = self;
+        let Self {
+            feeds,
+            publisher,
+            mailbox,
+            ..
+        } = self;
         match input {
             Input::Write { ticket, request } => requests.writes.push(ticket, *request, work)?,
             Input::LookedUp(subject) => {
@@ -275,23 +321,41 @@ impl Replica {
             Input::Unheard(peer) => feeds.gossip.unheard(peer),
             Input::Dialled(peer) => {
                 feeds.content.dialled(peer);
-                feeds.gossip.dialled(peer, &feeds.charters, &feeds.heads, work)?;
+                feeds
+                    .gossip
+                    .dialled(peer, &feeds.charters, &feeds.heads, work)?;
             }
-            Input::CharterNamed { from, version, known } => {
+            Input::CharterNamed {
+                from,
+                version,
+                known,
+            } => {
                 feeds.receive_charter_name(from, version, known, work);
             }
             Input::DialLost(peer) => feeds.gossip.dial_lost(peer),
-            Input::Frontier { from, heads, charters, extent, signed } => {
+            Input::Frontier {
+                from,
+                heads,
+                charters,
+                extent,
+                signed,
+            } => {
                 publisher.receive_signed_headers(from, &signed, feeds, work)?;
-                publisher.gate.receive_frontier(feeds.charters.newest(), from, extent, charters);
+                publisher
+                    .gate
+                    .receive_frontier(feeds.charters.newest(), from, extent, charters);
                 let claims = (heads, extent);
-                feeds.gossip.receive_frontier(from, claims, &feeds.charters, &feeds.heads, work)?;
+                feeds
+                    .gossip
+                    .receive_frontier(from, claims, &feeds.charters, &feeds.heads, work)?;
                 feeds.compare_charters(from, charters, work);
             }
             Input::ClockCompared { with, sample } => feeds.clock.compared(with, sample),
             Input::ClockUntimed(peer) => feeds.clock.note_untimed(peer),
             Input::Records { from, records } => {
-                let own = records.iter().filter(|record| record.header().feed == feeds.own);
+                let own = records
+                    .iter()
+                    .filter(|record| record.header().feed == feeds.own);
                 let latest = own.max_by_key(|record| record.header().sequence);
                 let latest = latest.map(VerifiedHeader::from);
                 feeds.receive_records(from, records, work)?;
@@ -317,7 +381,11 @@ impl Replica {
                 publisher.gate.charter_changed(feeds.charters.newest());
                 work.effects.push(Effect::CharterApplied { ticket, result });
             }
-            Input::ChangeDrafts { ticket, action, person } => {
+            Input::ChangeDrafts {
+                ticket,
+                action,
+                person,
+            } => {
                 let result = mailbox.perform(action, &person, feeds, work)?;
                 work.effects.push(Effect::DraftsChanged { ticket, result });
             }
@@ -331,12 +399,23 @@ impl Replica {
             Input::CounterDisputes(rows) => outbox::replace_disputes(rows, feeds.own.member, work)?,
             Input::Destroyed(number) => erasure::destruction_done(number, work)?,
             Input::Retained(mark) => erasure::advance_mark(&mark, work)?,
-            Input::Audit { person, act, subject, detail } => {
-                let entry = AuditEntry { person: &person, act, subject, detail };
+            Input::Audit {
+                person,
+                act,
+                subject,
+                detail,
+            } => {
+                let entry = AuditEntry {
+                    person: &person,
+                    act,
+                    subject,
+                    detail,
+                };
                 append_audit(&mut work.draft, work.now, entry)?;
             }
             Input::BackedUp { backup, records } => {
-                work.events.push(JournalEvent::BackupMade { backup, records });
+                work.events
+                    .push(JournalEvent::BackupMade { backup, records });
             }
             Input::AcknowledgeLoss(reason) => self.loss.acknowledge(reason, work),
             Input::Tick | Input::ConfirmClock => {
@@ -384,19 +463,40 @@ impl Replica {
     }
 
     const fn executor<'a, 'w>(&'a mut self, work: &'a mut Work<'w>) -> WriteExecutor<'a, 'w> {
-        let Self { feeds, decisions, publisher, returned, write_timers: timers, .. } = self;
-        WriteExecutor { feeds, decisions, publisher, returned, timers, work, notes: None }
+        let Self {
+            feeds,
+            decisions,
+            publisher,
+            returned,
+            write_timers: timers,
+            ..
+        } = self;
+        WriteExecutor {
+            feeds,
+            decisions,
+            publisher,
+            returned,
+            timers,
+            work,
+            notes: None,
+        }
     }
 
     fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerError> {
         let mode = self.decisions.settings.mode;
         let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
-        work.draft.prefetch_keys(Column::Meta, [MetaKey::Format.bytes()].into_iter())?;
+        work.draft
+            .prefetch_keys(Column::Meta, [MetaKey::Format.bytes()].into_iter())?;
         work.draft.set_encoding(self.encoding)?;
         work.uses_counter = self.decisions.settings.uses_counter;
         work.packs_loans = self.decisions.settings.loans.renew_every.is_some();
         let member = Some(self.feeds.own.member);
-        Ok(Work { member, trusted: self.feeds.clock.trusted(), limits: self.limits, ..work })
+        Ok(Work {
+            member,
+            trusted: self.feeds.clock.trusted(),
+            limits: self.limits,
+            ..work
+        })
     }
 
     /// Stores the counters, and returns the changes to commit and the effects to run.
@@ -406,7 +506,8 @@ impl Replica {
         mut work: Work<'_>,
     ) -> (Changes, Vec<Effect>, Option<SignedHead>) {
         if self.counters != work.counters {
-            work.draft.put(MetaKey::Counters.bytes().to_vec(), &work.counters);
+            work.draft
+                .put(MetaKey::Counters.bytes().to_vec(), &work.counters);
         }
         if self.decisions.counts != before {
             self.decisions.counts.write(&mut work.draft);

@@ -84,7 +84,9 @@ impl Replica {
 
     /// The state of each peer.
     pub fn peers(&self) -> Vec<PeerView> {
-        self.feeds.gossip.views(self.feeds.charters.newest(), &self.feeds.heads)
+        self.feeds
+            .gossip
+            .views(self.feeds.charters.newest(), &self.feeds.heads)
     }
 
     /// When this node last received anything from each peer that may have more to say: one whose
@@ -103,7 +105,13 @@ impl Replica {
 
     /// The feeds of which peers have announced records that are missing here.
     pub fn gaps(&self) -> Vec<FeedGap> {
-        let Feeds { charters, heads, forks, gossip, .. } = &self.feeds;
+        let Feeds {
+            charters,
+            heads,
+            forks,
+            gossip,
+            ..
+        } = &self.feeds;
         gossip.gaps(charters, heads, forks)
     }
 
@@ -125,7 +133,10 @@ impl Replica {
     /// Only data that had expired by this time may be destroyed. `clock` is that of the last step.
     pub fn horizon(&self, clock: Time) -> Time {
         let now = self.time(clock);
-        self.feeds.clock.trusted().map_or(now, |trusted| trusted.min(now))
+        self.feeds
+            .clock
+            .trusted()
+            .map_or(now, |trusted| trusted.min(now))
     }
 
     /// How this node's clock compares with each peer's, where that is known.
@@ -137,12 +148,19 @@ impl Replica {
     /// What each peer seems to withhold when this node's clock shows `clock`.
     pub fn withholding(&self, clock: Time) -> Vec<Withholding> {
         let now = self.time(clock);
-        let Feeds { charters, heads, forks, gossip, .. } = &self.feeds;
+        let Feeds {
+            charters,
+            heads,
+            forks,
+            gossip,
+            ..
+        } = &self.feeds;
         let mut views = gossip.withholding((charters, heads), forks, now);
         if self.unreadable_charter().is_some() {
             // Peers deliver records that this node cannot accept.
             for view in &mut views {
-                view.signs.retain(|sign| *sign != WithholdingSign::Undelivered);
+                view.signs
+                    .retain(|sign| *sign != WithholdingSign::Undelivered);
             }
         }
         views
@@ -206,7 +224,10 @@ impl Replica {
     /// The replica signs nothing until it has arrived.
     pub fn missing_head(&self) -> Option<MissingHead> {
         let own = self.feeds.heads.sequence(self.feeds.own);
-        self.publisher.gate.awaited().map(|awaited| awaited.missing(own))
+        self.publisher
+            .gate
+            .awaited()
+            .map(|awaited| awaited.missing(own))
     }
 
     /// Whether this node's last record is dated after `now`, because its clock was ahead.
@@ -246,7 +267,9 @@ impl Replica {
     pub fn seen_due(&mut self, clock: Time, every: impl Into<Option<Span>>) -> Vec<Statement> {
         let now = self.time(clock);
         let feeds = &mut self.feeds;
-        let due = feeds.forks.feeds_to_acknowledge(now, every.into(), feeds.charters.newest());
+        let due = feeds
+            .forks
+            .feeds_to_acknowledge(now, every.into(), feeds.charters.newest());
         if due.is_empty() {
             return Vec::new();
         }

@@ -32,17 +32,30 @@ struct Application {
 
 impl ApplicationBatch {
     pub(super) const fn new(capacity: usize) -> Self {
-        Self { applications: BTreeMap::new(), start: (0, 0), end: None, capacity }
+        Self {
+            applications: BTreeMap::new(),
+            start: (0, 0),
+            end: None,
+            capacity,
+        }
     }
 
     pub(super) fn add(&mut self, check: CheckRow) {
-        let key =
-            (NamedApplicationRow::digest_of(&check.case_ref), CheckRow::tag_prefix(&check.subject));
+        let key = (
+            NamedApplicationRow::digest_of(&check.case_ref),
+            CheckRow::tag_prefix(&check.subject),
+        );
         if key < self.start || self.end.is_some_and(|end| end <= key) {
             return;
         }
-        let added = Application { summary: check.summary, other_tags: check.other_tags };
-        self.applications.entry(key).and_modify(|it| it.merge(&added)).or_insert(added);
+        let added = Application {
+            summary: check.summary,
+            other_tags: check.other_tags,
+        };
+        self.applications
+            .entry(key)
+            .and_modify(|it| it.merge(&added))
+            .or_insert(added);
         let mut keys = self.applications.keys().copied();
         if self.applications.len() > self.capacity
             && let (Some(first), Some(last)) = (keys.next(), keys.next_back())
@@ -59,7 +72,9 @@ impl ApplicationBatch {
         let mut applications = std::mem::take(&mut self.applications);
         let keys: Vec<_> = applications.keys().copied().collect();
         for key in keys {
-            let Some(mut application) = applications.remove(&key) else { continue };
+            let Some(mut application) = applications.remove(&key) else {
+                continue;
+            };
             while let Some(tag) = application.other_tags.pop() {
                 if let Some(same) = applications.remove(&(key.0, tag)) {
                     application.merge(&same);
@@ -70,7 +85,9 @@ impl ApplicationBatch {
         for application in applications.into_values() {
             count(application.summary);
         }
-        let Some(end) = self.end.take() else { return false };
+        let Some(end) = self.end.take() else {
+            return false;
+        };
         self.start = end;
         true
     }
@@ -80,8 +97,10 @@ impl Application {
     fn merge(&mut self, other: &Self) {
         let rank = |it: &CheckSummary| (it.severity(), super::is_complete(it));
         let at = self.summary.at.min(other.summary.at);
-        self.summary =
-            CheckSummary { at, ..std::cmp::max_by_key(self.summary, other.summary, rank) };
+        self.summary = CheckSummary {
+            at,
+            ..std::cmp::max_by_key(self.summary, other.summary, rank)
+        };
         self.other_tags.extend(&other.other_tags);
         self.other_tags.sort_unstable();
         self.other_tags.dedup();

@@ -20,13 +20,21 @@ fn parse(text: &str) -> Result<(), String> {
         fs::write(&path, text).expect("the directory is writable");
         fs::set_permissions(path, fs::Permissions::from_mode(mode)).expect("the file exists");
     }
-    Config::parse(text, Directory(directory.path())).map(drop).map_err(|it| format!("{it:#}"))
+    Config::parse(text, Directory(directory.path()))
+        .map(drop)
+        .map_err(|it| format!("{it:#}"))
 }
 
 #[tokio::test]
 async fn the_samples_are_valid() {
-    assert_eq!(parse(include_str!("../../../../node-config/forward/kafka.toml")), Ok(()));
-    assert_eq!(parse(include_str!("../../../../node-config/forward/webhook.toml")), Ok(()));
+    assert_eq!(
+        parse(include_str!("../../../../node-config/forward/kafka.toml")),
+        Ok(())
+    );
+    assert_eq!(
+        parse(include_str!("../../../../node-config/forward/webhook.toml")),
+        Ok(())
+    );
 }
 
 #[tokio::test]
@@ -37,29 +45,80 @@ async fn errors_name_the_key_and_never_quote_a_secret() {
     let proxied = |url: &str, proxy: &str| format!("{WEBHOOK}url = '{url}'\nproxy = '{proxy}'\n");
     for (rest, expected) in [
         (String::new(), "either [kafka] or [webhook]"),
-        (format!("{plain}{WEBHOOK}url = 'https://a.example'"), "either [kafka] or [webhook]"),
+        (
+            format!("{plain}{WEBHOOK}url = 'https://a.example'"),
+            "either [kafka] or [webhook]",
+        ),
         (KAFKA.to_owned(), "missing field `security_protocol`"),
-        (format!("{plain}sasl_password = 'hunter2'"), "line 8: unknown field `sasl_password`"),
+        (
+            format!("{plain}sasl_password = 'hunter2'"),
+            "line 8: unknown field `sasl_password`",
+        ),
         (format!("token_file = 'public'\n{plain}"), "run chmod o="),
-        (format!("token_file = 'absent'\n{plain}"), "node.token_file: cannot read"),
-        (format!("resync_interval = 'soon'\n{plain}"), "node.resync_interval: expected a dur"),
-        (format!("resync_interval = '0s'\n{plain}"), "node.resync_interval: expected more"),
+        (
+            format!("token_file = 'absent'\n{plain}"),
+            "node.token_file: cannot read",
+        ),
+        (
+            format!("resync_interval = 'soon'\n{plain}"),
+            "node.resync_interval: expected a dur",
+        ),
+        (
+            format!("resync_interval = '0s'\n{plain}"),
+            "node.resync_interval: expected more",
+        ),
         (format!("{plain}cursor_topic = 't'"), "kafka.cursor_topic"),
         (format!("{plain}cursor_topic = 'a b'"), "kafka.cursor_topic"),
-        (format!("{plain}ca_file = 'public'"), "need security_protocol SSL or SASL_SSL"),
+        (
+            format!("{plain}ca_file = 'public'"),
+            "need security_protocol SSL or SASL_SSL",
+        ),
         (format!("{plain}{sasl}"), "need security_protocol SASL_SSL"),
-        (format!("{KAFKA}security_protocol = 'SASL_SSL'"), "SASL needs sasl_mechanism"),
-        (format!("{KAFKA}security_protocol = 'SASL_PLAINTEXT'\n{sasl}"), "unencrypted"),
-        (format!("{KAFKA}security_protocol = 'SSL'\nkey_file = 'watch.token'"), "both"),
-        (format!("{WEBHOOK}url = 'ftp://a.example'"), "webhook.url: expected https://"),
-        (format!("{WEBHOOK}url = 'http://a.example'"), "allow_private_addresses"),
-        (format!("{WEBHOOK}url = 'https://u:hunter2@a.example'"), "user name"),
+        (
+            format!("{KAFKA}security_protocol = 'SASL_SSL'"),
+            "SASL needs sasl_mechanism",
+        ),
+        (
+            format!("{KAFKA}security_protocol = 'SASL_PLAINTEXT'\n{sasl}"),
+            "unencrypted",
+        ),
+        (
+            format!("{KAFKA}security_protocol = 'SSL'\nkey_file = 'watch.token'"),
+            "both",
+        ),
+        (
+            format!("{WEBHOOK}url = 'ftp://a.example'"),
+            "webhook.url: expected https://",
+        ),
+        (
+            format!("{WEBHOOK}url = 'http://a.example'"),
+            "allow_private_addresses",
+        ),
+        (
+            format!("{WEBHOOK}url = 'https://u:hunter2@a.example'"),
+            "user name",
+        ),
         (format!("{WEBHOOK}url = 'https://a.example:99999'"), "port"),
-        (format!("{WEBHOOK}url = 'https://127.0.0.1/hunter2'"), "allow_private_addresses"),
-        (format!("{WEBHOOK}url = 'https://[::1]/'"), "allow_private_addresses"),
-        (format!("{WEBHOOK}url = 'https://a.example'\nmax_in_flight = 0"), "max_in_flight"),
-        (proxied("https://a.example", "http://u:hunter2@p:1"), "webhook.proxy: expected http://"),
-        (proxied("https://a.example", "http://p:1"), "set allow_private_addresses"),
+        (
+            format!("{WEBHOOK}url = 'https://127.0.0.1/hunter2'"),
+            "allow_private_addresses",
+        ),
+        (
+            format!("{WEBHOOK}url = 'https://[::1]/'"),
+            "allow_private_addresses",
+        ),
+        (
+            format!("{WEBHOOK}url = 'https://a.example'\nmax_in_flight = 0"),
+            "max_in_flight",
+        ),
+        (
+            proxied("https://a.example", "http://u:hunter2@p:1"),
+            "webhook.proxy: expected http://",
+        ),
+        (
+            proxied("https://a.example", "http://p:1"),
+            "set allow_private_addresses",
+        ),
         (
             proxied("http://a.example", "http://p:1") + "allow_private_addresses = true",
             "webhook.proxy: it has no effect",
@@ -70,6 +129,9 @@ async fn errors_name_the_key_and_never_quote_a_secret() {
         ),
     ] {
         let error = parse(&format!("{NODE}{rest}")).expect_err(&rest);
-        assert!(error.contains(expected) && !error.contains("hunter2"), "{rest}\n{error}");
+        assert!(
+            error.contains(expected) && !error.contains("hunter2"),
+            "{rest}\n{error}"
+        );
     }
 }

@@ -50,12 +50,21 @@ enum Mechanism {
 
 impl Section {
     pub(crate) fn validate(self, directory: Directory<'_>) -> Result<Cluster> {
-        ensure!(!self.brokers.trim().is_empty(), "kafka.brokers: expected HOST:PORT,HOST:PORT");
+        ensure!(
+            !self.brokers.trim().is_empty(),
+            "kafka.brokers: expected HOST:PORT,HOST:PORT"
+        );
         let topic = self.topic.clone();
-        let cursor_topic = self.cursor_topic.clone().unwrap_or_else(|| format!("{topic}-cursor"));
+        let cursor_topic = self
+            .cursor_topic
+            .clone()
+            .unwrap_or_else(|| format!("{topic}-cursor"));
         check_name(&topic).context("kafka.topic")?;
         check_name(&cursor_topic).context("kafka.cursor_topic")?;
-        ensure!(topic != cursor_topic, "kafka.cursor_topic: expected another name than topic");
+        ensure!(
+            topic != cursor_topic,
+            "kafka.cursor_topic: expected another name than topic"
+        );
         let protocol = match self.security_protocol {
             Protocol::Plaintext => "plaintext",
             Protocol::Ssl => "ssl",
@@ -63,17 +72,25 @@ impl Section {
             Protocol::SaslSsl => "sasl_ssl",
         };
         let mut client = ClientConfig::new();
-        client.set("client.id", "interlock-forward").set("security.protocol", protocol);
+        client
+            .set("client.id", "interlock-forward")
+            .set("security.protocol", protocol);
         // A topic that the broker creates on demand would not be compacted.
         client.set("allow.auto.create.topics", "false");
-        client.set("socket.keepalive.enable", "true").set("reconnect.backoff.max.ms", "2000");
+        client
+            .set("socket.keepalive.enable", "true")
+            .set("reconnect.backoff.max.ms", "2000");
         self.configure_tls(&mut client, directory)?;
         self.configure_sasl(&mut client, directory)?;
         // librdkafka parses certificates when a client is created. This one has no broker to connect to.
         let trial = client.create_with_context::<_, FutureProducer<Quiet>>(Quiet);
         drop(trial.context("[kafka]")?);
         client.set("bootstrap.servers", self.brokers);
-        Ok(Cluster { client, topic, cursor_topic })
+        Ok(Cluster {
+            client,
+            topic,
+            cursor_topic,
+        })
     }
 
     fn configure_tls(&self, client: &mut ClientConfig, directory: Directory<'_>) -> Result<()> {
@@ -87,9 +104,14 @@ impl Section {
         }
         match (&self.certificate_file, &self.key_file) {
             (Some(certificate), Some(key)) => {
-                let certificate = directory.read(certificate).context("kafka.certificate_file")?;
+                let certificate = directory
+                    .read(certificate)
+                    .context("kafka.certificate_file")?;
                 client.set("ssl.certificate.pem", certificate);
-                client.set("ssl.key.pem", directory.secret(key).context("kafka.key_file")?);
+                client.set(
+                    "ssl.key.pem",
+                    directory.secret(key).context("kafka.key_file")?,
+                );
             }
             (None, None) => {}
             _ => bail!("[kafka]: expected both certificate_file and key_file, or neither"),
@@ -98,21 +120,25 @@ impl Section {
     }
 
     fn configure_sasl(&self, client: &mut ClientConfig, directory: Directory<'_>) -> Result<()> {
-        let has_sasl =
-            matches!(self.security_protocol, Protocol::SaslPlaintext | Protocol::SaslSsl);
-        let (mechanism, username, password) =
-            match (has_sasl, self.sasl_mechanism, &self.sasl_username, &self.sasl_password_file) {
-                (false, None, None, None) => return Ok(()),
-                (true, Some(mechanism), Some(username), Some(file)) => (mechanism, username, file),
-                (true, ..) => {
-                    bail!(
-                        "[kafka]: SASL needs sasl_mechanism, sasl_username and sasl_password_file"
-                    )
-                }
-                (false, ..) => {
-                    bail!("[kafka]: sasl_* keys need security_protocol SASL_SSL or SASL_PLAINTEXT")
-                }
-            };
+        let has_sasl = matches!(
+            self.security_protocol,
+            Protocol::SaslPlaintext | Protocol::SaslSsl
+        );
+        let (mechanism, username, password) = match (
+            has_sasl,
+            self.sasl_mechanism,
+            &self.sasl_username,
+            &self.sasl_password_file,
+        ) {
+            (false, None, None, None) => return Ok(()),
+            (true, Some(mechanism), Some(username), Some(file)) => (mechanism, username, file),
+            (true, ..) => {
+                bail!("[kafka]: SASL needs sasl_mechanism, sasl_username and sasl_password_file")
+            }
+            (false, ..) => {
+                bail!("[kafka]: sasl_* keys need security_protocol SASL_SSL or SASL_PLAINTEXT")
+            }
+        };
         let mechanism = match mechanism {
             Mechanism::Plain if self.security_protocol == Protocol::SaslPlaintext => {
                 bail!("[kafka]: PLAIN would send the password unencrypted: use SASL_SSL")
@@ -121,8 +147,12 @@ impl Section {
             Mechanism::ScramSha256 => "SCRAM-SHA-256",
             Mechanism::ScramSha512 => "SCRAM-SHA-512",
         };
-        let password = directory.secret(password).context("kafka.sasl_password_file")?;
-        client.set("sasl.mechanism", mechanism).set("sasl.username", username);
+        let password = directory
+            .secret(password)
+            .context("kafka.sasl_password_file")?;
+        client
+            .set("sasl.mechanism", mechanism)
+            .set("sasl.username", username);
         client.set("sasl.password", password);
         Ok(())
     }

@@ -80,17 +80,24 @@ impl Connector for Cluster {
     async fn check(&self) -> Result<()> {
         let writer = Writer::new(&self.client)?;
         topics::require(&self.client, &writer, &self.topic).await?;
-        topics::inspect(&self.client, &writer, &self.cursor_topic).await.map(drop)
+        topics::inspect(&self.client, &writer, &self.cursor_topic)
+            .await
+            .map(drop)
     }
 
     async fn open(&self, metrics: &Arc<Metrics>) -> Result<(Topic, Stored)> {
         let writer = Writer::new(&self.client)?;
         let partitions = topics::require(&self.client, &writer, &self.topic).await?;
-        if topics::inspect(&self.client, &writer, &self.cursor_topic).await?.is_none() {
+        if topics::inspect(&self.client, &writer, &self.cursor_topic)
+            .await?
+            .is_none()
+        {
             topics::create_cursor_topic(&self.client, &self.cursor_topic).await?;
         }
         let claim = writer.write_control(&self.cursor_topic, CLAIM, &writer.id);
-        let claim = timeout(REQUEST_TIMEOUT, claim).await.context("cannot claim the topic")??;
+        let claim = timeout(REQUEST_TIMEOUT, claim)
+            .await
+            .context("cannot claim the topic")??;
         let topic = Topic {
             writer,
             name: self.topic.clone(),
@@ -111,7 +118,9 @@ impl Connector for Cluster {
     }
 
     async fn stand_by(&self) {
-        let Ok(reader) = Reader::open(&self.client, &self.cursor_topic, 1) else { return };
+        let Ok(reader) = Reader::open(&self.client, &self.cursor_topic, 1) else {
+            return;
+        };
         while let Ok(Ok(_)) = timeout(TAKEOVER_TIMEOUT, reader.next()).await {}
     }
 }
@@ -120,35 +129,55 @@ impl Topic {
     async fn read_cursor(&self, claim_offset: i64) -> Result<Option<String>> {
         let (mut cursor, mut is_superseded) = (None, false);
         let read = self.claims.read_to_end(|record| match key(record) {
-            Some(CURSOR) => cursor = record.payload().map(|it| String::from_utf8_lossy(it).into()),
+            Some(CURSOR) => {
+                cursor = record
+                    .payload()
+                    .map(|it| String::from_utf8_lossy(it).into())
+            }
             Some(CLAIM) => is_superseded |= record.offset() > claim_offset,
             _ => {}
         });
         read.await?;
-        if is_superseded { Err(Superseded.into()) } else { Ok(cursor) }
+        if is_superseded {
+            Err(Superseded.into())
+        } else {
+            Ok(cursor)
+        }
     }
 
     async fn read_records(&self) -> Result<Stored> {
         let (mut stored, mut foreign) = (Stored::default(), 0_u64);
         let read = self.records.read_to_end(|record| {
-            let Some(reference) = key(record) else { return foreign += 1 };
+            let Some(reference) = key(record) else {
+                return foreign += 1;
+            };
             if record.payload().is_none() {
                 stored.customers.remove(reference);
             } else if let Some((sequence, change)) = record.payload().and_then(Change::decode) {
                 // A removal is complete only with its tombstone.
-                let status = if change.removed { Status::Uncertain } else { Status::Stored };
-                stored.customers.insert(reference.to_owned(), Entry::new(&change, status));
+                let status = if change.removed {
+                    Status::Uncertain
+                } else {
+                    Status::Stored
+                };
+                stored
+                    .customers
+                    .insert(reference.to_owned(), Entry::new(&change, status));
                 stored.sequence = stored.sequence.max(sequence);
             } else if let Some(overwritten) = stored.customers.get_mut(reference) {
                 overwritten.status = Status::Uncertain;
             } else {
                 return foreign += 1;
             }
-            self.partitions().insert(reference.to_owned(), record.partition());
+            self.partitions()
+                .insert(reference.to_owned(), record.partition());
         });
         read.await?;
         if foreign > 0 {
-            warn!("ignoring {foreign} records in {} that no forwarder wrote", self.name);
+            warn!(
+                "ignoring {foreign} records in {} that no forwarder wrote",
+                self.name
+            );
         }
         Ok(stored)
     }
@@ -180,13 +209,17 @@ impl Topic {
                 bail!("the producer failed: {reason}");
             }
             if is_working() {
-                self.writer.write_control(&self.cursor_name, HEARTBEAT, &self.writer.id).await?;
+                self.writer
+                    .write_control(&self.cursor_name, HEARTBEAT, &self.writer.id)
+                    .await?;
             }
         }
     }
 
     fn partitions(&self) -> MutexGuard<'_, HashMap<String, i32>> {
-        self.partitions.lock().unwrap_or_else(PoisonError::into_inner)
+        self.partitions
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -197,8 +230,14 @@ impl Destination for Topic {
 
     async fn send(&self, change: &Change, event: &Event) -> Result<()> {
         let reference = change.reference.as_str();
-        let mut record = self.writer.record(&self.name, reference).payload(&event.body[..]);
-        let content_type = Header { key: "content-type", value: Some(CONTENT_TYPE) };
+        let mut record = self
+            .writer
+            .record(&self.name, reference)
+            .payload(&event.body[..]);
+        let content_type = Header {
+            key: "content-type",
+            value: Some(CONTENT_TYPE),
+        };
         record.headers = record.headers.map(|headers| headers.insert(content_type));
         record.partition = self.partitions().get(reference).copied();
         let Delivery { partition, .. } = self.writer.write(record).await?;
@@ -206,14 +245,21 @@ impl Destination for Topic {
         // Compaction may remove the event at any time, so consumers must handle the tombstone too.
         if change.removed {
             self.writer
-                .write(self.writer.record(&self.name, reference).partition(partition))
+                .write(
+                    self.writer
+                        .record(&self.name, reference)
+                        .partition(partition),
+                )
                 .await?;
         }
         Ok(())
     }
 
     async fn save_cursor(&self, cursor: &str) -> Result<()> {
-        self.writer.write_control(&self.cursor_name, CURSOR, cursor).await.map(drop)
+        self.writer
+            .write_control(&self.cursor_name, CURSOR, cursor)
+            .await
+            .map(drop)
     }
 
     async fn interrupted(&self) -> anyhow::Error {
@@ -238,27 +284,45 @@ impl Writer {
             // A record that timed out might still be written, after a newer one.
             .set("message.timeout.ms", "0")
             .create_with_context(LogErrors)?;
-        Ok(Self { id: format!("{}-{}", sequence_after(0), std::process::id()), producer })
+        Ok(Self {
+            id: format!("{}-{}", sequence_after(0), std::process::id()),
+            producer,
+        })
     }
 
     /// A tombstone, until it is given a payload.
     fn record<'a>(&self, topic: &'a str, key: &'a str) -> FutureRecord<'a, str, [u8]> {
-        let writer = Header { key: WRITER_HEADER, value: Some(&self.id) };
-        FutureRecord::to(topic).key(key).headers(OwnedHeaders::new().insert(writer))
+        let writer = Header {
+            key: WRITER_HEADER,
+            value: Some(&self.id),
+        };
+        FutureRecord::to(topic)
+            .key(key)
+            .headers(OwnedHeaders::new().insert(writer))
     }
 
     async fn write(&self, record: FutureRecord<'_, str, [u8]>) -> Result<Delivery> {
         let topic = record.topic;
         let result = self.producer.send(record, Timeout::Never).await;
-        result.map_err(|(error, _)| error).with_context(|| format!("cannot write to {topic}"))
+        result
+            .map_err(|(error, _)| error)
+            .with_context(|| format!("cannot write to {topic}"))
     }
 
     async fn write_control(&self, topic: &str, key: &str, value: &str) -> Result<Delivery> {
-        self.write(self.record(topic, key).payload(value.as_bytes()).partition(0)).await
+        self.write(
+            self.record(topic, key)
+                .payload(value.as_bytes())
+                .partition(0),
+        )
+        .await
     }
 
     fn wrote(&self, record: &OwnedMessage) -> bool {
-        let mut headers = record.headers().into_iter().flat_map(|headers| headers.iter());
+        let mut headers = record
+            .headers()
+            .into_iter()
+            .flat_map(|headers| headers.iter());
         headers.any(|it| it.key == WRITER_HEADER && it.value == Some(self.id.as_bytes()))
     }
 }

@@ -46,7 +46,11 @@ impl Reader {
             assignment.add_partition_offset(topic, partition, Offset::Beginning)?;
         }
         consumer.assign(&assignment)?;
-        Ok(Self { consumer, topic: topic.to_owned(), partitions })
+        Ok(Self {
+            consumer,
+            topic: topic.to_owned(),
+            partitions,
+        })
     }
 
     /// Visits all records that the topic has now.

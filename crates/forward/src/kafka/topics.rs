@@ -28,10 +28,18 @@ pub(super) async fn inspect(
 ) -> Result<Option<i32>> {
     let (producer, name) = (writer.producer.clone(), topic.to_owned());
     let described = spawn_blocking(move || {
-        let metadata = producer.client().fetch_metadata(Some(&name), REQUEST_TIMEOUT);
+        let metadata = producer
+            .client()
+            .fetch_metadata(Some(&name), REQUEST_TIMEOUT);
         let metadata = metadata.context("cannot connect to a broker")?;
-        let topic = metadata.topics().first().context("the broker described no topic")?;
-        anyhow::Ok((topic.error().map(RDKafkaErrorCode::from), topic.partitions().len()))
+        let topic = metadata
+            .topics()
+            .first()
+            .context("the broker described no topic")?;
+        anyhow::Ok((
+            topic.error().map(RDKafkaErrorCode::from),
+            topic.partitions().len(),
+        ))
     });
     let partitions = match described.await?? {
         (None, partitions @ 1..) => i32::try_from(partitions)?,
@@ -59,7 +67,12 @@ pub(super) async fn create_cursor_topic(client: &ClientConfig, topic: &str) -> R
         .set("cleanup.policy", "compact")
         .set("segment.ms", "86400000");
     let context = || format!("cannot create the topic {topic} with cleanup.policy=compact");
-    match admin.create_topics([&new], &options()).await.with_context(context)?.pop() {
+    match admin
+        .create_topics([&new], &options())
+        .await
+        .with_context(context)?
+        .pop()
+    {
         Some(Err((_, RDKafkaErrorCode::TopicAlreadyExists))) | None => {}
         Some(Err((_, error))) => return Err(error).with_context(context),
         Some(Ok(_)) => info!("created the topic {topic}"),
@@ -70,7 +83,9 @@ pub(super) async fn create_cursor_topic(client: &ClientConfig, topic: &str) -> R
 /// `None` if the broker withholds it.
 async fn cleanup_policy(client: &ClientConfig, topic: &str) -> Result<Option<String>> {
     let admin: AdminClient<Quiet> = client.create_with_context(Quiet)?;
-    let described = admin.describe_configs([&ResourceSpecifier::Topic(topic)], &options()).await;
+    let described = admin
+        .describe_configs([&ResourceSpecifier::Topic(topic)], &options())
+        .await;
     let mut described = described.with_context(|| format!("cannot describe the topic {topic}"))?;
     let settings = described.pop().and_then(Result::ok);
     Ok(settings.and_then(|settings| settings.get("cleanup.policy")?.value.clone()))
@@ -78,5 +93,7 @@ async fn cleanup_policy(client: &ClientConfig, topic: &str) -> Result<Option<Str
 
 fn options() -> AdminOptions {
     let timeout = Some(REQUEST_TIMEOUT);
-    AdminOptions::new().request_timeout(timeout).operation_timeout(timeout)
+    AdminOptions::new()
+        .request_timeout(timeout)
+        .operation_timeout(timeout)
 }

@@ -93,7 +93,11 @@ mod tests {
             for text in addresses.split(' ') {
                 let address = text.parse().expect(text);
                 let networks = [Networks::Public, Networks::Private, Networks::All];
-                assert_eq!(networks.map(|it| it.check(address).is_ok()), expected, "{text}");
+                assert_eq!(
+                    networks.map(|it| it.check(address).is_ok()),
+                    expected,
+                    "{text}"
+                );
             }
         }
     }

@@ -56,7 +56,10 @@ impl Url {
             _ => bail!(expected),
         };
         let authority = uri.authority().context(expected)?;
-        ensure!(!authority.as_str().contains('@'), "expected no user name or password");
+        ensure!(
+            !authority.as_str().contains('@'),
+            "expected no user name or password"
+        );
         ensure!(
             authority.port_u16().is_some() || authority.as_str() == authority.host(),
             "the port is invalid"
@@ -66,7 +69,12 @@ impl Url {
         if let Ok(address) = host.parse() {
             networks.check(address)?;
         }
-        Ok(Self { authority: authority.to_string(), uri, is_tls, networks })
+        Ok(Self {
+            authority: authority.to_string(),
+            uri,
+            is_tls,
+            networks,
+        })
     }
 
     /// Identifies the URL without revealing it.
@@ -89,9 +97,15 @@ impl Url {
 impl Client {
     /// Trusts the certificates in `ca_pem`, or else the system's authorities.
     pub(super) fn new(url: Url, ca_pem: Option<&str>, proxy: Option<Proxy>) -> Result<Self> {
-        ensure!(url.is_tls || ca_pem.is_none(), "it has no effect without https://");
-        let verifier =
-            if url.is_tls { Verifier::new(ca_pem.map(str::as_bytes))? } else { Verifier::system() };
+        ensure!(
+            url.is_tls || ca_pem.is_none(),
+            "it has no effect without https://"
+        );
+        let verifier = if url.is_tls {
+            Verifier::new(ca_pem.map(str::as_bytes))?
+        } else {
+            Verifier::system()
+        };
         let networks = url.networks;
         let check: AddressCheck =
             Arc::new(move |address: IpAddr| networks.check(address).map_err(|it| it.to_string()));
@@ -115,19 +129,29 @@ impl Client {
     }
 
     pub(super) async fn post(&self, headers: HeaderMap, body: Bytes) -> Result<StatusCode> {
-        let mut request =
-            Request::post(self.url.uri.clone()).header(HOST, &self.url.authority).body(body)?;
+        let mut request = Request::post(self.url.uri.clone())
+            .header(HOST, &self.url.authority)
+            .body(body)?;
         request.headers_mut().extend(headers);
         let response = within(REQUEST_TIMEOUT, self.http.send(request)).await?;
         let status = response.status();
         // The status alone is the answer. The body is read only to reuse the connection.
-        let _ = within(BODY_TIMEOUT, read_body(response.into_body(), MAX_RESPONSE_BYTES)).await;
+        let _ = within(
+            BODY_TIMEOUT,
+            read_body(response.into_body(), MAX_RESPONSE_BYTES),
+        )
+        .await;
         Ok(status)
     }
 }
 
 impl fmt::Display for Url {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}://{}", if self.is_tls { "https" } else { "http" }, self.authority)
+        write!(
+            f,
+            "{}://{}",
+            if self.is_tls { "https" } else { "http" },
+            self.authority
+        )
     }
 }

@@ -61,13 +61,23 @@ pub(crate) struct Webhook {
 
 impl Section {
     pub(crate) fn validate(self, source: &str, directory: Directory<'_>) -> Result<Endpoint> {
-        let networks = if self.allow_private_addresses { Networks::All } else { Networks::Public };
+        let networks = if self.allow_private_addresses {
+            Networks::All
+        } else {
+            Networks::Public
+        };
         let url = http::Url::parse(&self.url, networks).context("webhook.url")?;
         let ca_pem = self.ca_file.map(|file| directory.read(&file));
         let ca_pem = ca_pem.transpose().context("webhook.ca_file")?;
-        let proxy = self.proxy.map(|text| url.proxy(&text)).transpose().context("webhook.proxy")?;
+        let proxy = self
+            .proxy
+            .map(|text| url.proxy(&text))
+            .transpose()
+            .context("webhook.proxy")?;
         let client = http::Client::new(url, ca_pem.as_deref(), proxy).context("webhook.ca_file")?;
-        let signer = directory.secret(&self.secret_file).and_then(|text| Signer::parse(&text));
+        let signer = directory
+            .secret(&self.secret_file)
+            .and_then(|text| Signer::parse(&text));
         let max_in_flight = self.max_in_flight.unwrap_or(DEFAULT_MAX_IN_FLIGHT);
         ensure!(
             (1..=MAX_IN_FLIGHT).contains(&max_in_flight),
@@ -90,7 +100,10 @@ impl Endpoint {
         headers.insert(CONTENT_TYPE, HeaderValue::from_static(event::CONTENT_TYPE));
         headers.insert("webhook-id", event.id.parse()?);
         headers.insert("webhook-timestamp", timestamp.into());
-        headers.insert("webhook-signature", self.signer.sign(event, timestamp).parse()?);
+        headers.insert(
+            "webhook-signature",
+            self.signer.sign(event, timestamp).parse()?,
+        );
         let status = self.client.post(headers, event.body.clone()).await?;
         ensure!(
             !status.is_redirection(),
@@ -117,7 +130,14 @@ impl Connector for Endpoint {
         }
         stored.sequence = sequence_after(stored.sequence);
         let reset = Event::reset(&self.source, stored.sequence);
-        Ok((Webhook { endpoint: self.clone(), state: Mutex::new(state), reset }, stored))
+        Ok((
+            Webhook {
+                endpoint: self.clone(),
+                state: Mutex::new(state),
+                reset,
+            },
+            stored,
+        ))
     }
 }
 
@@ -146,7 +166,10 @@ impl Destination for Webhook {
 
     async fn save_cursor(&self, cursor: &str) -> Result<()> {
         if !block_in_place(|| self.state().has_cursor()) {
-            self.endpoint.post(&self.reset).await.context("cannot deliver the reset event")?;
+            self.endpoint
+                .post(&self.reset)
+                .await
+                .context("cannot deliver the reset event")?;
         }
         block_in_place(|| self.state().save_cursor(cursor))
     }

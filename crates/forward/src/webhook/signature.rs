@@ -19,7 +19,9 @@ pub(super) struct Signer(Vec<Hmac<Sha256>>);
 impl Signer {
     /// Reads one secret per line.
     pub(super) fn parse(text: &str) -> Result<Self> {
-        let lines = (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty());
+        let lines = (1..)
+            .zip(text.lines().map(str::trim))
+            .filter(|(_, line)| !line.is_empty());
         let keys = lines.map(|(number, line): (u32, &str)| {
             line.strip_prefix("whsec_")
                 .and_then(|encoded| STANDARD.decode(encoded).ok())
@@ -36,7 +38,11 @@ impl Signer {
     pub(super) fn sign(&self, event: &Event, timestamp: i64) -> String {
         let prefix = format!("{}.{timestamp}.", event.id);
         let signatures = self.0.iter().map(|key| {
-            let mac = key.clone().chain_update(&prefix).chain_update(&event.body).finalize();
+            let mac = key
+                .clone()
+                .chain_update(&prefix)
+                .chain_update(&event.body)
+                .finalize();
             format!("v1,{}", STANDARD.encode(mac.into_bytes()))
         });
         signatures.collect::<Vec<_>>().join(" ")

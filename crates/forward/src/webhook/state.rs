@@ -71,15 +71,23 @@ impl StateFile {
         }
         // The reset event will lift every customer who is not sent again.
         if contents.cursor.is_none() {
-            contents.customers.values_mut().for_each(|entry| entry.status = Status::Uncertain);
+            contents
+                .customers
+                .values_mut()
+                .for_each(|entry| entry.status = Status::Uncertain);
         }
         let stored = Stored {
             customers: contents.customers.clone(),
             cursor: contents.cursor.clone(),
             sequence: contents.sequence,
         };
-        let mut state =
-            Self { directory: directory.to_owned(), _lock: lock, file: None, lines: 0, contents };
+        let mut state = Self {
+            directory: directory.to_owned(),
+            _lock: lock,
+            file: None,
+            lines: 0,
+            contents,
+        };
         state.compact()?;
         Ok((state, stored))
     }
@@ -89,9 +97,15 @@ impl StateFile {
     }
 
     pub(super) fn record_pending(&mut self, changes: &[Change], sequence: u64) -> Result<()> {
-        let pending =
-            |it: &Change| Line::Pending { reference: it.reference.clone(), measure: it.measure };
-        let lines = changes.iter().map(pending).chain([Line::Sequence(sequence)]).collect();
+        let pending = |it: &Change| Line::Pending {
+            reference: it.reference.clone(),
+            measure: it.measure,
+        };
+        let lines = changes
+            .iter()
+            .map(pending)
+            .chain([Line::Sequence(sequence)])
+            .collect();
         let synced = self.append(lines)?.sync_data();
         synced.with_context(|| self.cannot_write())?;
         self.compact_if_long()
@@ -120,7 +134,8 @@ impl StateFile {
             self.lines += 1;
         }
         let mut file = self.file.take().expect("compacting opens the file");
-        file.write_all(&bytes).with_context(|| self.cannot_write())?;
+        file.write_all(&bytes)
+            .with_context(|| self.cannot_write())?;
         Ok(self.file.insert(file))
     }
 
@@ -136,7 +151,9 @@ impl StateFile {
         self.file = None;
         let replaced = interlock_files::replace(&self.directory.join(FILE), 0o666, |file| {
             let mut writer = BufWriter::new(file);
-            self.contents.lines().try_for_each(|line| line.write(&mut writer))?;
+            self.contents
+                .lines()
+                .try_for_each(|line| line.write(&mut writer))?;
             writer.flush()
         });
         self.file = Some(replaced.with_context(|| self.cannot_write())?);
@@ -179,9 +196,19 @@ impl Contents {
             Line::Sequence(sequence) => self.sequence = sequence,
             Line::Cursor(cursor) => self.cursor = Some(cursor),
             Line::Pending { reference, measure } => {
-                let before = self.customers.get(&reference).map_or(measure, |entry| entry.measure);
+                let before = self
+                    .customers
+                    .get(&reference)
+                    .map_or(measure, |entry| entry.measure);
                 let (measure, status) = (measure.max(before), Status::Uncertain);
-                self.customers.insert(reference, Entry { group: String::new(), measure, status });
+                self.customers.insert(
+                    reference,
+                    Entry {
+                        group: String::new(),
+                        measure,
+                        status,
+                    },
+                );
             }
             Line::Delivered(change) if change.removed => {
                 self.customers.remove(&change.reference);
@@ -224,10 +251,17 @@ impl Line {
 /// Creates and locks the directory.
 fn lock(directory: &Path) -> Result<File> {
     let name = directory.display();
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(directory);
-    let handle = created.and_then(|()| File::open(directory)).map_err(|error| {
-        Misconfigured(format!("webhook.state_directory: cannot open {name}: {error}"))
-    })?;
+    let created = DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(directory);
+    let handle = created
+        .and_then(|()| File::open(directory))
+        .map_err(|error| {
+            Misconfigured(format!(
+                "webhook.state_directory: cannot open {name}: {error}"
+            ))
+        })?;
     match flock(&handle, FlockOperation::NonBlockingLockExclusive) {
         Ok(()) => Ok(handle),
         Err(rustix::io::Errno::WOULDBLOCK) => bail!("another forwarder is using {name}"),

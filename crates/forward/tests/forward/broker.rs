@@ -66,35 +66,62 @@ impl Broker {
         let java = |arguments: &str| {
             let libraries = std::env::var("INTERLOCK_KAFKA").expect("crates/forward/test sets it");
             let mut command = Command::new("java");
-            command.args(["-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"]);
+            command.args([
+                "-Xmx512m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+            ]);
             command
                 .arg(format!("{libraries}/*"))
                 .arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
-            command.args(arguments.split(' ')).current_dir(directory.path());
+            command
+                .args(arguments.split(' '))
+                .current_dir(directory.path());
             command
         };
         let format = java(&format!(
             "kafka.tools.StorageTool format -t MkU3OEVBNTcwNTJENDM2Qk -c broker.properties \
              --add-scram SCRAM-SHA-512=[name=acme,password={PASSWORD}]"
         ));
-        let output = tokio::process::Command::from(format).output().await.expect("Java starts");
+        let output = tokio::process::Command::from(format)
+            .output()
+            .await
+            .expect("Java starts");
         assert!(output.status.success(), "{output:?}");
         let log = directory.path().join("broker.log");
         let mut process = Process::new(java("kafka.Kafka broker.properties"), log);
         process.start();
-        Self { process, authority, plaintext, ssl, sasl_ssl, _directory: directory }
+        Self {
+            process,
+            authority,
+            plaintext,
+            ssl,
+            sasl_ssl,
+            _directory: directory,
+        }
     }
 
     pub(crate) fn plaintext(&self, topic: &str) -> Section {
-        Section { text: section(self.plaintext, topic, "PLAINTEXT"), files: Vec::new() }
+        Section {
+            text: section(self.plaintext, topic, "PLAINTEXT"),
+            files: Vec::new(),
+        }
     }
 
     pub(crate) fn mutual_tls(&self, topic: &str) -> Section {
         let (certificate, key) = self.authority.certify();
         let keys = "ca_file = 'ca.crt'\ncertificate_file = 'client.crt'\nkey_file = 'client.key'\n";
         let ca = self.authority.pem.clone();
-        let files = vec![("ca.crt", ca), ("client.crt", certificate), ("client.key", key)];
-        Section { text: section(self.ssl, topic, "SSL") + keys, files }
+        let files = vec![
+            ("ca.crt", ca),
+            ("client.crt", certificate),
+            ("client.key", key),
+        ];
+        Section {
+            text: section(self.ssl, topic, "SSL") + keys,
+            files,
+        }
     }
 
     pub(crate) fn sasl(&self, topic: &str, mechanism: &str) -> Section {
@@ -102,9 +129,14 @@ impl Broker {
             "ca_file = 'ca.crt'\nsasl_mechanism = '{mechanism}'\nsasl_username = 'acme'\n\
              sasl_password_file = 'password'\n"
         );
-        let files =
-            vec![("ca.crt", self.authority.pem.clone()), ("password", format!("{PASSWORD}\n"))];
-        Section { text: section(self.sasl_ssl, topic, "SASL_SSL") + &keys, files }
+        let files = vec![
+            ("ca.crt", self.authority.pem.clone()),
+            ("password", format!("{PASSWORD}\n")),
+        ];
+        Section {
+            text: section(self.sasl_ssl, topic, "SASL_SSL") + &keys,
+            files,
+        }
     }
 
     /// Creates a topic with four partitions, once the broker is ready.
@@ -112,7 +144,11 @@ impl Broker {
         let topic = NewTopic::new(name, 4, TopicReplication::Fixed(1));
         let (topic, admin) = (topic.set("cleanup.policy", cleanup_policy), self.admin());
         eventually("the topic is created", async || {
-            match admin.create_topics([&topic], &AdminOptions::new()).await?.remove(0) {
+            match admin
+                .create_topics([&topic], &AdminOptions::new())
+                .await?
+                .remove(0)
+            {
                 Ok(_) | Err((_, RDKafkaErrorCode::TopicAlreadyExists)) => {}
                 Err((_, error)) => anyhow::bail!(error),
             }
@@ -122,15 +158,29 @@ impl Broker {
     }
 
     pub(crate) async fn delete(&self, topic: &str) {
-        let (admin, options) = (self.admin(), AdminOptions::new().operation_timeout(Some(TIMEOUT)));
+        let (admin, options) = (
+            self.admin(),
+            AdminOptions::new().operation_timeout(Some(TIMEOUT)),
+        );
         let deleted = admin.delete_topics(&[topic], &options).await;
-        deleted.expect("the broker answers").remove(0).expect("the topic exists");
+        deleted
+            .expect("the broker answers")
+            .remove(0)
+            .expect("the topic exists");
     }
 
     pub(crate) async fn add_partitions(&self, topic: &str, total: usize) {
-        let (admin, options) = (self.admin(), AdminOptions::new().operation_timeout(Some(TIMEOUT)));
-        let added = admin.create_partitions([&NewPartitions::new(topic, total)], &options).await;
-        added.expect("the broker answers").remove(0).expect("the topic exists");
+        let (admin, options) = (
+            self.admin(),
+            AdminOptions::new().operation_timeout(Some(TIMEOUT)),
+        );
+        let added = admin
+            .create_partitions([&NewPartitions::new(topic, total)], &options)
+            .await;
+        added
+            .expect("the broker answers")
+            .remove(0)
+            .expect("the topic exists");
     }
 
     /// Writes a copy of a record without its headers, as a late write of another forwarder would be.
@@ -138,7 +188,10 @@ impl Broker {
         let producer: FutureProducer = self.config().create().expect("a producer");
         let mut copy = FutureRecord::to(record.topic()).partition(record.partition());
         (copy.key, copy.payload) = (record.key(), record.payload());
-        producer.send(copy, TIMEOUT).await.expect("the broker accepts it");
+        producer
+            .send(copy, TIMEOUT)
+            .await
+            .expect("the broker accepts it");
     }
 
     /// One customer's records.
@@ -167,8 +220,12 @@ impl Broker {
 
     fn read(&self, topic: &str) -> anyhow::Result<Vec<OwnedMessage>> {
         let mut config = self.config();
-        config.set("group.id", "test").set("enable.auto.commit", "false");
-        config.set("enable.partition.eof", "true").set("fetch.wait.max.ms", "10");
+        config
+            .set("group.id", "test")
+            .set("enable.auto.commit", "false");
+        config
+            .set("enable.partition.eof", "true")
+            .set("fetch.wait.max.ms", "10");
         let consumer: BaseConsumer = config.create()?;
         let metadata = consumer.fetch_metadata(Some(topic), TIMEOUT)?;
         let mut assignment = TopicPartitionList::new();
@@ -195,7 +252,9 @@ impl Broker {
     fn config(&self) -> ClientConfig {
         let mut config = ClientConfig::new();
         config.set("bootstrap.servers", self.plaintext.to_string());
-        config.set("allow.auto.create.topics", "false").set("reconnect.backoff.max.ms", "500");
+        config
+            .set("allow.auto.create.topics", "false")
+            .set("reconnect.backoff.max.ms", "500");
         config
     }
 }

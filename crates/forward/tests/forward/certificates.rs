@@ -13,7 +13,10 @@ impl Authority {
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         let key = KeyPair::generate().expect("a key");
         let pem = params.self_signed(&key).expect("a certificate").pem();
-        Self { pem, issuer: Issuer::new(params, key) }
+        Self {
+            pem,
+            issuer: Issuer::new(params, key),
+        }
     }
 
     /// A certificate for the test servers' address and its key, in PEM.
@@ -22,7 +25,13 @@ impl Authority {
         let mut params = CertificateParams::new([host.clone()]).expect("an address");
         params.distinguished_name.push(DnType::CommonName, host);
         let key = KeyPair::generate().expect("a key");
-        (params.signed_by(&key, &self.issuer).expect("a certificate").pem(), key.serialize_pem())
+        (
+            params
+                .signed_by(&key, &self.issuer)
+                .expect("a certificate")
+                .pem(),
+            key.serialize_pem(),
+        )
     }
 }
 
@@ -32,5 +41,8 @@ pub(crate) fn self_signed() -> (String, String) {
     let mut params = CertificateParams::new([host]).expect("an address");
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let key = KeyPair::generate().expect("a key");
-    (params.self_signed(&key).expect("a certificate").pem(), key.serialize_pem())
+    (
+        params.self_signed(&key).expect("a certificate").pem(),
+        key.serialize_pem(),
+    )
 }

@@ -36,7 +36,11 @@ impl Section {
 
 impl Forwarder {
     pub(crate) fn start(node: &Node, destination: &Section) -> Self {
-        Self::start_with(node, &format!("address = 'http://{}'", node.address), destination)
+        Self::start_with(
+            node,
+            &format!("address = 'http://{}'", node.address),
+            destination,
+        )
     }
 
     /// Starts it with these keys under `[node]`.
@@ -51,9 +55,14 @@ impl Forwarder {
         let keys = format!("address = 'http://{}'", node.address);
         let forwarder = Self::configure(node, &keys, destination);
         let mut command = tokio::process::Command::new(PROGRAM);
-        command.args(["check", "--config"]).arg(forwarder.path("forward.toml"));
+        command
+            .args(["check", "--config"])
+            .arg(forwarder.path("forward.toml"));
         let output = command.output().await.expect("the program starts");
-        (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+        (
+            output.status.code(),
+            String::from_utf8_lossy(&output.stderr).into_owned(),
+        )
     }
 
     fn configure(node: &Node, keys: &str, destination: &Section) -> Self {
@@ -70,7 +79,11 @@ impl Forwarder {
         }
         let mut command = Command::new(PROGRAM);
         command.args(["run", "--config"]).arg(path("forward.toml"));
-        Self { process: Process::new(command, path("forward.log")), metrics, directory }
+        Self {
+            process: Process::new(command, path("forward.log")),
+            metrics,
+            directory,
+        }
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
@@ -95,6 +108,7 @@ impl Forwarder {
 
     /// Waits until this run has saved a cursor.
     pub(crate) async fn has_saved(&self) {
-        self.reports("checkpoint_timestamp_seconds", |at| at > 0).await;
+        self.reports("checkpoint_timestamp_seconds", |at| at > 0)
+            .await;
     }
 }

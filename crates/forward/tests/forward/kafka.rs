@@ -21,7 +21,9 @@ mod ci {
             Box::pin(records_are_keyed_like_those_of_java_producers(&broker)),
             Box::pin(unusable_topics_and_credentials_are_reported(&broker)),
             Box::pin(lost_topics_leave_no_lock(&broker)),
-            Box::pin(a_second_forwarder_takes_over_and_late_writes_are_corrected(&broker)),
+            Box::pin(a_second_forwarder_takes_over_and_late_writes_are_corrected(
+                &broker
+            )),
         );
     }
 }
@@ -41,16 +43,27 @@ async fn records_are_keyed_like_those_of_java_producers(broker: &Broker) {
     converges(&node, || broker.measures(topic)).await;
 
     // The hashes that Kafka's `Utils.murmur2` returns. Keys keep the partition that they had among four.
-    for (key, hash) in [("21", -973_932_308), ("foobar", -790_332_482), ("abc", 479_470_107)] {
+    for (key, hash) in [
+        ("21", -973_932_308),
+        ("foobar", -790_332_482),
+        ("abc", 479_470_107),
+    ] {
         for record in broker.records(topic, key) {
             assert_eq!(record.partition(), (hash & i32::MAX) % 4, "{key}");
         }
     }
     let records = broker.records(topic, "foobar");
-    let [lock, removal, tombstone] = &records[..] else { panic!("{records:?}") };
+    let [lock, removal, tombstone] = &records[..] else {
+        panic!("{records:?}")
+    };
     let mut headers = lock.headers().expect("headers").iter();
-    let content_type = headers.find(|header| header.key == "content-type").and_then(|it| it.value);
-    assert_eq!(content_type, Some(&b"application/cloudevents+json; charset=utf-8"[..]));
+    let content_type = headers
+        .find(|header| header.key == "content-type")
+        .and_then(|it| it.value);
+    assert_eq!(
+        content_type,
+        Some(&b"application/cloudevents+json; charset=utf-8"[..])
+    );
     assert_eq!(event(removal).expect("an event")["data"]["removed"], true);
     assert_eq!(event(tombstone), None);
 }
@@ -63,10 +76,17 @@ async fn unusable_topics_and_credentials_are_reported(broker: &Broker) {
     forwarder.process.logs("set cleanup.policy=compact").await;
 
     let (code, message) = Forwarder::check(&node, &broker.plaintext("absent")).await;
-    assert!(code == Some(1) && message.contains("does not exist"), "{message}");
+    assert!(
+        code == Some(1) && message.contains("does not exist"),
+        "{message}"
+    );
     let section = broker.sasl(topic, "SCRAM-SHA-512");
     for (file, contents, expected) in [
-        ("password", format!("not {PASSWORD}"), "Authentication failed"),
+        (
+            "password",
+            format!("not {PASSWORD}"),
+            "Authentication failed",
+        ),
         ("ca.crt", Authority::new().pem, "certificate verify failed"),
     ] {
         let forwarder = Forwarder::start(&node, &section.clone().with_file(file, &contents));

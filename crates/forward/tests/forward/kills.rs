@@ -51,7 +51,9 @@ async fn kill_in_turn(rounds: u64) {
         let load = tokio::spawn(load);
         for victim in 0..4 {
             for forwarder in &forwarders {
-                forwarder.reports("delivered_total", |count| count > 0).await;
+                forwarder
+                    .reports("delivered_total", |count| count > 0)
+                    .await;
             }
             advance(&changes, 1 + dice.below(100)).await;
             let process = match victim {
@@ -70,12 +72,20 @@ async fn kill_in_turn(rounds: u64) {
         converges(&node, || receiver.measures()).await;
     }
     let measures = receiver.measures();
-    assert!(["LOCK", "NONE"].iter().all(|it| measures.values().any(|measure| measure == it)));
+    assert!(
+        ["LOCK", "NONE"]
+            .iter()
+            .all(|it| measures.values().any(|measure| measure == it))
+    );
 }
 
 async fn advance(changes: &AtomicU64, count: u64) {
     let goal = changes.load(Ordering::Relaxed) + count;
-    let has_advanced = async || (changes.load(Ordering::Relaxed) >= goal).then_some(()).ok_or(());
+    let has_advanced = async || {
+        (changes.load(Ordering::Relaxed) >= goal)
+            .then_some(())
+            .ok_or(())
+    };
     eventually("customers change", has_advanced).await;
 }
 

@@ -28,14 +28,19 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Polls until `check` succeeds. A timeout shows its last error.
 async fn eventually<T, E: Debug>(what: &str, check: impl AsyncFnMut() -> Result<T, E>) -> T {
-    retry(PATIENCE, POLL_INTERVAL, check).await.unwrap_or_else(|error| panic!("{what}: {error:#?}"))
+    retry(PATIENCE, POLL_INTERVAL, check)
+        .await
+        .unwrap_or_else(|error| panic!("{what}: {error:#?}"))
 }
 
 /// Waits until a destination has exactly the node's customers and measures.
 async fn converges(node: &node::Node, destination: impl Fn() -> Measures) {
     eventually("the destination equals the node", async || {
         let (expected, actual) = (node.measures().await?, destination());
-        anyhow::ensure!(expected == actual, "the node has {expected:?}\nbut it has {actual:?}");
+        anyhow::ensure!(
+            expected == actual,
+            "the node has {expected:?}\nbut it has {actual:?}"
+        );
         Ok(())
     })
     .await;
@@ -45,7 +50,11 @@ async fn converges(node: &node::Node, destination: impl Fn() -> Measures) {
 async fn shows(destination: impl Fn() -> Measures, reference: &str, expected: Option<&str>) {
     eventually(&format!("{reference} is {expected:?}"), async || {
         let actual = destination().remove(reference);
-        if actual.as_deref() == expected { Ok(()) } else { Err(actual) }
+        if actual.as_deref() == expected {
+            Ok(())
+        } else {
+            Err(actual)
+        }
     })
     .await;
 }

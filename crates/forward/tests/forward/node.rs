@@ -40,20 +40,32 @@ impl Node {
     pub(crate) async fn consortium<const N: usize>(members: [&str; N]) -> [Self; N] {
         let directory = Arc::new(tempfile::tempdir().expect("a directory"));
         let entries = members.map(|member| format!("{member}={},governance", reserve_address()));
-        program::found(&interlock(), directory.path(), POLICY, &["--name", "test"], entries)
-            .expect("the charter is valid");
+        program::found(
+            &interlock(),
+            directory.path(),
+            POLICY,
+            &["--name", "test"],
+            entries,
+        )
+        .expect("the charter is valid");
         let mut nodes = members.map(|member| Self::start(&directory, member));
         for node in &mut nodes {
             eventually("the node signs", async || {
                 let status = node.backend.0.status().await?;
                 anyhow::ensure!(status.not_signing.is_none(), "{:?}", status.not_signing);
-                anyhow::ensure!(status.readiness.is_some_and(|it| it.ready), "it is degraded");
+                anyhow::ensure!(
+                    status.readiness.is_some_and(|it| it.ready),
+                    "it is degraded"
+                );
                 Ok(())
             })
             .await;
             let roles = vec![v1::Role::Watch.into()];
-            let request =
-                v1::CreateTokenRequest { name: "forward".into(), roles, ..Default::default() };
+            let request = v1::CreateTokenRequest {
+                name: "forward".into(),
+                roles,
+                ..Default::default()
+            };
             node.token = node.backend.0.call(&request).await.expect("a token").text;
         }
         nodes
@@ -70,10 +82,19 @@ impl Node {
         let command = program::node(&interlock(), &home.join("node.toml"));
         let mut process = Process::new(command, home.join("node.log"));
         process.start();
-        let socket = format!("unix:{}/api.sock", home.display()).parse().expect("an address");
+        let socket = format!("unix:{}/api.sock", home.display())
+            .parse()
+            .expect("an address");
         let backend = Backend(Client::connect_lazy(&socket, Options::default()).expect("a client"));
         let token = String::new();
-        Self { process, backend, address, token, home, _consortium: consortium.clone() }
+        Self {
+            process,
+            backend,
+            address,
+            token,
+            home,
+            _consortium: consortium.clone(),
+        }
     }
 
     /// Runs a command against this node, and returns its output.
@@ -83,7 +104,10 @@ impl Node {
             .current_dir(&self.home)
             .args(arguments.split(' '))
             .env("INTERLOCK_NODE", "unix:api.sock");
-        run(&mut command).expect("the command succeeds").trim().to_owned()
+        run(&mut command)
+            .expect("the command succeeds")
+            .trim()
+            .to_owned()
     }
 
     /// Restarts the node on a restored backup, or else on an empty store. Both reject all cursors.
@@ -101,7 +125,11 @@ impl Node {
     pub(crate) async fn measures(&self) -> Result<Measures, Error> {
         let mut measures = Measures::new();
         for reference in self.backend.0.customer_references().await? {
-            let account = self.backend.0.explain(Borrower::customer(&reference), None).await?;
+            let account = self
+                .backend
+                .0
+                .explain(Borrower::customer(&reference), None)
+                .await?;
             measures.insert(reference, account.decision.apply.to_string());
         }
         Ok(measures)
@@ -110,7 +138,10 @@ impl Node {
     /// Registers customers under a measure.
     pub(crate) async fn register(&self, references: &[&str], measure: Measure) {
         for reference in references {
-            self.backend.add(reference, reference).await.expect("the node accepts the customer");
+            self.backend
+                .add(reference, reference)
+                .await
+                .expect("the node accepts the customer");
             if measure != Measure::None {
                 self.set(reference, measure).await;
             }
@@ -125,21 +156,32 @@ impl Node {
     }
 
     pub(crate) async fn remove(&self, reference: &str) {
-        self.backend.remove(reference).await.expect("the node removes the customer");
+        self.backend
+            .remove(reference)
+            .await
+            .expect("the node removes the customer");
     }
 }
 
 impl Backend {
     pub(crate) async fn add(&self, reference: &str, device_of: &str) -> Result<(), Error> {
         let identifiers = vec![identifier(IdType::Device, device(device_of))];
-        let customer =
-            v1::Customer { reference: reference.into(), identifiers, group: "retail".into() };
-        let request = v1::AddCustomersRequest { customers: vec![customer], ..Default::default() };
+        let customer = v1::Customer {
+            reference: reference.into(),
+            identifiers,
+            group: "retail".into(),
+        };
+        let request = v1::AddCustomersRequest {
+            customers: vec![customer],
+            ..Default::default()
+        };
         self.0.call(&request).await.map(drop)
     }
 
     pub(crate) async fn remove(&self, reference: &str) -> Result<(), Error> {
-        let request = v1::RemoveCustomersRequest { references: vec![reference.into()] };
+        let request = v1::RemoveCustomersRequest {
+            references: vec![reference.into()],
+        };
         self.0.call(&request).await.map(drop)
     }
 
@@ -168,5 +210,7 @@ pub(crate) fn device(reference: &str) -> String {
 }
 
 fn interlock() -> PathBuf {
-    std::env::var_os("INTERLOCK").expect("crates/forward/test sets INTERLOCK").into()
+    std::env::var_os("INTERLOCK")
+        .expect("crates/forward/test sets INTERLOCK")
+        .into()
 }

@@ -19,11 +19,18 @@ pub(crate) struct Process {
 impl Process {
     pub(crate) fn new(mut command: Command, log: PathBuf) -> Self {
         command.stdout(open_log(&log).expect("the log is writable"));
-        Self { command, run: None, log }
+        Self {
+            command,
+            run: None,
+            log,
+        }
     }
 
     pub(crate) fn start(&mut self) {
-        assert!(self.run.as_ref().is_none_or(|run| run.status().is_some()), "it is running");
+        assert!(
+            self.run.as_ref().is_none_or(|run| run.status().is_some()),
+            "it is running"
+        );
         self.run = Some(process::Process::spawn(&mut self.command, self.log.clone()));
     }
 
@@ -36,7 +43,11 @@ impl Process {
     }
 
     pub(crate) async fn exit_code(&self) -> Option<i32> {
-        eventually("it exits", async || self.run().status().ok_or("it is running")).await.code()
+        eventually("it exits", async || {
+            self.run().status().ok_or("it is running")
+        })
+        .await
+        .code()
     }
 
     /// Waits until the current run has logged this text.

@@ -23,8 +23,10 @@ use crate::forwarder::Section;
 use crate::{Measures, reserve_address};
 
 /// The forwarder has both secrets, as during a rotation.
-const SECRETS: [&str; 2] =
-    ["whsec_b2xkIHNlY3JldCBvbGQgc2VjcmV0IG9sZA==", "whsec_bmV3IHNlY3JldCBuZXcgc2VjcmV0IG5ldw=="];
+const SECRETS: [&str; 2] = [
+    "whsec_b2xkIHNlY3JldCBvbGQgc2VjcmV0IG9sZA==",
+    "whsec_bmV3IHNlY3JldCBuZXcgc2VjcmV0IG5ldw==",
+];
 const TARGET: &str = "/hooks?key=hunter2";
 
 #[derive(Clone)]
@@ -70,10 +72,18 @@ impl Receiver {
         let certificate = CertificateDer::from_pem_slice(certificate.as_bytes()).expect("PEM");
         let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).expect("PEM");
         let config = rustls::ServerConfig::builder().with_no_client_auth();
-        let config = config.with_single_cert(vec![certificate], key).expect("the key matches");
+        let config = config
+            .with_single_cert(vec![certificate], key)
+            .expect("the key matches");
         let tls = TlsAcceptor::from(Arc::new(config));
-        let listener = TcpListener::bind(address).await.expect("the address is reserved");
-        let receiver = Self { address, ca_pem, state: Arc::default() };
+        let listener = TcpListener::bind(address)
+            .await
+            .expect("the address is reserved");
+        let receiver = Self {
+            address,
+            ca_pem,
+            state: Arc::default(),
+        };
         let server = receiver.clone();
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
@@ -81,7 +91,10 @@ impl Receiver {
                 tokio::spawn(async move {
                     let stream = TokioIo::new(tls.accept(stream).await.ok()?);
                     let service = service_fn(|request| server.answer(request));
-                    http1::Builder::new().serve_connection(stream, service).await.ok()
+                    http1::Builder::new()
+                        .serve_connection(stream, service)
+                        .await
+                        .ok()
                 });
             }
         });
@@ -96,7 +109,10 @@ impl Receiver {
         );
         Section {
             text,
-            files: vec![("secret", SECRETS.join("\n")), ("ca.crt", self.ca_pem.clone())],
+            files: vec![
+                ("secret", SECRETS.join("\n")),
+                ("ca.crt", self.ca_pem.clone()),
+            ],
         }
     }
 
@@ -112,18 +128,28 @@ impl Receiver {
         let state = self.state();
         assert_eq!(state.violations, [""; 0]);
         let customers = state.customers.iter();
-        customers.filter_map(|(key, (_, measure))| Some((key.clone(), measure.clone()?))).collect()
+        customers
+            .filter_map(|(key, (_, measure))| Some((key.clone(), measure.clone()?)))
+            .collect()
     }
 
     /// A customer's accepted events, in the order of arrival.
     pub(crate) fn events(&self, reference: &str) -> Vec<Value> {
-        self.state().accepted.iter().filter(|it| it["subject"] == reference).cloned().collect()
+        self.state()
+            .accepted
+            .iter()
+            .filter(|it| it["subject"] == reference)
+            .cloned()
+            .collect()
     }
 
     /// Their measures, without repetitions.
     pub(crate) fn history(&self, reference: &str) -> Vec<String> {
         let events = self.events(reference);
-        let mut measures: Vec<_> = events.iter().map(|it| text(&it["data"]["measure"])).collect();
+        let mut measures: Vec<_> = events
+            .iter()
+            .map(|it| text(&it["data"]["measure"]))
+            .collect();
         measures.dedup();
         measures
     }
@@ -132,12 +158,19 @@ impl Receiver {
         let (head, body) = request.into_parts();
         let body = body.collect().await?.to_bytes();
         let status = self.state().handle(&head, &body);
-        let Some(status) = status else { return std::future::pending().await };
-        Ok(Response::builder().status(status).header("location", "/moved").body(Empty::new())?)
+        let Some(status) = status else {
+            return std::future::pending().await;
+        };
+        Ok(Response::builder()
+            .status(status)
+            .header("location", "/moved")
+            .body(Empty::new())?)
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+        self.state
+            .lock()
+            .unwrap_or_else(std::sync::PoisonError::into_inner)
     }
 }
 

@@ -32,18 +32,31 @@ pub(super) fn bundles() -> Vec<Whole> {
     let entry = proof(&network, DecisionSelector::Entry(effective));
     // The second member has signed another first record.
     let rival = sealed(feed(1, 1), &FeedHead::empty(), 1);
-    let input = Input::Records { from: member(1), records: vec![rival] };
+    let input = Input::Records {
+        from: member(1),
+        records: vec![rival],
+    };
     network.inject(me, vec![input]);
     network.run(Span::from_secs(1));
     let forked = proof(&network, DecisionSelector::AsOf(network.now()));
-    vec![("bundle", "lock", lock), ("bundle", "entry", entry), ("bundle", "forked", forked)]
+    vec![
+        ("bundle", "lock", lock),
+        ("bundle", "entry", entry),
+        ("bundle", "forked", forked),
+    ]
 }
 
 fn flag() -> Statement {
     let (_, bytes) = statements().next().expect("the first is a flag");
     let said = Statement::decode(&bytes, NEWEST_RULES, Time::MAX);
-    let Ok(Statement::Flag(flag)) = said else { unreachable!("the first is a flag") };
-    Statement::Flag(Flag { subject: SUBJECT, observed_at: time(), ..flag })
+    let Ok(Statement::Flag(flag)) = said else {
+        unreachable!("the first is a flag")
+    };
+    Statement::Flag(Flag {
+        subject: SUBJECT,
+        observed_at: time(),
+        ..flag
+    })
 }
 
 fn proof(network: &Network, wanted: DecisionSelector) -> Vec<u8> {

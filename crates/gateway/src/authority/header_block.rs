@@ -59,7 +59,11 @@ impl HeaderBlock {
                 // Index 0: the name is a text too.
                 self.texts = u8::from(has_value) + u8::from(has_value && index == 0);
                 self.authority = (has_value && index == AUTHORITY).then(AuthorityValue::default);
-                if index == all { Part::Index } else { self.next_text() }
+                if index == all {
+                    Part::Index
+                } else {
+                    self.next_text()
+                }
             }
             Part::Index if *byte & 0x80 != 0 => Part::Index,
             Part::Index => self.next_text(),
@@ -70,7 +74,11 @@ impl HeaderBlock {
                 if let Some(value) = &mut self.authority {
                     value.is_huffman = *byte & 0x80 != 0;
                 }
-                if self.left == 0x7f { Part::TextLength(0) } else { self.text() }
+                if self.left == 0x7f {
+                    Part::TextLength(0)
+                } else {
+                    self.text()
+                }
             }
             Part::TextLength(shift) => {
                 self.left += usize::from(*byte & 0x7f) << shift;
@@ -98,10 +106,18 @@ impl HeaderBlock {
     }
 
     const fn text(&self) -> Part {
-        if self.left > 0 { Part::Text } else { self.next_text() }
+        if self.left > 0 {
+            Part::Text
+        } else {
+            self.next_text()
+        }
     }
 
     const fn next_text(&self) -> Part {
-        if self.texts > 0 { Part::TextStart } else { Part::FieldStart }
+        if self.texts > 0 {
+            Part::TextStart
+        } else {
+            Part::FieldStart
+        }
     }
 }

@@ -1,14 +1,20 @@
 use super::*;
 
 /// The value of the same authority: as it is, and in Huffman's code.
-const SENT: [&[u8]; 2] =
-    [b"%2Ftmp%2Fnode.sock", b"\x54\x58\x53\x4d\x6a\x8b\x0d\x47\x90\xab\xa0\xe4\xeb"];
+const SENT: [&[u8]; 2] = [
+    b"%2Ftmp%2Fnode.sock",
+    b"\x54\x58\x53\x4d\x6a\x8b\x0d\x47\x90\xab\xa0\xe4\xeb",
+];
 /// What h2 reads: for the second, `.2Ftmp.2Fnode.sock`.
-const READ: [&[u8]; 2] =
-    [b"-2Ftmp-2Fnode.sock", b"\x5c\x58\x53\x4d\x6b\x8b\x0d\x47\x90\xab\xa0\xe4\xeb"];
+const READ: [&[u8]; 2] = [
+    b"-2Ftmp-2Fnode.sock",
+    b"\x5c\x58\x53\x4d\x6b\x8b\x0d\x47\x90\xab\xa0\xe4\xeb",
+];
 
 fn frame(kind: u8, flags: u8, payload: &[u8]) -> Vec<u8> {
-    let length = u32::try_from(payload.len()).expect("it is short").to_be_bytes();
+    let length = u32::try_from(payload.len())
+        .expect("it is short")
+        .to_be_bytes();
     [&length[1..], &[kind, flags, 0, 0, 0, 1], payload].concat()
 }
 
@@ -21,7 +27,14 @@ fn connection(other: &[u8], authority: &[u8], is_huffman: bool) -> Vec<u8> {
     let value = text(authority);
     let authority = [&[0x41], &value[..]].concat();
     // As grpcio names it.
-    let named = [&[0x40, 10], &b":authority"[..], &value, &[0x40, 10], b":authoritx", &text(other)];
+    let named = [
+        &[0x40, 10],
+        &b":authority"[..],
+        &value,
+        &[0x40, 10],
+        b":authoritx",
+        &text(other),
+    ];
     let named = named.concat();
     let other = text(other);
     let block = [

@@ -30,11 +30,19 @@ impl Plan {
     pub async fn apply(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
         if !self.is_undo && !self.selected.is_empty() {
             let changes = self.changes.recorded + self.changes.closed;
-            let plan = v1::ImportFile { changes, ..Default::default() };
-            self.input.start(node, self.item_tree(), plan, self.measures.as_ref()).await?;
+            let plan = v1::ImportFile {
+                changes,
+                ..Default::default()
+            };
+            self.input
+                .start(node, self.item_tree(), plan, self.measures.as_ref())
+                .await?;
         }
-        self.changes =
-            Changes { too_old: self.changes.too_old, known: self.repeats, ..Changes::default() };
+        self.changes = Changes {
+            too_old: self.changes.too_old,
+            known: self.repeats,
+            ..Changes::default()
+        };
         let mut selected = std::mem::take(&mut self.selected);
         // Known rows are sent too: a node that was restored from a backup recovers their numbers.
         selected.retain(|id| match self.fate(*id) {
@@ -44,11 +52,17 @@ impl Plan {
         });
         let step = |id: &ItemId| (self.end(*id), self.fate(*id) == RowOutcome::Applied);
         selected.sort_by_key(|id| (step(id).0.map(WithdrawCause::number), step(id).1));
-        let steps: Vec<_> =
-            selected.chunk_by(|a, b| step(a) == step(b)).map(|ids| (step(&ids[0]), ids)).collect();
+        let steps: Vec<_> = selected
+            .chunk_by(|a, b| step(a) == step(b))
+            .map(|ids| (step(&ids[0]), ids))
+            .collect();
         let mut meter = Meter::start(Stage::Applying, selected.len(), progress);
         for ((end, is_new), ids) in steps {
-            let size = if end.is_none() && is_new { NEW_PER_CALL } else { MAX_BATCH };
+            let size = if end.is_none() && is_new {
+                NEW_PER_CALL
+            } else {
+                MAX_BATCH
+            };
             let mut batches: Vec<_> = ids.chunks(size).collect();
             // The undo of an unknown file needs the last batch last, and at a node of 0.2.0 all in order.
             if end.is_none() && self.input.import_id().is_some() {
@@ -71,7 +85,10 @@ impl Plan {
     }
 
     pub(super) fn item_tree(&self) -> ItemTree {
-        let accepted = self.selected.iter().filter(|id| self.fate(**id) != RowOutcome::Refused);
+        let accepted = self
+            .selected
+            .iter()
+            .filter(|id| self.fate(**id) != RowOutcome::Refused);
         item_tree(accepted.map(|id| match self.end(*id) {
             None => self.record_request(&[*id]).into_batch(),
             Some(cause) => self.close_request(&[*id], cause).into_batch(),
@@ -80,12 +97,20 @@ impl Plan {
 
     fn record_request(&self, batch: &[ItemId]) -> v1::RecordActivityRequest {
         let activities = batch.iter().map(|id| self.draft(*id)).collect();
-        v1::RecordActivityRequest { activities, partial: true, ..Default::default() }
+        v1::RecordActivityRequest {
+            activities,
+            partial: true,
+            ..Default::default()
+        }
     }
 
     fn close_request(&self, batch: &[ItemId], cause: WithdrawCause) -> v1::CloseActivityRequest {
         let activities = batch.iter().map(|id| self.case(*id)).collect();
-        v1::CloseActivityRequest { activities, cause: wire(cause), ..Default::default() }
+        v1::CloseActivityRequest {
+            activities,
+            cause: wire(cause),
+            ..Default::default()
+        }
     }
 
     /// Records several batches at a time. Returns those that have to be sent one by one instead.
@@ -111,13 +136,18 @@ impl Plan {
             let (answers, failure) = answers.await;
             is_in_feed = answers.iter().any(|(_, it)| it.sequence > 0);
             unsent.extend(
-                group.iter().copied().filter(|batch| answers.iter().all(|it| it.0 != *batch)),
+                group
+                    .iter()
+                    .copied()
+                    .filter(|batch| answers.iter().all(|it| it.0 != *batch)),
             );
             for (batch, answer) in answers {
                 self.note_recorded(batch, answer)?;
                 meter.advance(batch.len());
             }
-            failure.filter(|it| it.code() != Some(Code::InvalidArgument)).map_or(Ok(()), Err)?;
+            failure
+                .filter(|it| it.code() != Some(Code::InvalidArgument))
+                .map_or(Ok(()), Err)?;
         }
         Ok(unsent)
     }
@@ -129,7 +159,9 @@ impl Plan {
         pending: &mut Vec<&'a [ItemId]>,
     ) -> Result<(), Error> {
         let request = self.record_request(batch);
-        let Some(answer) = self.send(node, request, batch, pending).await? else { return Ok(()) };
+        let Some(answer) = self.send(node, request, batch, pending).await? else {
+            return Ok(());
+        };
         self.note_recorded(batch, answer)
     }
 
@@ -165,7 +197,9 @@ impl Plan {
                 _ => {
                     self.changes.recorded += 1;
                     let row = self.items.get(id).row;
-                    self.input.rows.confirm(row, RowOutcome::Applied, &Cause::NONE);
+                    self.input
+                        .rows
+                        .confirm(row, RowOutcome::Applied, &Cause::NONE);
                 }
             }
         }
@@ -180,9 +214,15 @@ impl Plan {
         pending: &mut Vec<&'a [ItemId]>,
     ) -> Result<(), Error> {
         let request = self.close_request(batch, cause);
-        let Some(answer) = self.send(node, request, batch, pending).await? else { return Ok(()) };
+        let Some(answer) = self.send(node, request, batch, pending).await? else {
+            return Ok(());
+        };
         self.changes.closed += u64::from(answer.closed);
-        for id in answer.unknown.iter().filter_map(|index| batch.get(*index as usize)) {
+        for id in answer
+            .unknown
+            .iter()
+            .filter_map(|index| batch.get(*index as usize))
+        {
             let cause = cause!(NoMatch, "{NO_MATCH}, or was closed before");
             self.set(*id, RowOutcome::Skipped, &cause);
         }

@@ -130,7 +130,12 @@ impl Plan {
             (_, Some(WithdrawCause::Error)) => Status::ReportedInError.name(),
             (_, Some(_)) => Status::Sold.name(),
         };
-        examples::pick(&self.input.rows, &self.items, |id| (state(id), None), |_, _| ())
+        examples::pick(
+            &self.input.rows,
+            &self.items,
+            |id| (state(id), None),
+            |_, _| (),
+        )
     }
 
     /// Whether nothing would be recorded or ended.
@@ -138,15 +143,25 @@ impl Plan {
         self.changes.recorded + self.changes.closed == 0
     }
 
-    async fn new(Book { mut input, items, .. }: Book, node: &Client) -> Result<Self, Error> {
+    async fn new(
+        Book {
+            mut input, items, ..
+        }: Book,
+        node: &Client,
+    ) -> Result<Self, Error> {
         input.check_columns()?;
         let mut has_borrowers = true;
         if items.ids().any(|id| items.text(id).identifiers.len() > 1) {
             // Every node refuses this empty request, and the refusal shows whether it knows borrowers.
-            let case =
-                v1::ActivityCase { borrower: Some(v1::Borrower::default()), ..Default::default() };
+            let case = v1::ActivityCase {
+                borrower: Some(v1::Borrower::default()),
+                ..Default::default()
+            };
             match node
-                .call(&v1::CloseActivityRequest { activities: vec![case], ..Default::default() })
+                .call(&v1::CloseActivityRequest {
+                    activities: vec![case],
+                    ..Default::default()
+                })
                 .await
             {
                 Err(error @ interlock_client::Error::Unsupported { .. }) => {
@@ -181,8 +196,11 @@ impl Plan {
         let Self { items, input, .. } = self;
         for group in items.groups().filter(|group| group.len() > 1) {
             for kind in ActivityKind::ALL {
-                let same: Vec<_> =
-                    group.iter().copied().filter(|id| items.get(*id).data.kind == *kind).collect();
+                let same: Vec<_> = group
+                    .iter()
+                    .copied()
+                    .filter(|id| items.get(*id).data.kind == *kind)
+                    .collect();
                 if same
                     .windows(2)
                     .any(|two| items.get(two[0]).data.end != items.get(two[1]).data.end)
@@ -202,7 +220,12 @@ impl Plan {
 
     fn leave_out_unusable(&mut self, now: Time) {
         for id in self.items.ids() {
-            let Activity { kind, observed_at, end, .. } = self.items.get(id).data;
+            let Activity {
+                kind,
+                observed_at,
+                end,
+                ..
+            } = self.items.get(id).data;
             match end {
                 _ if self.fate(id) != RowOutcome::Applied => {}
                 Some(_) if self.input.may_contradict(&self.items.text(id)) => {
@@ -221,7 +244,12 @@ impl Plan {
 
     /// Selects one of the remaining rows for each loan and borrower.
     fn select(&mut self) {
-        let Self { items, input: Input { rows, .. }, selected, .. } = self;
+        let Self {
+            items,
+            input: Input { rows, .. },
+            selected,
+            ..
+        } = self;
         for group in items.groups() {
             let mut seen = BTreeSet::new();
             for &id in group {
@@ -250,12 +278,19 @@ impl Plan {
 
     /// Refuses the new rows whose number the file gives to several people.
     fn refuse_shared_numbers(&mut self) {
-        let Self { items, input, selected, .. } = self;
+        let Self {
+            items,
+            input,
+            selected,
+            ..
+        } = self;
         let cause = cause!(OtherBorrower, "{OTHER_BORROWER} in this file");
         for group in items.groups().filter(|group| group.len() > 1) {
             for kind in ActivityKind::ALL {
                 let chosen = group.iter().filter(|id| selected.binary_search(id).is_ok());
-                let same = chosen.map(|id| items.get(*id)).filter(|it| it.data.kind == *kind);
+                let same = chosen
+                    .map(|id| items.get(*id))
+                    .filter(|it| it.data.kind == *kind);
                 if same.clone().count() > 1 {
                     for item in same.filter(|it| it.data.is_unknown) {
                         input.rows.set(item.row, RowOutcome::Refused, &cause);
@@ -291,8 +326,20 @@ impl Plan {
     }
 
     fn draft(&self, id: ItemId) -> v1::ActivityDraft {
-        let v1::ActivityCase { subject, kind, case_ref, borrower } = self.case(id);
+        let v1::ActivityCase {
+            subject,
+            kind,
+            case_ref,
+            borrower,
+        } = self.case(id);
         let observed_at = Some(timestamp(self.items.get(id).data.observed_at));
-        v1::ActivityDraft { subject, kind, observed_at, case_ref, borrower, ..Default::default() }
+        v1::ActivityDraft {
+            subject,
+            kind,
+            observed_at,
+            case_ref,
+            borrower,
+            ..Default::default()
+        }
     }
 }

@@ -29,7 +29,9 @@ impl Plan {
     ) -> Result<(), Error> {
         let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
         self.changes.known = self.repeats;
-        let mut batches = self.items.batches_by_borrower(self.selected.iter().copied());
+        let mut batches = self
+            .items
+            .batches_by_borrower(self.selected.iter().copied());
         for batch in &mut batches {
             batch.sort_by_key(|id| self.end(*id).is_some());
         }
@@ -38,7 +40,11 @@ impl Plan {
         for group in batches.chunks(MAX_GROUP) {
             let (answers, failure) = send_together(group, |batch| self.ask(patient, batch)).await;
             if if_supported(failure.map_or(Ok(()), Err))?.is_none() {
-                let closed = self.selected.iter().filter(|id| self.end(**id).is_some()).count();
+                let closed = self
+                    .selected
+                    .iter()
+                    .filter(|id| self.end(**id).is_some())
+                    .count();
                 self.changes.closed = closed as u64;
                 self.changes.recorded = (self.selected.len() - closed) as u64;
                 self.measures = None;
@@ -83,7 +89,11 @@ impl Plan {
         let request = v1::PreviewActivityRequest {
             record: running.iter().map(|id| self.draft(*id)).collect(),
             close: ended.iter().map(|id| self.case(*id)).collect(),
-            causes: ended.iter().filter_map(|id| self.end(*id)).map(wire).collect(),
+            causes: ended
+                .iter()
+                .filter_map(|id| self.end(*id))
+                .map(wire)
+                .collect(),
             undo_import: self.undoes.unwrap_or_default(),
         };
         let mut answer = node.call(&request).await?;
@@ -92,9 +102,16 @@ impl Plan {
     }
 
     fn add_preview(&mut self, batch: &[ItemId], answer: v1::PreviewActivityResponse) {
-        let v1::PreviewActivityResponse { previews, measures_hidden, effect } = answer;
+        let v1::PreviewActivityResponse {
+            previews,
+            measures_hidden,
+            effect,
+        } = answer;
         self.measures.take_if(|_| measures_hidden);
-        let moved = batch.iter().zip(&previews).filter(|(_, it)| it.before != it.after);
+        let moved = batch
+            .iter()
+            .zip(&previews)
+            .filter(|(_, it)| it.before != it.after);
         self.input.note_warnings(effect.as_ref());
         match (&mut self.measures, effect) {
             (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
@@ -151,7 +168,11 @@ impl Plan {
     /// Warns of numbers that are new for their row's borrower, but open under another tag. A confirmed
     /// map refuses their rows.
     pub(super) async fn find_other_borrowers(&mut self, node: &Client) -> Result<(), Error> {
-        if !self.selected.iter().any(|id| self.items.get(*id).data.is_unknown) {
+        if !self
+            .selected
+            .iter()
+            .any(|id| self.items.get(*id).data.is_unknown)
+        {
             return Ok(());
         }
         let mut pages = node.pages(v1::ListActivityRequest::default());
@@ -167,11 +188,17 @@ impl Plan {
             }
             for batch in matches.chunks(MAX_BATCH) {
                 let close = batch.iter().map(|(_, case)| case.clone()).collect();
-                let answer =
-                    node.call(&v1::PreviewActivityRequest { close, ..Default::default() }).await?;
+                let answer = node
+                    .call(&v1::PreviewActivityRequest {
+                        close,
+                        ..Default::default()
+                    })
+                    .await?;
                 for ((id, case), preview) in batch.iter().zip(answer.previews) {
                     if preview.state() == ActivityState::Open
-                        && let Some(v1::Subject { by: Some(By::Tag(tag)) }) = &case.subject
+                        && let Some(v1::Subject {
+                            by: Some(By::Tag(tag)),
+                        }) = &case.subject
                     {
                         let (tag, number) = (hex(tag), &case.case_ref);
                         let cause = cause!(
@@ -179,7 +206,11 @@ impl Plan {
                             "{OTHER_BORROWER}, where it keeps counting. If that is a mistake, run `interlock activity close --tag {tag} --case-ref {number:?} --cause ERROR`"
                         );
                         let is_confirmed = self.input.map().is_confirmed();
-                        let fate = if is_confirmed { RowOutcome::Refused } else { self.fate(*id) };
+                        let fate = if is_confirmed {
+                            RowOutcome::Refused
+                        } else {
+                            self.fate(*id)
+                        };
                         self.set(*id, fate, &cause);
                     }
                 }

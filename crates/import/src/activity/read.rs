@@ -52,7 +52,11 @@ impl Reader for ActivityReader {
             ActivityKind::Applied => None,
             ActivityKind::Granted => row.status(row.stated_status()?, self.now)?,
         };
-        let ending = Ending { status, granted_at, closed_at };
+        let ending = Ending {
+            status,
+            granted_at,
+            closed_at,
+        };
         let status = ending.status(self.now)?;
         if kind == ActivityKind::Granted {
             let granted = ending.granted_at.as_ref().map(|it| &it.1);
@@ -72,8 +76,17 @@ impl Reader for ActivityReader {
         let identifiers = recorded_under(row.identifiers(IdentifierUse::Record)?.0)?;
         let observed_at = granted_at.map_or(Time::MIN, |it| it.0);
         Ok(Usable {
-            text: Text { key, identifiers, ..Text::default() },
-            data: Activity { kind, observed_at, end, is_unknown: false },
+            text: Text {
+                key,
+                identifiers,
+                ..Text::default()
+            },
+            data: Activity {
+                kind,
+                observed_at,
+                end,
+                is_unknown: false,
+            },
             warnings: Vec::new(),
         })
     }
@@ -83,8 +96,12 @@ impl ActivityReader {
     fn kind(&self, row: &Fields<'_>) -> Result<ActivityKind, Unusable> {
         if let Some(cell) = row.get(Field::Kind)? {
             let unknown = || {
-                cause!(BadKind, "kind: expected APPLIED or GRANTED, got {}", quoted(cell.text))
-                    .in_field("kind")
+                cause!(
+                    BadKind,
+                    "kind: expected APPLIED or GRANTED, got {}",
+                    quoted(cell.text)
+                )
+                .in_field("kind")
             };
             return Ok(cell.reading.kind.ok_or_else(unknown)?);
         }
@@ -92,7 +109,10 @@ impl ActivityReader {
             return Ok(kind);
         }
         let is_of_loans = |field| row.has_qualified(field, Qualifier::OfLoan);
-        match row.title(Field::Application).or(row.title(Field::AppliedAt)) {
+        match row
+            .title(Field::Application)
+            .or(row.title(Field::AppliedAt))
+        {
             Some(title)
                 if !(is_of_loans(Field::CaseRef)
                     || is_of_loans(Field::ObservedAt)
@@ -114,7 +134,10 @@ fn number(row: &Fields<'_>, kind: ActivityKind) -> Result<String, Cause> {
     match row.value(column)? {
         Some(number) => Ok(number),
         None => Ok(row.value(Field::Contract)?.ok_or_else(|| {
-            cause!(NoNumber, "expected the number of the loan (case_ref, 借据号)")
+            cause!(
+                NoNumber,
+                "expected the number of the loan (case_ref, 借据号)"
+            )
         })?),
     }
 }
@@ -127,7 +150,10 @@ fn recorded_under(mut identifiers: Vec<Identifier>) -> Result<Vec<Identifier>, C
     };
     match &identifiers[..] {
         [] => {
-            return Err(cause!(NoIdentifier, "expected an identity number, or another identifier"));
+            return Err(cause!(
+                NoIdentifier,
+                "expected an identity number, or another identifier"
+            ));
         }
         [first, second, ..] if second.0.is_document() && is_valid_document(first) => {
             identifiers.retain(is_valid_document);

@@ -53,7 +53,10 @@ impl Book {
         if since.is_none() {
             let mut known = plan.input.earlier_imports(node).await?;
             known.sort_by_key(|it| !it.can_undo);
-            let latest = known.iter().find(|it| it.applied > it.irreversible).or(known.first());
+            let latest = known
+                .iter()
+                .find(|it| it.applied > it.irreversible)
+                .or(known.first());
             plan.undoes = latest.map(|it| it.id);
         }
         plan.is_undo = true;
@@ -85,13 +88,18 @@ impl Plan {
         let (mut records, mut open, mut kept) =
             (BTreeMap::<Time, Recorded>::new(), Vec::new(), Vec::new());
         for batch in self.selected.clone().chunks(MAX_BATCH) {
-            let Some(answer) = if_supported(self.ask(node, batch).await)? else { return Ok(false) };
+            let Some(answer) = if_supported(self.ask(node, batch).await)? else {
+                return Ok(false);
+            };
             self.measures.take_if(|_| answer.measures_hidden);
             for (&id, preview) in batch.iter().zip(answer.previews) {
                 let at = preview.recorded_at.and_then(|at| time(&at).ok());
                 if let Some(at) = at {
-                    let record =
-                        records.entry(at).or_insert(Recorded { count: 0, first: id, last: id });
+                    let record = records.entry(at).or_insert(Recorded {
+                        count: 0,
+                        first: id,
+                        last: id,
+                    });
                     (record.count, record.last) = (record.count + 1, id);
                 }
                 match preview.state() {
@@ -103,7 +111,11 @@ impl Plan {
                     ActivityState::Ended => self.set(id, RowOutcome::Skipped, &STAYS_ENDED),
                     ActivityState::Withdrawn => self.set(id, RowOutcome::Unchanged, &Cause::NONE),
                     ActivityState::Unknown => {
-                        self.set(id, RowOutcome::Skipped, &cause!(Other, "it is not recorded"));
+                        self.set(
+                            id,
+                            RowOutcome::Skipped,
+                            &cause!(Other, "it is not recorded"),
+                        );
                     }
                     ActivityState::Unspecified => {
                         let diagnostic = DiagnosticView::from_wire(preview.why_diagnostic);
@@ -114,9 +126,14 @@ impl Plan {
             meter.advance(batch.len());
         }
         if since.is_none() && self.undoes.is_none() {
-            let imports = self.input.list_imports(node, v1::ListImportsRequest::default()).await?;
-            let starts: Vec<_> =
-                imports.into_iter().filter_map(|it| time(&it.started?.at?).ok()).collect();
+            let imports = self
+                .input
+                .list_imports(node, v1::ListImportsRequest::default())
+                .await?;
+            let starts: Vec<_> = imports
+                .into_iter()
+                .filter_map(|it| time(&it.started?.at?).ok())
+                .collect();
             since = start_of_latest_import(&records, &starts);
         }
         open.retain(|(_, at)| *at < since);
@@ -159,10 +176,17 @@ mod tests {
     #[test]
     fn only_a_registered_import_may_have_its_records_out_of_order() {
         let at = |micros| Time::from_micros(micros).expect("a time");
-        let full = |first| Recorded { count: NEW_PER_CALL, first, last: first + 250 };
+        let full = |first| Recorded {
+            count: NEW_PER_CALL,
+            first,
+            last: first + 250,
+        };
         let records = [(at(10), full(251)), (at(20), full(0)), (at(30), full(502))].into();
         for (starts, expected) in [(vec![], 20), (vec![at(5)], 10), (vec![at(15), at(5)], 20)] {
-            assert_eq!(start_of_latest_import(&records, &starts), Some(at(expected)));
+            assert_eq!(
+                start_of_latest_import(&records, &starts),
+                Some(at(expected))
+            );
         }
     }
 }

@@ -100,7 +100,10 @@ impl CustomerList {
             let key = items.key(group[0]);
             // Importing the remaining rows would drop the identifiers of the others.
             let problem = if input.has_unread_row(key) {
-                Some(cause!(InDoubt, "another row of this customer is refused or hidden"))
+                Some(cause!(
+                    InDoubt,
+                    "another row of this customer is refused or hidden"
+                ))
             } else if group.len() > 1 {
                 merge(&items, group)
                     .err()
@@ -109,10 +112,16 @@ impl CustomerList {
                 None
             };
             if let Some(cause) = problem.map(|it| refusal(key, &it, country)) {
-                items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
+                items
+                    .rows(group)
+                    .for_each(|row| input.rows.set(row, RowOutcome::Refused, &cause));
             }
         }
-        Ok(Self { input, is_correction: false, items })
+        Ok(Self {
+            input,
+            is_correction: false,
+            items,
+        })
     }
 
     /// Asks the node what would change.
@@ -125,7 +134,11 @@ impl CustomerList {
         others: Others,
         progress: OnProgress<'_>,
     ) -> Result<Plan, Error> {
-        let Self { input, is_correction, items } = self;
+        let Self {
+            input,
+            is_correction,
+            items,
+        } = self;
         input.check_columns()?;
         input.check_confirmation(node).await?;
         let firsts = items.groups().map(|group| group[0]);
@@ -138,7 +151,11 @@ impl CustomerList {
             input,
             changes,
             measures,
-            merged: items.groups().filter(|it| it.len() > 1).map(|it| it[0]).collect(),
+            merged: items
+                .groups()
+                .filter(|it| it.len() > 1)
+                .map(|it| it[0])
+                .collect(),
             items,
             ordered: Vec::new(),
             customers: Vec::new(),
@@ -155,14 +172,24 @@ impl CustomerList {
             let previews = send_together(batches, |batch| async move {
                 let (add, remove) = (this.batch(batch), Vec::new());
                 let leaves = customer_leaves(&add, is_correction);
-                let request =
-                    v1::PreviewCustomersRequest { add, remove, correction: is_correction };
-                patient.call(&request).await.map(|preview| (preview, leaves))
+                let request = v1::PreviewCustomersRequest {
+                    add,
+                    remove,
+                    correction: is_correction,
+                };
+                patient
+                    .call(&request)
+                    .await
+                    .map(|preview| (preview, leaves))
             });
             let (previews, failure) = previews.await;
             for (batch, (preview, leaves)) in previews {
                 plan.note_effect(&preview);
-                for id in preview.unchanged.iter().filter_map(|index| batch.get(*index as usize)) {
+                for id in preview
+                    .unchanged
+                    .iter()
+                    .filter_map(|index| batch.get(*index as usize))
+                {
                     plan.set(*id, RowOutcome::Unchanged, &Cause::NONE);
                 }
                 let answer = preview.add.unwrap_or_default();
@@ -174,7 +201,10 @@ impl CustomerList {
                     plan.input.rows.fate(plan.items.get(id).row) != RowOutcome::Refused
                 };
                 plan.leaves.extend(
-                    batch.iter().zip(leaves).filter_map(|(id, leaf)| is_kept(*id).then_some(leaf)),
+                    batch
+                        .iter()
+                        .zip(leaves)
+                        .filter_map(|(id, leaf)| is_kept(*id).then_some(leaf)),
                 );
                 meter.advance(batch.len());
             }
@@ -198,7 +228,12 @@ impl CustomerList {
 impl Plan {
     /// A few rows, and what happens to them.
     pub fn examples(&self) -> Vec<Example> {
-        examples::pick(&self.input.rows, &self.items, |_| ("CUSTOMER", None), |(), _| ())
+        examples::pick(
+            &self.input.rows,
+            &self.items,
+            |_| ("CUSTOMER", None),
+            |(), _| (),
+        )
     }
 
     /// Whether nobody would be added, changed or removed, and no manual action released.
@@ -213,14 +248,21 @@ impl Plan {
     /// [`Error::ApprovalPending`], [`Error::EffectExceeded`] or [`Error::Node`].
     pub async fn apply(&mut self, node: &Client, progress: OnProgress<'_>) -> Result<(), Error> {
         if !self.is_empty() {
-            let Changes { added, changed, removed, .. } = self.changes;
+            let Changes {
+                added,
+                changed,
+                removed,
+                ..
+            } = self.changes;
             let items = self.item_tree();
             let plan = v1::ImportFile {
                 changes: (added + changed + removed).into(),
                 correction: self.is_correction,
                 ..Default::default()
             };
-            self.input.start(node, items, plan, self.measures.as_ref()).await?;
+            self.input
+                .start(node, items, plan, self.measures.as_ref())
+                .await?;
         }
         match self.send(node, progress).await {
             Ok(()) => self.input.close(node).await,
@@ -233,10 +275,15 @@ impl Plan {
         node: &Client,
         progress: OnProgress<'_>,
     ) -> Result<(), interlock_client::Error> {
-        self.changes = Changes { not_removed: self.changes.not_removed, ..Changes::default() };
+        self.changes = Changes {
+            not_removed: self.changes.not_removed,
+            ..Changes::default()
+        };
         self.leaves = Vec::new();
-        let (customers, removals) =
-            (std::mem::take(&mut self.customers), std::mem::take(&mut self.removals));
+        let (customers, removals) = (
+            std::mem::take(&mut self.customers),
+            std::mem::take(&mut self.removals),
+        );
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
         // Unchanged customers are sent too: that completes registrations made by older versions.
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
@@ -291,12 +338,17 @@ impl Plan {
     }
 
     async fn plan_removals(&mut self, node: &Client, at_most: Option<usize>) -> Result<(), Error> {
-        let request =
-            v1::ListCustomersRequest { page_size: CUSTOMERS_PER_PAGE, ..Default::default() };
+        let request = v1::ListCustomersRequest {
+            page_size: CUSTOMERS_PER_PAGE,
+            ..Default::default()
+        };
         let (mut pages, mut known, mut missing) = (node.pages(request), 0, Vec::new());
         while let Some(page) = pages.next().await? {
             known += page.customers.len();
-            let references = page.customers.into_iter().map(|customer| customer.reference);
+            let references = page
+                .customers
+                .into_iter()
+                .map(|customer| customer.reference);
             missing.extend(
                 references
                     .filter(|it| self.items.find(it).is_empty() && !self.input.has_unread_row(it)),
@@ -306,11 +358,16 @@ impl Plan {
             return Ok(());
         }
         if missing.len() > at_most.unwrap_or(known / 10 + 10) {
-            return Err(Error::TooManyRemovals { missing: missing.len(), known });
+            return Err(Error::TooManyRemovals {
+                missing: missing.len(),
+                known,
+            });
         }
         for batch in missing.chunks(MAX_BATCH) {
-            let request =
-                v1::PreviewCustomersRequest { remove: batch.to_vec(), ..Default::default() };
+            let request = v1::PreviewCustomersRequest {
+                remove: batch.to_vec(),
+                ..Default::default()
+            };
             if self.measures.is_some() {
                 match node.call(&request).await {
                     Ok(preview) => self.note_effect(&preview),
@@ -332,7 +389,14 @@ impl Plan {
     fn withholds(&mut self, missing: usize) -> bool {
         let refused = (self.input.rows.counts().refused > 0)
             .then(|| cause!(Counted, "some rows are refused"));
-        let Some(gap) = self.input.gaps.first().cloned().or(refused).filter(|_| missing > 0) else {
+        let Some(gap) = self
+            .input
+            .gaps
+            .first()
+            .cloned()
+            .or(refused)
+            .filter(|_| missing > 0)
+        else {
             return false;
         };
         self.changes.not_removed = u32::try_from(missing).unwrap_or(u32::MAX);
@@ -350,7 +414,10 @@ impl Plan {
             match effect {
                 Some(effect) => measures.add_all(&effect.measures),
                 None => {
-                    preview.changes.iter().for_each(|it| measures.add(it.from, it.to, it.subjects));
+                    preview
+                        .changes
+                        .iter()
+                        .for_each(|it| measures.add(it.from, it.to, it.subjects));
                 }
             }
         }
@@ -380,20 +447,40 @@ impl Plan {
         self.changes.added += answer.added;
         self.changes.changed += answer.changed;
         self.changes.unchanged += answer.unchanged;
-        self.changes.groups_without_limit.extend(answer.groups_without_limit);
-        for v1::CustomerWarning { index, why, why_diagnostic } in answer.warnings {
-            let Some(id) = batch.get(index as usize) else { continue };
+        self.changes
+            .groups_without_limit
+            .extend(answer.groups_without_limit);
+        for v1::CustomerWarning {
+            index,
+            why,
+            why_diagnostic,
+        } in answer.warnings
+        {
+            let Some(id) = batch.get(index as usize) else {
+                continue;
+            };
             let rows = self.items.rows(self.items.find(self.items.key(*id)));
             let lines = self.input.rows.name(rows);
             let warning = node_cause(format!("{lines}: {why}"), why_diagnostic.as_ref());
             if self.warned.insert(warning.to_string()) {
-                self.input.warnings.push(warning.at(Place::Lines(lines.into())));
+                self.input
+                    .warnings
+                    .push(warning.at(Place::Lines(lines.into())));
             }
         }
-        for v1::RefusedCustomer { index, why, why_diagnostic } in answer.refused {
-            let Some(id) = batch.get(index as usize) else { continue };
-            let (text, diagnostic) =
-                (self.items.text(*id), DiagnosticView::from_wire(why_diagnostic));
+        for v1::RefusedCustomer {
+            index,
+            why,
+            why_diagnostic,
+        } in answer.refused
+        {
+            let Some(id) = batch.get(index as usize) else {
+                continue;
+            };
+            let (text, diagnostic) = (
+                self.items.text(*id),
+                DiagnosticView::from_wire(why_diagnostic),
+            );
             let why = refused_cell(&why, diagnostic.as_ref(), |it| {
                 (it == "group").then(|| text.note.clone())
             });
@@ -420,7 +507,11 @@ impl Plan {
 
 /// All items of the customer with this first one.
 fn group<'a>(items: &'a Items<()>, merged: &BTreeSet<ItemId>, first: &'a ItemId) -> &'a [ItemId] {
-    if merged.contains(first) { items.find(items.key(*first)) } else { std::slice::from_ref(first) }
+    if merged.contains(first) {
+        items.find(items.key(*first))
+    } else {
+        std::slice::from_ref(first)
+    }
 }
 
 /// Removes customers, and returns how many of them were registered.
@@ -438,5 +529,7 @@ pub async fn remove(node: &Client, references: &[String]) -> Result<u32, interlo
 fn removal_requests(references: &[String]) -> impl Iterator<Item = v1::RemoveCustomersRequest> {
     references
         .chunks(MAX_BATCH)
-        .map(|batch| v1::RemoveCustomersRequest { references: batch.to_vec() })
+        .map(|batch| v1::RemoveCustomersRequest {
+            references: batch.to_vec(),
+        })
 }

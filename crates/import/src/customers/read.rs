@@ -27,8 +27,11 @@ impl Reader for CustomerReader {
 
     fn read(&mut self, _: RowId, row: &mut Fields<'_>) -> Result<Usable<()>, Unusable> {
         let key = row.value(Field::Reference)?.ok_or_else(|| {
-            cause!(Empty, "reference: expected a value, got an empty cell or a placeholder")
-                .in_field("reference")
+            cause!(
+                Empty,
+                "reference: expected a value, got an empty cell or a placeholder"
+            )
+            .in_field("reference")
         })?;
         let refuse = |why: Cause| refusal(&key, &why, self.0);
         let (identifiers, warnings) = row.identifiers(IdentifierUse::Record).map_err(refuse)?;
@@ -39,15 +42,31 @@ impl Reader for CustomerReader {
             );
             return Err(refusal(&key, &why, self.0).into());
         }
-        let note = row.value(Field::Group).map_err(refuse)?.unwrap_or_default().to_lowercase();
-        Ok(Usable { text: Text { key, note, identifiers, ..Text::default() }, data: (), warnings })
+        let note = row
+            .value(Field::Group)
+            .map_err(refuse)?
+            .unwrap_or_default()
+            .to_lowercase();
+        Ok(Usable {
+            text: Text {
+                key,
+                note,
+                identifiers,
+                ..Text::default()
+            },
+            data: (),
+            warnings,
+        })
     }
 }
 
 /// One customer from all of their rows, or what is wrong with these rows.
 pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, Cause> {
     let mut customer = items.text(rows[0]);
-    for Text { note, identifiers, .. } in rows[1..].iter().map(|id| items.text(*id)) {
+    for Text {
+        note, identifiers, ..
+    } in rows[1..].iter().map(|id| items.text(*id))
+    {
         if note != customer.note {
             return Err(cause!(Groups, "give different groups"));
         }
@@ -57,7 +76,10 @@ pub(super) fn merge(items: &Items<()>, rows: &[ItemId]) -> Result<Text, Cause> {
             }
         }
         if customer.identifiers.len() > MAX_IDENTIFIERS {
-            return Err(cause!(TooManyIdentifiers, "have too many identifiers for one person"));
+            return Err(cause!(
+                TooManyIdentifiers,
+                "have too many identifiers for one person"
+            ));
         }
     }
     Ok(customer)

@@ -41,9 +41,11 @@ impl Draft {
                 *title = self.key(title);
             }
             // A new caption may give another unit, or put another date first.
-            Answer::Term { kind: TermKind::Caption, text, .. }
-                if self.map.is_confirmed() && self.map.term(TermKind::Caption, text).is_none() =>
-            {
+            Answer::Term {
+                kind: TermKind::Caption,
+                text,
+                ..
+            } if self.map.is_confirmed() && self.map.term(TermKind::Caption, text).is_none() => {
                 self.map.reopen(Setting::AmountUnit);
                 self.map.reopen(Setting::CaptionDate);
             }
@@ -51,7 +53,9 @@ impl Draft {
             Answer::Setting(Setting::AmountUnit, unit)
                 if unit != "1" || !self.given.has_plain_amounts() =>
             {
-                self.map.terms.retain(|(_, key), _| !self.lost_captions.contains(key));
+                self.map
+                    .terms
+                    .retain(|(_, key), _| !self.lost_captions.contains(key));
             }
             _ => {}
         }
@@ -60,23 +64,38 @@ impl Draft {
 
     /// The title under which the map has a column's entries.
     pub(super) fn key(&self, title: &str) -> String {
-        let key = self.columns.iter().find(|it| it.title == title).and_then(|it| it.key.as_ref());
+        let key = self
+            .columns
+            .iter()
+            .find(|it| it.title == title)
+            .and_then(|it| it.key.as_ref());
         let is_own = |key: &&String| {
-            self.columns.iter().filter(|it| it.key.as_ref() == Some(key)).count() == 1
+            self.columns
+                .iter()
+                .filter(|it| it.key.as_ref() == Some(key))
+                .count()
+                == 1
         };
         key.filter(is_own).map_or(title, String::as_str).to_owned()
     }
 
     pub(super) fn assign(&mut self, title: &str, name: &str) {
         let key = self.key(title);
-        if self.map.columns.get(&key).is_some_and(|it| field_of(it) == name) {
+        if self
+            .map
+            .columns
+            .get(&key)
+            .is_some_and(|it| field_of(it) == name)
+        {
             return;
         }
         let column = self.columns.iter().find(|it| it.title == title);
         let mut entry = column.map_or(name.to_owned(), |it| it.entry_for(name));
         self.map.assign(&key, &entry);
         // Without a confirmed map, the title gives the qualifiers and the unit each time.
-        let Some(field) = Field::named(name).filter(|_| self.map.is_confirmed()) else { return };
+        let Some(field) = Field::named(name).filter(|_| self.map.is_confirmed()) else {
+            return;
+        };
         if entry == name {
             entry += &hints::qualifiers(field, title, &self.titles()).to_string();
         }
@@ -84,7 +103,12 @@ impl Draft {
         let mut former = self.gone.iter().filter(|it| it.1 == name);
         if let (Some((old, _)), None) = (former.next(), former.next()) {
             entry = self.given.columns.get(old).cloned().unwrap_or(entry);
-            self.map.codes.extend(self.given.codes.get(old).map(|it| (key.clone(), it.clone())));
+            self.map.codes.extend(
+                self.given
+                    .codes
+                    .get(old)
+                    .map(|it| (key.clone(), it.clone())),
+            );
         }
         let unit = hints::unit(title);
         if unit.is_none() && entry.parse().is_ok_and(|it| field.is_sum(it)) {
@@ -96,12 +120,21 @@ impl Draft {
 
     /// A new title may give another unit, so that is asked again. The other columns keep theirs.
     fn reopen_unit(&mut self) {
-        let Some(unit) = self.map.amount_unit() else { return };
+        let Some(unit) = self.map.amount_unit() else {
+            return;
+        };
         self.map.reopen(Setting::AmountUnit);
         let is_sum = |it: &&DraftColumn| {
-            it.read_as.and_then(Field::named).is_some_and(|field| field.is_sum(it.qualifiers))
+            it.read_as
+                .and_then(Field::named)
+                .is_some_and(|field| field.is_sum(it.qualifiers))
         };
-        for key in self.columns.iter().filter(is_sum).filter_map(|it| it.key.clone()) {
+        for key in self
+            .columns
+            .iter()
+            .filter(is_sum)
+            .filter_map(|it| it.key.clone())
+        {
             self.map.units.entry(key).or_insert(unit);
         }
     }
@@ -118,7 +151,8 @@ impl Draft {
         for column in &self.columns {
             map.assign(column.name(), &column.entry());
             if !column.stated.is_empty() {
-                map.codes.insert(column.name().to_owned(), column.stated.clone());
+                map.codes
+                    .insert(column.name().to_owned(), column.stated.clone());
             }
             column.add_details(&mut map);
         }
@@ -144,7 +178,11 @@ impl Draft {
                 // A column that is only assumed to be coded may hold personal data.
                 let quotes_cell =
                     matches!(question.choices.first(), Some((_, Answer::Code { .. })));
-                if !quotes_cell && questions.iter().all(|it| it.entry.line != question.entry.line) {
+                if !quotes_cell
+                    && questions
+                        .iter()
+                        .all(|it| it.entry.line != question.entry.line)
+                {
                     questions.push(question);
                 }
             }
@@ -157,7 +195,12 @@ impl Draft {
         }
         questions.extend(about_unchecked(&unchecked));
         for (title, _) in &self.gone {
-            map.columns.extend(self.given.columns.get(title).map(|it| (title.clone(), it.clone())));
+            map.columns.extend(
+                self.given
+                    .columns
+                    .get(title)
+                    .map(|it| (title.clone(), it.clone())),
+            );
         }
         map.add_to(file, text, &questions)
     }
@@ -183,22 +226,39 @@ impl Draft {
 
     fn with_guesses(&self) -> Map {
         let mut map = self.map.clone();
-        map.guessed = GuessedEntries { is_draft: true, ..GuessedEntries::default() };
-        for it in self.settings.iter().filter(|it| self.map.setting(it.setting).is_none()) {
-            map.guessed.settings.extend(it.value.clone().map(|value| (it.setting, value)));
+        map.guessed = GuessedEntries {
+            is_draft: true,
+            ..GuessedEntries::default()
+        };
+        for it in self
+            .settings
+            .iter()
+            .filter(|it| self.map.setting(it.setting).is_none())
+        {
+            map.guessed
+                .settings
+                .extend(it.value.clone().map(|value| (it.setting, value)));
         }
         if !map.is_confirmed() {
-            map.terms.retain(|(_, key), _| !self.lost_captions.contains(key));
+            map.terms
+                .retain(|(_, key), _| !self.lost_captions.contains(key));
         }
         map.terms.extend(
-            self.terms.iter().filter_map(|it| Some(((it.kind, it.text.clone()), it.meaning?))),
+            self.terms
+                .iter()
+                .filter_map(|it| Some(((it.kind, it.text.clone()), it.meaning?))),
         );
         map.amount_digits = self.amount_digits.or(map.amount_digits);
         // Until the table opens, the titles are not certain to be titles.
-        for column in self.columns.iter().filter(|it| it.doubt.is_none() && self.problem.is_none())
+        for column in self
+            .columns
+            .iter()
+            .filter(|it| it.doubt.is_none() && self.problem.is_none())
         {
             if column.key.is_none() {
-                map.guessed.columns.insert(column.name().to_owned(), column.entry());
+                map.guessed
+                    .columns
+                    .insert(column.name().to_owned(), column.entry());
             }
             column.add_details(&mut map);
         }
@@ -209,7 +269,9 @@ impl Draft {
 impl DraftColumn {
     /// Its field and qualifiers as a map writes them, or `ignore`.
     pub fn entry(&self) -> String {
-        self.read_as.map_or(IGNORE.to_owned(), |name| format!("{name}{}", self.qualifiers))
+        self.read_as.map_or(IGNORE.to_owned(), |name| {
+            format!("{name}{}", self.qualifiers)
+        })
     }
 
     /// The entry that reads it as a field, with the qualifiers that it cannot do without.
@@ -230,10 +292,15 @@ impl DraftColumn {
     /// Adds its unit, and the codes that only the vocabulary has explained.
     fn add_details(&self, map: &mut Map) {
         map.units.extend(
-            self.unit.as_deref().and_then(Unit::parse).map(|it| (self.name().to_owned(), it)),
+            self.unit
+                .as_deref()
+                .and_then(Unit::parse)
+                .map(|it| (self.name().to_owned(), it)),
         );
-        for code in
-            self.codes.iter().filter(|it| !it.is_open && look_up(&self.stated, &it.value).is_none())
+        for code in self
+            .codes
+            .iter()
+            .filter(|it| !it.is_open && look_up(&self.stated, &it.value).is_none())
         {
             let codes = map.codes.entry(self.name().to_owned()).or_default();
             codes.extend(code.meaning.map(|it| (code.value.clone(), it)));

@@ -20,22 +20,33 @@ const MAX_COUNT_CHARS: usize = 3;
 /// The fewest characters of an identity number.
 const MIN_DOCUMENT_CHARS: usize = 7;
 /// What is offered first for a new column whose title says nothing.
-const SIGNS_OF_DEBT: [Field; 5] =
-    [Field::Balance, Field::Arrears, Field::WrittenOff, Field::Sold, Field::Classification];
+const SIGNS_OF_DEBT: [Field; 5] = [
+    Field::Balance,
+    Field::Arrears,
+    Field::WrittenOff,
+    Field::Sold,
+    Field::Classification,
+];
 
 impl Draft {
     pub(super) fn add_doubts(&mut self, mapping: &Mapping, profiles: &Profiles) {
         let all: Vec<_> = mapping.columns().map(|it| (it, profiles.of(it))).collect();
         let (keys, names) = (rival_keys(&all), self.kind.column_names());
-        let has_document =
-            all.iter().filter_map(|it| column_id_type(it.0.read_as()?)).any(IdType::is_document);
+        let has_document = all
+            .iter()
+            .filter_map(|it| column_id_type(it.0.read_as()?))
+            .any(IdType::is_document);
         let lacks_status = self.kind == Kind::Activity && !mapping.has(Field::Status);
-        self.may_end_flags =
-            all.iter().any(|(_, it)| it.current.rows + it.repaid.rows + it.unknown.rows > 0);
+        self.may_end_flags = all
+            .iter()
+            .any(|(_, it)| it.current.rows + it.repaid.rows + it.unknown.rows > 0);
         for (index, &(column, profile)) in all.iter().enumerate() {
             let is_own =
                 self.needs_no_map || column.read_as().is_some_and(|it| it == column.place.title);
-            let shown = self.columns.iter_mut().find(|it| it.title == column.place.name);
+            let shown = self
+                .columns
+                .iter_mut()
+                .find(|it| it.title == column.place.name);
             let Some(shown) = shown.filter(|it| it.key.is_none() && it.doubt.is_none() && !is_own)
             else {
                 continue;
@@ -52,13 +63,18 @@ impl Draft {
                 shown.proposal = is_clear.then_some(field);
                 shown.read_as = (!is_clear).then(|| field.name());
                 (!is_clear).then_some(ColumnDoubt::UnclearCheck)
-            } else if [names_party, names_staff].iter().any(|it| it(&folded(&column.place.title))) {
+            } else if [names_party, names_staff]
+                .iter()
+                .any(|it| it(&folded(&column.place.title)))
+            {
                 None
             } else if !has_document
                 && profile.has_serials()
                 && profile.longest >= MIN_DOCUMENT_CHARS
             {
-                Some(ColumnDoubt::LooksLike(Concern::Identifier(IdType::IdNumber)))
+                Some(ColumnDoubt::LooksLike(Concern::Identifier(
+                    IdType::IdNumber,
+                )))
             } else {
                 // A first book often has only running loans, so its status tells no rows apart yet.
                 let may_be_status = lacks_status
@@ -73,9 +89,14 @@ impl Draft {
     pub(super) fn likely(&self, column: &DraftColumn) -> Vec<&'static str> {
         use Field::{CaseRef, Classification, ClosedAt, Contract, Loan, Remark, Settled, Status};
         let names = |fields: &[Field]| fields.iter().map(|it| it.name()).collect();
-        let Some(doubt) = &column.doubt else { return Vec::new() };
-        let concern =
-            if let ColumnDoubt::LooksLike(it) = doubt { Some(*it) } else { column.concern };
+        let Some(doubt) = &column.doubt else {
+            return Vec::new();
+        };
+        let concern = if let ColumnDoubt::LooksLike(it) = doubt {
+            Some(*it)
+        } else {
+            column.concern
+        };
         let others: Vec<_> = match (concern, doubt) {
             (Some(Concern::Identifier(id_type)), _) => vec![identifier_column(id_type).name],
             (Some(Concern::Status), _) if self.reads(Status.name()) => {
@@ -83,9 +104,13 @@ impl Draft {
             }
             (Some(Concern::Status), _) => names(&[Status, Settled, Remark]),
             (Some(Concern::RepaymentDate), _) => names(&[ClosedAt]),
-            (None, ColumnDoubt::Misspelt) => {
-                self.kind.columns().iter().map(|it| it.name).filter(|it| !self.reads(it)).collect()
-            }
+            (None, ColumnDoubt::Misspelt) => self
+                .kind
+                .columns()
+                .iter()
+                .map(|it| it.name)
+                .filter(|it| !self.reads(it))
+                .collect(),
             (None, ColumnDoubt::Key) => names(&[Loan, CaseRef, Contract]),
             (None, _) => Vec::new(),
         };
@@ -102,8 +127,12 @@ impl Draft {
                 continue;
             }
             let usual = usual_name(&column.title, &self.kind.columns(), self.kind.checks());
-            let mut likely =
-                self.choices(lost.iter().copied().chain(usual).chain(column.likely.clone()));
+            let mut likely = self.choices(
+                lost.iter()
+                    .copied()
+                    .chain(usual)
+                    .chain(column.likely.clone()),
+            );
             if likely == [IGNORE] {
                 likely = self.choices(SIGNS_OF_DEBT.iter().map(|it| it.name()));
             }
@@ -133,7 +162,10 @@ fn check_of(column: &Column, profile: &Profile) -> Option<(Field, bool)> {
         // The other values may be free text, which must not reach the map as codes.
         None | Some(Field::Unread) => profile.field.or(column.hints.coded_field()).map(|it| {
             let is_clear = matches!(it, Field::Owed | Field::Interest | Field::Arrears);
-            (it, is_clear || (it == Field::Extended && !profile.has_names()))
+            (
+                it,
+                is_clear || (it == Field::Extended && !profile.has_names()),
+            )
         }),
         Some(field) => Some((*field, true)),
     }
@@ -142,9 +174,16 @@ fn check_of(column: &Column, profile: &Profile) -> Option<(Field, bool)> {
 /// The loan number and the unread columns that tell the rows apart better; none if there is no doubt.
 fn rival_keys(all: &[(&Column, &Profile)]) -> Vec<usize> {
     const MAX_RIVALS: usize = 3;
-    let own = all.iter().position(|it| it.0.field().is_some_and(Field::is_loan_number));
-    let key = own.or_else(|| all.iter().position(|it| it.0.field() == Some(Field::Contract)));
-    let Some(key) = key.filter(|it| all[*it].0.place.named_by.is_none()) else { return Vec::new() };
+    let own = all
+        .iter()
+        .position(|it| it.0.field().is_some_and(Field::is_loan_number));
+    let key = own.or_else(|| {
+        all.iter()
+            .position(|it| it.0.field() == Some(Field::Contract))
+    });
+    let Some(key) = key.filter(|it| all[*it].0.place.named_by.is_none()) else {
+        return Vec::new();
+    };
     let numbers = all[key].1;
     let is_count = numbers.longest <= MAX_COUNT_CHARS
         && numbers.samples.iter().all(|it| it.parse::<f32>().is_ok());
@@ -177,7 +216,9 @@ fn other_person(before: &[(&Column, &Profile)], column: &Column) -> Option<Colum
     };
     let titles = [before[last].0, column].map(|it| folded(&it.place.title));
     // The table reader has already judged the people whom it knows.
-    let is_known = titles.iter().any(|it| names_borrower(it) || names_party(it));
+    let is_known = titles
+        .iter()
+        .any(|it| names_borrower(it) || names_party(it));
     (!is_known && before[..last].iter().any(is_person))
         .then(|| ColumnDoubt::Owner(before[last].0.place.name.clone()))
 }
@@ -196,7 +237,12 @@ fn has_free_text(column: &Column, shown: &DraftColumn) -> bool {
 }
 
 /// Whether a check refuses repayments that may well be true.
-fn contradicts(column: &Column, Profile { current, repaid, .. }: &Profile) -> bool {
+fn contradicts(
+    column: &Column,
+    Profile {
+        current, repaid, ..
+    }: &Profile,
+) -> bool {
     let is_always = |it: &RowGroup| it.set > 0 && it.set == it.rows;
     match column.field() {
         Some(Field::Arrears) => current.set + repaid.set > 0,

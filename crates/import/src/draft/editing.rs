@@ -15,17 +15,25 @@ impl Draft {
     /// `amount_unit` applies to several.
     pub fn unit_columns(&self) -> Vec<usize> {
         let shares_unit = |it: &DraftColumn| {
-            it.unit.is_none() && it.settled_field().is_some_and(|field| field.is_sum(it.qualifiers))
+            it.unit.is_none()
+                && it
+                    .settled_field()
+                    .is_some_and(|field| field.is_sum(it.qualifiers))
         };
         let is_shared = self.positions(shares_unit).len() > 1
-            && self.settings.iter().any(|it| it.setting == Setting::AmountUnit);
+            && self
+                .settings
+                .iter()
+                .any(|it| it.setting == Setting::AmountUnit);
         self.positions(|it| it.unit.is_some() || (is_shared && shares_unit(it)))
     }
 
     /// Replaces the qualifiers of the column at a position. Like an answer, it shows after [`Self::refresh`].
     pub fn qualify(&mut self, position: usize, qualifiers: &[&str]) {
         let column = &self.columns[position];
-        let Some(field) = column.settled_field() else { return };
+        let Some(field) = column.settled_field() else {
+            return;
+        };
         // Even without a qualifier, the comma keeps any from being guessed.
         let entry = format!("{}, {}", field.name(), qualifiers.join(", "));
         let key = self.key(&column.title);
@@ -33,7 +41,9 @@ impl Draft {
     }
 
     fn positions(&self, filter: impl Fn(&DraftColumn) -> bool) -> Vec<usize> {
-        (0..self.columns.len()).filter(|it| filter(&self.columns[*it])).collect()
+        (0..self.columns.len())
+            .filter(|it| filter(&self.columns[*it]))
+            .collect()
     }
 }
 
@@ -43,9 +53,14 @@ impl DraftColumn {
         use Qualifier as Is;
         let usual: &[Qualifier] = match self.settled_field() {
             None | Some(Field::Remark) => return Vec::new(),
-            Some(Field::Arrears | Field::Owed) => {
-                &[Is::Days, Is::Count, Is::Mark, Is::Principal, Is::Interest, Is::Penalty]
-            }
+            Some(Field::Arrears | Field::Owed) => &[
+                Is::Days,
+                Is::Count,
+                Is::Mark,
+                Is::Principal,
+                Is::Interest,
+                Is::Penalty,
+            ],
             Some(Field::OverdueAmount) => &[Is::Total, Is::Interest, Is::Part],
             Some(Field::Days) => &[Is::Signed],
             Some(Field::OtherDays) => &[Is::Interest, Is::Signed],
@@ -54,11 +69,17 @@ impl DraftColumn {
             Some(field) if field.is_event() => &[Is::Amount],
             Some(_) => &[],
         };
-        let offered = Is::ALL.iter().filter(|it| usual.contains(it) || self.qualifiers.has(**it));
-        offered.map(|it| (it.name(), self.qualifiers.has(*it))).collect()
+        let offered = Is::ALL
+            .iter()
+            .filter(|it| usual.contains(it) || self.qualifiers.has(**it));
+        offered
+            .map(|it| (it.name(), self.qualifiers.has(*it)))
+            .collect()
     }
 
     fn settled_field(&self) -> Option<Field> {
-        self.read_as.filter(|_| self.doubt.is_none()).and_then(Field::named)
+        self.read_as
+            .filter(|_| self.doubt.is_none())
+            .and_then(Field::named)
     }
 }

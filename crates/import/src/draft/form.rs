@@ -77,22 +77,35 @@ pub struct FormField {
 impl Form {
     /// The fields, in the order in which to show them.
     pub fn fields(&self) -> Vec<FormField> {
-        let names = FIELDS.into_iter().filter(|it| *it != BVN || self.country == Country::NIGERIA);
+        let names = FIELDS
+            .into_iter()
+            .filter(|it| *it != BVN || self.country == Country::NIGERIA);
         names.map(|name| self.field(name)).collect()
     }
 
     fn field(&self, name: &'static str) -> FormField {
         let field = name.to_ascii_uppercase();
         let (label, hint) = match self.country.number_name() {
-            Some(number) if name == ID_NUMBER => {
-                (msg!(ui_import_form_number, number), msg!(ui_import_form_agreed))
-            }
-            _ => (msg!(ui_import_field, field), msg!(ui_import_form_hint, field)),
+            Some(number) if name == ID_NUMBER => (
+                msg!(ui_import_form_number, number),
+                msg!(ui_import_form_agreed),
+            ),
+            _ => (
+                msg!(ui_import_field, field),
+                msg!(ui_import_form_hint, field),
+            ),
         };
         let takes_several =
             ["phone", DAYS, AMOUNT, "sold", WRITTEN_OFF, OTHER_DEBT].contains(&name);
         let is_open = self.open_fields.contains(name);
-        FormField { name, label, hint, columns: self.columns(name), takes_several, is_open }
+        FormField {
+            name,
+            label,
+            hint,
+            columns: self.columns(name),
+            takes_several,
+            is_open,
+        }
     }
 
     /// Whether the form shows the columns that a map reads under this name.
@@ -132,7 +145,10 @@ impl Form {
             }
             self.answered_columns.insert(column);
         }
-        for other in before.iter().filter(|it| it.name != OTHER_DEBT && !it.columns.is_empty()) {
+        for other in before
+            .iter()
+            .filter(|it| it.name != OTHER_DEBT && !it.columns.is_empty())
+        {
             if self.columns(other.name).is_empty() {
                 self.open_fields.insert(other.name);
             }
@@ -141,8 +157,9 @@ impl Form {
     }
 
     fn columns(&self, field: &str) -> Vec<usize> {
-        let own: Vec<_> =
-            (0..self.names.len()).filter(|it| form_field(self.names[*it]) == field).collect();
+        let own: Vec<_> = (0..self.names.len())
+            .filter(|it| form_field(self.names[*it]) == field)
+            .collect();
         match field {
             LOAN if own.is_empty() => self.columns("contract_no"),
             DAYS if own.is_empty() => self.columns(OVERDUE_SINCE),
@@ -172,7 +189,11 @@ impl Draft {
         };
         self.form = self.has_fields().then(|| Form {
             country: self.country,
-            names: self.columns.iter().map(|it| name(it).unwrap_or(IGNORE)).collect(),
+            names: self
+                .columns
+                .iter()
+                .map(|it| name(it).unwrap_or(IGNORE))
+                .collect(),
             value_types: self.columns.iter().map(|it| it.value_type).collect(),
             answered_columns: BTreeSet::new(),
             open_fields: BTreeSet::new(),
@@ -182,15 +203,24 @@ impl Draft {
     /// Opens the form for the first time, with a question wherever a guess could do harm.
     pub(super) fn guess_form(&mut self) {
         self.open_form();
-        let Some(mut form) = self.form.take() else { return };
-        let open = form.fields().into_iter().filter(|it| self.needs_answer(it, &form));
+        let Some(mut form) = self.form.take() else {
+            return;
+        };
+        let open = form
+            .fields()
+            .into_iter()
+            .filter(|it| self.needs_answer(it, &form));
         form.open_fields = open.map(|it| it.name).collect();
         self.form = Some(form);
     }
 
     fn needs_answer(&self, field: &FormField, form: &Form) -> bool {
         let lacks = |name| form.columns(name).is_empty();
-        let is_mapped = |name| form.columns(name).iter().any(|it| self.columns[*it].key.is_some());
+        let is_mapped = |name| {
+            form.columns(name)
+                .iter()
+                .any(|it| self.columns[*it].key.is_some())
+        };
         let has_owner_question = self.columns.iter().any(|it| {
             matches!(it.doubt, Some(ColumnDoubt::Owner(_)))
                 && (it.read_as == Some(ID_NUMBER)
@@ -199,13 +229,22 @@ impl Draft {
         match field.name {
             _ if field.columns.len() > 1 && !field.takes_several => true,
             name if is_mapped(name) => false,
-            LOAN => lacks(LOAN) || self.columns.iter().any(|it| it.doubt == Some(ColumnDoubt::Key)),
+            LOAN => {
+                lacks(LOAN)
+                    || self
+                        .columns
+                        .iter()
+                        .any(|it| it.doubt == Some(ColumnDoubt::Key))
+            }
             // These countries have two numbers, and the members must use the same one.
             ID_NUMBER | BVN if [Country::INDIA, Country::NIGERIA].contains(&self.country) => {
                 !is_mapped(ID_NUMBER) && !is_mapped(BVN)
             }
             ID_NUMBER => lacks(ID_NUMBER) && !has_owner_question,
-            DAYS => field.columns.iter().all(|it| form.names[*it] == OVERDUE_SINCE),
+            DAYS => field
+                .columns
+                .iter()
+                .all(|it| form.names[*it] == OVERDUE_SINCE),
             AMOUNT => field.columns.len() != 1,
             _ if !field.columns.is_empty() => false,
             STATUS => lacks(DAYS) || self.may_end_flags,
@@ -218,7 +257,9 @@ impl Draft {
 
     /// Closes the form unless a field is open. Its answers show after [`Self::refresh`].
     pub fn accept_form(&mut self) {
-        let Some(form) = self.form.take_if(|it| it.open_fields.is_empty()) else { return };
+        let Some(form) = self.form.take_if(|it| it.open_fields.is_empty()) else {
+            return;
+        };
         self.drop_doubts_about_unread_columns();
         for &column in &form.answered_columns {
             let title = self.columns[column].title.clone();
@@ -238,7 +279,9 @@ impl Draft {
     /// The person has seen these columns on the form.
     pub(super) fn drop_doubts_about_unread_columns(&mut self) {
         for column in &mut self.columns {
-            column.doubt.take_if(|it| matches!(it, ColumnDoubt::LooksLike(_)));
+            column
+                .doubt
+                .take_if(|it| matches!(it, ColumnDoubt::LooksLike(_)));
         }
     }
 
@@ -247,20 +290,31 @@ impl Draft {
         if !self.has_fields() || self.map.is_confirmed() {
             return Vec::new();
         }
-        let unread: Vec<_> = self.telling_columns().map(|it| show_title(&it.title)).collect();
-        let has_days = [DAYS, "other_days_overdue", OVERDUE_SINCE].iter().any(|it| self.reads(it));
+        let unread: Vec<_> = self
+            .telling_columns()
+            .map(|it| show_title(&it.title))
+            .collect();
+        let has_days = [DAYS, "other_days_overdue", OVERDUE_SINCE]
+            .iter()
+            .any(|it| self.reads(it));
         let cautions = [
             ("NO_DAYS", !has_days),
             ("NO_AMOUNT", !self.reads(AMOUNT)),
             ("UNREAD", !unread.is_empty()),
         ];
         let message = |caution: &str| msg!(ui_import_caution, caution, columns = unread.join(", "));
-        cautions.into_iter().filter(|it| it.1).map(|it| message(it.0)).collect()
+        cautions
+            .into_iter()
+            .filter(|it| it.1)
+            .map(|it| message(it.0))
+            .collect()
     }
 
     /// The unread columns that may give some loans another state.
     pub(crate) fn telling_columns(&self) -> impl Iterator<Item = &DraftColumn> {
-        self.columns.iter().filter(|it| it.is_telling && it.read_as.is_none())
+        self.columns
+            .iter()
+            .filter(|it| it.is_telling && it.read_as.is_none())
     }
 }
 

@@ -191,7 +191,10 @@ impl Draft {
             draft = Self::survey(source, kind, &draft.map, &[].into())?;
         }
         // A confirmed map checks only what it names, so the checks of unread columns become fields.
-        let proposed = draft.columns.iter().filter_map(|it| Some((it.title.clone(), it.proposal?)));
+        let proposed = draft
+            .columns
+            .iter()
+            .filter_map(|it| Some((it.title.clone(), it.proposal?)));
         if proposed.clone().next().is_some() {
             draft = Self {
                 needs_no_map: false,
@@ -220,18 +223,31 @@ impl Draft {
         self.kind == Kind::Loans
             && self.missing.is_empty()
             && self.columns.iter().any(is_empty)
-            && !self.kind.missing(|it| it != Field::ClosedAt.name() && self.reads(it)).is_empty()
+            && !self
+                .kind
+                .missing(|it| it != Field::ClosedAt.name() && self.reads(it))
+                .is_empty()
     }
 
     /// Whether it is a book of running loans or applications without their dates. Only repayments need none.
     fn lacks_dates(&self) -> bool {
-        let statuses = self.columns.iter().filter(|it| it.read_as == Some(Field::Status.name()));
-        let mut meanings = statuses.flat_map(|it| &it.codes).filter_map(|it| it.meaning);
+        let statuses = self
+            .columns
+            .iter()
+            .filter(|it| it.read_as == Some(Field::Status.name()));
+        let mut meanings = statuses
+            .flat_map(|it| &it.codes)
+            .filter_map(|it| it.meaning);
         let may_run = !self.reads(Field::Status.name())
             || meanings.any(|it| ["RUNNING", "CURRENT", "OVERDUE"].contains(&it.code));
-        let has_date = [Field::ObservedAt, Field::AppliedAt, Field::ClosedAt, Field::Settled]
-            .iter()
-            .any(|it| self.reads(it.name()));
+        let has_date = [
+            Field::ObservedAt,
+            Field::AppliedAt,
+            Field::ClosedAt,
+            Field::Settled,
+        ]
+        .iter()
+        .any(|it| self.reads(it.name()));
         self.kind == Kind::Activity
             && !self.map.is_confirmed()
             && !self.needs_no_map
@@ -259,14 +275,23 @@ impl Draft {
             };
             column.is_new |= old.is_new;
             for code in &mut column.codes {
-                code.is_new |= old.codes.iter().any(|it| it.is_new && it.value == code.value);
+                code.is_new |= old
+                    .codes
+                    .iter()
+                    .any(|it| it.is_new && it.value == code.value);
             }
         }
         for new in &mut self.settings {
-            new.is_new |= before.settings.iter().any(|it| it.is_new && it.setting == new.setting);
+            new.is_new |= before
+                .settings
+                .iter()
+                .any(|it| it.is_new && it.setting == new.setting);
         }
         for new in &mut self.terms {
-            new.is_new |= before.terms.iter().any(|it| it.is_new && it.text == new.text);
+            new.is_new |= before
+                .terms
+                .iter()
+                .any(|it| it.is_new && it.text == new.text);
         }
         self.gone.extend(before.gone);
         self.given = before.given;
@@ -279,7 +304,9 @@ impl Draft {
         let is_suggestion = |it: &DraftColumn| {
             matches!(it.doubt, Some(ColumnDoubt::New | ColumnDoubt::UnclearCheck))
         };
-        self.columns.iter().any(|it| it.read_as == Some(name) && !is_suggestion(it))
+        self.columns
+            .iter()
+            .any(|it| it.read_as == Some(name) && !is_suggestion(it))
     }
 
     /// Whether a person has to set the map's time zone before confirming it.
@@ -304,7 +331,10 @@ impl Draft {
     pub fn has_changes(&self) -> bool {
         self.map.is_confirmed()
             && (!self.gone.is_empty()
-                || self.columns.iter().any(|it| it.is_new || it.codes.iter().any(|it| it.is_new))
+                || self
+                    .columns
+                    .iter()
+                    .any(|it| it.is_new || it.codes.iter().any(|it| it.is_new))
                 || self.terms.iter().any(|it| it.is_new)
                 || self.settings.iter().any(|it| it.is_new))
     }

@@ -71,7 +71,12 @@ pub(super) struct RowGroup {
 
 impl Profiles {
     pub(super) fn new(mapping: &Mapping) -> Self {
-        Self(mapping.columns().map(|it| (it.place.name.clone(), Profile::default())).collect())
+        Self(
+            mapping
+                .columns()
+                .map(|it| (it.place.name.clone(), Profile::default()))
+                .collect(),
+        )
     }
 
     pub(super) fn of(&self, column: &Column) -> &Profile {
@@ -86,9 +91,14 @@ impl Profiles {
             .chain(fields.all(Field::OtherDays))
             .filter_map(Cell::days)
             .max();
-        for (column, raw) in mapping.current().iter().zip(row.cells().chain(std::iter::repeat("")))
+        for (column, raw) in mapping
+            .current()
+            .iter()
+            .zip(row.cells().chain(std::iter::repeat("")))
         {
-            let Some(profile) = self.0.get_mut(&column.place.name) else { continue };
+            let Some(profile) = self.0.get_mut(&column.place.name) else {
+                continue;
+            };
             let text = clean(raw);
             profile.add(column, &text);
             profile.is_ever_set = profile.is_ever_set || is_set(column, &text);
@@ -122,10 +132,10 @@ impl Profile {
             (Fact::Defaulted, Field::Classification),
             (Fact::Impersonated, Field::Remark),
         ];
-        self.field = self
-            .field
-            .or(reading.field)
-            .or(facts.into_iter().find(|it| reading.says(it.0)).map(|it| it.1));
+        self.field = self.field.or(reading.field).or(facts
+            .into_iter()
+            .find(|it| reading.says(it.0))
+            .map(|it| it.1));
         if let Ok(number @ (..=-1 | 1..)) = text.parse::<i32>() {
             self.signs[usize::from(number < 0)] = true;
         }
@@ -136,7 +146,9 @@ impl Profile {
         let is_date = is_date(text);
         // A currency may precede or follow it.
         let figure = text.trim_matches(|it: char| !it.is_ascii_digit());
-        let is_number = figure.bytes().all(|it| it.is_ascii_digit() || b",. ".contains(&it))
+        let is_number = figure
+            .bytes()
+            .all(|it| it.is_ascii_digit() || b",. ".contains(&it))
             && !text.trim_start_matches('-').contains('-')
             && !figure.starts_with("00")
             && text.parse::<u64>().ok().is_none_or(|it| it < MAX_AMOUNT);
@@ -147,8 +159,11 @@ impl Profile {
         self.dates += usize::from(is_date);
         self.distinct.insert(hash(text));
         self.longest = self.longest.max(text.chars().count());
-        self.largest =
-            column.cells().take(1).filter_map(|it| it.amount()).fold(self.largest, u64::max);
+        self.largest = column
+            .cells()
+            .take(1)
+            .filter_map(|it| it.amount())
+            .fold(self.largest, u64::max);
         self.numbers += usize::from(has_digit && is_number && !is_date);
         self.words += usize::from(!has_digit && text.len() > 1 && yes_or_no("", text).is_none());
         self.marks += usize::from(is_short || yes_or_no(&column.place.title, text).is_some());
@@ -204,7 +219,9 @@ impl Profile {
             (1, 1) => may_be_debt || self.all(self.marks),
             (set, rows) => set < rows || is_coded,
         };
-        [self.current, self.repaid, self.unknown].iter().any(tells_apart)
+        [self.current, self.repaid, self.unknown]
+            .iter()
+            .any(tells_apart)
             || (is_coded && self.distinct.len() > 1 && self.numbers + self.dates == 0)
             || (self.has_sums() && self.repaid.set + self.unknown.set > 0)
     }

@@ -60,7 +60,9 @@ impl Questions {
         let survey = |map: &Map| Draft::survey(source, kind, map, &[].into());
         let (mut provisional, mut list, mut draft) = (map.clone(), Vec::new(), survey(map)?);
         for _ in 0..MAX_ROUNDS {
-            let Some(question) = obstacle(&draft) else { break };
+            let Some(question) = obstacle(&draft) else {
+                break;
+            };
             provisional.answer(&question.choices[0].1);
             list.push(question);
             draft = survey(&provisional)?;
@@ -72,17 +74,33 @@ impl Questions {
         if draft.reads("overdue_since") && !is_assigned("overdue_since") {
             draft.missing = kind.missing(|name| name != "overdue_since" && draft.reads(name));
         }
-        let undecided = || draft.columns.iter().filter(|column| column.concern.is_some());
+        let undecided = || {
+            draft
+                .columns
+                .iter()
+                .filter(|column| column.concern.is_some())
+        };
         list.extend(undecided().map(|column| {
             let can_omit = matches!(column.doubt, Some(ColumnDoubt::Owner(_)))
                 && kind.can_omit(column.concern, |name| draft.reads(name));
-            Question { is_required: !can_omit, ..about_column(column) }
+            Question {
+                is_required: !can_omit,
+                ..about_column(column)
+            }
         }));
-        list.extend(draft.missing.iter().map(|names| about_missing(names[0], &draft)));
+        list.extend(
+            draft
+                .missing
+                .iter()
+                .map(|names| about_missing(names[0], &draft)),
+        );
         if draft.codes().any(|(_, code)| {
             code.takes_days && code.meaning.is_some() && code.is_open && !code.is_unknown
         }) {
-            list.push(Question { is_required: false, ..about_missing("days_overdue", &draft) });
+            list.push(Question {
+                is_required: false,
+                ..about_missing("days_overdue", &draft)
+            });
         }
         // If a column turns out to be the status, its values are the next questions.
         let status = undecided().find(|it| it.concern == Some(Concern::Status));
@@ -95,7 +113,10 @@ impl Questions {
             is_required: false,
             ..about_code(column, code, &draft)
         }));
-        Ok(Self { list, has_measures: draft.reads("applied_measure") })
+        Ok(Self {
+            list,
+            has_measures: draft.reads("applied_measure"),
+        })
     }
 }
 
@@ -108,11 +129,22 @@ impl Draft {
         let (late, early): (Vec<_>, Vec<_>) = (self.columns.iter().filter(|it| it.doubt.is_some()))
             .partition(|it| it.concern.is_none() && !it.is_new);
         let mut list: Vec<_> = early.into_iter().map(about_column).collect();
-        list.extend(self.missing.iter().map(|names| about_missing(names[0], self)));
-        let codes = self.codes().filter(|(column, code)| code.is_open && column.doubt.is_none());
+        list.extend(
+            self.missing
+                .iter()
+                .map(|names| about_missing(names[0], self)),
+        );
+        let codes = self
+            .codes()
+            .filter(|(column, code)| code.is_open && column.doubt.is_none());
         list.extend(codes.map(|(column, code)| about_code(column, code, self)));
         list.extend(late.into_iter().map(about_column));
-        list.extend(self.terms.iter().filter(|it| it.meaning.is_none()).map(about_term));
+        list.extend(
+            self.terms
+                .iter()
+                .filter(|it| it.meaning.is_none())
+                .map(about_term),
+        );
         list.extend(
             self.settings
                 .iter()
@@ -124,7 +156,9 @@ impl Draft {
     }
 
     fn codes(&self) -> impl Iterator<Item = (&DraftColumn, &DraftCode)> {
-        self.columns.iter().flat_map(|column| column.codes.iter().map(move |code| (column, code)))
+        self.columns
+            .iter()
+            .flat_map(|column| column.codes.iter().map(move |code| (column, code)))
     }
 }
 
@@ -135,7 +169,12 @@ impl Entry {
         } else {
             path.concat()
         };
-        Self { table, line, hint, path: path.iter().map(ToString::to_string).collect() }
+        Self {
+            table,
+            line,
+            hint,
+            path: path.iter().map(ToString::to_string).collect(),
+        }
     }
 }
 
@@ -148,22 +187,44 @@ fn obstacle(draft: &Draft) -> Option<Question> {
             _ => draft.sheets.iter().map(|(name, _)| name.clone()).collect(),
         });
     }
-    if let Some(column) =
-        draft.columns.iter().find(|column| column.doubt == Some(ColumnDoubt::Misspelt))
+    if let Some(column) = draft
+        .columns
+        .iter()
+        .find(|column| column.doubt == Some(ColumnDoubt::Misspelt))
     {
         return Some(about_column(column));
     }
-    let Some(OpenObstacle::RivalTitles(name)) = problem.obstacle else { return None };
-    let rivals: Vec<_> = draft.columns.iter().filter(|it| it.read_as == Some(name)).collect();
+    let Some(OpenObstacle::RivalTitles(name)) = problem.obstacle else {
+        return None;
+    };
+    let rivals: Vec<_> = draft
+        .columns
+        .iter()
+        .filter(|it| it.read_as == Some(name))
+        .collect();
     let choice = |chosen: &&DraftColumn| {
         let entry = |it: &&DraftColumn| {
-            (it.title.clone(), if it.title == chosen.title { name } else { IGNORE })
+            (
+                it.title.clone(),
+                if it.title == chosen.title {
+                    name
+                } else {
+                    IGNORE
+                },
+            )
         };
-        (described(chosen), Answer::Columns(rivals.iter().map(entry).collect()))
+        (
+            described(chosen),
+            Answer::Columns(rivals.iter().map(entry).collect()),
+        )
     };
     let titles: Vec<_> = rivals.iter().map(|it| quoted(it.name())).collect();
     (rivals.len() > 1).then(|| Question {
-        text: format!("Which of {} has {}?", titles.join(" and "), describe_field(name)),
+        text: format!(
+            "Which of {} has {}?",
+            titles.join(" and "),
+            describe_field(name)
+        ),
         without_samples: None,
         choices: rivals.iter().map(choice).collect(),
         is_required: true,
@@ -173,8 +234,14 @@ fn obstacle(draft: &Draft) -> Option<Question> {
 }
 
 fn about_sheets(names: Vec<String>) -> Option<Question> {
-    let listed = names.iter().map(|it| quoted(it)).collect::<Vec<_>>().join(", ");
-    let each = names.iter().map(|it| (quoted(it), Answer::Sheets(vec![it.clone()])));
+    let listed = names
+        .iter()
+        .map(|it| quoted(it))
+        .collect::<Vec<_>>()
+        .join(", ");
+    let each = names
+        .iter()
+        .map(|it| (quoted(it), Answer::Sheets(vec![it.clone()])));
     let mut choices: Vec<_> = each.collect();
     if names.len() > 1 {
         choices.push(("all of them".to_owned(), Answer::Sheets(names)));
@@ -195,9 +262,16 @@ fn about_sheets(names: Vec<String>) -> Option<Question> {
 
 fn about_column(column: &DraftColumn) -> Question {
     let choice = |name: &&'static str| {
-        (describe_field(name).to_owned(), Answer::Columns(vec![(column.title.clone(), *name)]))
+        (
+            describe_field(name).to_owned(),
+            Answer::Columns(vec![(column.title.clone(), *name)]),
+        )
     };
-    let listed: Vec<_> = column.likely.iter().map(|it| quoted(&column.entry_for(it))).collect();
+    let listed: Vec<_> = column
+        .likely
+        .iter()
+        .map(|it| quoted(&column.entry_for(it)))
+        .collect();
     let (title, reason) = (quoted(column.name()), reason(column));
     Question {
         text: format!("What is column {}? {reason}", described(column)),
@@ -221,13 +295,20 @@ pub(super) fn about_gone(title: &str) -> Question {
         choices: Vec::new(),
         is_required: true,
         takes_days: false,
-        entry: Entry::new(&["columns"], String::new(), "remove or rename its entries".to_owned()),
+        entry: Entry::new(
+            &["columns"],
+            String::new(),
+            "remove or rename its entries".to_owned(),
+        ),
     }
 }
 
 /// For a map file only: one question about all of these columns.
 pub(super) fn about_unchecked(columns: &[&DraftColumn]) -> Option<Question> {
-    let lines: Vec<_> = columns.iter().map(|it| format!("{} = \"\"", quoted(it.name()))).collect();
+    let lines: Vec<_> = columns
+        .iter()
+        .map(|it| format!("{} = \"\"", quoted(it.name())))
+        .collect();
     let hint = "fill in \"ignore\", or a field such as \"status\", \"balance\", \"written_off\" or \"overdue_amount\" (\"overdue_amount, part\" for columns that add up to it)";
     (!lines.is_empty()).then(|| Question {
         text: "Does any of these columns have a field that was not found?".to_owned(),
@@ -256,18 +337,27 @@ fn about_zone() -> Question {
 }
 
 fn about_setting(
-    DraftSetting { setting, choices, samples, .. }: &DraftSetting,
+    DraftSetting {
+        setting,
+        choices,
+        samples,
+        ..
+    }: &DraftSetting,
     map: &Map,
 ) -> Question {
     let choice = |(index, value): (usize, &String)| {
-        let caption = samples.get(index).filter(|_| *setting == Setting::CaptionDate);
+        let caption = samples
+            .get(index)
+            .filter(|_| *setting == Setting::CaptionDate);
         let label = caption.map_or(setting_choice(value).to_owned(), |it| {
             format!("date {value}, in {}", quoted(it))
         });
         (label, Answer::Setting(*setting, value.clone()))
     };
-    let (text, listed) =
-        (setting_question(*setting), choices.iter().map(|it| quoted(it)).collect::<Vec<_>>());
+    let (text, listed) = (
+        setting_question(*setting),
+        choices.iter().map(|it| quoted(it)).collect::<Vec<_>>(),
+    );
     Question {
         text: if samples.is_empty() {
             text.to_owned()
@@ -294,15 +384,25 @@ fn about_setting(
     }
 }
 
-fn about_term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Question {
+fn about_term(
+    DraftTerm {
+        kind, text, sample, ..
+    }: &DraftTerm,
+) -> Question {
     let choice = |meaning: &&'static str| {
         (
             kind.describe(meaning).to_owned(),
-            Answer::Term { kind: *kind, text: text.clone(), meaning },
+            Answer::Term {
+                kind: *kind,
+                text: text.clone(),
+                meaning,
+            },
         )
     };
-    let (question, mut hint) =
-        (kind.question(&quoted(text)), format!("fill in one of {}", kind.choices().join(", ")));
+    let (question, mut hint) = (
+        kind.question(&quoted(text)),
+        format!("fill in one of {}", kind.choices().join(", ")),
+    );
     if *kind == TermKind::Caption {
         hint += "; remove any caption that it replaces, and check amount_unit and caption_date";
     }
@@ -318,8 +418,12 @@ fn about_term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Question {
 
 fn about_missing(name: &'static str, draft: &Draft) -> Question {
     let free = || draft.columns.iter().filter(|it| is_free(it));
-    let choice =
-        |it: &DraftColumn| (described(it), Answer::Columns(vec![(it.title.clone(), name)]));
+    let choice = |it: &DraftColumn| {
+        (
+            described(it),
+            Answer::Columns(vec![(it.title.clone(), name)]),
+        )
+    };
     // Every column is offered, so that each has its usual number.
     let choices = if free().next().is_some() {
         draft.columns.iter().map(choice).collect()
@@ -329,7 +433,9 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
     let mut entry = title_entry(name);
     // No column is drafted until the table opens.
     if draft.problem.is_some() && free().next().is_some() {
-        let titles: Vec<_> = free().map(|it| quoted(&mask_identifiers(it.name()))).collect();
+        let titles: Vec<_> = free()
+            .map(|it| quoted(&mask_identifiers(it.name())))
+            .collect();
         entry.hint = format!("{}, one of {}", entry.hint, titles.join(", "));
     }
     Question {
@@ -346,11 +452,21 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
 }
 
 fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question {
-    let (value, is_status) = (quoted(&code.value), column.read_as == Some(Field::Status.name()));
+    let (value, is_status) = (
+        quoted(&code.value),
+        column.read_as == Some(Field::Status.name()),
+    );
     let names = &column.code_choices;
     let choice = |name: &&'static str| {
         let (title, value) = (column.title.clone(), code.value.clone());
-        ((*name).to_owned(), Answer::Code { title, value, meaning: CodeMeaning::of(name) })
+        (
+            (*name).to_owned(),
+            Answer::Code {
+                title,
+                value,
+                meaning: CodeMeaning::of(name),
+            },
+        )
     };
     let choices = names.iter().map(choice).collect();
     let mut hint = format!("fill in one of {}", names.join(", "));
@@ -365,13 +481,19 @@ fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question
             .filter(|_| draft.map.is_confirmed())
             .map_or(column.name(), String::as_str),
     ];
-    let path: &[&str] =
-        if is_status && !draft.map.status.contains_key(&code.value) { &["status"] } else { &own };
+    let path: &[&str] = if is_status && !draft.map.status.contains_key(&code.value) {
+        &["status"]
+    } else {
+        &own
+    };
     Question {
         text: if is_status {
             format!("What does the status {value} mean?")
         } else {
-            format!("What does {value} mean in column {}?", quoted(&column.title))
+            format!(
+                "What does {value} mean in column {}?",
+                quoted(&column.title)
+            )
         },
         without_samples: None,
         choices,
@@ -385,7 +507,9 @@ fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question
 fn is_free(column: &DraftColumn) -> bool {
     !column.samples.is_empty()
         && (column.doubt.is_some()
-            || column.read_as.is_none_or(|name| name == Field::Arrears.name()))
+            || column
+                .read_as
+                .is_none_or(|name| name == Field::Arrears.name()))
 }
 
 fn title_entry(name: &str) -> Entry {

@@ -35,8 +35,10 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
         let (guess, samples) = finding(setting, mapping, profiles)?;
         // Our own titles have these meanings by definition.
         let own = [(Setting::AmountUnit, "1"), (Setting::DaysApplyTo, "all")];
-        let guess =
-            guess.or(own.into_iter().find(|it| needs_no_map && it.0 == setting).map(|it| it.1));
+        let guess = guess.or(own
+            .into_iter()
+            .find(|it| needs_no_map && it.0 == setting)
+            .map(|it| it.1));
         let stated = mapping.map.setting(setting);
         let is_open = mapping.needs(setting) && (stated.is_some() || is_confirmed);
         let value = stated.or(guess).filter(|_| !is_open).map(str::to_owned);
@@ -66,12 +68,20 @@ pub(super) fn find(mapping: &Mapping, profiles: &Profiles) -> Vec<DraftSetting> 
 
 /// Nothing if the setting does not matter.
 fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<Finding> {
-    let Mapping { dates, numbers, captions, .. } = mapping;
+    let Mapping {
+        dates,
+        numbers,
+        captions,
+        ..
+    } = mapping;
     let (evidence, usual, has_column) = match setting {
         Setting::DateFormat => {
-            let mut columns = mapping.columns().filter(|it| it.field().is_some_and(Field::is_date));
-            let is_empty =
-                columns.clone().all(|it| !it.has_own_title() && !profiles.of(it).is_ever_set);
+            let mut columns = mapping
+                .columns()
+                .filter(|it| it.field().is_some_and(Field::is_date));
+            let is_empty = columns
+                .clone()
+                .all(|it| !it.has_own_title() && !profiles.of(it).is_ever_set);
             let has_column = columns.next().is_some();
             if has_column && is_empty && dates.all().next().is_none() {
                 let is_shown =
@@ -82,7 +92,9 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
         }
         Setting::DecimalMark => (numbers, ".", mapping.columns().any(Column::is_sum)),
         Setting::AmountUnit => {
-            return mapping.has_sums_without_unit().then(|| unit(mapping, profiles));
+            return mapping
+                .has_sums_without_unit()
+                .then(|| unit(mapping, profiles));
         }
         Setting::DaysApplyTo => {
             let has_any = |fields: &[Field]| fields.iter().any(|it| mapping.has(*it));
@@ -92,10 +104,18 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             return matters.then(|| (days.is_none().then_some("all"), days.into_iter().collect()));
         }
         Setting::CaptionDate => {
-            let first = captions.dates.first().filter(|_| mapping.kind == Kind::Loans)?;
-            let own = (1..).zip(&captions.dates).take_while(|(number, it)| it.number == *number);
+            let first = captions
+                .dates
+                .first()
+                .filter(|_| mapping.kind == Kind::Loans)?;
+            let own = (1..)
+                .zip(&captions.dates)
+                .take_while(|(number, it)| it.number == *number);
             let texts: Vec<_> = own.map(|(_, it)| it.text.clone()).collect();
-            return Some(((texts.len() == 1 && first.is_labelled).then_some("1"), texts));
+            return Some((
+                (texts.len() == 1 && first.is_labelled).then_some("1"),
+                texts,
+            ));
         }
     };
     let samples: Vec<_> = evidence.all().map(|it| it.text.clone()).collect();
@@ -119,5 +139,14 @@ fn unit(mapping: &Mapping, profiles: &Profiles) -> Finding {
             .clone()
             .all(|it| it.place.named_by.is_none() && profiles.of(it).largest >= LARGE_AMOUNT);
     let amounts = sent.take(1).flat_map(|it| &profiles.of(it).samples);
-    (is_plain.then_some("1"), mapping.captions.samples.iter().chain(amounts).cloned().collect())
+    (
+        is_plain.then_some("1"),
+        mapping
+            .captions
+            .samples
+            .iter()
+            .chain(amounts)
+            .cloned()
+            .collect(),
+    )
 }

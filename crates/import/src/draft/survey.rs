@@ -75,16 +75,27 @@ impl Draft {
     fn add_outline(&mut self, outline: &Outline<'_>) {
         for sheet in &outline.sheets {
             let is_read = match &self.layout {
-                Some(layout) => layout.sheets.iter().any(|it| it.is_read && it.name == sheet.name),
+                Some(layout) => layout
+                    .sheets
+                    .iter()
+                    .any(|it| it.is_read && it.name == sheet.name),
                 None => {
                     outline.sheets.len() == 1
-                        || sheet.name.as_ref().is_some_and(|it| self.map.sheets.contains(it))
+                        || sheet
+                            .name
+                            .as_ref()
+                            .is_some_and(|it| self.map.sheets.contains(it))
                 }
             };
-            self.sheets.extend(sheet.name.clone().map(|name| (name, is_read)));
+            self.sheets
+                .extend(sheet.name.clone().map(|name| (name, is_read)));
             // The rows of an open table give its columns.
             if is_read && self.layout.is_none() {
-                for it in sheet.columns.iter().filter(|it| !ADDED_TITLES.contains(&&*it.title)) {
+                for it in sheet
+                    .columns
+                    .iter()
+                    .filter(|it| !ADDED_TITLES.contains(&&*it.title))
+                {
                     let column = self.column(&it.title);
                     (column.read_as, column.samples) = (it.read_as, it.samples.clone());
                     column.anchored.clone_from(&it.anchored);
@@ -115,10 +126,17 @@ impl Draft {
 
     fn set_gone<'a>(&mut self, entries: impl IntoIterator<Item = (&'a str, &'a str)>) {
         let names = self.kind.column_names();
-        let name =
-            |entry| names.iter().copied().find(|it| *it == field_of(entry)).unwrap_or(IGNORE);
-        self.gone =
-            entries.into_iter().map(|(title, entry)| (title.to_owned(), name(entry))).collect();
+        let name = |entry| {
+            names
+                .iter()
+                .copied()
+                .find(|it| *it == field_of(entry))
+                .unwrap_or(IGNORE)
+        };
+        self.gone = entries
+            .into_iter()
+            .map(|(title, entry)| (title.to_owned(), name(entry)))
+            .collect();
     }
 
     fn add_rows(&mut self, mut table: Table<'_>, mut mapping: Mapping) -> Result<(), Error> {
@@ -141,7 +159,8 @@ impl Draft {
             .columns()
             .filter(|it| it.is_filled || !it.place.title.is_empty() || it.read_as().is_some())
         {
-            self.column(&column.place.name).add(column, profiles.of(column), &mapping);
+            self.column(&column.place.name)
+                .add(column, profiles.of(column), &mapping);
         }
         let summary = table.summary();
         self.add_concerns(&summary);
@@ -204,8 +223,11 @@ impl Draft {
                 (column.is_new, column.doubt) = (true, Some(ColumnDoubt::New));
             }
             column.value_type = ValueType::of(&column.samples);
-            column.samples =
-                column.samples.iter().map(|it| column.masked(it, self.country)).collect();
+            column.samples = column
+                .samples
+                .iter()
+                .map(|it| column.masked(it, self.country))
+                .collect();
         }
         if !self.columns.is_empty() {
             self.missing = self.kind.missing(|name| self.reads(name));
@@ -218,10 +240,17 @@ impl Draft {
 
     /// The column with this title, which is added if it is new.
     fn column(&mut self, title: &str) -> &mut DraftColumn {
-        let index = self.columns.iter().position(|it| it.title == title).unwrap_or_else(|| {
-            self.columns.push(DraftColumn { title: title.to_owned(), ..DraftColumn::default() });
-            self.columns.len() - 1
-        });
+        let index = self
+            .columns
+            .iter()
+            .position(|it| it.title == title)
+            .unwrap_or_else(|| {
+                self.columns.push(DraftColumn {
+                    title: title.to_owned(),
+                    ..DraftColumn::default()
+                });
+                self.columns.len() - 1
+            });
         &mut self.columns[index]
     }
 }
@@ -261,16 +290,28 @@ impl DraftColumn {
         if label.field.is_days() && profile.has_both_signs() && !is_stated {
             self.qualifiers = self.qualifiers.with(Qualifier::Signed);
         }
-        self.unit = column.unit.filter(|_| column.is_sum()).map(|it| it.to_string());
+        self.unit = column
+            .unit
+            .filter(|_| column.is_sum())
+            .map(|it| it.to_string());
         (self.code_choices, self.stated) = (label.field.codes(), column.codes.clone());
         let takes_days = mapping.takes_days(column);
-        for code @ FileCode { text, rows, reading, is_in_map, .. } in column.used_codes() {
+        for code @ FileCode {
+            text,
+            rows,
+            reading,
+            is_in_map,
+            ..
+        } in column.used_codes()
+        {
             if let Some(same) = self.codes.iter_mut().find(|it| it.value == *text) {
                 same.rows += rows;
                 continue;
             }
-            let (meaning, lacks_days) =
-                (reading.in_map(label.field), takes_days && reading.lacks_days());
+            let (meaning, lacks_days) = (
+                reading.in_map(label.field),
+                takes_days && reading.lacks_days(),
+            );
             let is_plain = column.has_own_title() && !takes_days;
             let meaning = meaning.or(column.default_meaning(text).filter(|_| is_plain));
             let is_new = mapping.map.is_confirmed() && (!is_in_map || lacks_days);
@@ -297,7 +338,9 @@ pub(super) fn mask_cell(text: &str) -> String {
 /// shown only if they are round or have cents.
 pub(super) fn mask_figure(text: &str) -> String {
     let digits = text.bytes().filter(u8::is_ascii_digit).count();
-    let has_cents = text.rsplit_once(['.', ',']).is_some_and(|it| it.1.len() == 2);
+    let has_cents = text
+        .rsplit_once(['.', ','])
+        .is_some_and(|it| it.1.len() == 2);
     let is_round = digits <= MAX_AMOUNT_DIGITS && (has_cents || text.ends_with("00"));
     let is_figure = text.ends_with(|it: char| it.is_ascii_digit())
         && text.matches(char::is_alphabetic).count() <= "KES".len();

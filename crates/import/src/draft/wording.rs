@@ -14,11 +14,19 @@ const MAX_SAMPLE_CHARS: usize = 20;
 /// A column's title and its first values.
 pub(super) fn described(column: &DraftColumn) -> String {
     let short = |value: &String| {
-        value.chars().take(MAX_SAMPLE_CHARS).collect::<String>().replace(['\r', '\n'], " ")
+        value
+            .chars()
+            .take(MAX_SAMPLE_CHARS)
+            .collect::<String>()
+            .replace(['\r', '\n'], " ")
     };
     let samples: Vec<_> = column.samples.iter().map(short).collect();
     let title = quoted(&mask_identifiers(&column.title));
-    if samples.is_empty() { title } else { format!("{title} ({})", samples.join(", ")) }
+    if samples.is_empty() {
+        title
+    } else {
+        format!("{title} ({})", samples.join(", "))
+    }
 }
 
 /// What the field with this name holds, in English.

@@ -9,7 +9,10 @@ use crate::{Error, Input};
 impl Input {
     /// The titles of the columns that were neither read nor ignored.
     pub fn unread_columns(&self) -> impl Iterator<Item = &str> {
-        self.summary.unread.iter().map(|column| column.title.as_str())
+        self.summary
+            .unread
+            .iter()
+            .map(|column| column.title.as_str())
     }
 
     /// Whether a person should be asked about the file; see [`Questions`](crate::Questions).
@@ -56,7 +59,9 @@ impl Input {
 
     /// The unread columns that stop the import.
     fn undecided(&self) -> impl Iterator<Item = (&Unread, Concern)> {
-        self.summary.concerns().filter(|(it, _)| !it.is_routine && !self.is_dispensable(it))
+        self.summary
+            .concerns()
+            .filter(|(it, _)| !it.is_routine && !self.is_dispensable(it))
     }
 
     pub(super) fn is_dispensable(&self, column: &Unread) -> bool {
@@ -68,6 +73,10 @@ impl Input {
         if name == Field::OverdueSince.name() {
             return self.mapping.columns().any(Column::dates_arrears);
         }
-        self.layout.sheets.iter().flat_map(|sheet| &sheet.columns).any(|(_, it)| *it == name)
+        self.layout
+            .sheets
+            .iter()
+            .flat_map(|sheet| &sheet.columns)
+            .any(|(_, it)| *it == name)
     }
 }

@@ -167,7 +167,11 @@ impl Input {
             count += 1;
             if count % ROWS_PER_PROGRESS == 0 {
                 let (done, total) = table.progress();
-                progress(Progress { stage: Stage::Reading, done, total });
+                progress(Progress {
+                    stage: Stage::Reading,
+                    done,
+                    total,
+                });
             }
         }
         input.summary = table.summary();
@@ -183,9 +187,15 @@ impl Input {
         items.index();
         // A row may be readable without the column, but such a file is never imported.
         if let Some(names) = R::KIND.missing(|name| input.reads(name)).first() {
-            let cause = cause!(MissingColumn, "expected a column for {}", names.join(" or "));
+            let cause = cause!(
+                MissingColumn,
+                "expected a column for {}",
+                names.join(" or ")
+            );
             for id in items.ids() {
-                input.rows.set(items.get(id).row, RowOutcome::Refused, &cause);
+                input
+                    .rows
+                    .set(items.get(id).row, RowOutcome::Refused, &cause);
             }
         }
         Ok((input, items))
@@ -200,14 +210,20 @@ impl Input {
         if outcome == Outcome::Skipped(Skip::Header) {
             return Ok(());
         }
-        let outcome =
-            if self.map().is_confirmed() { self.mapping.classify(&row, outcome) } else { outcome };
+        let outcome = if self.map().is_confirmed() {
+            self.mapping.classify(&row, outcome)
+        } else {
+            outcome
+        };
         let id = self.rows.push(row.sheet, row.line);
         if !matches!(outcome, Outcome::Skipped(_))
             && !self.headers.iter().any(|it| it == row.titles())
         {
             self.headers.push(row.titles().to_vec());
-            self.groups.extend(row.groups().map(|(title, group)| (title.clone(), group.clone())));
+            self.groups.extend(
+                row.groups()
+                    .map(|(title, group)| (title.clone(), group.clone())),
+            );
         }
         let Mapping { captions, map, .. } = &mut self.mapping;
         if captions.add(&row, &outcome, map)
@@ -222,14 +238,18 @@ impl Input {
             self.warnings.extend(warning);
         }
         let read = match outcome {
-            Outcome::Data => {
-                self.read_row(id, &row, reader).and_then(|Usable { text, data, warnings }| {
+            Outcome::Data => self.read_row(id, &row, reader).and_then(
+                |Usable {
+                     text,
+                     data,
+                     warnings,
+                 }| {
                     for warning in warnings {
                         self.rows.warn(id, &warning);
                     }
                     Ok(items.push(id, &text, data)?)
-                })
-            }
+                },
+            ),
             Outcome::Refused(cause) => {
                 self.note_mentions(&row);
                 Err(cause.into())
@@ -287,7 +307,11 @@ impl Input {
     }
 
     fn header_line(&self) -> u64 {
-        self.layout.sheets.iter().find_map(|it| it.header_line).unwrap_or(1)
+        self.layout
+            .sheets
+            .iter()
+            .find_map(|it| it.header_line)
+            .unwrap_or(1)
     }
 
     fn check_map(&self) -> Result<(), Error> {
@@ -295,8 +319,15 @@ impl Input {
     }
 
     fn warn_of_dates(&mut self, options: &loans::Options) {
-        self.warnings.extend(check_sheets(&self.layout, options.as_of, self.map().offset()));
-        let expected = self.map().setting(Setting::CaptionDate).and_then(|it| it.parse().ok());
+        self.warnings.extend(check_sheets(
+            &self.layout,
+            options.as_of,
+            self.map().offset(),
+        ));
+        let expected = self
+            .map()
+            .setting(Setting::CaptionDate)
+            .and_then(|it| it.parse().ok());
         if expected > Some(self.mapping.captions.dates.len()) && !self.is_refused_rows() {
             self.warnings.push(cause!(
                 NoCaptionDate,
@@ -311,15 +342,19 @@ impl Input {
             self.unread_keys.insert(hash(key.as_str()));
         } else {
             let row = self.mapping.with_bvn_mark(*row);
-            self.unread_keys.extend(row.identifiers().iter().flatten().map(identifier_hash));
+            self.unread_keys
+                .extend(row.identifiers().iter().flatten().map(identifier_hash));
         }
     }
 
     fn note_mentions(&mut self, row: &Row<'_>) {
         // An unclosed quotation mark leaves whole lines in one cell.
-        let parts = row.cells().flat_map(|cell| cell.split([',', ';', '\t', '|', '\n', '"']));
+        let parts = row
+            .cells()
+            .flat_map(|cell| cell.split([',', ';', '\t', '|', '\n', '"']));
         let room = MAX_MENTIONS.saturating_sub(self.mentions.len());
-        self.mentions.extend(parts.take(room).map(|part| hash(part.trim())));
+        self.mentions
+            .extend(parts.take(room).map(|part| hash(part.trim())));
     }
 
     fn finish(&mut self, rows: &str) -> Result<(), Error> {
@@ -329,12 +364,22 @@ impl Input {
         }
         self.gaps.clone_from(&self.summary.gaps);
         if self.summary.data + self.summary.refused == 0 {
-            let gaps = self.gaps.iter().fold(String::new(), |text, gap| text + "; " + gap);
-            mistakes.push(1, cause!(NoRows, "expected {rows} below the header, got none{gaps}"));
+            let gaps = self
+                .gaps
+                .iter()
+                .fold(String::new(), |text, gap| text + "; " + gap);
+            mistakes.push(
+                1,
+                cause!(NoRows, "expected {rows} below the header, got none{gaps}"),
+            );
         }
         // A map that names last month's sheet would otherwise read it unnoticed.
         let names = |is_read| {
-            let sheets = self.layout.sheets.iter().filter(move |it| it.is_read == is_read);
+            let sheets = self
+                .layout
+                .sheets
+                .iter()
+                .filter(move |it| it.is_read == is_read);
             sheets.filter_map(|it| it.name.as_deref())
         };
         if let Some(other) =
@@ -347,10 +392,18 @@ impl Input {
             .sheets
             .iter()
             .filter(|it| it.is_passed_over && self.mapping.map.is_confirmed());
-        self.warnings.extend(passed.filter_map(|it| it.name.as_ref()).map(|name| {
-            cause!(OtherSheet, "sheet {name:?} is not in the map, and may hold rows of the table")
-        }));
-        let left_out = self.summary.unread.iter().filter(|it| self.is_dispensable(it));
+        self.warnings
+            .extend(passed.filter_map(|it| it.name.as_ref()).map(|name| {
+                cause!(
+                    OtherSheet,
+                    "sheet {name:?} is not in the map, and may hold rows of the table"
+                )
+            }));
+        let left_out = self
+            .summary
+            .unread
+            .iter()
+            .filter(|it| self.is_dispensable(it));
         let left_out = left_out.map(|it| {
             cause!(UnclearOwner, "{}: this column is not read, because it may be somebody else's: assign or ignore it in a map", it.title).quoting(it.title.as_str())
         });
@@ -361,11 +414,16 @@ impl Input {
         self.warnings.extend(warnings);
         let needs_zone = self.source.country != Country::CHINA && self.kind != Kind::Customers;
         if needs_zone && self.map().is_confirmed() && self.map().time_zone.is_none() {
-            self.warnings
-                .push(cause!(NoZone, "the map has no time_zone, so dates are in China time"));
+            self.warnings.push(cause!(
+                NoZone,
+                "the map has no time_zone, so dates are in China time"
+            ));
         }
         if self.is_refused_rows() {
-            self.gaps.push(cause!(OnlyRefused, "it has only the refused rows of another file"));
+            self.gaps.push(cause!(
+                OnlyRefused,
+                "it has only the refused rows of another file"
+            ));
         }
         Ok(mistakes.or(())?)
     }
@@ -397,7 +455,10 @@ impl Input {
     /// Whether a part of the file that was not read may contradict a row that ends a loan.
     pub(crate) fn may_contradict(&self, text: &Text) -> bool {
         self.is_in_doubt(&text.key)
-            || text.identifiers.iter().any(|it| self.unread_keys.contains(&identifier_hash(it)))
+            || text
+                .identifiers
+                .iter()
+                .any(|it| self.unread_keys.contains(&identifier_hash(it)))
     }
 
     /// Whether any part of the file that was not read may be about this key.

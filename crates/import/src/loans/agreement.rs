@@ -61,7 +61,9 @@ pub(super) struct NegativeAmounts {
 
 impl NegativeAmounts {
     pub(super) fn add(&mut self, id: RowId, row: &Fields<'_>, status: LoanStatus) {
-        let balances = row.all(Field::Balance).filter(|_| status != LoanStatus::Current);
+        let balances = row
+            .all(Field::Balance)
+            .filter(|_| status != LoanStatus::Current);
         for cell in row
             .all(Field::OverdueAmount)
             .chain(balances)
@@ -97,8 +99,12 @@ impl Claim<'_> {
                 self.check_arrears(row).map(|()| None)
             }
             // Its flag does not depend on the days overdue.
-            LoanStatus::WrittenOff => self.check_arrears(row).map(|()| self.check_dates(row).err()),
-            _ => row.check_readable(|it| is_needed(it, self.status, row)).map(|()| None),
+            LoanStatus::WrittenOff => self
+                .check_arrears(row)
+                .map(|()| self.check_dates(row).err()),
+            _ => row
+                .check_readable(|it| is_needed(it, self.status, row))
+                .map(|()| None),
         }
     }
 
@@ -124,10 +130,16 @@ impl Claim<'_> {
         });
         self.refuse(owed, "the loan is still in arrears")?;
         let balance = row.all(Field::Balance).find(|it| it.is_positive());
-        self.refuse(balance.filter(|_| is_settled), "a repaid loan has no balance")?;
+        self.refuse(
+            balance.filter(|_| is_settled),
+            "a repaid loan has no balance",
+        )?;
         // Beside a status, the date may be that of earlier arrears.
         let has_begun = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(DAY) < self.as_of);
-        let since = row.all(Field::OverdueSince).find(has_begun).filter(|_| self.rests_on_days());
+        let since = row
+            .all(Field::OverdueSince)
+            .find(has_begun)
+            .filter(|_| self.rests_on_days());
         self.refuse(since, "the loan is still in arrears")?;
         let pending = row.all(Field::WrittenOff).find(|it| it.says(Fact::Pending));
         self.refuse(pending, "the loan is about to be written off")?;
@@ -141,18 +153,31 @@ impl Claim<'_> {
                 }
                 Some(_) => {}
                 None => {
-                    let cause =
-                        cause!(NotChecked, "{cell} is not understood, so it was not checked");
+                    let cause = cause!(
+                        NotChecked,
+                        "{cell} is not understood, so it was not checked"
+                    );
                     warning = Some(cause.quoting(cell.title()));
                 }
             }
         }
         let mut remarks = row.all(Field::Remark).chain(row.all(Field::Classification));
-        let debt = if is_settled { Fact::StillOwed } else { Fact::StillOverdue };
-        self.refuse(row.all(Field::Remark).find(|it| it.says(debt)), "money is still owed")?;
-        let remark =
-            remarks.find(|it| it.says(Fact::Disposed)).or_else(|| row.marked(Field::PaidByOther));
-        self.refuse(remark, "a sale, write-off or payment by a guarantor is not a repayment")?;
+        let debt = if is_settled {
+            Fact::StillOwed
+        } else {
+            Fact::StillOverdue
+        };
+        self.refuse(
+            row.all(Field::Remark).find(|it| it.says(debt)),
+            "money is still owed",
+        )?;
+        let remark = remarks
+            .find(|it| it.says(Fact::Disposed))
+            .or_else(|| row.marked(Field::PaidByOther));
+        self.refuse(
+            remark,
+            "a sale, write-off or payment by a guarantor is not a repayment",
+        )?;
         let is_past = |it: &&Cell<'_>| it.date().is_some_and(|at| at.plus(SLACK) < self.as_of);
         let matured = row
             .all(Field::MaturesAt)
@@ -166,10 +191,16 @@ impl Claim<'_> {
     fn doubt(&self, row: &Fields<'_>) -> Option<Cause> {
         let is_settled = self.status == LoanStatus::Settled;
         // A negative amount is an overpayment in some ledgers, and a debt in others.
-        let owed = row.all(Field::Owed).find(|it| it.is_positive() && !it.is(Qualifier::Total));
+        let owed = row
+            .all(Field::Owed)
+            .find(|it| it.is_positive() && !it.is(Qualifier::Total));
         let owed = owed.or_else(|| {
-            let balances = row.all(Field::Balance).filter(|_| is_settled && row.is_confirmed);
-            row.all(Field::OverdueAmount).chain(balances).find(|it| it.is_negative())
+            let balances = row
+                .all(Field::Balance)
+                .filter(|_| is_settled && row.is_confirmed);
+            row.all(Field::OverdueAmount)
+                .chain(balances)
+                .find(|it| it.is_negative())
         });
         let owed = owed.or_else(|| {
             row.all(Field::Interest)
@@ -178,21 +209,31 @@ impl Claim<'_> {
         let mut warning = owed.map(|it| {
             cause!(NotZero, "this is not zero, although nothing is overdue").under(it.title())
         });
-        if let Some(cell) =
-            row.all(Field::Remark).find(|it| !is_settled && it.says(Fact::InCollection))
+        if let Some(cell) = row
+            .all(Field::Remark)
+            .find(|it| !is_settled && it.says(Fact::InCollection))
         {
-            let cause =
-                cause!(InCollection, "the loan is in collection, although nothing is overdue");
+            let cause = cause!(
+                InCollection,
+                "the loan is in collection, although nothing is overdue"
+            );
             warning = Some(cause.under(cell.title()));
         }
-        if let Some(age) =
-            row.all(Field::Arrears).find(|it| warning.is_none() && self.may_be_loan_age(it))
+        if let Some(age) = row
+            .all(Field::Arrears)
+            .find(|it| warning.is_none() && self.may_be_loan_age(it))
         {
-            let cause = cause!(LoanAge, "this is read as the age of the loan, not of its arrears");
+            let cause = cause!(
+                LoanAge,
+                "this is read as the age of the loan, not of its arrears"
+            );
             warning = Some(cause.under(age.title()));
         }
         if let Some(buyer) = row.all(Field::Buyer).find(|it| it.reading.mark.is_none()) {
-            let cause = cause!(UnsoldBuyer, "the loan has a buyer, but is not reported as sold");
+            let cause = cause!(
+                UnsoldBuyer,
+                "the loan has a buyer, but is not reported as sold"
+            );
             warning = Some(cause.under(buyer.title()));
         }
         warning
@@ -200,14 +241,22 @@ impl Claim<'_> {
 
     fn check_arrears(&self, row: &Fields<'_>) -> Result<(), Cause> {
         let mut remarks = row.all(Field::Remark).chain(row.all(Field::Arrears));
-        self.refuse(row.all(Field::Remark).find(|it| it.says(Fact::Impersonated)), IMPERSONATED)?;
+        self.refuse(
+            row.all(Field::Remark)
+                .find(|it| it.says(Fact::Impersonated)),
+            IMPERSONATED,
+        )?;
         let ended = remarks.find(|it| it.says(Fact::Repaid));
         self.refuse(ended, "they disagree on whether the loan has been repaid")?;
         let is_written_off = self.status == LoanStatus::WrittenOff;
         let is_long = is_written_off || self.days.as_ref().is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
-        let normal =
-            row.all(Field::Classification).find(|it| it.reading.grade == Some(Grade::Normal));
-        self.refuse(normal.filter(|_| is_long), "the loan is classified as normal")?;
+        let normal = row
+            .all(Field::Classification)
+            .find(|it| it.reading.grade == Some(Grade::Normal));
+        self.refuse(
+            normal.filter(|_| is_long),
+            "the loan is classified as normal",
+        )?;
         // A write-off takes the amounts off the books.
         if is_written_off {
             return Ok(());
@@ -215,8 +264,14 @@ impl Claim<'_> {
         let sums = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
         let is_denial =
             |it: &&Cell<'_>| it.reading.mark == Some(false) && it.is(Qualifier::Overdue);
-        self.refuse(sums.clone().find(is_denial), "the loan is marked as not overdue")?;
-        if sums.clone().any(|it| it.amount().is_some_and(|sum| sum > 0) && it.is_sum()) {
+        self.refuse(
+            sums.clone().find(is_denial),
+            "the loan is marked as not overdue",
+        )?;
+        if sums
+            .clone()
+            .any(|it| it.amount().is_some_and(|sum| sum > 0) && it.is_sum())
+        {
             return Ok(());
         }
         let is_zero = |it: &&Cell<'_>| it.is_zero() && it.is_sum();
@@ -226,20 +281,27 @@ impl Claim<'_> {
         // Interest can be owed after the principal has been repaid.
         let owes_interest =
             self.basis.is(Qualifier::Interest) || row.all(Field::Interest).any(Cell::is_positive);
-        let balance = row.all(Field::Balance).find(is_zero).filter(|_| !owes_interest);
+        let balance = row
+            .all(Field::Balance)
+            .find(is_zero)
+            .filter(|_| !owes_interest);
         let nothing = row
             .all(Field::OverdueAmount)
             .filter(is_zero)
             .find(|it| !it.is(Qualifier::Part) || row.nothing_overdue().is_some());
         self.refuse(
-            nothing.or(principal.filter(|_| has_no_interest)).or(balance),
+            nothing
+                .or(principal.filter(|_| has_no_interest))
+                .or(balance),
             "nothing is owed",
         )
     }
 
     /// Whether the loan runs beyond its original maturity date.
     fn is_extended(&self, row: &Fields<'_>) -> bool {
-        let ends = row.all(Field::Extended).filter(|it| it.is(Qualifier::Maturity));
+        let ends = row
+            .all(Field::Extended)
+            .filter(|it| it.is(Qualifier::Maturity));
         if let Some(end) = ends.filter_map(Cell::date).max() {
             return self.as_of <= end.plus(SLACK);
         }
@@ -258,24 +320,36 @@ impl Claim<'_> {
 
     /// Whether a value such as `M12` may count the months since the loan was granted.
     fn may_be_loan_age(&self, cell: &Cell<'_>) -> bool {
-        let Some(months) = cell.bucket().filter(|it| *it > 0 && cell.is(Qualifier::OrAge)) else {
+        let Some(months) = cell
+            .bucket()
+            .filter(|it| *it > 0 && cell.is(Qualifier::OrAge))
+        else {
             return false;
         };
-        let start = self.as_of.minus(Span::from_days(months * BUCKET_DAYS + months / 2));
+        let start = self
+            .as_of
+            .minus(Span::from_days(months * BUCKET_DAYS + months / 2));
         !cell.text.ends_with('+')
-            && self.granted_at.as_ref().map_or(months > LAST_BUCKET, |(at, _)| {
-                start.minus(SLACK) <= *at && *at <= start.plus(SLACK)
-            })
+            && self
+                .granted_at
+                .as_ref()
+                .map_or(months > LAST_BUCKET, |(at, _)| {
+                    start.minus(SLACK) <= *at && *at <= start.plus(SLACK)
+                })
     }
 
     /// Beside "current days overdue", a plainer count is that of earlier arrears.
     fn has_current_days(&self) -> bool {
-        self.days.as_ref().is_some_and(|(_, it)| it.is(Qualifier::Current))
+        self.days
+            .as_ref()
+            .is_some_and(|(_, it)| it.is(Qualifier::Current))
     }
 
     /// Compares the days overdue with buckets and other counts, since they decide the severity.
     fn check_days(&self, row: &Fields<'_>) -> Result<(), Cause> {
-        let Some((days, cell)) = self.days else { return Ok(()) };
+        let Some((days, cell)) = self.days else {
+            return Ok(());
+        };
         let is_far_below = |one: u16, other: u16| one.saturating_add(BUCKET_DAYS + 1) < other;
         let disagrees = |it: &&Cell<'_>| {
             if let Some(months) = it.bucket().filter(|_| !self.may_be_loan_age(it)) {
@@ -283,29 +357,51 @@ impl Claim<'_> {
                 return is_far_below(*days, months.saturating_sub(1) * BUCKET_DAYS)
                     || (!is_open && is_far_below(months * BUCKET_DAYS, *days));
             }
-            let other = it.days().filter(|_| it.is(Qualifier::Days) && !self.has_current_days());
-            other.or_else(|| it.least_days()).is_some_and(|other| is_far_below(*days, other))
+            let other = it
+                .days()
+                .filter(|_| it.is(Qualifier::Days) && !self.has_current_days());
+            other
+                .or_else(|| it.least_days())
+                .is_some_and(|other| is_far_below(*days, other))
         };
-        match row.all(Field::Arrears).chain(row.all(Field::Classification)).find(disagrees) {
-            Some(other) => Err(contradiction(cell, other, "they disagree on the days overdue")),
+        match row
+            .all(Field::Arrears)
+            .chain(row.all(Field::Classification))
+            .find(disagrees)
+        {
+            Some(other) => Err(contradiction(
+                cell,
+                other,
+                "they disagree on the days overdue",
+            )),
             None => Ok(()),
         }
     }
 
     fn check_dates(&self, row: &Fields<'_>) -> Result<(), Cause> {
-        let Some((days, cell)) = self.days else { return Ok(()) };
+        let Some((days, cell)) = self.days else {
+            return Ok(());
+        };
         let began = self.as_of.minus(Span::from_days(*days));
         // A date without a time stands for its whole day, and some lenders count the first day too.
-        if let Some((_, granted)) =
-            self.granted_at.as_ref().filter(|it| began.plus(DAY).plus(DAY) <= it.0)
+        if let Some((_, granted)) = self
+            .granted_at
+            .as_ref()
+            .filter(|it| began.plus(DAY).plus(DAY) <= it.0)
         {
-            return Err(contradiction(cell, granted, "the arrears are older than the loan"));
+            return Err(contradiction(
+                cell,
+                granted,
+                "the arrears are older than the loan",
+            ));
         }
-        let starts = row.all(Field::OverdueSince).filter_map(|it| Some((it.date()?, it)));
+        let starts = row
+            .all(Field::OverdueSince)
+            .filter_map(|it| Some((it.date()?, it)));
         match starts.min_by_key(|(at, _)| *at) {
-            Some((at, since)) if began.plus(SLACK) < at && !cell.is(Qualifier::Interest) => {
-                Err(contradiction(cell, since, "the arrears began later than that"))
-            }
+            Some((at, since)) if began.plus(SLACK) < at && !cell.is(Qualifier::Interest) => Err(
+                contradiction(cell, since, "the arrears began later than that"),
+            ),
             _ => Ok(()),
         }
     }
@@ -333,7 +429,8 @@ impl Fillers {
                     && cell.is_sum()
                     && cell.amount().is_some_and(|it| it > 0) =>
                 {
-                    self.amounts.insert(cell.title().clone(), (cell.text.to_owned(), 1));
+                    self.amounts
+                        .insert(cell.title().clone(), (cell.text.to_owned(), 1));
                 }
                 None => {}
             }
@@ -343,7 +440,10 @@ impl Fillers {
     /// The titles of the fillers, if they may be why rows were refused.
     pub(super) fn titles(&self) -> Vec<Title> {
         let matters = self.has_overdue_row && self.has_refused_row && self.rows >= MIN_FILLER_ROWS;
-        let uniform = self.amounts.iter().filter(|(_, (_, rows))| matters && *rows == self.rows);
+        let uniform = self
+            .amounts
+            .iter()
+            .filter(|(_, (_, rows))| matters && *rows == self.rows);
         uniform.map(|(title, _)| title.clone()).collect()
     }
 }

@@ -22,8 +22,10 @@ use crate::{Error, OnProgress, RowOutcome, Stage};
 /// How many reports are sent before the progress and the use of the quota are updated.
 const MAX_TOGETHER: usize = 16 * MAX_BATCH;
 
-const WAITING: Cause =
-    Cause::fixed(CauseKind::Waiting, "waiting for room in the quota or the daily limit");
+const WAITING: Cause = Cause::fixed(
+    CauseKind::Waiting,
+    "waiting for room in the quota or the daily limit",
+);
 const RELIEF: Cause = Cause::fixed(CauseKind::Relief, "its withdrawals and cures do not wait");
 
 const DETAILS_IGNORED: Cause = Cause::fixed(
@@ -56,11 +58,15 @@ impl Plan {
                 backfill: self.options.backfill,
                 ..Default::default()
             };
-            self.input.start(node, self.item_tree(), plan, self.measures.as_ref()).await?;
+            self.input
+                .start(node, self.item_tree(), plan, self.measures.as_ref())
+                .await?;
         }
         if let Some(first) = self.queue.first() {
             // Other flags may have been raised, or have left the window, since the last answer.
-            let answer = node.call(&PreviewLoans(self.request([first.id].into_iter()))).await?;
+            let answer = node
+                .call(&PreviewLoans(self.request([first.id].into_iter())))
+                .await?;
             self.update_quota(&answer);
         }
         let mut meter = Meter::start(Stage::Applying, self.queue.len(), progress);
@@ -96,7 +102,10 @@ impl Plan {
                     // Only the quota gives a time. Current flags may still fit.
                     _ if history_waits(&outcome) => {
                         is_full |= self.options.backfill && outcome.room_at.is_some();
-                        outcome.room_at.and_then(|at| time(&at).ok()).or_else(|| next_midnight(now))
+                        outcome
+                            .room_at
+                            .and_then(|at| time(&at).ok())
+                            .or_else(|| next_midnight(now))
                     }
                     _ => None,
                 };
@@ -105,7 +114,11 @@ impl Plan {
                     // The daily limit holds up cures and withdrawals too.
                     let is_relieved =
                         queued.flags > 0 && code(&outcome) != DiagnosticCode::OverDailyLimit;
-                    let turn = if is_relieved { Turn::WithRoom } else { queued.turn };
+                    let turn = if is_relieved {
+                        Turn::WithRoom
+                    } else {
+                        queued.turn
+                    };
                     postponed.push(Queued { turn, ..queued });
                     continue;
                 }
@@ -125,13 +138,22 @@ impl Plan {
         self.queue.append(&mut postponed);
         self.queue.sort_unstable();
         self.defer(0, now, room_at);
-        if result.is_ok() && self.queue.is_empty() { self.input.close(node).await } else { result }
+        if result.is_ok() && self.queue.is_empty() {
+            self.input.close(node).await
+        } else {
+            result
+        }
     }
 
     /// How many reports to send next from the sorted queue. It is more than one batch only if their order does not matter.
     fn next_size(&self, is_approved: bool, is_full: bool) -> usize {
-        let leading =
-            |turn, most| self.queue.iter().take(most).take_while(|it| it.turn <= turn).count();
+        let leading = |turn, most| {
+            self.queue
+                .iter()
+                .take(most)
+                .take_while(|it| it.turn <= turn)
+                .count()
+        };
         let urgent = leading(Turn::AtOnce, MAX_BATCH);
         match self.queue.first().map(|it| it.turn) {
             // Easings that have to wait may exceed the approved effect, and must not hold up repayments.
@@ -149,7 +171,12 @@ impl Plan {
     fn group_by_borrower(&mut self) {
         let mut first = HashMap::new();
         let place = |(index, it): (usize, &Queued)| {
-            (*first.entry(self.items.text(it.id).borrower()).or_insert(index), *it)
+            (
+                *first
+                    .entry(self.items.text(it.id).borrower())
+                    .or_insert(index),
+                *it,
+            )
         };
         let mut placed: Vec<_> = self.queue.iter().enumerate().map(place).collect();
         placed.sort_unstable();
@@ -158,8 +185,14 @@ impl Plan {
 
     /// The largest batch of at most this size that does not end within a borrower's reports.
     fn whole_borrowers(&self, size: usize) -> usize {
-        let borrower = |at: usize| self.queue.get(at).map(|it| self.items.text(it.id).borrower());
-        (1..=size).rfind(|end| borrower(end - 1) != borrower(*end)).unwrap_or(size)
+        let borrower = |at: usize| {
+            self.queue
+                .get(at)
+                .map(|it| self.items.text(it.id).borrower())
+        };
+        (1..=size)
+            .rfind(|end| borrower(end - 1) != borrower(*end))
+            .unwrap_or(size)
     }
 
     /// Whether an import of exactly these rows waits for approval. It shows an approver that
@@ -185,7 +218,10 @@ impl Plan {
             return Ok(false);
         }
         let states = import_states(node, &self.item_tree()).await?;
-        if !states.iter().any(|it| matches!(it, v1::ImportState::Pending | v1::ImportState::Open)) {
+        if !states
+            .iter()
+            .any(|it| matches!(it, v1::ImportState::Pending | v1::ImportState::Open))
+        {
             for (id, date) in omitted {
                 self.items.data_mut(id).stated_grant = Some(date);
             }
@@ -209,7 +245,10 @@ impl Plan {
     ) -> (Vec<(Queued, v1::LoanOutcome)>, Result<(), Error>) {
         let front = self.queue[..size].to_vec();
         let mut batches: Vec<_> = front.chunks(MAX_BATCH).collect();
-        let (this, patient) = (&*self, &node.with_timeout(batch_timeout(node.timeout(), size)));
+        let (this, patient) = (
+            &*self,
+            &node.with_timeout(batch_timeout(node.timeout(), size)),
+        );
         let (answers, failure) =
             send_together(&batches, |batch| this.send_batch(patient, batch)).await;
         let mut result = match failure {
@@ -279,7 +318,11 @@ impl Plan {
         let fits = |flags: u64, queued: &Queued| {
             self.quota.is_none_or(|it| {
                 let is_urgent = queued.turn == Turn::AtOnce && !it.is_backfill;
-                let room = if is_urgent { it.flags.saturating_sub(it.used) } else { it.room() };
+                let room = if is_urgent {
+                    it.flags.saturating_sub(it.used)
+                } else {
+                    it.room()
+                };
                 // A report with more flags than the whole share would otherwise wait forever.
                 flags <= room || (it.used == 0 && flags == u64::from(queued.flags))
             })
@@ -307,8 +350,11 @@ impl Plan {
         let flags = waiting.iter().map(|it| u64::from(it.flags)).sum();
         let by = |flags| self.quota.map_or(now, |it| it.fits_by(flags, now));
         let next_at = room_at.unwrap_or_else(|| by(1));
-        let remaining =
-            Remaining { loans: waiting.len() as u64, next_at, done_at: by(flags).max(next_at) };
+        let remaining = Remaining {
+            loans: waiting.len() as u64,
+            next_at,
+            done_at: by(flags).max(next_at),
+        };
         self.remaining = (!waiting.is_empty()).then_some(remaining);
     }
 }

@@ -28,23 +28,38 @@ pub(super) fn days_overdue<'a>(
     if row.has(Field::Days) || row.has(Field::OtherDays) {
         return Ok(zero);
     }
-    let Some(title) = row.start_of_arrears() else { return Ok(None) };
-    let missing = || {
-        cause!(NoDays, "expected the date when the arrears began, or an overdue amount of 0")
-            .under(title)
+    let Some(title) = row.start_of_arrears() else {
+        return Ok(None);
     };
-    days_since_start(row, as_of)?.or(zero).ok_or_else(missing).map(Some)
+    let missing = || {
+        cause!(
+            NoDays,
+            "expected the date when the arrears began, or an overdue amount of 0"
+        )
+        .under(title)
+    };
+    days_since_start(row, as_of)?
+        .or(zero)
+        .ok_or_else(missing)
+        .map(Some)
 }
 
 /// The days since the earliest date on which arrears began.
 fn days_since_start<'a>(row: &Fields<'a>, as_of: Time) -> Result<Stated<'a, u16>, Cause> {
     row.date(Field::OverdueSince)?;
     row.check_readable(|it| it == Field::OverdueSince)?;
-    let counts = row.all(Field::OverdueSince).filter_map(|it| Some((it.days_until(as_of)?, *it)));
-    let Some((days, cell)) = counts.max_by_key(|it| it.0) else { return Ok(None) };
+    let counts = row
+        .all(Field::OverdueSince)
+        .filter_map(|it| Some((it.days_until(as_of)?, *it)));
+    let Some((days, cell)) = counts.max_by_key(|it| it.0) else {
+        return Ok(None);
+    };
     let days = u16::try_from(days).map_err(|_| {
-        cause!(BadDate, "{cell}: the arrears cannot begin after the date of this import")
-            .quoting(cell.title())
+        cause!(
+            BadDate,
+            "{cell}: the arrears cannot begin after the date of this import"
+        )
+        .quoting(cell.title())
     })?;
     // With 0 days, arrears that begin on the list's date would count as a repayment.
     Ok(Some((days.max(1), cell)))
@@ -60,18 +75,27 @@ fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
             return Ok((days, cell));
         }
         let text = quoted(cell.text);
-        let mut cause = cause!(BadDays, "{name}: expected a whole number of days, got {text}");
+        let mut cause = cause!(
+            BadDays,
+            "{name}: expected a whole number of days, got {text}"
+        );
         if row.is_confirmed && cell.is_negative() {
             cause.append(": if that means not due yet, add the qualifier signed in the map");
         }
         Err(cause.in_field(name.to_string()))
     };
-    let mut largest = row.get(Field::Days)?.map(|it| count(it, &Field::Days.name())).transpose()?;
+    let mut largest = row
+        .get(Field::Days)?
+        .map(|it| count(it, &Field::Days.name()))
+        .transpose()?;
     for cell in row.all(Field::OtherDays) {
         let (days, cell) = count(*cell, cell.title())?;
         // No overdue interest does not mean no overdue principal.
         let is_complete = !row.has(Field::Days) && !cell.is(Qualifier::Interest);
-        if largest.as_ref().map_or(days > 0 || is_complete, |it| days > it.0) {
+        if largest
+            .as_ref()
+            .map_or(days > 0 || is_complete, |it| days > it.0)
+        {
             largest = Some((days, cell));
         }
     }
@@ -83,11 +107,18 @@ fn with_days_of_status<'a>(
     counted: Stated<'a, u16>,
     status: Stated<'a, Status>,
 ) -> Result<Stated<'a, u16>, Cause> {
-    match (counted, status.and_then(|(_, cell)| Some((cell.reading.days()?, cell)))) {
+    match (
+        counted,
+        status.and_then(|(_, cell)| Some((cell.reading.days()?, cell))),
+    ) {
         (Some((days, count)), Some((least, status)))
             if Span::from_days(least.saturating_sub(days)) > MONTH || (days == 0 && least > 0) =>
         {
-            Err(contradiction(&count, &status, "they disagree on the days overdue"))
+            Err(contradiction(
+                &count,
+                &status,
+                "they disagree on the days overdue",
+            ))
         }
         (counted, least) => Ok(counted.or(least)),
     }

@@ -24,8 +24,10 @@ pub(super) const BAD_APPLICATION: Cause = Cause::of_field(
     "application",
     "application: this is not one usable application number, so it is not sent",
 );
-const DOUBTFUL_UNIT: Cause =
-    Cause::fixed(CauseKind::DoubtfulUnit, "this may not be in yuan, so the amounts are not sent");
+const DOUBTFUL_UNIT: Cause = Cause::fixed(
+    CauseKind::DoubtfulUnit,
+    "this may not be in yuan, so the amounts are not sent",
+);
 
 /// What is owed, in hundredths of the currency. Each is set if the row has exactly one such amount.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -46,7 +48,11 @@ impl Amounts {
         if may_have_other_unit(row) {
             return (Self::default(), warning(DOUBTFUL_UNIT));
         }
-        let sums = |field| row.all(field).filter(|it| it.is_sum()).filter_map(Cell::amount);
+        let sums = |field| {
+            row.all(field)
+                .filter(|it| it.is_sum())
+                .filter_map(Cell::amount)
+        };
         let balance = only(row, Field::Balance).and_then(exact);
         // The node compares a written-off loan's balance with its minimum too, if it is sent.
         let due = sums(Field::WrittenOff).chain(sums(Field::Balance).filter(|_| balance.is_none()));
@@ -91,13 +97,20 @@ fn stated_overdue(row: &Fields<'_>) -> Option<u64> {
     }
     row.overdue_amounts().try_fold(0, |sum: u64, part| {
         let part = part?;
-        sum.checked_add(if part.has_figure() { exact(&part)? } else { part.amount()? })
+        sum.checked_add(if part.has_figure() {
+            exact(&part)?
+        } else {
+            part.amount()?
+        })
     })
 }
 
 /// The row's only overdue amount, or the largest of its parts.
 fn overdue_cell<'c, 'a>(row: &'c Fields<'a>) -> Option<&'c Cell<'a>> {
-    if row.all(Field::OverdueAmount).all(|it| it.is(Qualifier::Part)) {
+    if row
+        .all(Field::OverdueAmount)
+        .all(|it| it.is(Qualifier::Part))
+    {
         return row.all(Field::OverdueAmount).max_by_key(|it| it.amount());
     }
     only(row, Field::OverdueAmount)
@@ -116,7 +129,11 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
     }
     let title = cell.map(Cell::title).or_else(|| row.title(field))?;
     let because = |why: &str| {
-        cause!(OmittedAmount, "{title}: this amount is left out, because {why}").in_column(title)
+        cause!(
+            OmittedAmount,
+            "{title}: this amount is left out, because {why}"
+        )
+        .in_column(title)
     };
     Some(if let Some((_, cause)) = row.damaged_checks().next() {
         because(&format!("a cell is damaged ({cause})"))
@@ -138,13 +155,15 @@ fn may_have_other_unit(row: &Fields<'_>) -> bool {
 
 /// Unpaid interest, which may be overdue as well.
 fn possible_arrears(row: &Fields<'_>) -> Option<u64> {
-    let interest =
-        row.all(Field::Interest).filter(|it| !is_total(row) && !it.is(Qualifier::Future));
+    let interest = row
+        .all(Field::Interest)
+        .filter(|it| !is_total(row) && !it.is(Qualifier::Future));
     interest.filter_map(Cell::amount).max()
 }
 
 fn is_total(row: &Fields<'_>) -> bool {
-    row.all(Field::OverdueAmount).any(|it| it.is(Qualifier::Total))
+    row.all(Field::OverdueAmount)
+        .any(|it| it.is(Qualifier::Total))
 }
 
 /// The most that may be overdue. Unless its column or its size shows that the stated amount is a
@@ -153,13 +172,23 @@ fn with_charges(stated: u64, row: &Fields<'_>) -> u64 {
     if is_total(row) {
         return stated;
     }
-    let parts = || row.all(Field::Arrears).chain(row.all(Field::Owed)).filter(|it| it.is_sum());
-    let has_interest = row.all(Field::OverdueAmount).any(|it| it.is(Qualifier::Interest));
+    let parts = || {
+        row.all(Field::Arrears)
+            .chain(row.all(Field::Owed))
+            .filter(|it| it.is_sum())
+    };
+    let has_interest = row
+        .all(Field::OverdueAmount)
+        .any(|it| it.is(Qualifier::Interest));
     let is_charge =
         |it: &&Cell<'_>| it.is(Qualifier::Penalty) || (!has_interest && it.is(Qualifier::Interest));
     let has_subtotal = parts().any(|it| it.is(Qualifier::Subtotal));
-    let charges = parts().filter(is_charge).filter(|it| !(has_subtotal && it.is(Qualifier::Part)));
-    let charges = charges.filter_map(Cell::amount).fold(0, u64::saturating_add);
+    let charges = parts()
+        .filter(is_charge)
+        .filter(|it| !(has_subtotal && it.is(Qualifier::Part)));
+    let charges = charges
+        .filter_map(Cell::amount)
+        .fold(0, u64::saturating_add);
     let principal = parts().find(|it| !has_interest && it.is(Qualifier::Principal));
     match principal.and_then(Cell::amount) {
         Some(principal) => stated.max(principal.saturating_add(charges)),
@@ -174,9 +203,14 @@ fn has_doubtful_unit(overdue: &Cell<'_>, row: &Fields<'_>) -> bool {
         return unit == Unit::Unknown;
     }
     let is_bare = !overdue.text.contains(['万', '元']);
-    let Some(amount) = overdue.amount().filter(|it| is_bare && *it > 0) else { return false };
+    let Some(amount) = overdue.amount().filter(|it| is_bare && *it > 0) else {
+        return false;
+    };
     // Longer fractions are the rounding errors of a spreadsheet.
-    let decimals = overdue.text.split_once('.').map_or(0, |it| it.1.trim_end_matches('0').len());
+    let decimals = overdue
+        .text
+        .split_once('.')
+        .map_or(0, |it| it.1.trim_end_matches('0').len());
     let suggests_multiple = |size: &Cell<'_>| {
         size.amount().is_some_and(|sum| match size.multiple() {
             1 => (1..=SMALL_AMOUNT).contains(&sum),
@@ -191,10 +225,20 @@ fn has_doubtful_unit(overdue: &Cell<'_>, row: &Fields<'_>) -> bool {
 /// Removes all amounts of a list whose caption, or whose amounts as a whole, suggest another unit.
 /// `doubted` rows have lost theirs for that reason already.
 pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, doubted: usize) {
-    let overdue =
-        || items.ids().filter_map(|id| items.get(id).data.amounts.overdue).filter(|it| *it > 0);
-    let (count, large) = (overdue().count(), overdue().filter(|it| *it >= SMALL_AMOUNT).count());
-    let note = input.mapping.unexplained_note().filter(|_| count > 0 && large == 0);
+    let overdue = || {
+        items
+            .ids()
+            .filter_map(|id| items.get(id).data.amounts.overdue)
+            .filter(|it| *it > 0)
+    };
+    let (count, large) = (
+        overdue().count(),
+        overdue().filter(|it| *it >= SMALL_AMOUNT).count(),
+    );
+    let note = input
+        .mapping
+        .unexplained_note()
+        .filter(|_| count > 0 && large == 0);
     let warning = match (input.mapping.other_unit(), input.mapping.amount_without_unit()) {
         (Some(note), _) => cause!(OtherUnit, "{note:?}: amounts in such a unit are checked, but not sent"),
         (None, Some(title)) if count >= MIN_AMOUNTS.max(large * MIN_AMOUNTS) => cause!(
@@ -217,7 +261,10 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
 /// Who bought a sold loan; empty if the row does not say.
 pub(super) fn buyer(row: &Fields<'_>, status: LoanStatus) -> String {
     let named = only(row, Field::Buyer).filter(|it| it.reading.mark.is_none());
-    named.filter(|_| status == LoanStatus::Sold).map(|it| it.text.to_owned()).unwrap_or_default()
+    named
+        .filter(|_| status == LoanStatus::Sold)
+        .map(|it| it.text.to_owned())
+        .unwrap_or_default()
 }
 
 /// The number of the loan's application: empty if the row has none, and `None` if it is unusable.
@@ -226,7 +273,9 @@ pub(super) fn application(row: &mut Fields<'_>) -> Option<String> {
         return None;
     }
     let mut numbers = row.all(Field::LoanApplication).map(|it| it.text);
-    let Some(number) = numbers.next() else { return Some(String::new()) };
+    let Some(number) = numbers.next() else {
+        return Some(String::new());
+    };
     // A word such as "online" would keep the loan from matching any check.
     let is_number = row.is_confirmed || number.contains(|it: char| it.is_ascii_digit());
     let is_usable =
@@ -236,9 +285,13 @@ pub(super) fn application(row: &mut Fields<'_>) -> Option<String> {
 
 /// An amount as the API takes it; empty if there is none.
 pub(super) fn decimal(hundredths: Option<u64>) -> String {
-    hundredths.map(|it| format!("{}.{:02}", it / 100, it % 100)).unwrap_or_default()
+    hundredths
+        .map(|it| format!("{}.{:02}", it / 100, it % 100))
+        .unwrap_or_default()
 }
 
 fn only<'c, 'a>(row: &'c Fields<'a>, field: Field) -> Option<&'c Cell<'a>> {
-    row.all(field).next().filter(|_| row.all(field).count() == 1)
+    row.all(field)
+        .next()
+        .filter(|_| row.all(field).count() == 1)
 }

@@ -21,8 +21,9 @@ impl Plan {
     /// Amounts under `arrears` are not sent, because they may be only a part of the debt, or a number of instalments.
     pub(super) fn warn_of_unsent_arrears(&mut self) {
         let mapping = &self.input.mapping;
-        let arrears =
-            mapping.columns().find(|it| it.field() == Some(Field::Arrears) && it.is_sum());
+        let arrears = mapping
+            .columns()
+            .find(|it| it.field() == Some(Field::Arrears) && it.is_sum());
         if let Some(column) = arrears
             && !mapping.has(Field::OverdueAmount)
         {
@@ -30,7 +31,9 @@ impl Plan {
                 SmallArrears,
                 "this column is only checked, so even arrears below min_overdue_amount are flagged: assign overdue_amount in a map"
             );
-            self.input.warnings.push(warning.under(column.place.title.as_str()));
+            self.input
+                .warnings
+                .push(warning.under(column.place.title.as_str()));
         }
     }
 
@@ -40,8 +43,10 @@ impl Plan {
             ManyLoans,
             "{MANY_LOANS} or more loans have this borrower's number: check that it is not a placeholder for different people"
         );
-        let loans: Vec<_> =
-            batch.iter().map(|id| (self.items.text(*id).borrower(), self.items.get(*id))).collect();
+        let loans: Vec<_> = batch
+            .iter()
+            .map(|id| (self.items.text(*id).borrower(), self.items.get(*id)))
+            .collect();
         let groups = loans.chunk_by(|one, other| one.0 == other.0);
         for (_, item) in groups.filter(|it| it.len() >= MANY_LOANS).flatten() {
             if item.data.is_in_arrears() {
@@ -62,8 +67,9 @@ impl Plan {
                 && self.items.find(it).is_empty()
                 && !self.input.has_unread_row(it)
         });
-        let absent: BTreeMap<_, _> =
-            absent.map(|it| (it.trim_start_matches('0'), it.to_owned())).collect();
+        let absent: BTreeMap<_, _> = absent
+            .map(|it| (it.trim_start_matches('0'), it.to_owned()))
+            .collect();
         if absent.is_empty() {
             return Ok(());
         }
@@ -80,7 +86,10 @@ impl Plan {
                 report.loan.clone_from(flagged);
             }
             let outcomes = node.call(&PreviewLoans(request)).await?.outcomes;
-            let loans = batch.iter().map(|it| self.items.key(it.0).to_owned()).collect();
+            let loans = batch
+                .iter()
+                .map(|it| self.items.key(it.0).to_owned())
+                .collect();
             let stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
             for ((id, flagged), outcome) in batch.iter().zip(outcomes) {
                 // Another borrower's loan has a similar number by chance.

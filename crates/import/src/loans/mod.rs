@@ -34,8 +34,10 @@ use crate::input::Reader as _;
 use crate::items::{ItemId, Items, subjects};
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
-const IN_DOUBT: Cause =
-    Cause::fixed(CauseKind::InDoubt, "a row that was not read may be about the same loan");
+const IN_DOUBT: Cause = Cause::fixed(
+    CauseKind::InDoubt,
+    "a row that was not read may be about the same loan",
+);
 
 /// What holds for all rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -194,8 +196,12 @@ impl LoanList {
             drop((input, items));
             reader.reset();
             (input, items) = Input::read(source, map, &mut reader, progress)?;
-            let titles =
-                reader.omitted.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+            let titles = reader
+                .omitted
+                .iter()
+                .map(ToString::to_string)
+                .collect::<Vec<_>>()
+                .join(", ");
             let warning = cause!(
                 Filler,
                 "every row has the same amount, so it is not checked against the status"
@@ -209,7 +215,11 @@ impl LoanList {
             let facts = |id| {
                 let loan = items.get(id).data.without_details();
                 (
-                    Loan { stated_grant: None, has_application: false, ..loan },
+                    Loan {
+                        stated_grant: None,
+                        has_application: false,
+                        ..loan
+                    },
                     items.text(id).borrower(),
                 )
             };
@@ -236,13 +246,19 @@ impl LoanList {
                 });
                 continue;
             };
-            items.rows(group).for_each(|row| input.rows.set(row, RowOutcome::Refused, &refusal));
+            items
+                .rows(group)
+                .for_each(|row| input.rows.set(row, RowOutcome::Refused, &refusal));
         }
         for group in repeated {
             keep_common_details(&mut input, &mut items, &group);
         }
         withhold_other_units(&mut input, &mut items, reader.doubted_units);
-        Ok(Self { input, items, options })
+        Ok(Self {
+            input,
+            items,
+            options,
+        })
     }
 }
 
@@ -251,8 +267,9 @@ impl LoanList {
 fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[ItemId]) {
     let first = items.text(group[0]);
     let has_one_buyer = group.iter().all(|id| items.text(*id).buyer == first.buyer);
-    let has_one_application =
-        group.iter().all(|id| items.text(*id).application == first.application);
+    let has_one_application = group
+        .iter()
+        .all(|id| items.text(*id).application == first.application);
     let loans = || group.iter().map(|id| items.get(*id).data);
     let grant = loans().find_map(|it| it.stated_grant);
     let has_one_grant = loans().all(|it| it.stated_grant.is_none() || it.stated_grant == grant);
@@ -260,8 +277,11 @@ fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[Item
     let warnings = [
         (!has_one_application).then_some(BAD_APPLICATION),
         (!has_one_grant).then_some(
-            cause!(UnreadGrant, "this loan date is left out, because the loan's rows differ")
-                .under_field("granted_at"),
+            cause!(
+                UnreadGrant,
+                "this loan date is left out, because the loan's rows differ"
+            )
+            .under_field("granted_at"),
         ),
         has_amounts.then_some(cause!(
             AmountsOfRows,
@@ -329,8 +349,10 @@ impl Plan {
 
     /// The hourly quota to propose, if the list takes more than a day at the current one.
     pub fn quota_to_propose(&self) -> Option<u64> {
-        let in_arrears =
-            self.items.groups().filter(|it| self.items.get(it[0]).data.is_in_arrears());
+        let in_arrears = self
+            .items
+            .groups()
+            .filter(|it| self.items.get(it[0]).data.is_in_arrears());
         let (loans, quota) = (in_arrears.count() as u64 - self.planned.exempt, self.quota?);
         let is_slow = self.remaining.is_some() && quota.is_too_small_for(loans);
         is_slow.then(|| quota.hourly_for(loans))
@@ -357,15 +379,27 @@ impl Plan {
                 correction: self.options.correction,
                 notice_ref: text.note,
                 rule_version: self.options.rule_version.clone(),
-                buyer: if loan.has_buyer { text.buyer } else { String::new() },
-                application: if loan.has_application { text.application } else { String::new() },
+                buyer: if loan.has_buyer {
+                    text.buyer
+                } else {
+                    String::new()
+                },
+                application: if loan.has_application {
+                    text.application
+                } else {
+                    String::new()
+                },
                 balance: decimal(loan.amounts.balance),
                 overdue_amount: decimal(loan.amounts.overdue),
                 ..Default::default()
             }
         };
         let mut request = v1::ReportLoansRequest::default();
-        let list = if self.options.backfill { &mut request.backfill } else { &mut request.loans };
+        let list = if self.options.backfill {
+            &mut request.backfill
+        } else {
+            &mut request.loans
+        };
         list.extend(ids.map(report));
         request
     }
@@ -378,15 +412,27 @@ impl Plan {
 /// `classes` has the class of each item that is sent.
 fn examples(input: &Input, items: &Items<Loan>, classes: &[Option<Class>]) -> Vec<Example> {
     let describe = |id: ItemId| {
-        let effect = classes.get(id as usize).copied().flatten().map(|class| match class {
-            Class::Repayment => "FLAG_ENDS",
-            Class::Exempt => "EXEMPT",
-            Class::Sale => "SOLD",
-            Class::Other => "NO_FLAG",
-            Class::Change => "FLAGGED",
-            Class::Renewal => "RENEWED",
-        });
-        (items.get(id).data.status.as_str_name().trim_start_matches("LOAN_STATUS_"), effect)
+        let effect = classes
+            .get(id as usize)
+            .copied()
+            .flatten()
+            .map(|class| match class {
+                Class::Repayment => "FLAG_ENDS",
+                Class::Exempt => "EXEMPT",
+                Class::Sale => "SOLD",
+                Class::Other => "NO_FLAG",
+                Class::Change => "FLAGGED",
+                Class::Renewal => "RENEWED",
+            });
+        (
+            items
+                .get(id)
+                .data
+                .status
+                .as_str_name()
+                .trim_start_matches("LOAN_STATUS_"),
+            effect,
+        )
     };
     pick(&input.rows, items, describe, |loan, example| {
         let amount = loan.amounts.overdue.filter(|it| *it > 0);

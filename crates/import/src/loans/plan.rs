@@ -64,7 +64,11 @@ impl LoanList {
         now: Time,
         progress: OnProgress<'_>,
     ) -> Result<Plan, Error> {
-        let Self { input, items, options } = self;
+        let Self {
+            input,
+            items,
+            options,
+        } = self;
         input.check_columns()?;
         input.check_confirmation(node).await?;
         let mut plan = Plan {
@@ -82,10 +86,19 @@ impl LoanList {
             options,
             queue: Vec::new(),
         };
-        let Options { as_of, correction, backfill, .. } = plan.options;
+        let Options {
+            as_of,
+            correction,
+            backfill,
+            ..
+        } = plan.options;
         // A back-fill neither renews a flag nor says which loans are missing today.
         let standing = async {
-            if backfill { Ok(StandingFlags::default()) } else { StandingFlags::read(node).await }
+            if backfill {
+                Ok(StandingFlags::default())
+            } else {
+                StandingFlags::read(node).await
+            }
         };
         let (previewed, standing) = tokio::join!(plan.preview(node, now, progress), standing);
         previewed?;
@@ -109,9 +122,16 @@ impl LoanList {
             let is_listed =
                 |loan: &str| !plan.items.find(loan).is_empty() || plan.input.is_in_doubt(loan);
             // A correction also stands for the list that it replaces.
-            let before = if correction { as_of.plus(Span::from_millis(1)) } else { as_of };
+            let before = if correction {
+                as_of.plus(Span::from_millis(1))
+            } else {
+                as_of
+            };
             plan.missing = standing.missing(node, before, is_listed).await?;
-            let unnamed = plan.missing.extract_if(.., |it| it.starts_with("sha256:")).count();
+            let unnamed = plan
+                .missing
+                .extract_if(.., |it| it.starts_with("sha256:"))
+                .count();
             if unnamed > 0 {
                 plan.input.warnings.push(cause!(UnnamedFlags, "this node lacks the loan numbers of some of your flags ({unnamed}), so it cannot tell whether they are missing from the list: after a restore, resend the earlier reports first"));
             }
@@ -182,7 +202,12 @@ impl Plan {
                 self.input.rows.fate(self.items.get(it.id).row) != RowOutcome::Unchanged
             });
         }
-        let Options { as_of, correction, backfill, .. } = self.options;
+        let Options {
+            as_of,
+            correction,
+            backfill,
+            ..
+        } = self.options;
         let is_past = as_of.plus(MAX_CURRENT_AGE) < now || superseded * 2 > listed;
         if is_past && !(backfill || correction) {
             self.input.warnings.push(PAST_LIST);
@@ -202,8 +227,10 @@ impl Plan {
         node: &Client,
         batch: &[ItemId],
     ) -> Result<v1::ReportLoansResponse, interlock_client::Error> {
-        let request =
-            v1::ReportLoansRequest { ignore_quota: true, ..self.request(batch.iter().copied()) };
+        let request = v1::ReportLoansRequest {
+            ignore_quota: true,
+            ..self.request(batch.iter().copied())
+        };
         node.call(&PreviewLoans(request)).await
     }
 
@@ -214,9 +241,10 @@ impl Plan {
     ) -> Result<(), Error> {
         let outcomes = one_each(answer.outcomes, batch.len())?;
         let mut problems = outcomes.iter().filter_map(|it| it.why_diagnostic.as_ref());
-        if let Some(problem) =
-            problems.find(|it| it.arg("field").is_some_and(|field| field.ends_with("].as_of")))
-        {
+        if let Some(problem) = problems.find(|it| {
+            it.arg("field")
+                .is_some_and(|field| field.ends_with("].as_of"))
+        }) {
             return Err(Error::InvalidDate(
                 problem.arg("description").unwrap_or_default().to_owned(),
             ));
@@ -228,7 +256,10 @@ impl Plan {
         match (&mut self.measures, answer.effect) {
             (Some(measures), Some(effect)) => measures.add_all(&effect.measures),
             (Some(measures), None) => {
-                let moved = batch.iter().zip(&outcomes).filter(|(_, it)| it.before != it.after);
+                let moved = batch
+                    .iter()
+                    .zip(&outcomes)
+                    .filter(|(_, it)| it.before != it.after);
                 measures.add_steps(
                     moved.map(|(id, it)| (self.items.text(*id).borrower(), it.before, it.after)),
                 );
@@ -272,15 +303,23 @@ impl Plan {
             self.set(id, RowOutcome::Refused, &cause);
             refused.push(id);
         }
-        (!refused.is_empty())
-            .then(|| batch.iter().copied().filter(|id| !refused.contains(id)).collect())
+        (!refused.is_empty()).then(|| {
+            batch
+                .iter()
+                .copied()
+                .filter(|id| !refused.contains(id))
+                .collect()
+        })
     }
 
     /// Leaves out the optional fields for which reports may have been refused. Returns whether there were any.
     fn drop_refused_details(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) -> bool {
         let mut has_dropped = false;
         for (&id, outcome) in batch.iter().zip(outcomes) {
-            let field = outcome.why_diagnostic.as_ref().and_then(|it| it.arg("field"));
+            let field = outcome
+                .why_diagnostic
+                .as_ref()
+                .and_then(|it| it.arg("field"));
             let is_about = |suffix: &str| field.is_some_and(|it| it.ends_with(suffix));
             let loan = self.items.get(id).data;
             let (reduced, warning) = match code(outcome) {
@@ -289,9 +328,13 @@ impl Plan {
                     (loan.without_details(), DETAILS_DIFFER)
                 }
                 _ if is_about("].buyer") => (loan.without_details(), BAD_BUYER),
-                _ if is_about("].application") => {
-                    (Loan { has_application: false, ..loan }, BAD_APPLICATION)
-                }
+                _ if is_about("].application") => (
+                    Loan {
+                        has_application: false,
+                        ..loan
+                    },
+                    BAD_APPLICATION,
+                ),
                 _ => continue,
             };
             if loan != reduced {
@@ -313,12 +356,19 @@ impl Plan {
                 return;
             }
         }
-        let flags = || outcome.statements.iter().filter(|it| it.kind() == DerivedKind::Flag);
+        let flags = || {
+            outcome
+                .statements
+                .iter()
+                .filter(|it| it.kind() == DerivedKind::Flag)
+        };
         // A report over the daily limit has no statements yet.
         let waits = is_over_limit || history_waits(outcome);
         let is_in_arrears = self.items.get(id).data.is_in_arrears();
         let expected = u8::from(waits && is_in_arrears);
-        let count = u8::try_from(flags().count()).unwrap_or(u8::MAX).max(expected);
+        let count = u8::try_from(flags().count())
+            .unwrap_or(u8::MAX)
+            .max(expected);
         let ends = |it: &v1::DerivedStatement| {
             matches!(it.kind(), DerivedKind::Cure | DerivedKind::Withdrawal)
         };
@@ -436,7 +486,9 @@ impl Plan {
             LoanResult::Superseded => self.set(id, RowOutcome::Skipped, why),
             _ if outcome.borrower_corrected => self.set(id, RowOutcome::Applied, &OTHER_BORROWER),
             _ if why.is_empty() => {
-                self.input.rows.confirm(self.items.get(id).row, RowOutcome::Applied, &Cause::NONE);
+                self.input
+                    .rows
+                    .confirm(self.items.get(id).row, RowOutcome::Applied, &Cause::NONE);
             }
             _ => self.set(id, RowOutcome::Applied, why),
         }
@@ -444,7 +496,11 @@ impl Plan {
 }
 
 pub(super) fn code(outcome: &v1::LoanOutcome) -> DiagnosticCode {
-    outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code).unwrap_or_default()
+    outcome
+        .why_diagnostic
+        .as_ref()
+        .map(v1::Diagnostic::code)
+        .unwrap_or_default()
 }
 
 /// Whether the report is stored, and has to be sent again for its history flag.

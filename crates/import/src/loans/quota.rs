@@ -27,12 +27,17 @@ pub struct Quota {
 
 /// The flags per hour with which importing a list of this many overdue loans takes a day.
 pub const fn hourly_quota(loans: u64) -> u64 {
-    loans.div_ceil(HOURS_PER_DAY).saturating_mul(PARTS).div_ceil(PARTS - 1)
+    loans
+        .div_ceil(HOURS_PER_DAY)
+        .saturating_mul(PARTS)
+        .div_ceil(PARTS - 1)
 }
 
 impl Quota {
     pub(super) fn from_wire(quota: v1::QuotaUse, options: &Options) -> Self {
-        let window = i64::try_from(quota.window_micros).ok().and_then(Span::from_micros);
+        let window = i64::try_from(quota.window_micros)
+            .ok()
+            .and_then(Span::from_micros);
         Self {
             flags: quota.flags,
             window: window.unwrap_or(Span::MAX),
@@ -43,13 +48,21 @@ impl Quota {
 
     /// The most flags in a window up to which an import sends.
     pub fn share(self) -> u64 {
-        let free = if self.is_backfill { self.flags / 2 } else { self.flags.div_ceil(PARTS) };
+        let free = if self.is_backfill {
+            self.flags / 2
+        } else {
+            self.flags.div_ceil(PARTS)
+        };
         (self.flags - free).max(1)
     }
 
     /// The flags per hour with which this import takes a day, if it has this many overdue loans.
     pub(super) const fn hourly_for(self, loans: u64) -> u64 {
-        if self.is_backfill { loans.div_ceil(HOURS_PER_DAY) * 2 } else { hourly_quota(loans) }
+        if self.is_backfill {
+            loans.div_ceil(HOURS_PER_DAY) * 2
+        } else {
+            hourly_quota(loans)
+        }
     }
 
     /// How many flags an import may send now.

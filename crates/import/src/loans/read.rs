@@ -65,7 +65,11 @@ pub(super) struct LoanReader<'a> {
 impl Loan {
     /// The same state without its amounts and its buyer.
     pub(super) fn without_details(self) -> Self {
-        Self { amounts: Amounts::default(), has_buyer: false, ..self }
+        Self {
+            amounts: Amounts::default(),
+            has_buyer: false,
+            ..self
+        }
     }
 
     pub(super) const fn is_in_arrears(self) -> bool {
@@ -83,7 +87,12 @@ impl Reader for LoanReader<'_> {
     }
 
     fn reset(&mut self) {
-        (self.fillers, self.negatives, self.unread, self.doubted_units) = Default::default();
+        (
+            self.fillers,
+            self.negatives,
+            self.unread,
+            self.doubted_units,
+        ) = Default::default();
     }
 
     fn loan_options(&self) -> Option<&Options> {
@@ -98,7 +107,9 @@ impl Reader for LoanReader<'_> {
         let other_date = self.check_date(row)?;
         let grant = row.date(Field::GrantedAt);
         let unread_grant = match &grant {
-            Ok(date) => date.is_some_and(|it| it.0 > self.end_of_day()).then_some(FUTURE_GRANT),
+            Ok(date) => date
+                .is_some_and(|it| it.0 > self.end_of_day())
+                .then_some(FUTURE_GRANT),
             Err(_) => Some(UNREAD_GRANT),
         };
         let granted_at = grant.as_ref().ok().copied().flatten();
@@ -109,8 +120,10 @@ impl Reader for LoanReader<'_> {
         let is_in_arrears = matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff);
         self.fillers.has_overdue_row |= is_in_arrears;
         let applied_measure = is_in_arrears.then(|| self.measure(row)).transpose()?;
-        let stated_grant =
-            granted_at.map(|it| it.0).filter(|at| *at <= self.end_of_day()).map(|at| at.min(as_of));
+        let stated_grant = granted_at
+            .map(|it| it.0)
+            .filter(|at| *at <= self.end_of_day())
+            .map(|at| at.min(as_of));
         let granted_at = match status {
             _ if !self.options.record_activity => None,
             // Without a date, the node accepts only a current loan that it already knows.
@@ -122,10 +135,17 @@ impl Reader for LoanReader<'_> {
             }
             _ => None,
         };
-        let usage = if is_in_arrears { IdentifierUse::Record } else { IdentifierUse::Relief };
+        let usage = if is_in_arrears {
+            IdentifierUse::Record
+        } else {
+            IdentifierUse::Relief
+        };
         let (mut identifiers, mut warnings) = row.identifiers(usage)?;
         if identifiers.is_empty() {
-            let cause = cause!(NoIdentifier, "expected an identity number, or another identifier");
+            let cause = cause!(
+                NoIdentifier,
+                "expected an identity number, or another identifier"
+            );
             return Err(cause.into());
         }
         sort_by_preference(&mut identifiers);
@@ -141,7 +161,13 @@ impl Reader for LoanReader<'_> {
             warnings.extend(unreadable_extras(row, status));
             row.value(Field::Notice).ok().flatten().unwrap_or_default()
         };
-        let text = Text { key, note, buyer, application, identifiers };
+        let text = Text {
+            key,
+            note,
+            buyer,
+            application,
+            identifiers,
+        };
         let data = Loan {
             status,
             days_overdue,
@@ -152,7 +178,11 @@ impl Reader for LoanReader<'_> {
             has_buyer,
             has_application,
         };
-        Ok(Usable { text, data, warnings })
+        Ok(Usable {
+            text,
+            data,
+            warnings,
+        })
     }
 }
 
@@ -170,7 +200,9 @@ impl LoanReader<'_> {
     ) -> Amounts {
         let (amounts, doubt) = Amounts::of(row, status);
         if matches!(status, LoanStatus::Overdue | LoanStatus::WrittenOff) {
-            let covers_both = doubt.as_ref().is_some_and(|it| it.kind() == CauseKind::DoubtfulUnit);
+            let covers_both = doubt
+                .as_ref()
+                .is_some_and(|it| it.kind() == CauseKind::DoubtfulUnit);
             if doubt.is_none() && amounts.overdue.is_none() {
                 warnings.extend(why_left_out(row, Field::OverdueAmount));
             }
@@ -189,7 +221,9 @@ impl LoanReader<'_> {
     /// Compares the import's date with the columns that date the row. Gives a warning if the column may
     /// mean another day, such as that of the export.
     fn check_date(&self, row: &Fields<'_>) -> Result<Option<Cause>, Cause> {
-        let Options { as_of, trust_as_of, .. } = *self.options;
+        let Options {
+            as_of, trust_as_of, ..
+        } = *self.options;
         let is_away =
             |first: Time, last: Time, slack| last.plus(slack) < as_of || as_of.plus(slack) < first;
         if let Some((_, cell)) = row.date(Field::AsOf)?.filter(|it| is_away(it.0, it.0, DAY)) {
@@ -205,7 +239,9 @@ impl LoanReader<'_> {
             .into_iter()
             .flat_map(|it| row.all(it))
         {
-            let Some((first, last)) = cell.period() else { continue };
+            let Some((first, last)) = cell.period() else {
+                continue;
+            };
             let (last, slack, away) = match cell.field() {
                 Field::ListDay => (last, DAY, "more than a day away"),
                 // A spreadsheet stores a month as its first day.
@@ -213,7 +249,11 @@ impl LoanReader<'_> {
                 _ => (last, MONTH, "more than a month away"),
             };
             if is_away(first, last, slack) {
-                let kind = if slack == DAY { CauseKind::OtherDate } else { CauseKind::OtherMonth };
+                let kind = if slack == DAY {
+                    CauseKind::OtherDate
+                } else {
+                    CauseKind::OtherMonth
+                };
                 let cause = |text: String| Cause::new(kind, text).quoting(cell.title());
                 if cell.field() != Field::ReportDate && !trust_as_of {
                     return Err(cause(format!(
@@ -221,8 +261,9 @@ impl LoanReader<'_> {
                     )));
                 }
                 let title = cell.title();
-                warning =
-                    Some(cause(format!("{title}: this is {away} from the date of this import")));
+                warning = Some(cause(format!(
+                    "{title}: this is {away} from the date of this import"
+                )));
             }
         }
         Ok(warning)
@@ -247,7 +288,11 @@ impl LoanReader<'_> {
         let is_mistyped = closed_at.is_some() && granted_at.is_some_and(|it| it.0 > until);
         let ending = Ending {
             status: marked,
-            granted_at: if is_settled || is_mistyped { None } else { granted_at },
+            granted_at: if is_settled || is_mistyped {
+                None
+            } else {
+                granted_at
+            },
             closed_at,
         };
         let ended = ending.status(until)?;
@@ -271,9 +316,16 @@ impl LoanReader<'_> {
         };
         row.check_end(meaning, basis)?;
         let Options { as_of, .. } = *self.options;
-        let claim = Claim { status, basis, days: &days, granted_at: &granted_at, as_of };
-        let warning =
-            claim.check(row).inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
+        let claim = Claim {
+            status,
+            basis,
+            days: &days,
+            granted_at: &granted_at,
+            as_of,
+        };
+        let warning = claim
+            .check(row)
+            .inspect_err(|_| self.fillers.has_refused_row |= has_status)?;
         let warning = warning.or(claim.check_signs(row)?);
         self.unread.count(id, row, status);
         self.negatives.add(id, row, status);
@@ -306,11 +358,19 @@ impl LoanReader<'_> {
 /// Checks a state that rests on the days overdue alone against the name of the list.
 fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(), Cause> {
     let (subject, why) = if status == LoanStatus::Current {
-        (Field::DisposedList, "a sale, write-off or payment by a guarantor is not a repayment")
+        (
+            Field::DisposedList,
+            "a sale, write-off or payment by a guarantor is not a repayment",
+        )
     } else {
-        (Field::RepaidList, "they disagree on whether the loan has been repaid")
+        (
+            Field::RepaidList,
+            "they disagree on whether the loan has been repaid",
+        )
     };
-    row.all(subject).next().map_or(Ok(()), |name| Err(contradiction(days, name, why)))
+    row.all(subject)
+        .next()
+        .map_or(Ok(()), |name| Err(contradiction(days, name, why)))
 }
 
 fn number(row: &Fields<'_>) -> Result<String, Cause> {

@@ -42,7 +42,11 @@ impl StandingFlags {
                     && flag.cured >= UNCURED_PERCENT
                     && !flag.case_ref.is_empty()
                 {
-                    let v1::FlagAccount { severity, applied_measure, .. } = flag;
+                    let v1::FlagAccount {
+                        severity,
+                        applied_measure,
+                        ..
+                    } = flag;
                     let observed_at = flag.observed_at.and_then(|at| time(&at).ok());
                     flags.entry(flag.case_ref).or_insert(Flag {
                         severity,
@@ -92,7 +96,12 @@ impl StandingFlags {
         let mut missing = Vec::new();
         for batch in absent.chunks(MAX_BATCH) {
             // A sold loan keeps its flag, and is rightly absent. A flag may also cover later reports.
-            let stored = node.call(&v1::GetLoansRequest { loans: batch.to_vec() }).await?.loans;
+            let stored = node
+                .call(&v1::GetLoansRequest {
+                    loans: batch.to_vec(),
+                })
+                .await?
+                .loans;
             let is_accounted_for = |it: &&v1::Loan| {
                 it.status() == v1::LoanStatus::Sold
                     || (it.days_overdue > 0 || it.status() == v1::LoanStatus::WrittenOff)
@@ -100,7 +109,10 @@ impl StandingFlags {
             };
             let known: Vec<_> = stored.iter().filter(is_accounted_for).collect();
             missing.extend(
-                batch.iter().filter(|loan| known.iter().all(|it| it.loan != **loan)).cloned(),
+                batch
+                    .iter()
+                    .filter(|loan| known.iter().all(|it| it.loan != **loan))
+                    .cloned(),
             );
         }
         Ok(missing)
@@ -115,11 +127,21 @@ impl Plan {
             return Ok(());
         }
         let mut ids: Vec<_> = self.queue.iter().map(|it| it.id).collect();
-        ids.retain(|id| self.input.rows.is(self.items.get(*id).row, CauseKind::NoMatch));
+        ids.retain(|id| {
+            self.input
+                .rows
+                .is(self.items.get(*id).row, CauseKind::NoMatch)
+        });
         for batch in ids.chunks(MAX_BATCH) {
-            let loans = batch.iter().map(|id| self.items.key(*id).to_owned()).collect();
+            let loans = batch
+                .iter()
+                .map(|id| self.items.key(*id).to_owned())
+                .collect();
             let stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
-            for loan in stored.iter().filter(|it| it.status() == v1::LoanStatus::Settled) {
+            for loan in stored
+                .iter()
+                .filter(|it| it.status() == v1::LoanStatus::Settled)
+            {
                 if let Some(&id) = self.items.find(&loan.loan).first() {
                     self.set(id, RowOutcome::Applied, &Cause::NONE);
                 }

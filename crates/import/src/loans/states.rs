@@ -37,9 +37,16 @@ impl LoanState {
             as_of: as_of.micros(),
             status: self.status.into(),
             days_overdue: self.days_overdue.into(),
-            applied_measure: self.applied_measure.unwrap_or(Measure::None).number().into(),
+            applied_measure: self
+                .applied_measure
+                .unwrap_or(Measure::None)
+                .number()
+                .into(),
             // A node does not accept its own member as the buyer, so an import leaves that out.
-            buyer: self.buyer.clone().filter(|it| !it.eq_ignore_ascii_case(lender.as_str())),
+            buyer: self
+                .buyer
+                .clone()
+                .filter(|it| !it.eq_ignore_ascii_case(lender.as_str())),
             balance: self.amounts.balance.map(ten_thousandths),
             overdue_amount: self.amounts.overdue.map(ten_thousandths),
             ..loans::LoanState::default()
@@ -70,6 +77,8 @@ impl LoanList {
 /// Omits the borrower's identifier.
 impl std::fmt::Debug for LoanState {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("LoanState").field("line", &self.line).finish_non_exhaustive()
+        f.debug_struct("LoanState")
+            .field("line", &self.line)
+            .finish_non_exhaustive()
     }
 }

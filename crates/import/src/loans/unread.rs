@@ -38,7 +38,10 @@ struct Column {
 impl UnreadColumns {
     pub(super) fn count(&mut self, id: RowId, row: &Fields<'_>, status: LoanStatus) {
         for cell in row.all(Field::Unexplained) {
-            self.0.entry(cell.title().clone()).or_default().count(id, cell.text, status);
+            self.0
+                .entry(cell.title().clone())
+                .or_default()
+                .count(id, cell.text, status);
         }
     }
 
@@ -65,7 +68,9 @@ impl UnreadColumns {
 
 impl Column {
     fn count(&mut self, id: RowId, text: &str, status: LoanStatus) {
-        let has_number = text.bytes().all(|it| it.is_ascii_digit() || b",.".contains(&it))
+        let has_number = text
+            .bytes()
+            .all(|it| it.is_ascii_digit() || b",.".contains(&it))
             && text.bytes().any(|it| it > b'0');
         match (status, has_number) {
             (LoanStatus::Overdue, true) => self.overdue_with_number += 1,
@@ -84,7 +89,8 @@ impl Claim<'_> {
         match self.status {
             LoanStatus::Overdue | LoanStatus::WrittenOff => {
                 self.refuse(
-                    row.marked(Field::Impersonated).or(stating(Fact::Impersonated)),
+                    row.marked(Field::Impersonated)
+                        .or(stating(Fact::Impersonated)),
                     IMPERSONATED,
                 )?;
             }
@@ -98,15 +104,19 @@ impl Claim<'_> {
                     row.all(Field::UnpaidSince).find(is_past),
                     "the loan is still in arrears",
                 )?;
-                self.refuse(stating(Fact::Defaulted), "the loan is not classified as performing")?;
+                self.refuse(
+                    stating(Fact::Defaulted),
+                    "the loan is not classified as performing",
+                )?;
                 let lawsuit = row.marked(Field::Enforced).or(stating(Fact::Enforced));
                 self.refuse(lawsuit, "the lender is enforcing the debt")?;
             }
             LoanStatus::Settled => {
                 let sum = row.all(Field::Remaining).find(|it| it.is_positive());
                 self.refuse(sum, "a repaid loan has no balance")?;
-                let instalment =
-                    row.all(Field::Instalment).find(|_| !self.basis.is(Qualifier::OfLoan));
+                let instalment = row
+                    .all(Field::Instalment)
+                    .find(|_| !self.basis.is(Qualifier::OfLoan));
                 return Ok(instalment.map(Cell::title).map(|title| {
                     cause!(OneInstalment, "the row may be about one instalment, but the whole loan is reported as repaid").under(title)
                 }));

@@ -97,7 +97,11 @@ impl Map {
     pub fn answer(&mut self, answer: &Answer) {
         match answer {
             Answer::Sheets(names) => self.sheets.clone_from(names),
-            Answer::Term { kind, text, meaning } if kind.choices().contains(meaning) => {
+            Answer::Term {
+                kind,
+                text,
+                meaning,
+            } if kind.choices().contains(meaning) => {
                 self.terms.insert((*kind, kind.key(text)), meaning);
             }
             Answer::Columns(columns) => {
@@ -105,14 +109,22 @@ impl Map {
                     self.assign(title, name);
                 }
             }
-            Answer::Code { title, value, meaning } if meaning.is_valid() => {
-                self.codes.entry(title.clone()).or_default().insert(value.clone(), *meaning);
+            Answer::Code {
+                title,
+                value,
+                meaning,
+            } if meaning.is_valid() => {
+                self.codes
+                    .entry(title.clone())
+                    .or_default()
+                    .insert(value.clone(), *meaning);
             }
             Answer::Setting(setting, value) if setting.check(value).is_ok() => {
                 self.settings.insert(*setting, value.clone());
             }
             Answer::Unit { title, unit } if Setting::AmountUnit.check(unit).is_ok() => {
-                self.units.extend(Unit::parse(unit).map(|it| (title.clone(), it)));
+                self.units
+                    .extend(Unit::parse(unit).map(|it| (title.clone(), it)));
             }
             Answer::Code { .. }
             | Answer::Setting(..)
@@ -123,7 +135,10 @@ impl Map {
 
     /// Each title with its field and qualifiers, or with `ignore`.
     pub(crate) fn entries(&self) -> impl Iterator<Item = (&str, &str)> {
-        let read = self.columns.iter().map(|(title, entry)| (title.as_str(), entry.as_str()));
+        let read = self
+            .columns
+            .iter()
+            .map(|(title, entry)| (title.as_str(), entry.as_str()));
         read.chain(self.ignore.iter().map(|title| (title.as_str(), IGNORE)))
     }
 
@@ -150,7 +165,9 @@ impl Map {
 
     /// Accepts the guesses that no answer replaces.
     pub(crate) fn confirm(&mut self) {
-        let GuessedEntries { columns, settings, .. } = std::mem::take(&mut self.guessed);
+        let GuessedEntries {
+            columns, settings, ..
+        } = std::mem::take(&mut self.guessed);
         for (title, entry) in columns {
             if self.entry(&title).is_none() {
                 self.assign(&title, &entry);
@@ -191,7 +208,11 @@ impl Map {
             .map(|(title, it)| (title.clone(), field_of(it).to_owned()))
             .collect();
         // Of several counts of days overdue, the largest is reported.
-        for (_, name) in titles.iter_mut().filter(|(_, name)| name == "days_overdue").skip(1) {
+        for (_, name) in titles
+            .iter_mut()
+            .filter(|(_, name)| name == "days_overdue")
+            .skip(1)
+        {
             Field::OtherDays.name().clone_into(name);
         }
         Options {
@@ -200,7 +221,11 @@ impl Map {
             ignored: self.ignore.clone(),
             lists_all_titles: self.is_confirmed,
             has_decimal_comma: self.notation().decimal_mark == Some(','),
-            hidden_rows: if self.read_hidden_rows { HiddenRows::Read } else { HiddenRows::Skip },
+            hidden_rows: if self.read_hidden_rows {
+                HiddenRows::Read
+            } else {
+                HiddenRows::Skip
+            },
             ..Options::default()
         }
     }

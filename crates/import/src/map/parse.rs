@@ -61,8 +61,10 @@ impl Map {
     /// # Errors
     /// [`Error::File`].
     pub fn parse(file: &str, text: &str) -> Result<Self, Error> {
-        let version =
-            text.parse::<toml::Table>().ok().and_then(|it| it.get("version")?.as_integer());
+        let version = text
+            .parse::<toml::Table>()
+            .ok()
+            .and_then(|it| it.get("version")?.as_integer());
         if let Some(version) = version.filter(|it| !(1..=VERSION).contains(it)) {
             return Err(Error::in_map(
                 file,
@@ -91,9 +93,22 @@ impl Map {
 
 impl Document {
     fn into_map(self) -> Result<Map, Mistake> {
-        let Self { sheets, time_zone, read_hidden_rows, ignore, amount_digits, .. } = self;
-        let mut map =
-            Map { sheets, time_zone, read_hidden_rows, ignore, amount_digits, ..Map::default() };
+        let Self {
+            sheets,
+            time_zone,
+            read_hidden_rows,
+            ignore,
+            amount_digits,
+            ..
+        } = self;
+        let mut map = Map {
+            sheets,
+            time_zone,
+            read_hidden_rows,
+            ignore,
+            amount_digits,
+            ..Map::default()
+        };
         let settings = [
             self.date_format,
             self.decimal_mark,
@@ -103,7 +118,8 @@ impl Document {
         ];
         for (setting, value) in Setting::ALL.into_iter().zip(settings) {
             if let Some(value) = value {
-                map.settings.insert(setting, setting_value(setting, &value)?);
+                map.settings
+                    .insert(setting, setting_value(setting, &value)?);
             }
         }
         for (title, value) in &self.columns {
@@ -115,10 +131,13 @@ impl Document {
         }
         for (title, value) in &self.units {
             let unit = setting_value(Setting::AmountUnit, value)?;
-            map.units.extend(Unit::parse(&unit).map(|it| (title.clone(), it)));
+            map.units
+                .extend(Unit::parse(&unit).map(|it| (title.clone(), it)));
         }
         for (kind, entries) in
-            TermKind::ALL.into_iter().zip([self.months, self.captions, self.symbols])
+            TermKind::ALL
+                .into_iter()
+                .zip([self.months, self.captions, self.symbols])
         {
             for (text, value) in entries {
                 let meaning = choice(&text_of(&value), kind.choices())
@@ -129,7 +148,8 @@ impl Document {
         self.guessed.add_to(&mut map)?;
         map.status = codes(self.status, &Field::Status.codes())?;
         for (title, entries) in self.codes {
-            map.codes.insert(title, codes(entries, &Field::all_codes())?);
+            map.codes
+                .insert(title, codes(entries, &Field::all_codes())?);
         }
         map.codes.retain(|_, it| !it.is_empty());
         match (self.confirmed, self.version) {
@@ -154,8 +174,11 @@ impl Guessed {
             let setting =
                 setting.ok_or_else(|| (value.span().start, format!("unknown field `{key}`")))?;
             let value = setting_value(setting, value)?;
-            let settings =
-                if is_guess(key, &value) { &mut map.guessed.settings } else { &mut map.settings };
+            let settings = if is_guess(key, &value) {
+                &mut map.guessed.settings
+            } else {
+                &mut map.settings
+            };
             settings.entry(setting).or_insert(value);
         }
         for (title, value) in &self.columns {
@@ -174,13 +197,22 @@ impl Guessed {
 fn check_entries(map: &Map) -> Result<(), String> {
     let titles: Vec<_> = map.entries().map(|it| it.0).collect();
     let column = |key: &str| match_titles(&[key], &titles)[0].map(|it| titles[it]);
-    if let Some(title) = map.units.keys().chain(map.codes.keys()).find(|it| column(it).is_none()) {
-        return Err(format!("{title:?} is under [units] or [codes], but not under [columns]"));
+    if let Some(title) = map
+        .units
+        .keys()
+        .chain(map.codes.keys())
+        .find(|it| column(it).is_none())
+    {
+        return Err(format!(
+            "{title:?} is under [units] or [codes], but not under [columns]"
+        ));
     }
     for (title, entry) in &map.columns {
         let own = map.codes.iter().filter(|it| column(it.0) == Some(title));
         let mut codes = own.flat_map(|it| it.1);
-        let has_words = entry.parse().is_ok_and(|it: Qualifiers| it.has(Qualifier::UsualWords));
+        let has_words = entry
+            .parse()
+            .is_ok_and(|it: Qualifiers| it.has(Qualifier::UsualWords));
         match Field::named(field_of(entry)) {
             Some(Field::Remark) if !has_words && codes.next().is_none() => {
                 return Err(format!(
@@ -204,13 +236,24 @@ fn check_entries(map: &Map) -> Result<(), String> {
 }
 
 fn text_of(value: &Spanned<Value>) -> String {
-    value.get_ref().as_str().map_or_else(|| value.get_ref().to_string(), str::to_owned)
+    value
+        .get_ref()
+        .as_str()
+        .map_or_else(|| value.get_ref().to_string(), str::to_owned)
 }
 
 /// The choice that a text names, in any case.
 fn choice(text: &str, choices: &[&'static str]) -> Result<&'static str, String> {
-    let found = choices.iter().copied().find(|it| it.eq_ignore_ascii_case(text));
-    found.ok_or_else(|| format!("unknown variant `{text}`, expected one of {}", choices.join(", ")))
+    let found = choices
+        .iter()
+        .copied()
+        .find(|it| it.eq_ignore_ascii_case(text));
+    found.ok_or_else(|| {
+        format!(
+            "unknown variant `{text}`, expected one of {}",
+            choices.join(", ")
+        )
+    })
 }
 
 fn setting_value(setting: Setting, value: &Spanned<Value>) -> Result<String, Mistake> {
@@ -225,14 +268,19 @@ fn checked<T>(
     check: impl Fn(&str) -> Result<T, String>,
 ) -> Result<String, Mistake> {
     let text = text_of(value);
-    check(&text).map(|_| text).map_err(|message| (value.span().start, message))
+    check(&text)
+        .map(|_| text)
+        .map_err(|message| (value.span().start, message))
 }
 
 fn codes(entries: Entries, choices: &[&'static str]) -> Result<Codes, Mistake> {
     let read = |value: &Spanned<Value>| {
         meaning(value.get_ref(), choices).map_err(|it| (value.span().start, it))
     };
-    entries.into_iter().map(|(text, value)| Ok((text, read(&value)?))).collect()
+    entries
+        .into_iter()
+        .map(|(text, value)| Ok((text, read(&value)?)))
+        .collect()
 }
 
 fn meaning(value: &Value, choices: &[&'static str]) -> Result<CodeMeaning, String> {
@@ -243,7 +291,10 @@ fn meaning(value: &Value, choices: &[&'static str]) -> Result<CodeMeaning, Strin
         days: Option<u16>,
     }
     let WithDays { status, days } = match value {
-        Value::String(name) => WithDays { status: name.clone(), days: None },
+        Value::String(name) => WithDays {
+            status: name.clone(),
+            days: None,
+        },
         _ => value.clone().try_into().or(Err(
             "expected a meaning such as \"SETTLED\" or { status = \"OVERDUE\", days = 61 }",
         ))?,
@@ -258,7 +309,10 @@ fn meaning(value: &Value, choices: &[&'static str]) -> Result<CodeMeaning, Strin
 
 fn names<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
     #[derive(Deserialize)]
-    #[serde(untagged, expecting = "expected a name in quotation marks, or a list of them")]
+    #[serde(
+        untagged,
+        expecting = "expected a name in quotation marks, or a list of them"
+    )]
     enum Names {
         One(String),
         Several(Vec<String>),

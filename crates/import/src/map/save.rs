@@ -86,13 +86,23 @@ impl Map {
         }
         self.add_guesses(&old, questions, &mut document);
         for (title, unit) in self.units.iter().filter(|it| !old.units.contains_key(it.0)) {
-            set(table(&mut document, &["units"]), title, number_or_text(&unit.to_string()));
+            set(
+                table(&mut document, &["units"]),
+                title,
+                number_or_text(&unit.to_string()),
+            );
         }
         for ((kind, key), meaning) in self.terms.iter().filter(|it| !old.terms.contains_key(it.0)) {
-            set(table(&mut document, &[kind.name()]), key, number_or_text(meaning));
+            set(
+                table(&mut document, &[kind.name()]),
+                key,
+                number_or_text(meaning),
+            );
         }
-        let coded =
-            self.codes.iter().map(|(title, it)| (vec!["codes", title], it, old.codes.get(title)));
+        let coded = self
+            .codes
+            .iter()
+            .map(|(title, it)| (vec!["codes", title], it, old.codes.get(title)));
         for (path, codes, before) in
             coded.chain([(vec!["status"], &self.status, Some(&old.status))])
         {
@@ -103,7 +113,10 @@ impl Map {
                 }
             }
         }
-        Ok(SavedMap { text: with_questions(document, questions), conflicts })
+        Ok(SavedMap {
+            text: with_questions(document, questions),
+            conflicts,
+        })
     }
 
     /// Removes what a file says differently from this map.
@@ -118,9 +131,15 @@ impl Map {
                 .all(|it| it.name() != key || old.setting(it) == self.setting(it)),
         });
         let root = document.as_item_mut();
-        retain(root, "columns", |title| old.entry(title) == self.entry(title));
-        retain(root, "units", |title| old.units.get(title) == self.units.get(title));
-        retain(root, "status", |text| old.status.get(text) == self.status.get(text));
+        retain(root, "columns", |title| {
+            old.entry(title) == self.entry(title)
+        });
+        retain(root, "units", |title| {
+            old.units.get(title) == self.units.get(title)
+        });
+        retain(root, "status", |text| {
+            old.status.get(text) == self.status.get(text)
+        });
         for kind in TermKind::ALL {
             retain(root, kind.name(), |it| {
                 old.term(kind, &kind.key(it)) == self.term(kind, &kind.key(it))
@@ -129,13 +148,19 @@ impl Map {
         retain(root, "codes", |title| self.codes.contains_key(title));
         for (title, codes) in &self.codes {
             if let Some(before) = old.codes.get(title) {
-                retain(&mut root["codes"], title, |text| before.get(text) == codes.get(text));
+                retain(&mut root["codes"], title, |text| {
+                    before.get(text) == codes.get(text)
+                });
             }
         }
     }
 
     fn add_guesses(&self, old: &Self, questions: &[Question], document: &mut DocumentMut) {
-        let GuessedEntries { mut columns, mut settings, .. } = self.guessed.clone();
+        let GuessedEntries {
+            mut columns,
+            mut settings,
+            ..
+        } = self.guessed.clone();
         columns.retain(|title, _| old.entry(title).is_none());
         settings.retain(|setting, _| old.setting(*setting).is_none());
         let is_key =
@@ -149,24 +174,45 @@ impl Map {
             // A list that has lost its loan numbers must still stop after it has been drafted again.
             if is_key(entry) && !has_key && !is_asked {
                 columns.retain(|it, entry| entry != IGNORE || old.guessed.columns.contains_key(it));
-                columns.entry(title.clone()).or_insert_with(|| entry.clone());
+                columns
+                    .entry(title.clone())
+                    .or_insert_with(|| entry.clone());
             } else if !columns.contains_key(title) {
                 retain(&mut document["guessed"], "columns", |key| key != title);
             }
         }
-        for setting in old.guessed.settings.keys().filter(|it| !settings.contains_key(it)) {
-            retain(&mut document["guessed"], "settings", |key| key != setting.name());
-        }
-        let settings = settings.iter().map(|(it, value)| ("settings", it.name(), value));
-        let mut fingerprints = Vec::new();
-        for (name, key, text) in
-            settings.chain(columns.iter().map(|(it, entry)| ("columns", it.as_str(), entry)))
+        for setting in old
+            .guessed
+            .settings
+            .keys()
+            .filter(|it| !settings.contains_key(it))
         {
-            set(table(document, &["guessed", name]), key, number_or_text(text));
+            retain(&mut document["guessed"], "settings", |key| {
+                key != setting.name()
+            });
+        }
+        let settings = settings
+            .iter()
+            .map(|(it, value)| ("settings", it.name(), value));
+        let mut fingerprints = Vec::new();
+        for (name, key, text) in settings.chain(
+            columns
+                .iter()
+                .map(|(it, entry)| ("columns", it.as_str(), entry)),
+        ) {
+            set(
+                table(document, &["guessed", name]),
+                key,
+                number_or_text(text),
+            );
             fingerprints.push(fingerprint(key, text));
         }
         if !fingerprints.is_empty() {
-            set(table(document, &["guessed"]), "fingerprints", fingerprints.join(" ").into());
+            set(
+                table(document, &["guessed"]),
+                "fingerprints",
+                fingerprints.join(" ").into(),
+            );
         }
     }
 
@@ -200,7 +246,11 @@ impl Map {
             }
         }
         if let Some(digits) = self.amount_digits {
-            set(document.as_item_mut(), "amount_digits", i64::from(digits).into());
+            set(
+                document.as_item_mut(),
+                "amount_digits",
+                i64::from(digits).into(),
+            );
         }
         conflicts
     }
@@ -222,7 +272,8 @@ fn own_lines(text: &str) -> impl Iterator<Item = &str> {
 
 fn document(file: &str, text: &str) -> Result<DocumentMut, Error> {
     let kept: String = own_lines(text).flat_map(|line| [line, "\n"]).collect();
-    kept.parse().map_err(|error: toml_edit::TomlError| Error::in_map(file, 1, error.message()))
+    kept.parse()
+        .map_err(|error: toml_edit::TomlError| Error::in_map(file, 1, error.message()))
 }
 
 /// A table of the document with a header of its own, below which comments can follow.
@@ -230,9 +281,15 @@ fn table<'a>(document: &'a mut DocumentMut, path: &[&str]) -> &'a mut Item {
     let mut item = document.as_item_mut();
     for (depth, name) in (1..).zip(path) {
         let parent = item.as_table_mut().expect("each step leaves a table");
-        if parent.get(name).and_then(Item::as_table).is_none_or(Table::is_dotted) {
-            let mut table =
-                parent.remove(name).and_then(|it| it.into_table().ok()).unwrap_or_default();
+        if parent
+            .get(name)
+            .and_then(Item::as_table)
+            .is_none_or(Table::is_dotted)
+        {
+            let mut table = parent
+                .remove(name)
+                .and_then(|it| it.into_table().ok())
+                .unwrap_or_default();
             table.set_dotted(false);
             table.set_implicit(depth < path.len());
             parent.insert(name, Item::Table(table));
@@ -252,9 +309,17 @@ fn set(table: &mut Item, key: &str, mut new: Value) {
 
 /// Removes the other entries of a table, and the table if none is left.
 fn retain(parent: &mut Item, name: &str, is_kept: impl Fn(&str) -> bool) {
-    let Some(parent) = parent.as_table_like_mut() else { return };
-    let Some(table) = parent.get_mut(name).and_then(Item::as_table_like_mut) else { return };
-    let others: Vec<_> = table.iter().map(|it| it.0.to_owned()).filter(|it| !is_kept(it)).collect();
+    let Some(parent) = parent.as_table_like_mut() else {
+        return;
+    };
+    let Some(table) = parent.get_mut(name).and_then(Item::as_table_like_mut) else {
+        return;
+    };
+    let others: Vec<_> = table
+        .iter()
+        .map(|it| it.0.to_owned())
+        .filter(|it| !is_kept(it))
+        .collect();
     for key in others {
         table.remove(&key);
     }
@@ -264,21 +329,31 @@ fn retain(parent: &mut Item, name: &str, is_kept: impl Fn(&str) -> bool) {
 }
 
 fn number_or_text(text: &str) -> Value {
-    text.parse::<i64>().map_or_else(|_| text.into(), Value::from)
+    text.parse::<i64>()
+        .map_or_else(|_| text.into(), Value::from)
 }
 
 fn written(CodeMeaning { code, days }: CodeMeaning) -> Value {
     match days {
-        Some(days) => {
-            [("status", Value::from(code)), ("days", i64::from(days).into())].into_iter().collect()
-        }
+        Some(days) => [
+            ("status", Value::from(code)),
+            ("days", i64::from(days).into()),
+        ]
+        .into_iter()
+        .collect(),
         None => code.into(),
     }
 }
 
 fn with_questions(mut document: DocumentMut, questions: &[Question]) -> String {
     let mut top = String::new();
-    for Question { text, without_samples, entry, .. } in questions {
+    for Question {
+        text,
+        without_samples,
+        entry,
+        ..
+    } in questions
+    {
         let text = without_samples.as_ref().unwrap_or(text);
         let comment = match (&entry.line, &entry.hint) {
             (line, hint) if line.is_empty() => format!("{TO_DO}{text}\n{ANSWER}{hint}."),
@@ -287,9 +362,16 @@ fn with_questions(mut document: DocumentMut, questions: &[Question]) -> String {
             }
         };
         let path: Vec<_> = entry.path.iter().map(String::as_str).collect();
-        match table(&mut document, &path).as_table_mut().filter(|_| !path.is_empty()) {
+        match table(&mut document, &path)
+            .as_table_mut()
+            .filter(|_| !path.is_empty())
+        {
             Some(table) => {
-                let before = table.decor().suffix().and_then(|it| it.as_str()).unwrap_or_default();
+                let before = table
+                    .decor()
+                    .suffix()
+                    .and_then(|it| it.as_str())
+                    .unwrap_or_default();
                 let suffix = format!("{before}\n{comment}");
                 table.decor_mut().set_suffix(suffix);
             }
@@ -301,5 +383,9 @@ fn with_questions(mut document: DocumentMut, questions: &[Question]) -> String {
     let advice = format!(
         "\n{TO_DO}answer any questions, check every entry, and then change this to true.\nconfirmed"
     );
-    if is_draft { text.replacen("\nconfirmed", &advice, 1) } else { text }
+    if is_draft {
+        text.replacen("\nconfirmed", &advice, 1)
+    } else {
+        text
+    }
 }

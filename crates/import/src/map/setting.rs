@@ -43,9 +43,9 @@ impl Setting {
         match self {
             Self::DateFormat => &["DMY", "MDY", "YMD"],
             Self::DecimalMark => &[".", ","],
-            Self::AmountUnit => {
-                &["1", "1000", "10000", "100000", "1000000", "10000000", "0.01", "unknown"]
-            }
+            Self::AmountUnit => &[
+                "1", "1000", "10000", "100000", "1000000", "10000000", "0.01", "unknown",
+            ],
             Self::DaysApplyTo => &["running", "all"],
             Self::CaptionDate => &["none"],
         }
@@ -65,7 +65,10 @@ impl Setting {
             Self::CaptionDate => "a whole number above 0, or \"none\"".to_owned(),
             _ => format!("one of {:?}", self.choices()),
         };
-        Err(format!("{}: expected {expected}, got {value:?}", self.name()))
+        Err(format!(
+            "{}: expected {expected}, got {value:?}",
+            self.name()
+        ))
     }
 }
 
@@ -80,8 +83,14 @@ impl Map {
             Some("MDY") => Some(DateOrder::MonthFirst),
             _ => None,
         };
-        let decimal_mark = self.setting(Setting::DecimalMark).and_then(|it| it.parse().ok());
-        let table = |kind| self.terms_of(kind).map(|(key, it)| (key.clone(), it)).collect();
+        let decimal_mark = self
+            .setting(Setting::DecimalMark)
+            .and_then(|it| it.parse().ok());
+        let table = |kind| {
+            self.terms_of(kind)
+                .map(|(key, it)| (key.clone(), it))
+                .collect()
+        };
         Notation {
             offset: self.offset(),
             order,

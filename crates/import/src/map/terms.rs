@@ -37,7 +37,9 @@ impl TermKind {
     /// What such a term can mean.
     pub const fn choices(self) -> &'static [&'static str] {
         match self {
-            Self::Month => &["1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "none"],
+            Self::Month => &[
+                "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "none",
+            ],
             Self::Caption => &[NEUTRAL, "SETTLED", "WRITTEN_OFF", "OTHER_PERSON"],
             Self::Symbol => &[SAME_UNIT, "OTHER_UNIT"],
         }
@@ -66,22 +68,34 @@ impl Map {
     pub(crate) fn sheet_wording(&self, name: &str) -> String {
         // Word by word, so that an abbreviation is not taken for a part of the date before it.
         let dated = self.notation().with_numeric_months(name);
-        let words: Vec<_> =
-            dated.split([' ', '-', '_']).map(wording).filter(|it| !it.is_empty()).collect();
+        let words: Vec<_> = dated
+            .split([' ', '-', '_'])
+            .map(wording)
+            .filter(|it| !it.is_empty())
+            .collect();
         let words = self.without_months(&words.join(" ")).join(" ");
         let key = format!("{SHEET}{words}");
         let is_covered = ["", "sheet", "工作表"].contains(&&*words)
             || self.sheets.iter().any(|it| undated(it) == undated(name));
-        if is_covered && self.term(TermKind::Caption, &key).is_none() { String::new() } else { key }
+        if is_covered && self.term(TermKind::Caption, &key).is_none() {
+            String::new()
+        } else {
+            key
+        }
     }
 
     /// The keys of the captions that each file is expected to have.
     pub(crate) fn expected_captions(&self) -> impl Iterator<Item = &String> {
-        self.terms_of(TermKind::Caption).map(|it| it.0).filter(|it| !it.starts_with(SHEET))
+        self.terms_of(TermKind::Caption)
+            .map(|it| it.0)
+            .filter(|it| !it.starts_with(SHEET))
     }
 
     fn without_months<'a>(&self, wording: &'a str) -> Vec<&'a str> {
-        let is_month = |word: &str| self.term(TermKind::Month, word).is_some_and(|it| it != "none");
+        let is_month = |word: &str| {
+            self.term(TermKind::Month, word)
+                .is_some_and(|it| it != "none")
+        };
         wording.split(' ').filter(|it| !is_month(it)).collect()
     }
 
@@ -100,19 +114,30 @@ impl Map {
             })
         };
         let own = self.without_months(&own);
-        self.terms_of(TermKind::Caption).filter(|it| it.1 == NEUTRAL).map(|it| it.0).find(|key| {
-            let known = self.without_months(key);
-            if lines_above == 0 {
-                return known == own;
-            }
-            label.as_ref().is_some_and(|it| !it.is_empty() && key.starts_with(it))
-                || (known.len() == own.len()
-                    && own.iter().zip(&known).all(|(it, other)| it == other || precedes_day(it)))
-        })
+        self.terms_of(TermKind::Caption)
+            .filter(|it| it.1 == NEUTRAL)
+            .map(|it| it.0)
+            .find(|key| {
+                let known = self.without_months(key);
+                if lines_above == 0 {
+                    return known == own;
+                }
+                label
+                    .as_ref()
+                    .is_some_and(|it| !it.is_empty() && key.starts_with(it))
+                    || (known.len() == own.len()
+                        && own
+                            .iter()
+                            .zip(&known)
+                            .all(|(it, other)| it == other || precedes_day(it)))
+            })
     }
 
     /// The keys and meanings of one table.
     pub(crate) fn terms_of(&self, kind: TermKind) -> impl Iterator<Item = (&String, &'static str)> {
-        self.terms.iter().filter(move |it| it.0.0 == kind).map(|((_, key), it)| (key, *it))
+        self.terms
+            .iter()
+            .filter(move |it| it.0.0 == kind)
+            .map(|((_, key), it)| (key, *it))
     }
 }

@@ -117,7 +117,13 @@ impl Captions {
     }
 
     pub(super) fn add_sheet(&mut self, name: &str, map: &Map) {
-        self.record(name, subject(name), CaptionPosition::SheetName, (Some(name), 1), map);
+        self.record(
+            name,
+            subject(name),
+            CaptionPosition::SheetName,
+            (Some(name), 1),
+            map,
+        );
         self.add_unit((!map.is_confirmed()).then_some(name));
     }
 
@@ -160,12 +166,23 @@ impl Captions {
                     above.count() + usize::from(position == CaptionPosition::Note),
                 )
                 .cloned();
-            self.all.push(Caption { text, wording, similar, position, sheet, line, subject });
+            self.all.push(Caption {
+                text,
+                wording,
+                similar,
+                position,
+                sheet,
+                line,
+                subject,
+            });
         }
     }
 
     pub(crate) fn add_unit<'a>(&mut self, texts: impl IntoIterator<Item = &'a str>) {
-        self.unit_note = self.unit_note.take().or_else(|| texts.into_iter().find_map(unit_note));
+        self.unit_note = self
+            .unit_note
+            .take()
+            .or_else(|| texts.into_iter().find_map(unit_note));
     }
 
     fn add_dates(&mut self, row: &Row<'_>, text: &str, map: &Map) {
@@ -183,16 +200,26 @@ impl Captions {
 
         let [one, other] = DateOrder::ALL
             .map(|it| with_years_first(&notation.with_numeric_months(text), order.unwrap_or(it)));
-        let before =
-            self.dates.iter().rev().take_while(|it| it.sheet.as_deref() == row.sheet).count();
-        let dates = dates_in(&one, offset).into_iter().zip(dates_in(&other, offset));
+        let before = self
+            .dates
+            .iter()
+            .rev()
+            .take_while(|it| it.sheet.as_deref() == row.sheet)
+            .count();
+        let dates = dates_in(&one, offset)
+            .into_iter()
+            .zip(dates_in(&other, offset));
         for (number, readings) in (before + 1..=MAX_PER_SHEET).zip(dates) {
             let later = readings.0.1.plus(SLACK).plus(SLACK);
             let known = other_date(row, later, offset);
             let yearless = written_dates(text).into_iter().find_map(|it| {
                 let (year, month) = (it.year, notation.month(&it)?);
-                let is_this =
-                    readings.0.0.plus(DAY).to_string().starts_with(&format!("{year}-{month:02}"));
+                let is_this = readings
+                    .0
+                    .0
+                    .plus(DAY)
+                    .to_string()
+                    .starts_with(&format!("{year}-{month:02}"));
                 let day = format!("-{}", year % 100);
                 (is_this && it.day.is_none() && text[it.range].ends_with(&day))
                     .then(|| format!("-{month:02}{day}"))
@@ -223,24 +250,40 @@ impl Captions {
         map: &Map,
         options: &Options,
     ) -> Result<Option<Cause>, Cause> {
-        let own =
-            self.dates.iter().filter(|it| it.line == row.line && it.sheet.as_deref() == row.sheet);
-        let stated = map.setting(Setting::CaptionDate).filter(|_| own.clone().next().is_some());
+        let own = self
+            .dates
+            .iter()
+            .filter(|it| it.line == row.line && it.sheet.as_deref() == row.sheet);
+        let stated = map
+            .setting(Setting::CaptionDate)
+            .filter(|_| own.clone().next().is_some());
         let mut others = own.filter(|it| !it.fits(options.as_of));
-        let found = match (stated.map(str::parse), other_date(row, options.as_of, map.offset())) {
-            (Some(Ok::<usize, _>(number)), _) => others
-                .find(|it| it.number == number)
-                .map(|it| OtherDate { text: it.text.clone(), is_certain: true }),
-            (Some(Err(_)), labelled) => labelled.map(|it| OtherDate { is_certain: false, ..it }),
+        let found = match (
+            stated.map(str::parse),
+            other_date(row, options.as_of, map.offset()),
+        ) {
+            (Some(Ok::<usize, _>(number)), _) => {
+                others.find(|it| it.number == number).map(|it| OtherDate {
+                    text: it.text.clone(),
+                    is_certain: true,
+                })
+            }
+            (Some(Err(_)), labelled) => labelled.map(|it| OtherDate {
+                is_certain: false,
+                ..it
+            }),
             (None, labelled) => {
                 let is_old = |it: &CaptionDate| {
-                    it.readings.iter().all(|it| it.1.plus(SLACK) < options.as_of)
+                    it.readings
+                        .iter()
+                        .all(|it| it.1.plus(SLACK) < options.as_of)
                 };
                 let unexplained =
                     others.find(|it| is_old(it) && it.is_unexplained && !has_label(&it.text));
-                labelled
-                    .or(unexplained
-                        .map(|it| OtherDate { text: it.text.clone(), is_certain: false }))
+                labelled.or(unexplained.map(|it| OtherDate {
+                    text: it.text.clone(),
+                    is_certain: false,
+                }))
             }
         };
         match found {
@@ -256,7 +299,9 @@ impl Captions {
 impl CaptionDate {
     fn fits(&self, as_of: Time) -> bool {
         let is_near = |day: &str| {
-            [as_of.minus(DAY), as_of, as_of.plus(DAY)].iter().any(|it| it.to_string().contains(day))
+            [as_of.minus(DAY), as_of, as_of.plus(DAY)]
+                .iter()
+                .any(|it| it.to_string().contains(day))
         };
         self.yearless.as_deref().is_some_and(is_near)
             || self.readings.iter().any(|&(first, last)| {
@@ -285,9 +330,15 @@ pub(crate) fn mask_caption(text: &str) -> String {
 /// Rewrites the dates in a text whose year comes last, in this order where they allow it.
 fn with_years_first(text: &str, order: DateOrder) -> String {
     let parts = text.split_inclusive(|it: char| !it.is_ascii_digit() && !"/-.".contains(it));
-    let rewritten =
-        |part| [order].into_iter().chain(DateOrder::ALL).find_map(|it| it.rewrite(part));
-    parts.map(|part| rewritten(part).unwrap_or_else(|| part.to_owned())).collect()
+    let rewritten = |part| {
+        [order]
+            .into_iter()
+            .chain(DateOrder::ALL)
+            .find_map(|it| it.rewrite(part))
+    };
+    parts
+        .map(|part| rewritten(part).unwrap_or_else(|| part.to_owned()))
+        .collect()
 }
 
 /// The filled cells of a row as one text.

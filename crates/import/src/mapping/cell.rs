@@ -86,7 +86,11 @@ impl<'a> Cell<'a> {
     }
 
     pub(crate) const fn multiple(&self) -> u64 {
-        if let Some(Unit::Times(times)) = self.unit() { times } else { self.label.rough_multiple }
+        if let Some(Unit::Times(times)) = self.unit() {
+            times
+        } else {
+            self.label.rough_multiple
+        }
     }
 
     /// Its text, unless that is a code of the map.
@@ -96,8 +100,12 @@ impl<'a> Cell<'a> {
 
     /// Its text without a dash that stands for no cents, as in `500/-`.
     fn figure(&self) -> &'a str {
-        let text = self.text.strip_suffix(['-', '=']).map(|it| it.trim_end_matches('-'));
-        text.and_then(|it| it.strip_suffix(['/', ',', '.'])).unwrap_or(self.text)
+        let text = self
+            .text
+            .strip_suffix(['-', '='])
+            .map(|it| it.trim_end_matches('-'));
+        text.and_then(|it| it.strip_suffix(['/', ',', '.']))
+            .unwrap_or(self.text)
     }
 
     pub(super) fn symbol(&self) -> Option<Symbol<'a>> {
@@ -134,7 +142,11 @@ impl<'a> Cell<'a> {
     /// A sum in hundredths of the currency, such as `¥8,200.00` or `3.5万`. A credit counts as zero.
     pub(crate) fn amount(&self) -> Option<u64> {
         let amount = self.multiplied_hundredths()?;
-        Some(if self.unit() == Some(Unit::Cents) { amount.div_ceil(100) } else { amount })
+        Some(if self.unit() == Some(Unit::Cents) {
+            amount.div_ceil(100)
+        } else {
+            amount
+        })
     }
 
     fn multiplied_hundredths(&self) -> Option<u64> {
@@ -143,22 +155,41 @@ impl<'a> Cell<'a> {
             return hundredths.checked_mul(self.multiple());
         }
         let text = self.label.notation.without_symbol(self.literal()?);
-        let text = self.label.notation.number(&text).replace([' ', '¥', '￥', '元'], "");
+        let text = self
+            .label
+            .notation
+            .number(&text)
+            .replace([' ', '¥', '￥', '元'], "");
         let text = text.trim_start_matches("CNY").trim_start_matches("RMB");
         // Databases write a decimal zero as 0E-8.
         let text = if text.starts_with("0E") { "0" } else { text };
-        let unit = if text.ends_with('万') { 10_000 } else { self.multiple() };
+        let unit = if text.ends_with('万') {
+            10_000
+        } else {
+            self.multiple()
+        };
         let number = text.trim_end_matches('万');
         let digits = number.trim_start_matches(['-', '(']).trim_end_matches(')');
         let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
         if !fraction.bytes().all(|it| it.is_ascii_digit()) {
             return None;
         }
-        let whole = if whole.is_empty() && !fraction.is_empty() { 0 } else { whole_number(whole)? };
+        let whole = if whole.is_empty() && !fraction.is_empty() {
+            0
+        } else {
+            whole_number(whole)?
+        };
         let fraction: u64 = format!("{fraction:0<6.6}").parse().ok()?;
-        let micros = whole.checked_mul(1_000_000)?.checked_add(fraction)?.checked_mul(unit)?;
+        let micros = whole
+            .checked_mul(1_000_000)?
+            .checked_add(fraction)?
+            .checked_mul(unit)?;
         let rounded = micros.checked_add(MICROS_PER_HUNDREDTH / 2)? / MICROS_PER_HUNDREDTH;
-        Some(if digits.len() < number.len() { 0 } else { rounded })
+        Some(if digits.len() < number.len() {
+            0
+        } else {
+            rounded
+        })
     }
 
     /// Most amounts are like `8200` or `8200.50`, and are read several times.
@@ -178,7 +209,10 @@ impl<'a> Cell<'a> {
         // In `KES-42000` and `Rp 42.000 -`, the dash may be punctuation.
         let is_loose = |(before, _): (&str, &str)| before.contains(char::is_alphabetic);
         if self.label.notation.is_confirmed
-            && self.literal().and_then(|it| it.split_once('-')).is_some_and(is_loose)
+            && self
+                .literal()
+                .and_then(|it| it.split_once('-'))
+                .is_some_and(is_loose)
             && self.symbol().is_some()
         {
             return self.has_figure();
@@ -190,7 +224,8 @@ impl<'a> Cell<'a> {
                 self.figure().contains(['-', '('])
             }
         };
-        self.amount().map_or_else(|| self.has_figure() && !may_be_negative(), |sum| sum > 0)
+        self.amount()
+            .map_or_else(|| self.has_figure() && !may_be_negative(), |sum| sum > 0)
     }
 
     /// Whether it is a sum below zero. Some ledgers write the sign last.
@@ -234,20 +269,27 @@ impl<'a> Cell<'a> {
 
     pub(crate) fn days(&self) -> Option<u16> {
         let notation = &self.label.notation;
-        let listed = self.symbol().filter(|it| notation.symbols.contains_key(&it.key));
+        let listed = self
+            .symbol()
+            .filter(|it| notation.symbols.contains_key(&it.key));
         let text = if listed.is_some() {
             notation.without_symbol(self.text)
         } else {
             self.literal()?.into()
         };
         let text = notation.number(&text);
-        if let Some(ahead) = text.strip_prefix('-').filter(|_| self.is(Qualifier::Signed)) {
+        if let Some(ahead) = text
+            .strip_prefix('-')
+            .filter(|_| self.is(Qualifier::Signed))
+        {
             return whole_number(ahead).and(Some(0));
         }
         if ["未逾期", "未欠息", "无欠息"].contains(&&*text) {
             return Some(0);
         }
-        let number = ["天", "days", "day"].iter().find_map(|unit| text.strip_suffix(unit));
+        let number = ["天", "days", "day"]
+            .iter()
+            .find_map(|unit| text.strip_suffix(unit));
         u16::try_from(whole_number(number.unwrap_or(&text).trim_end())?).ok()
     }
 
@@ -274,8 +316,12 @@ impl<'a> Cell<'a> {
 
     pub(super) fn moment(&self) -> Result<Option<Time>, MomentError> {
         let notation = &self.label.notation;
-        let text = self.literal().map(|it| notation.date(it)).filter(|it| !is_no_date(it));
-        text.map(|it| Ok(moment(&it, notation.offset)?.at)).transpose()
+        let text = self
+            .literal()
+            .map(|it| notation.date(it))
+            .filter(|it| !is_no_date(it));
+        text.map(|it| Ok(moment(&it, notation.offset)?.at))
+            .transpose()
     }
 
     /// A day or a month, as its first and last day.
@@ -306,7 +352,10 @@ impl<'a> Cell<'a> {
             }
             date => Some(date.is_some_and(|at| at <= until)),
         };
-        self.reading.mark.or_else(by_date).or(self.says(Fact::Normal).then_some(false))
+        self.reading
+            .mark
+            .or_else(by_date)
+            .or(self.says(Fact::Normal).then_some(false))
     }
 }
 

@@ -48,7 +48,9 @@ impl<'a> Fields<'a> {
     }
 
     pub(crate) fn date(&self, field: Field) -> Result<Stated<'a, Time>, Cause> {
-        let (Some(cell), name) = (self.get(field)?, field.name()) else { return Ok(None) };
+        let (Some(cell), name) = (self.get(field)?, field.name()) else {
+            return Ok(None);
+        };
         let cause = match cell.moment() {
             Ok(date) => return Ok(date.map(|it| (it, cell))),
             // The usual message repeats the value.
@@ -63,7 +65,10 @@ impl<'a> Fields<'a> {
                     Some(DateOrder::MonthFirst) => "01/31/2026",
                 };
                 let text = in_quotes(&super::mask_caption(cell.text));
-                cause!(BadDate, "expected a time like {example} or {example} 09:00, got {text}")
+                cause!(
+                    BadDate,
+                    "expected a time like {example} or {example} 09:00, got {text}"
+                )
             }
         };
         Err(cause.under_field(name))
@@ -75,9 +80,15 @@ impl<'a> Fields<'a> {
         usage: IdentifierUse,
     ) -> Result<(Vec<Identifier>, Vec<Cause>), Cause> {
         let mut row = self.row;
-        let coded = self.all(Field::DocumentType).find(|it| it.reading.meaning.is_some());
+        let coded = self
+            .all(Field::DocumentType)
+            .find(|it| it.reading.meaning.is_some());
         row.document_type = coded.and_then(|it| it.reading.document);
-        let doubt = if self.has_rounded_ids { check_rounding(&row, usage)? } else { None };
+        let doubt = if self.has_rounded_ids {
+            check_rounding(&row, usage)?
+        } else {
+            None
+        };
         let (identifiers, mut warnings) = identifiers(&row, usage)?;
         warnings.extend(doubt);
         Ok((identifiers, warnings))
@@ -86,26 +97,47 @@ impl<'a> Fields<'a> {
     /// A cell for each column of the overdue amount; `None` where it is empty or damaged. Under a confirmed
     /// map, the dash of an accounting format is given as 0.
     pub(crate) fn overdue_amounts(&self) -> impl Iterator<Item = Option<Cell<'a>>> {
-        self.columns.iter().zip(self.row.cells()).filter_map(|(column, raw)| {
-            let label = column.label.as_ref().filter(|it| it.field == Field::OverdueAmount)?;
-            let is_dash = clean(raw).strip_suffix(['-', '–', '—']).is_some_and(|currency| {
-                !currency.contains(|it: char| it == '-' || it.is_numeric())
-            });
-            let text = if self.is_confirmed && is_dash { "0" } else { &column.value.text };
-            Some((!text.is_empty()).then_some(Cell { text, reading: &column.value.reading, label }))
-        })
+        self.columns
+            .iter()
+            .zip(self.row.cells())
+            .filter_map(|(column, raw)| {
+                let label = column
+                    .label
+                    .as_ref()
+                    .filter(|it| it.field == Field::OverdueAmount)?;
+                let is_dash = clean(raw)
+                    .strip_suffix(['-', '–', '—'])
+                    .is_some_and(|currency| {
+                        !currency.contains(|it: char| it == '-' || it.is_numeric())
+                    });
+                let text = if self.is_confirmed && is_dash {
+                    "0"
+                } else {
+                    &column.value.text
+                };
+                Some((!text.is_empty()).then_some(Cell {
+                    text,
+                    reading: &column.value.reading,
+                    label,
+                }))
+            })
     }
 
     /// An overdue amount of zero, if every such column states one.
     pub(crate) fn nothing_overdue(&self) -> Option<Cell<'a>> {
         let is_zero = |cell: Cell<'_>| cell.amount() == Some(0) && !cell.is_negative();
         let first = self.overdue_amounts().next()??;
-        self.overdue_amounts().all(|it| it.is_some_and(is_zero)).then_some(first)
+        self.overdue_amounts()
+            .all(|it| it.is_some_and(is_zero))
+            .then_some(first)
     }
 
     /// The title of the column from whose dates the days overdue may be counted.
     pub(crate) fn start_of_arrears(&self) -> Option<&'a str> {
-        self.columns.iter().find(|it| it.dates_arrears()).map(|it| it.place.title.as_str())
+        self.columns
+            .iter()
+            .find(|it| it.dates_arrears())
+            .map(|it| it.place.title.as_str())
     }
 
     /// The fields that are damaged or, under a confirmed map, cannot be read.
@@ -117,13 +149,20 @@ impl<'a> Fields<'a> {
             .cells
             .iter()
             .filter(move |it| self.is_confirmed && is_checked(it.field()) && !it.is_readable());
-        let damaged = self.damaged.iter().map(|it| it.0).filter(move |it| is_checked(*it));
+        let damaged = self
+            .damaged
+            .iter()
+            .map(|it| it.0)
+            .filter(move |it| is_checked(*it));
         damaged.chain(cells.map(Cell::field))
     }
 
     /// The checks whose cells cannot be read, and why.
     pub(crate) fn damaged_checks(&self) -> impl Iterator<Item = (Field, &'a Cause)> {
-        self.damaged.iter().copied().filter(|it| LOAN_CHECKS.contains(&it.0.name()))
+        self.damaged
+            .iter()
+            .copied()
+            .filter(|it| LOAN_CHECKS.contains(&it.0.name()))
     }
 
     /// Under a confirmed map, refuses a row in which one of these fields is filled but cannot be read.
@@ -134,7 +173,10 @@ impl<'a> Fields<'a> {
         if let Some((_, cause)) = self.damaged.iter().copied().find(|it| is_checked(it.0)) {
             return Err(cause.clone());
         }
-        let unreadable = self.cells.iter().find(|it| is_checked(it.field()) && !it.is_readable());
+        let unreadable = self
+            .cells
+            .iter()
+            .find(|it| is_checked(it.field()) && !it.is_readable());
         unreadable.map_or(Ok(()), |cell| {
             Err(cause!(
                 UnreadableCheck,
@@ -180,7 +222,8 @@ impl<'a> Fields<'a> {
     }
 
     pub(crate) fn has_qualified(&self, field: Field, qualifier: Qualifier) -> bool {
-        self.label(field).is_some_and(|it| it.qualifiers.has(qualifier))
+        self.label(field)
+            .is_some_and(|it| it.qualifiers.has(qualifier))
     }
 
     pub(crate) fn title(&self, field: Field) -> Option<&'a Title> {
@@ -188,6 +231,9 @@ impl<'a> Fields<'a> {
     }
 
     fn label(&self, field: Field) -> Option<&'a Label> {
-        self.columns.iter().filter_map(|it| it.label.as_ref()).find(|it| it.field == field)
+        self.columns
+            .iter()
+            .filter_map(|it| it.label.as_ref())
+            .find(|it| it.field == field)
     }
 }

@@ -45,11 +45,16 @@ impl Mapping {
                 }
                 None if column.is_unread() => add(&mut guesses.unread, title),
                 _ => {
-                    is_own &=
-                        matches!(column.place.usage, ColumnUsage::Unread | ColumnUsage::Unlisted);
+                    is_own &= matches!(
+                        column.place.usage,
+                        ColumnUsage::Unread | ColumnUsage::Unlisted
+                    );
                 }
             }
-            for code in column.used_codes().filter(|it| it.is_in_map || !is_placeholder(&it.text)) {
+            for code in column
+                .used_codes()
+                .filter(|it| it.is_in_map || !is_placeholder(&it.text))
+            {
                 match column.field().and_then(|it| code.reading.in_map(it)) {
                     meaning
                         if column
@@ -87,9 +92,15 @@ impl Mapping {
         let is_gone = |(title, entry): &(&str, &str)| {
             // A column without a title comes and goes with its cells.
             !(*entry == IGNORE && title.starts_with("column "))
-                && self.columns().all(|it| it.place.named_by.as_deref() != Some(title))
+                && self
+                    .columns()
+                    .all(|it| it.place.named_by.as_deref() != Some(title))
         };
-        self.map.entries().filter(is_gone).map(|(title, entry)| (title, field_of(entry))).collect()
+        self.map
+            .entries()
+            .filter(is_gone)
+            .map(|(title, entry)| (title, field_of(entry)))
+            .collect()
     }
 
     /// Whether statuses have to give the days overdue, because no column does.
@@ -103,11 +114,14 @@ impl Mapping {
     /// Whether some rows need days overdue, and nothing gives them.
     pub(crate) fn lacks_days(&self) -> bool {
         let statuses = self.columns().filter(|it| self.takes_days(it));
-        statuses.flat_map(Column::used_codes).any(|it| it.reading.lacks_days())
+        statuses
+            .flat_map(Column::used_codes)
+            .any(|it| it.reading.lacks_days())
     }
 
     pub(crate) fn has_unknown_codes(&self) -> bool {
-        self.columns().any(|column| column.used_codes().any(|it| column.is_unknown(it)))
+        self.columns()
+            .any(|column| column.used_codes().any(|it| column.is_unknown(it)))
     }
 
     /// Whether the file needs a setting that the map lacks, or contradicts the map's.
@@ -120,7 +134,11 @@ impl Mapping {
             Setting::DaysApplyTo => self.days_after_repayment.is_some(),
             Setting::CaptionDate => {
                 self.kind == Kind::Loans
-                    && self.captions.dates.iter().any(|it| it.is_unexplained || it.is_in_map)
+                    && self
+                        .captions
+                        .dates
+                        .iter()
+                        .any(|it| it.is_unexplained || it.is_in_map)
             }
         }
     }
@@ -133,9 +151,10 @@ impl Mapping {
                 dates.misfit(usize::from(order == DateOrder::MonthFirst))
             }
             (Setting::DateFormat, None, _) => dates.all().next(),
-            (Setting::DecimalMark, _, Some(mark)) => {
-                numbers.either.as_ref().and(numbers.misfit(usize::from(mark == ',')))
-            }
+            (Setting::DecimalMark, _, Some(mark)) => numbers
+                .either
+                .as_ref()
+                .and(numbers.misfit(usize::from(mark == ','))),
             (Setting::DecimalMark, _, None) => {
                 numbers.all().last().filter(|_| numbers.proven() != Some(0))
             }
@@ -151,7 +170,9 @@ impl Mapping {
         let has_same_unit = self.map.amount_digits.is_some()
             && !self.has_other_magnitude(CaptionPosition::Note)
             && self.lost_captions().count() < self.map.expected_captions().count();
-        self.lost_captions().next().filter(|_| matters && !has_same_unit)
+        self.lost_captions()
+            .next()
+            .filter(|_| matters && !has_same_unit)
     }
 
     /// Whether amounts are sent, and some columns have no unit of their own.
@@ -163,8 +184,10 @@ impl Mapping {
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
     pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
         let (is_confirmed, mut changes) = (self.map.is_confirmed(), Mistakes::new(file));
-        if let Some(line) =
-            self.captions.overflow.filter(|_| is_confirmed && self.kind != Kind::Customers)
+        if let Some(line) = self
+            .captions
+            .overflow
+            .filter(|_| is_confirmed && self.kind != Kind::Customers)
         {
             let cause = cause!(
                 TooManyHeadings,
@@ -178,8 +201,15 @@ impl Mapping {
                 .columns
                 .contains_key(it.place.anchored.as_ref().unwrap_or(&it.place.name))
         };
-        let new: Vec<_> = self.columns().filter(|it| it.is_unread() && !is_drafted(it)).collect();
-        let gone = if is_confirmed { self.gone() } else { self.lost_key().into_iter().collect() };
+        let new: Vec<_> = self
+            .columns()
+            .filter(|it| it.is_unread() && !is_drafted(it))
+            .collect();
+        let gone = if is_confirmed {
+            self.gone()
+        } else {
+            self.lost_key().into_iter().collect()
+        };
         // A new column without digits, such as a name, is not the renamed loan number.
         if is_confirmed || (!gone.is_empty() && new.iter().any(|it| it.has_digits)) {
             for (title, name) in gone {
@@ -191,7 +221,10 @@ impl Mapping {
                     ),
                 );
             }
-            for title in new.into_iter().map(|it| in_quotes(&mask_identifiers(&it.place.name))) {
+            for title in new
+                .into_iter()
+                .map(|it| in_quotes(&mask_identifiers(&it.place.name)))
+            {
                 changes.add(line, format!("column {title} is not in the map"));
             }
         }
@@ -203,7 +236,9 @@ impl Mapping {
     }
 
     fn check_codes(&self, changes: &mut Mistakes) {
-        for column in self.columns().filter(|it| it.place.named_by.is_some() || it.has_own_title())
+        for column in self
+            .columns()
+            .filter(|it| it.place.named_by.is_some() || it.has_own_title())
         {
             for code in column.used_codes() {
                 let (title, text) = (in_quotes(&column.place.name), in_quotes(&code.text));
@@ -232,19 +267,30 @@ impl Mapping {
             .iter()
             .filter(|it| it.is_needed && self.map.term(it.kind, &it.key).is_none())
         {
-            let (key, sample, table) =
-                (in_quotes(&term.key), in_quotes(&term.sample), term.kind.name());
-            changes.add(term.line, format!("{sample} is not in the map: [{table}] lacks {key}"));
+            let (key, sample, table) = (
+                in_quotes(&term.key),
+                in_quotes(&term.sample),
+                term.kind.name(),
+            );
+            changes.add(
+                term.line,
+                format!("{sample} is not in the map: [{table}] lacks {key}"),
+            );
         }
         for setting in Setting::ALL.into_iter().filter(|it| self.needs(*it)) {
             let (line, cause) = match (self.misfit(setting), self.lost_unit()) {
                 (Some(Sample { text, title, line }), _) => (
                     *line,
-                    format!("{} in column {}", in_quotes(&mask_caption(text)), in_quotes(title)),
+                    format!(
+                        "{} in column {}",
+                        in_quotes(&mask_caption(text)),
+                        in_quotes(title)
+                    ),
                 ),
-                (None, Some(caption)) if setting == Setting::AmountUnit => {
-                    (line, format!("a file without the caption {}", in_quotes(caption)))
-                }
+                (None, Some(caption)) if setting == Setting::AmountUnit => (
+                    line,
+                    format!("a file without the caption {}", in_quotes(caption)),
+                ),
                 (None, _) => (line, "the file".to_owned()),
             };
             let message = match (setting.name(), self.map.setting(setting)) {
@@ -273,37 +319,51 @@ impl Mapping {
                 && self.map.term(TermKind::Caption, &it.wording).is_none()
         });
         let notes = notes.map(|it| (mask_caption(&it.text), it.wording.clone()));
-        let added = self.new_captions().map(|it| (it.sample, it.key)).chain(notes);
+        let added = self
+            .new_captions()
+            .map(|it| (it.sample, it.key))
+            .chain(notes);
         let added = added.map(|(sample, key)| cause!(NewCaption, "{}: this caption is not in the map, so it has no effect: check whose loans it lists, their state, the unit and the date, and add {} under [captions]", in_quotes(&sample), in_quotes(&key)));
-        let repeated = self.columns().filter(|it| it.read_as().is_some()).filter_map(|it| {
-            let anchored = it
-                .place
-                .anchored
-                .as_ref()
-                .filter(|_| it.place.named_by.as_ref() == Some(&it.place.name))?;
-            Some(
-                cause!(
-                    ByPosition,
-                    "{}: this column is matched by its position: name it {} in the map",
-                    it.place.name,
-                    in_quotes(anchored)
+        let repeated = self
+            .columns()
+            .filter(|it| it.read_as().is_some())
+            .filter_map(|it| {
+                let anchored = it
+                    .place
+                    .anchored
+                    .as_ref()
+                    .filter(|_| it.place.named_by.as_ref() == Some(&it.place.name))?;
+                Some(
+                    cause!(
+                        ByPosition,
+                        "{}: this column is matched by its position: name it {} in the map",
+                        it.place.name,
+                        in_quotes(anchored)
+                    )
+                    .in_field(it.place.name.clone()),
                 )
-                .in_field(it.place.name.clone()),
-            )
-        });
+            });
         let reversed = (self.cell_terms.day_signs == [false, true]).then(|| {
             cause!(
                 NegativeDays,
                 "no count of days is above zero: check that a negative one still means not due yet"
             )
         });
-        added.chain(repeated).chain(reversed).filter(|_| self.map.is_confirmed()).collect()
+        added
+            .chain(repeated)
+            .chain(reversed)
+            .filter(|_| self.map.is_confirmed())
+            .collect()
     }
 
     /// A draft's column of loan numbers, if other numbers would silently take its place.
     pub(super) fn lost_key(&self) -> Option<(&str, &str)> {
-        let mut drafted =
-            self.map.guessed.columns.iter().map(|(title, it)| (title.as_str(), field_of(it)));
+        let mut drafted = self
+            .map
+            .guessed
+            .columns
+            .iter()
+            .map(|(title, it)| (title.as_str(), field_of(it)));
         let key = drafted.find(|it| Field::named(it.1).is_some_and(Field::is_loan_number))?;
         let is_there =
             |it: &Column| it.place.name == key.0 || it.field().is_some_and(Field::is_loan_number);

@@ -22,7 +22,8 @@ impl Mapping {
         self.labels.retain(|it| it.2 != text);
         if text.contains(char::is_alphabetic) {
             if self.labels.len() < MAX_CAPTIONS {
-                self.labels.push((row.sheet.map(str::to_owned), row.line, text, skip));
+                self.labels
+                    .push((row.sheet.map(str::to_owned), row.line, text, skip));
             } else {
                 self.captions.overflow.get_or_insert(row.line);
             }
@@ -50,7 +51,8 @@ impl Mapping {
             new.extend((!is_subtotal).then_some(text));
         }
         // A subheading leaves the headings above it in force.
-        self.headings.truncate(self.headings.len().saturating_sub(new.len()));
+        self.headings
+            .truncate(self.headings.len().saturating_sub(new.len()));
         self.headings.extend(new);
         true
     }
@@ -90,8 +92,11 @@ impl Mapping {
             || (row.cells().count() < columns.len() && !row.cells().any(has_digit));
         let is_label =
             is_whole && self.kind != Kind::Customers && !filled().enumerate().any(is_data);
-        let is_listed =
-            || self.map.term(TermKind::Caption, &self.map.wording(&text_of(row))).is_some();
+        let is_listed = || {
+            self.map
+                .term(TermKind::Caption, &self.map.wording(&text_of(row)))
+                .is_some()
+        };
         let has_sum = filled().any(|it| it.0.is_sum() && has_digit(it.1));
         (is_label || is_listed()).then_some(if has_sum { Skip::Total } else { Skip::Note })
     }

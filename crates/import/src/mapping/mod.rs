@@ -73,7 +73,10 @@ impl Mapping {
             if let Some(name) = name {
                 captions.add_sheet(name, map);
             }
-            for place in places.iter_mut().filter(|it| it.usage == ColumnUsage::Unread) {
+            for place in places
+                .iter_mut()
+                .filter(|it| it.usage == ColumnUsage::Unread)
+            {
                 place.usage = proposed
                     .get(&place.name)
                     .map_or(place.usage, |it| ColumnUsage::Read(it.name()));
@@ -114,7 +117,10 @@ impl Mapping {
     }
 
     pub(crate) fn is_refused_rows(&self) -> bool {
-        self.sheets.iter().flat_map(|it| &it.1).any(|it| it.place.title == ADDED_TITLES[1])
+        self.sheets
+            .iter()
+            .flat_map(|it| &it.1)
+            .any(|it| it.place.title == ADDED_TITLES[1])
     }
 
     /// Whether an assigned role has one unknown value, and no other that could be the borrower's. A list is about
@@ -122,17 +128,24 @@ impl Mapping {
     /// an abbreviation may still be a guarantor.
     pub(crate) fn has_one_unknown_role(&self) -> bool {
         const MAX_ABBREVIATION_CHARS: usize = 4;
-        let roles =
-            self.columns().filter(|it| it.field() == Some(Field::Role) && !it.accepts_any_role);
+        let roles = self
+            .columns()
+            .filter(|it| it.field() == Some(Field::Role) && !it.accepts_any_role);
         let has_types = roles
             .clone()
             .flat_map(Column::used_codes)
             .any(|it| it.reading.role == Some(Role::Unstated));
-        let mut codes =
-            roles.flat_map(|column| column.used_codes().map(move |it| (column, it))).filter(|it| {
-                !matches!(it.1.reading.role, Some(Role::Other | Role::Company | Role::Unstated))
+        let mut codes = roles
+            .flat_map(|column| column.used_codes().map(move |it| (column, it)))
+            .filter(|it| {
+                !matches!(
+                    it.1.reading.role,
+                    Some(Role::Other | Role::Company | Role::Unstated)
+                )
             });
-        let Some((column, first)) = codes.next() else { return false };
+        let Some((column, first)) = codes.next() else {
+            return false;
+        };
         !self.map.is_confirmed()
             && !self.is_refused_rows()
             && column.codes.is_empty()
@@ -154,7 +167,11 @@ impl Mapping {
 
     /// Moves on to a row.
     pub(crate) fn load(&mut self, row: &Row<'_>) {
-        let Some(sheet) = self.sheets.iter().position(|it| it.0.as_deref() == row.sheet) else {
+        let Some(sheet) = self
+            .sheets
+            .iter()
+            .position(|it| it.0.as_deref() == row.sheet)
+        else {
             self.section = None;
             return;
         };
@@ -181,8 +198,14 @@ impl Mapping {
     pub(crate) fn add(&mut self, row: &Row<'_>) -> bool {
         self.load(row);
         // A lone cell is more likely a footer than a code.
-        let is_row = row.cells().filter(|it| !it.trim().is_empty()).nth(1).is_some();
-        let (Some((sheet, _)), true) = (&self.section, is_row) else { return false };
+        let is_row = row
+            .cells()
+            .filter(|it| !it.trim().is_empty())
+            .nth(1)
+            .is_some();
+        let (Some((sheet, _)), true) = (&self.section, is_row) else {
+            return false;
+        };
         let mut has_new_code = false;
         for (column, raw) in self.sheets[*sheet].1.iter_mut().zip(row.cells()) {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
@@ -194,10 +217,16 @@ impl Mapping {
                 let code = &mut column.seen[code];
                 (code.rows, code.line) = (code.rows + 1, code.line.min(row.line));
                 has_new_code |= code.rows == 1;
-            } else if let Some(label) =
-                column.label.as_ref().filter(|_| !column.value.text.is_empty())
+            } else if let Some(label) = column
+                .label
+                .as_ref()
+                .filter(|_| !column.value.text.is_empty())
             {
-                let cell = Cell { text: &column.value.text, reading: &column.value.reading, label };
+                let cell = Cell {
+                    text: &column.value.text,
+                    reading: &column.value.reading,
+                    label,
+                };
                 let place = (column.place.name.as_str(), row.line);
                 if cell.is_sum() || label.field.is_days() {
                     self.numbers.add_number(cell.text, place);
@@ -240,8 +269,14 @@ impl Mapping {
                 .filter(|it| it.label.is_some() == is_read)
                 .for_each(|it| cells.extend(it.cells()));
         }
-        cells.extend(self.names.iter().map(|(label, text, reading)| Cell { text, reading, label }));
-        let damaged = columns.iter().filter_map(|it| it.field().zip(it.value.damage.as_deref()));
+        cells.extend(self.names.iter().map(|(label, text, reading)| Cell {
+            text,
+            reading,
+            label,
+        }));
+        let damaged = columns
+            .iter()
+            .filter_map(|it| it.field().zip(it.value.damage.as_deref()));
         Fields {
             cells,
             damaged: damaged.collect(),
@@ -260,20 +295,32 @@ impl Mapping {
 
     fn read_names(&mut self, row: &Row<'_>) {
         let (is_confirmed, mut names) = (self.map.is_confirmed(), Vec::new());
-        let names_borrower = self.current().iter().any(|it| caption::is_borrowers(&it.place.title));
+        let names_borrower = self
+            .current()
+            .iter()
+            .any(|it| caption::is_borrowers(&it.place.title));
         let stated = |wording: &str| self.map.term(TermKind::Caption, wording);
         let subject = |wording: &str, guess: Option<Field>| {
             if is_confirmed {
-                SUBJECTS.iter().find(|it| Some(it.1) == stated(wording)).map(|it| it.0)
+                SUBJECTS
+                    .iter()
+                    .find(|it| Some(it.1) == stated(wording))
+                    .map(|it| it.0)
             } else {
                 guess.filter(|it| *it != Field::OthersList || !names_borrower)
             }
         };
-        let headings = self.headings.iter().map(String::as_str).filter(|_| is_confirmed);
+        let headings = self
+            .headings
+            .iter()
+            .map(String::as_str)
+            .filter(|_| is_confirmed);
         for text in headings.chain(row.heading.filter(|_| !is_confirmed)) {
             let wording = self.map.wording(text);
             let remark = if is_confirmed {
-                stated(&wording).map(CellReading::of_remark).unwrap_or_default()
+                stated(&wording)
+                    .map(CellReading::of_remark)
+                    .unwrap_or_default()
             } else {
                 values::of_remark(text)
             };
@@ -296,7 +343,12 @@ impl Mapping {
                 .iter()
                 .filter(|it| (it.position, it.sheet.as_deref()) == (position, row.sheet));
             names.extend(own.filter_map(|it| {
-                Some((subject(&it.wording, it.subject)?, title, &*it.text, CellReading::default()))
+                Some((
+                    subject(&it.wording, it.subject)?,
+                    title,
+                    &*it.text,
+                    CellReading::default(),
+                ))
             }));
         }
         self.names.clear();
@@ -321,7 +373,10 @@ impl Mapping {
         let is_stated = |note| {
             hints::multiple(note).is_some_and(|it| self.map.amount_unit() == Some(Unit::Times(it)))
         };
-        self.captions.unit_note.as_ref().filter(|note| !is_stated(note))
+        self.captions
+            .unit_note
+            .as_ref()
+            .filter(|note| !is_stated(note))
     }
 
     /// The columns of overdue amounts for which nothing states a unit.
@@ -334,7 +389,9 @@ impl Mapping {
 
     /// A note in brackets, which may give their unit in words that are not known.
     pub(crate) fn unexplained_note(&self) -> Option<&String> {
-        self.bare_amounts().next().and(self.captions.bracketed.as_ref())
+        self.bare_amounts()
+            .next()
+            .and(self.captions.bracketed.as_ref())
     }
 
     /// One of them that may be in 万元 without saying so.
@@ -350,7 +407,14 @@ fn columns(places: &[FileColumn], kind: Kind, map: &Map) -> Vec<Column> {
         let (codes, unit) = (codes[index], units[index].copied());
         Column::new(
             place.clone(),
-            &ColumnContext { kind, map, titles: &titles, index, codes, unit },
+            &ColumnContext {
+                kind,
+                map,
+                titles: &titles,
+                index,
+                codes,
+                unit,
+            },
         )
     };
     places.iter().enumerate().map(column).collect()
@@ -360,9 +424,17 @@ fn columns(places: &[FileColumn], kind: Kind, map: &Map) -> Vec<Column> {
 fn entries<'a, T>(places: &[FileColumn], table: &'a BTreeMap<String, T>) -> Vec<Option<&'a T>> {
     let names: Vec<_> = places.iter().map(|it| it.name.as_str()).collect();
     let keys: Vec<_> = table.keys().map(String::as_str).collect();
-    let found = places.iter().zip(match_titles(&names, &keys)).map(|(place, key)| {
-        key.map(|it| &table[keys[it]])
-            .or_else(|| place.named_by.iter().chain(&place.anchored).find_map(|it| table.get(it)))
-    });
+    let found = places
+        .iter()
+        .zip(match_titles(&names, &keys))
+        .map(|(place, key)| {
+            key.map(|it| &table[keys[it]]).or_else(|| {
+                place
+                    .named_by
+                    .iter()
+                    .chain(&place.anchored)
+                    .find_map(|it| table.get(it))
+            })
+        });
     found.collect()
 }

@@ -87,7 +87,9 @@ impl CellTerms {
 
     fn insert(&mut self, term: FileTerm) {
         if self.found.len() < MAX_TERMS {
-            self.found.entry((term.kind, term.key.clone())).or_insert(term);
+            self.found
+                .entry((term.kind, term.key.clone()))
+                .or_insert(term);
         }
     }
 }
@@ -107,7 +109,12 @@ impl Mapping {
                 || self.has_other_magnitude(CaptionPosition::Note);
         }
         let (notation, has_lost) = (self.map.notation(), self.lost_captions().next().is_some());
-        for caption in self.captions.all.iter().filter(|_| self.kind != Kind::Customers) {
+        for caption in self
+            .captions
+            .all
+            .iter()
+            .filter(|_| self.kind != Kind::Customers)
+        {
             let found = months(&caption.text, caption.line, &notation)
                 .filter(|_| self.is_above_loans(caption));
             let found: Vec<_> = found.collect();
@@ -116,10 +123,10 @@ impl Mapping {
                 let replaces = has_lost
                     && caption.similar.is_none()
                     && caption.position != CaptionPosition::SheetName;
-                terms.extend(
-                    self.caption_term(caption)
-                        .map(|it| FileTerm { is_needed: it.is_needed || replaces, ..it }),
-                );
+                terms.extend(self.caption_term(caption).map(|it| FileTerm {
+                    is_needed: it.is_needed || replaces,
+                    ..it
+                }));
             }
             terms.extend(found);
         }
@@ -165,7 +172,13 @@ impl Mapping {
 
     /// Notes may name people, so a map gets only those that may matter.
     fn caption_term(&self, caption: &Caption) -> Option<FileTerm> {
-        let Caption { text, wording, position, line, .. } = caption;
+        let Caption {
+            text,
+            wording,
+            position,
+            line,
+            ..
+        } = caption;
         let remark = (*position == CaptionPosition::Heading).then(|| values::of_remark(text));
         let says = |fact, subject| remark.filter(|it| it.says(fact)).and(Some(subject));
         let subject = caption
@@ -192,7 +205,10 @@ impl Mapping {
             sample: mask_caption(text),
             line: *line,
             guess: Some(
-                SUBJECTS.iter().find(|it| Some(it.0) == subject).map_or(NEUTRAL, |it| it.1),
+                SUBJECTS
+                    .iter()
+                    .find(|it| Some(it.0) == subject)
+                    .map_or(NEUTRAL, |it| it.1),
             ),
             is_needed,
         })
@@ -233,7 +249,14 @@ fn months(text: &str, line: u64, notation: &Notation) -> impl Iterator<Item = Fi
 /// The decimal mark may not be known yet, so three digits after the last mark count as a group.
 pub(super) fn whole_digits(amount: &str) -> Option<u8> {
     let digits = amount.trim_matches(|it: char| !it.is_ascii_digit());
-    let whole =
-        digits.rsplit_once(['.', ',']).filter(|it| it.1.len() != 3).map_or(digits, |it| it.0);
-    whole.bytes().filter(u8::is_ascii_digit).count().try_into().ok()
+    let whole = digits
+        .rsplit_once(['.', ','])
+        .filter(|it| it.1.len() != 3)
+        .map_or(digits, |it| it.0);
+    whole
+        .bytes()
+        .filter(u8::is_ascii_digit)
+        .count()
+        .try_into()
+        .ok()
 }

@@ -25,20 +25,40 @@ fn cells_that_agree_give_the_state() {
     for (titles, cells, expected) in [
         ("逾期天数,欠息天数", "0,120", "Overdue 120"),
         ("本金逾期天数,利息逾期天数", "0,62", "Overdue 62"),
-        ("本金逾期天数（天）,利息逾期天数（天）", "95,5", "Overdue 95"),
+        (
+            "本金逾期天数（天）,利息逾期天数（天）",
+            "95,5",
+            "Overdue 95",
+        ),
         ("dpd,interest days overdue", "3,33", "Overdue 33"),
         ("本金逾期天数,利息逾期天数", "0,0", "Current 0"),
-        ("逾期天数,历史最大逾期天数,上月逾期金额,逾期次数,逾期利率", "0,95,800,3,18", "Current 0"),
+        (
+            "逾期天数,历史最大逾期天数,上月逾期金额,逾期次数,逾期利率",
+            "0,95,800,3,18",
+            "Current 0",
+        ),
         ("当前逾期天数,逾期天数", "0,30", "Current 0"),
-        ("逾期天数,逾期金额,贷款余额,五级分类,逾期阶段", "0,0.00,5000,关注,M0", "Current 0"),
+        (
+            "逾期天数,逾期金额,贷款余额,五级分类,逾期阶段",
+            "0,0.00,5000,关注,M0",
+            "Current 0",
+        ),
         ("逾期天数,逾期本金,表内欠息", "62,0,412.33", "Overdue 62"),
         ("逾期天数,五级分类", "5,正常", "Overdue 5"),
         ("逾期天数,是否转让", "0,是", "Sold 0"),
         ("逾期天数,债权转让日期", "0,2026-05-20", "Sold 0"),
-        ("逾期天数,转让日期,是否可转让", "40,2026-07-01,是", "Overdue 40"),
+        (
+            "逾期天数,转让日期,是否可转让",
+            "40,2026-07-01,是",
+            "Overdue 40",
+        ),
         ("逾期天数,是否核销,是否转让", "400,是,否", "WrittenOff 400"),
         ("逾期天数,是否核销,是否转让", "400,Y,Y", "Sold 400"),
-        ("逾期天数,是否核销,放款日期", "400,是,2025-05-01", "WrittenOff 400"),
+        (
+            "逾期天数,是否核销,放款日期",
+            "400,是,2025-05-01",
+            "WrittenOff 400",
+        ),
         ("逾期天数,客户类型", "40,抵押客户", "Overdue 40"),
         ("逾期天数,上月分类,联系人关系", "0,次级,担保人", "Current 0"),
         ("逾期天数,核销金额", "40,0", "Overdue 40"),
@@ -47,8 +67,16 @@ fn cells_that_agree_give_the_state() {
         ("逾期天数,催收备注", "40,已还清第3期", "Overdue 40"),
         ("逾期天数,备注", "40,承诺下周还清", "Overdue 40"),
         ("逾期天数,是否出表,账龄", "0,否,M0", "Current 0"),
-        ("逾期天数,账龄,产品,是否可出表,是否有不良记录", "0,14,M3,是,是", "Current 0"),
-        ("逾期天数,出表状态,出表日期,不良贷款余额", "0,表内,,0.00", "Current 0"),
+        (
+            "逾期天数,账龄,产品,是否可出表,是否有不良记录",
+            "0,14,M3,是,是",
+            "Current 0",
+        ),
+        (
+            "逾期天数,出表状态,出表日期,不良贷款余额",
+            "0,表内,,0.00",
+            "Current 0",
+        ),
         ("逾期天数,逾期金额,贷款余额", "5,-500,-5000.00", "Overdue 5"),
         ("逾期天数,逾期金额(万元)", "5,0.00", "Overdue 5"),
         ("逾期天数,欠息天数,转让状态", "5,未欠息,自持", "Overdue 5"),
@@ -62,7 +90,11 @@ fn cells_that_agree_give_the_state() {
         ("逾期天数,是否债转", "0,是", "Sold 0"),
         ("逾期天数,是否批量转让", "0,Y", "Sold 0"),
         ("逾期天数,转让对象", "0,某资产公司", "Sold 0"),
-        ("逾期天数,转让日期,受让方", "95,2026-07-01,bolt", "Overdue 95"),
+        (
+            "逾期天数,转让日期,受让方",
+            "95,2026-07-01,bolt",
+            "Overdue 95",
+        ),
         ("逾期天数,转让状态,受让方", "95,待转让,bolt", "Overdue 95"),
         ("逾期天数,核销状态", "95,申请中", "Overdue 95"),
         ("dpd,Buyer", "95,John Smith", "Overdue 95"),
@@ -71,7 +103,11 @@ fn cells_that_agree_give_the_state() {
         ("dpd,Notes", "95,has not paid in full", "Overdue 95"),
         ("dpd,Notes", "95,hasn't paid in full", "Overdue 95"),
         ("dpd,Notes", "0,late fee written off", "Current 0"),
-        ("dpd,Bucket,Score Bucket,账龄", "0,0-30,31-60,7-12", "Current 0"),
+        (
+            "dpd,Bucket,Score Bucket,账龄",
+            "0,0-30,31-60,7-12",
+            "Current 0",
+        ),
         ("status,Balance", "paid off,$0.00", "Settled 0"),
         ("逾期天数,处置进展", "0,已还清欠款", "Current 0"),
         ("逾期天数,联系人,与借款人关系", "95,乙,配偶", "Overdue 95"),
@@ -151,8 +187,10 @@ fn a_contradiction_refuses_the_row_and_names_both_cells() {
         ("status,Current Balance", "paid off,$5000.00"),
         ("status,Remaining Principal", "paid off,5000"),
     ] {
-        let named =
-            titles.split(',').zip(cells.split(',')).map(|(title, it)| format!("{title} {it:?}"));
+        let named = titles
+            .split(',')
+            .zip(cells.split(','))
+            .map(|(title, it)| format!("{title} {it:?}"));
         let expected = named.collect::<Vec<_>>().join(" contradicts ");
         let got = outcome(titles, cells);
         assert!(got.starts_with(&expected), "{titles}: {got}");
@@ -172,7 +210,10 @@ fn a_map_can_ignore_a_column_or_assign_several_counts_of_days() {
     let text = "借据号,身份证号,甲,乙,逾期天数,五级分类\nA,ID,0,0,7,损失\nB,ID,3,40,7,损失\n";
     let map = "ignore = ['五级分类']\n[columns]\n'甲' = 'days_overdue'\n'乙' = 'days_overdue'";
     let list = loan_list(source(text), &Map::parse("map", map).expect("a map")).expect("a table");
-    assert_eq!(list.states().map(|it| it.days_overdue).collect::<Vec<_>>(), [0, 40]);
+    assert_eq!(
+        list.states().map(|it| it.days_overdue).collect::<Vec<_>>(),
+        [0, 40]
+    );
 }
 
 #[test]
@@ -181,9 +222,15 @@ fn amounts_and_the_buyer_are_kept() {
         A,ID,40,3.25,\"1,200.505\",\nB,ID,0,,,bolt\nC,ID,9,1,5,\nC,ID,9,1,6,\n";
     let list = loan_list(source(text), &Map::default()).expect("a table");
     let states: Vec<_> = list.states().map(|it| (it.amounts, it.buyer)).collect();
-    let first = Amounts { balance: Some(3_250_000), overdue: Some(120_051) };
+    let first = Amounts {
+        balance: Some(3_250_000),
+        overdue: Some(120_051),
+    };
     let none = Amounts::default();
-    assert_eq!(states, [(first, None), (none, Some("bolt".to_owned())), (none, None)]);
+    assert_eq!(
+        states,
+        [(first, None), (none, Some("bolt".to_owned())), (none, None)]
+    );
 }
 
 #[test]
@@ -201,16 +248,31 @@ fn an_overdue_amount_is_kept_only_if_it_is_all_that_is_due() {
         ("", "逾期天数,逾期金额", "40,80\nL-1,ID,40,80", None),
         ("金额单位：人民币万元", "逾期天数,逾期金额", "40,0.82", None),
         ("逾期清单（千元）", "逾期天数,逾期金额", "40,8", None),
-        ("All amounts in RMB '000", "dpd,overdue amount", "40,8", None),
+        (
+            "All amounts in RMB '000",
+            "dpd,overdue amount",
+            "40,8",
+            None,
+        ),
         ("Figures in $000s", "dpd,overdue amount", "40,8", None),
         ("In millions", "dpd,overdue amount", "40,8", None),
         ("Loans above $1000", "dpd,overdue amount", "40,8", Some(800)),
         ("币种：美元", "逾期天数,逾期金额", "40,80", None),
         ("", "逾期天数,逾期金额,金额单位", "40,8,万元", None),
         ("", "逾期天数,逾期金额,币种", "40,80,USD", None),
-        ("", "逾期天数,逾期金额,币种,工作单位", "40,8,人民币,万达", Some(800)),
+        (
+            "",
+            "逾期天数,逾期金额,币种,工作单位",
+            "40,8,人民币,万达",
+            Some(800),
+        ),
         ("", "逾期天数,贷款余额(万元),逾期金额", "40,20,8", None),
-        ("", "逾期天数,贷款余额(万元),逾期金额(元)", "40,20,8", Some(800)),
+        (
+            "",
+            "逾期天数,贷款余额(万元),逾期金额(元)",
+            "40,20,8",
+            Some(800),
+        ),
         ("", "dpd,overdue amount", "40,1.200", None),
         ("注：本表金额以万元计", "逾期天数,逾期金额", "40,8", None),
         ("十万元以下贷款", "逾期天数,逾期金额", "40,8", Some(800)),
@@ -222,15 +284,40 @@ fn an_overdue_amount_is_kept_only_if_it_is_all_that_is_due() {
         ("", "dpd,Overdue Amount,CCY", "40,90,USD", None),
         ("", "逾期天数,本期逾期金额,累计逾期金额", "40,80,320", None),
         ("", "逾期天数,逾期金额（万）", "40,0.5", Some(500_000)),
-        ("", "dpd,逾期金额,逾期本金,欠息,表内欠息,表外欠息", "40,80,50,30,20,10", Some(8_000)),
+        (
+            "",
+            "dpd,逾期金额,逾期本金,欠息,表内欠息,表外欠息",
+            "40,80,50,30,20,10",
+            Some(8_000),
+        ),
         ("", "逾期天数,逾期金额/千", "40,8", None),
-        ("贷款金额万元以上清单", "dpd,逾期金额,年收入(万元),应还利息", "40,5,20,300", Some(500)),
+        (
+            "贷款金额万元以上清单",
+            "dpd,逾期金额,年收入(万元),应还利息",
+            "40,5,20,300",
+            Some(500),
+        ),
         ("", "逾期天数,逾期金额(W)", "40,8", None),
         ("", "逾期天数,逾期金额(USD)", "40,80", None),
         ("", "逾期天数,逾期金额", "40,0.8213", None),
-        ("", "逾期天数,逾期金额,欠息,罚息", "40,80,60,30", Some(17_000)),
-        ("", "逾期天数,逾期金额,逾期本金,欠息", "40,80,50,30", Some(8_000)),
-        ("", "逾期天数,逾期金额,逾期本金,欠息", "40,80,80,30", Some(11_000)),
+        (
+            "",
+            "逾期天数,逾期金额,欠息,罚息",
+            "40,80,60,30",
+            Some(17_000),
+        ),
+        (
+            "",
+            "逾期天数,逾期金额,逾期本金,欠息",
+            "40,80,50,30",
+            Some(8_000),
+        ),
+        (
+            "",
+            "逾期天数,逾期金额,逾期本金,欠息",
+            "40,80,80,30",
+            Some(11_000),
+        ),
         ("", "逾期天数,逾期总额,欠息", "40,80,60", Some(8_000)),
     ] {
         let text = format!("{caption}\n借据号,身份证号,{titles}\nL-1,ID,{cells}\n");
@@ -245,10 +332,17 @@ fn refused_rows_keep_the_unit_of_their_amounts() {
     let text = "单位：万元\n借据号,身份证号,逾期天数,逾期金额\nA,ID,soon,0.82\n";
     let mut refused = Vec::new();
     let first = loans(text, &Map::default()).expect("a table");
-    first.write_refused(&mut refused).expect("memory is writable");
-    let corrected = String::from_utf8(refused).expect("UTF-8").replacen("soon", "40", 1);
+    first
+        .write_refused(&mut refused)
+        .expect("memory is writable");
+    let corrected = String::from_utf8(refused)
+        .expect("UTF-8")
+        .replacen("soon", "40", 1);
     let second = loan_list(source(&corrected), &Map::default()).expect("a table");
-    assert_eq!(second.states().map(|it| it.amounts).collect::<Vec<_>>(), [Amounts::default()]);
+    assert_eq!(
+        second.states().map(|it| it.amounts).collect::<Vec<_>>(),
+        [Amounts::default()]
+    );
     assert!(second.input.warnings[0].ends_with("but not sent"));
 }
 
@@ -272,7 +366,10 @@ fn headings_are_skipped_and_count_for_their_rows() {
     let text = "借据号,身份证号,逾期天数\n一、信用贷款,,\nA,ID,0\n（二）已转让贷款,,\nB,ID,0\n城关支行,,\nC,ID,0\n\
         借字第7号,,\n以下空白,,\n";
     let input = loans(text, &Map::default()).expect("a table");
-    assert_eq!((refused_lines(&input), input.rows.counts().skipped), (vec![5, 8], 4));
+    assert_eq!(
+        (refused_lines(&input), input.rows.counts().skipped),
+        (vec![5, 8], 4)
+    );
 }
 
 #[test]
@@ -330,7 +427,10 @@ fn only_a_caption_that_clearly_gives_another_date_stops_the_import() {
             Ok(input) if input.warnings.is_empty() => "fits",
             Ok(_) => "warns",
             Err(error) => {
-                assert!(error.to_string().starts_with("f.csv:1: \""), "{caption}: {error}");
+                assert!(
+                    error.to_string().starts_with("f.csv:1: \""),
+                    "{caption}: {error}"
+                );
                 "stops"
             }
         };
@@ -343,7 +443,10 @@ fn a_column_that_dates_the_rows_is_compared_with_the_import() {
     assert!(outcome("dpd,Snapshot Date", "0,03/31/2026").contains("more than a day away"));
     assert_eq!(outcome("dpd,Snapshot Date", "0,05/31/2026"), "Current 0");
     assert!(outcome("dpd,数据月份", "0,202602").contains("more than a month away"));
-    assert_eq!(outcome("dpd,数据月份,统计年月", "0,2026年5月,2026-05-01"), "Current 0");
+    assert_eq!(
+        outcome("dpd,数据月份,统计年月", "0,2026年5月,2026-05-01"),
+        "Current 0"
+    );
 }
 
 #[test]
@@ -361,14 +464,21 @@ fn a_doubtful_repayment_gets_a_warning() {
         let rows = loans(&text, &Map::default()).expect(title).rows;
         let remarks = rows.remarks();
         assert_eq!(rows.fate(0), RowOutcome::Applied, "{title}");
-        assert!(remarks.iter().any(|it| it.cause.starts_with(title)), "{title}");
+        assert!(
+            remarks.iter().any(|it| it.cause.starts_with(title)),
+            "{title}"
+        );
     }
 }
 
 #[test]
 fn the_name_of_a_list_counts_for_rows_without_a_status() {
     for (caption, cells, expected) in [
-        ("某村镇银行2026年5月已核销贷款清单", ",0", RowOutcome::Refused),
+        (
+            "某村镇银行2026年5月已核销贷款清单",
+            ",0",
+            RowOutcome::Refused,
+        ),
         ("债权转让明细", ",0", RowOutcome::Refused),
         ("Charged-off accounts", ",0", RowOutcome::Refused),
         ("已结清贷款清单", ",95", RowOutcome::Refused),
@@ -394,13 +504,18 @@ fn the_name_of_a_list_counts_for_rows_without_a_status() {
 fn days_below_a_group_heading_are_known() {
     let text = "借据号,身份证号,逾期情况,逾期情况\n借据号,身份证号,天数,本金\nA,ID,95,800\n";
     let list = loan_list(source(text), &Map::default()).expect("a table");
-    assert_eq!(list.states().map(|it| it.days_overdue).collect::<Vec<_>>(), [95]);
+    assert_eq!(
+        list.states().map(|it| it.days_overdue).collect::<Vec<_>>(),
+        [95]
+    );
 }
 
 #[test]
 fn a_date_below_the_table_counts_too() {
     let text = "借据号,身份证号,逾期天数\nA,ID,40\n数据截至2026年3月31日,,\n";
-    let error = loans(text, &Map::default()).expect_err("another date").to_string();
+    let error = loans(text, &Map::default())
+        .expect_err("another date")
+        .to_string();
     assert!(error.starts_with("f.csv:3: \"数据截至"), "{error}");
 }
 
@@ -408,9 +523,21 @@ fn a_date_below_the_table_counts_too() {
 fn a_loan_book_is_checked_too() {
     let text = "借据号,身份证号,放款日期,结清日期,贷款形态,角色\n\
         A,ID,2026-01-05,,正常,借款人\nB,ID,2026-01-05,2026-03-01,核销,借款人\nC,ID,2026-01-05,,正常,保证人\n";
-    let book =
-        Book::read(source(text), &Map::default(), Some(ActivityKind::Granted), now(), &|_| ());
+    let book = Book::read(
+        source(text),
+        &Map::default(),
+        Some(ActivityKind::Granted),
+        now(),
+        &|_| (),
+    );
     let rows = book.expect("a table").input.rows;
     let fates = [0, 1, 2].map(|row| rows.fate(row));
-    assert_eq!(fates, [RowOutcome::Applied, RowOutcome::Refused, RowOutcome::Skipped]);
+    assert_eq!(
+        fates,
+        [
+            RowOutcome::Applied,
+            RowOutcome::Refused,
+            RowOutcome::Skipped
+        ]
+    );
 }

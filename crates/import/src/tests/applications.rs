@@ -30,7 +30,10 @@ fn no_application_cell_or_title_refuses_a_row_or_withholds_its_amounts() {
 fn the_application_column_needs_no_map_and_still_reveals_a_guarantor() {
     let text = "loan,id_number,days_overdue,application\nA,ID,9,A-1\nB,ID,9,guarantor\n";
     assert_eq!(reports(source(text), &Map::default()), "A Overdue 9");
-    assert_eq!(loans(text, &Map::default()).expect("a table").guesses(), None);
+    assert_eq!(
+        loans(text, &Map::default()).expect("a table").guesses(),
+        None
+    );
 }
 
 #[test]

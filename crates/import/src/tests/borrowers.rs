@@ -12,12 +12,28 @@ const PHONE: &str = "13912345678";
 fn read(header: &str, row: &str) -> String {
     let row = row.replace("OTHER", OTHER).replace("PHONE", PHONE);
     let list = loan_list(source(&format!("{header}\n{row}\n")), &Map::default()).expect(header);
-    let borrower = list.states().next().map(|it| it.borrower).unwrap_or_default();
-    let mut parts: Vec<_> =
-        borrower.iter().map(|(id_type, value)| format!("{id_type}={value}")).collect();
+    let borrower = list
+        .states()
+        .next()
+        .map(|it| it.borrower)
+        .unwrap_or_default();
+    let mut parts: Vec<_> = borrower
+        .iter()
+        .map(|(id_type, value)| format!("{id_type}={value}"))
+        .collect();
     parts.extend(list.input.has_questions().then(|| "?".to_owned()));
-    parts.extend(list.input.rows.remarks().iter().map(|it| it.cause.to_owned()));
-    parts.join(" ").replace(ID, "ID").replace(OTHER, "OTHER").replace(PHONE, "PHONE")
+    parts.extend(
+        list.input
+            .rows
+            .remarks()
+            .iter()
+            .map(|it| it.cause.to_owned()),
+    );
+    parts
+        .join(" ")
+        .replace(ID, "ID")
+        .replace(OTHER, "OTHER")
+        .replace(PHONE, "PHONE")
 }
 
 #[test]
@@ -38,42 +54,138 @@ fn group_headings_and_neighbours_say_whose_an_identifier_is() {
             "PHONE,OTHER,A",
             "PHONE=PHONE",
         ),
-        ("借据号,dpd,基本信息,\n借据号,dpd,姓名,身份证号", "甲,ID", "ID_NUMBER=ID"),
-        ("借据号,dpd,身份证号,客户经理,联系电话", "ID,丙,PHONE", "ID_NUMBER=ID ?"),
-        ("借据号,dpd,身份证号,工作单位,电话", "ID,某厂,PHONE", "ID_NUMBER=ID ?"),
-        ("借据号,dpd,身份证号,联系人,关系,手机号", "ID,丙,母亲,PHONE", "ID_NUMBER=ID ?"),
-        ("借据号,dpd,手机号,保证人,性别,身份证号", "PHONE,乙,男,OTHER", "PHONE=PHONE ?"),
-        ("借据号,dpd,客户姓名,手机号,姓名,身份证号", "甲,PHONE,乙,OTHER", "PHONE=PHONE ?"),
-        ("借据号,dpd,客户经理,身份证号,手机号", "丙,ID,PHONE", "ID_NUMBER=ID PHONE=PHONE"),
-        ("借据号,dpd,手机号,第二借款人,身份证号", "PHONE,乙,OTHER", "PHONE=PHONE ?"),
-        ("借据号,dpd,Phone,Co-applicant,Id Number", "PHONE,Y,OTHER", "PHONE=PHONE ?"),
-        ("借据号,dpd,Id Number,Next of Kin,Mobile", "ID,Y,PHONE", "ID_NUMBER=ID ?"),
-        ("借据号,dpd,手机号,配偶姓名,国籍,身份证号", "PHONE,乙,中国,OTHER", "PHONE=PHONE ?"),
-        ("借据号,dpd,手机号,保证人,担保方式,身份证号", "PHONE,乙,连带,OTHER", "PHONE=PHONE ?"),
+        (
+            "借据号,dpd,基本信息,\n借据号,dpd,姓名,身份证号",
+            "甲,ID",
+            "ID_NUMBER=ID",
+        ),
+        (
+            "借据号,dpd,身份证号,客户经理,联系电话",
+            "ID,丙,PHONE",
+            "ID_NUMBER=ID ?",
+        ),
+        (
+            "借据号,dpd,身份证号,工作单位,电话",
+            "ID,某厂,PHONE",
+            "ID_NUMBER=ID ?",
+        ),
+        (
+            "借据号,dpd,身份证号,联系人,关系,手机号",
+            "ID,丙,母亲,PHONE",
+            "ID_NUMBER=ID ?",
+        ),
+        (
+            "借据号,dpd,手机号,保证人,性别,身份证号",
+            "PHONE,乙,男,OTHER",
+            "PHONE=PHONE ?",
+        ),
+        (
+            "借据号,dpd,客户姓名,手机号,姓名,身份证号",
+            "甲,PHONE,乙,OTHER",
+            "PHONE=PHONE ?",
+        ),
+        (
+            "借据号,dpd,客户经理,身份证号,手机号",
+            "丙,ID,PHONE",
+            "ID_NUMBER=ID PHONE=PHONE",
+        ),
+        (
+            "借据号,dpd,手机号,第二借款人,身份证号",
+            "PHONE,乙,OTHER",
+            "PHONE=PHONE ?",
+        ),
+        (
+            "借据号,dpd,Phone,Co-applicant,Id Number",
+            "PHONE,Y,OTHER",
+            "PHONE=PHONE ?",
+        ),
+        (
+            "借据号,dpd,Id Number,Next of Kin,Mobile",
+            "ID,Y,PHONE",
+            "ID_NUMBER=ID ?",
+        ),
+        (
+            "借据号,dpd,手机号,配偶姓名,国籍,身份证号",
+            "PHONE,乙,中国,OTHER",
+            "PHONE=PHONE ?",
+        ),
+        (
+            "借据号,dpd,手机号,保证人,担保方式,身份证号",
+            "PHONE,乙,连带,OTHER",
+            "PHONE=PHONE ?",
+        ),
         (
             "借据号,dpd,手机号,配偶,工作单位,学历,证件号",
             "PHONE,乙,某厂,本科,OTHER",
             "PHONE=PHONE ?",
         ),
-        ("借据号,dpd,Phone,Guarantor 1,Income,Id No", "PHONE,Y,9,OTHER", "PHONE=PHONE ?"),
-        ("借据号,dpd,保证人,客户名称,国籍,身份证号", "乙,甲,中国,ID", "ID_NUMBER=ID"),
-        ("借据号,dpd,保证人,产品,身份证号,客户名称", "乙,A,ID,甲", "ID_NUMBER=ID"),
-        ("借据号,dpd,保证人,保证人身份证号,产品,身份证号", "乙,OTHER,A,ID", "ID_NUMBER=ID"),
-        ("借据号,dpd,担保公司,产品,身份证号", "某公司,A,ID", "ID_NUMBER=ID"),
-        ("借据号,dpd,客户经理,姓名,手机号", "丙,甲,PHONE", "PHONE=PHONE"),
-        ("借据号,dpd,客户姓名,手机号,户主姓名,身份证号", "甲,PHONE,乙,OTHER", "PHONE=PHONE ?"),
+        (
+            "借据号,dpd,Phone,Guarantor 1,Income,Id No",
+            "PHONE,Y,9,OTHER",
+            "PHONE=PHONE ?",
+        ),
+        (
+            "借据号,dpd,保证人,客户名称,国籍,身份证号",
+            "乙,甲,中国,ID",
+            "ID_NUMBER=ID",
+        ),
+        (
+            "借据号,dpd,保证人,产品,身份证号,客户名称",
+            "乙,A,ID,甲",
+            "ID_NUMBER=ID",
+        ),
+        (
+            "借据号,dpd,保证人,保证人身份证号,产品,身份证号",
+            "乙,OTHER,A,ID",
+            "ID_NUMBER=ID",
+        ),
+        (
+            "借据号,dpd,担保公司,产品,身份证号",
+            "某公司,A,ID",
+            "ID_NUMBER=ID",
+        ),
+        (
+            "借据号,dpd,客户经理,姓名,手机号",
+            "丙,甲,PHONE",
+            "PHONE=PHONE",
+        ),
+        (
+            "借据号,dpd,客户姓名,手机号,户主姓名,身份证号",
+            "甲,PHONE,乙,OTHER",
+            "PHONE=PHONE ?",
+        ),
         ("借据号,dpd,户主姓名,身份证号", "甲,ID", "ID_NUMBER=ID"),
-        ("借据号,dpd,姓名,英文姓名,身份证号", "甲,Jia,ID", "ID_NUMBER=ID"),
-        ("借据号,dpd,身份证号,销售顾问,联系电话", "ID,丙,PHONE", "ID_NUMBER=ID ?"),
+        (
+            "借据号,dpd,姓名,英文姓名,身份证号",
+            "甲,Jia,ID",
+            "ID_NUMBER=ID",
+        ),
+        (
+            "借据号,dpd,身份证号,销售顾问,联系电话",
+            "ID,丙,PHONE",
+            "ID_NUMBER=ID ?",
+        ),
         ("借据号,dpd,姓名,子女数,手机号", "甲,2,PHONE", "PHONE=PHONE"),
-        ("借据号,dpd,姓名,是否本行员工,手机号", "甲,否,PHONE", "PHONE=PHONE"),
-        ("借据号,dpd,手机号,法定代表人,是否本地,身份证号", "PHONE,乙,是,OTHER", "PHONE=PHONE ?"),
+        (
+            "借据号,dpd,姓名,是否本行员工,手机号",
+            "甲,否,PHONE",
+            "PHONE=PHONE",
+        ),
+        (
+            "借据号,dpd,手机号,法定代表人,是否本地,身份证号",
+            "PHONE,乙,是,OTHER",
+            "PHONE=PHONE ?",
+        ),
         ("借据号,dpd,录入人,身份证号", "丙,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,被执行人,身份证号", "甲,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,担保方式,身份证号", "信用,ID", "ID_NUMBER=ID"),
         ("借据号,dpd,机构名称,手机号", "某支行,PHONE", "PHONE=PHONE"),
         ("借据号,dpd,保证人,借款人身份证号", "乙,ID", "ID_NUMBER=ID"),
-        ("借据号,dpd,身份证号,紧急联系人电话,保证人证件号码", "ID,PHONE,OTHER", "ID_NUMBER=ID"),
+        (
+            "借据号,dpd,身份证号,紧急联系人电话,保证人证件号码",
+            "ID,PHONE,OTHER",
+            "ID_NUMBER=ID",
+        ),
         (
             "借据号,dpd,身份证号,还款账号,起诉日期",
             "ID,6299991234567890122,2026-01-05",
@@ -90,15 +202,24 @@ fn the_document_type_says_what_a_number_is() {
         ("居民身份证,ID", "ID_NUMBER=ID"),
         ("01,ID", "ID_NUMBER=ID"),
         (",ID", "ID_NUMBER=ID"),
-        ("港澳居民来往内地通行证,H09990001", "TRAVEL_PERMIT=H09990001"),
+        (
+            "港澳居民来往内地通行证,H09990001",
+            "TRAVEL_PERMIT=H09990001",
+        ),
         ("台胞证,09990001", "TRAVEL_PERMIT=09990001"),
         ("护照,USA 123456789", "PASSPORT=USA 123456789"),
-        ("营业执照,990102610214357", "证件类型 \"营业执照\": this document type is not supported"),
+        (
+            "营业执照,990102610214357",
+            "证件类型 \"营业执照\": this document type is not supported",
+        ),
         ("军官证,ID", "证件类型 \"军官证\": this document"),
         ("22,990102610214357", "证件类型 \"22\": this document"),
         ("身份证,11010519491231002Ⅹ", "ID_NUMBER=ID"),
         ("身份证,11010519491231002×", "ID_NUMBER=ID"),
-        ("身份证,11010519491231002*", "证件号码: this value is masked"),
+        (
+            "身份证,11010519491231002*",
+            "证件号码: this value is masked",
+        ),
     ] {
         let got = read("借据号,dpd,证件类型,证件号码", &format!("L,40,{cells}"));
         assert!(got.starts_with(expected), "{cells}: {got}");
@@ -120,7 +241,10 @@ fn a_bad_optional_cell_costs_no_row_with_a_valid_document() {
         "1.39E+10",
     ] {
         let got = read(header, &format!("L,40,ID,{phone}"));
-        assert!(got.starts_with("ID_NUMBER=ID 手机号: this cell is left out"), "{phone}: {got}");
+        assert!(
+            got.starts_with("ID_NUMBER=ID 手机号: this cell is left out"),
+            "{phone}: {got}"
+        );
         let input = customers(&format!("客户号,身份证号,手机号\nC,ID,{phone}\n"));
         assert_eq!(input.rows.remarks()[0].fate, RowOutcome::Applied, "{phone}");
     }
@@ -156,11 +280,22 @@ fn refused_rows_keep_their_group_headings() {
         format!("借据号,dpd,借款人信息,抵押人\n借据号,dpd,身份证号,身份证号\nA,soon,ID,{OTHER}\n");
     let mut refused = Vec::new();
     let first = loan_list(source(&text), &Map::default()).expect("a table");
-    first.input.write_refused(&mut refused).expect("memory is writable");
-    let corrected = String::from_utf8(refused).expect("UTF-8").replacen("soon", "40", 1);
+    first
+        .input
+        .write_refused(&mut refused)
+        .expect("memory is writable");
+    let corrected = String::from_utf8(refused)
+        .expect("UTF-8")
+        .replacen("soon", "40", 1);
     let second = loan_list(source(&corrected), &Map::default()).expect("a table");
-    assert_eq!(second.input.layout.sheets[0].columns, first.input.layout.sheets[0].columns);
-    assert_eq!((second.states().count(), second.input.has_questions()), (1, false));
+    assert_eq!(
+        second.input.layout.sheets[0].columns,
+        first.input.layout.sheets[0].columns
+    );
+    assert_eq!(
+        (second.states().count(), second.input.has_questions()),
+        (1, false)
+    );
 }
 
 #[test]
@@ -181,7 +316,10 @@ fn other_wordings_of_a_role_are_understood() {
         ("与客户关系", "母亲", "not about the borrower"),
         ("客户类型", "企业", "not a person"),
     ] {
-        let got = read(&format!("借据号,dpd,身份证号,{title}"), &format!("L,40,ID,{cell}"));
+        let got = read(
+            &format!("借据号,dpd,身份证号,{title}"),
+            &format!("L,40,ID,{cell}"),
+        );
         assert!(got.starts_with(title) && got.ends_with(cause), "{got}");
     }
 }
@@ -194,14 +332,37 @@ fn a_contacts_relationship_does_not_skip_the_borrowers_row() {
         ("Contact,Relationship", "Y,Guarantor", "ID_NUMBER=ID"),
         ("推荐人,关系", "乙,朋友", "ID_NUMBER=ID"),
         ("客户关系", "友好", "ID_NUMBER=ID"),
-        ("客户类型,与借款人关系", "个人,担保人", "not about the borrower"),
-        ("客户姓名,客户经理姓名,担保人数,关系", "甲,乙,1,保证人", "not about the borrower"),
+        (
+            "客户类型,与借款人关系",
+            "个人,担保人",
+            "not about the borrower",
+        ),
+        (
+            "客户姓名,客户经理姓名,担保人数,关系",
+            "甲,乙,1,保证人",
+            "not about the borrower",
+        ),
         ("还款身份", "保证人", "not about the borrower"),
-        ("被执行人,与借款人关系", "乙,保证人", "not about the borrower"),
-        ("经办人,与借款人关系", "丙,配偶", "the row is not about the borrower"),
-        ("联系电话,与借款人关系", "PHONE,配偶", "or ignore both columns"),
+        (
+            "被执行人,与借款人关系",
+            "乙,保证人",
+            "not about the borrower",
+        ),
+        (
+            "经办人,与借款人关系",
+            "丙,配偶",
+            "the row is not about the borrower",
+        ),
+        (
+            "联系电话,与借款人关系",
+            "PHONE,配偶",
+            "or ignore both columns",
+        ),
     ] {
-        let got = read(&format!("借据号,dpd,身份证号,{titles}"), &format!("L,40,ID,{cells}"));
+        let got = read(
+            &format!("借据号,dpd,身份证号,{titles}"),
+            &format!("L,40,ID,{cells}"),
+        );
         assert!(got.ends_with(expected), "{titles}: {got}");
     }
 }
@@ -215,7 +376,10 @@ fn a_chinese_landline_is_refused_only_beside_an_unread_foreign_number() {
         ("L-1,6299991203250011", "read as a landline in China"),
         ("L-1,6299991203250010", "seems to be from IDN"),
     ] {
-        let found = read("loan,other,phone,days_overdue", &format!("{cells},0851-99000001,95"));
+        let found = read(
+            "loan,other,phone,days_overdue",
+            &format!("{cells},0851-99000001,95"),
+        );
         assert!(found.contains(expected), "{cells}: {found}");
     }
 }
@@ -235,7 +399,16 @@ fn doubtful_kenyan_numbers_are_not_silently_taken() {
         let text = format!("loan,id_number,passport_country,days_overdue\nL-1,{cells},95\n");
         let list =
             loan_list(source(&text).in_country(Country::KENYA), &Map::default()).expect(cells);
-        let causes: String = list.input.rows.remarks().iter().map(|it| it.cause).collect();
-        assert!(expected.map_or(causes.is_empty(), |it| causes.contains(it)), "{cells}: {causes}");
+        let causes: String = list
+            .input
+            .rows
+            .remarks()
+            .iter()
+            .map(|it| it.cause)
+            .collect();
+        assert!(
+            expected.map_or(causes.is_empty(), |it| causes.contains(it)),
+            "{cells}: {causes}"
+        );
     }
 }

@@ -44,9 +44,15 @@ fn amounts_are_sent_with_any_one_currency_sign() {
         ("amount_digits = 7", "A;ID;9;USD 50"),
         ("symbols.Rp = 'SAME_UNIT'", "A;ID;9;$5"),
     ] {
-        assert!(read("overdue_amount", more, rows).contains("[symbols] lacks"), "{rows}");
+        assert!(
+            read("overdue_amount", more, rows).contains("[symbols] lacks"),
+            "{rows}"
+        );
     }
-    assert_eq!(read("overdue_amount", "symbols.'$' = 'OTHER_UNIT'", "A;ID;9;$5"), "A Overdue 9");
+    assert_eq!(
+        read("overdue_amount", "symbols.'$' = 'OTHER_UNIT'", "A;ID;9;$5"),
+        "A Overdue 9"
+    );
 }
 
 #[test]
@@ -66,8 +72,18 @@ fn dates_are_read_as_other_countries_write_them() {
             "{date}"
         );
     }
-    for none in ["31/12/99", "01/01/00", "00/01/1900", "31/12/9999", "31/12/49"] {
-        assert_eq!(read("closed_at", "", &format!("A;ID;9;{none}")), "A Overdue 9", "{none}");
+    for none in [
+        "31/12/99",
+        "01/01/00",
+        "00/01/1900",
+        "31/12/9999",
+        "31/12/49",
+    ] {
+        assert_eq!(
+            read("closed_at", "", &format!("A;ID;9;{none}")),
+            "A Overdue 9",
+            "{none}"
+        );
     }
 }
 
@@ -89,27 +105,67 @@ fn checks_go_by_the_map_alone() {
             "B Current 0, C Current 0, refused 2, refused 5",
         ),
         ("remark", phrases, "A;ID;0;dihapuskan", "refused 2"),
-        ("balance", "", "A;ID;9;700\nLN 1002;;;700", "A Overdue 9, refused 3"),
-        ("status", "codes.X.Lunas = 'SETTLED'", "A;ID;0;Lunas\n;;;Lunas", "A Settled 0, refused 3"),
+        (
+            "balance",
+            "",
+            "A;ID;9;700\nLN 1002;;;700",
+            "A Overdue 9, refused 3",
+        ),
+        (
+            "status",
+            "codes.X.Lunas = 'SETTLED'",
+            "A;ID;0;Lunas\n;;;Lunas",
+            "A Settled 0, refused 3",
+        ),
         (
             "balance",
             "captions = { Hapus = 'WRITTEN_OFF', Cabang = 'NEUTRAL', Jumlah = 'NEUTRAL' }",
             "Hapus\nCabang\nA;ID;0;\nJumlah;;;5\nCabang\nB;ID;0;",
             "refused 4, refused 7",
         ),
-        ("written_off", "", "A;ID;0;50000\nB;ID;0;1052050", "refused 2, refused 3"),
-        ("remark", phrases, "A;ID;0;WO, sebagian lunas\nB;ID;0;network", "B Current 0, refused 2"),
+        (
+            "written_off",
+            "",
+            "A;ID;0;50000\nB;ID;0;1052050",
+            "refused 2, refused 3",
+        ),
+        (
+            "remark",
+            phrases,
+            "A;ID;0;WO, sebagian lunas\nB;ID;0;network",
+            "B Current 0, refused 2",
+        ),
         (
             "balance",
             "captions = { Hapus = 'WRITTEN_OFF', Penjamin = 'OTHER_PERSON', Aktif = 'NEUTRAL' }",
             "Hapus;;;700\nA;ID;0;\nPenjamin\nB;ID;9;\nAktif;;;\nC;ID;0;",
             "C Current 0, refused 3",
         ),
-        ("balance", "", "A;ID;9;700\nSoma;1 crédito;;700\nRevisó:;Ana López;;", "A Overdue 9"),
-        ("status", "codes.X.2 = { status = 'RUNNING', days = 31 }", "A;ID;0;2", "refused 2"),
-        ("status", "codes.X.'Al día' = 'CURRENT'", "A;ID;0;Al di\u{301}a", "A Current 0"),
+        (
+            "balance",
+            "",
+            "A;ID;9;700\nSoma;1 crédito;;700\nRevisó:;Ana López;;",
+            "A Overdue 9",
+        ),
+        (
+            "status",
+            "codes.X.2 = { status = 'RUNNING', days = 31 }",
+            "A;ID;0;2",
+            "refused 2",
+        ),
+        (
+            "status",
+            "codes.X.'Al día' = 'CURRENT'",
+            "A;ID;0;Al di\u{301}a",
+            "A Current 0",
+        ),
         ("buyer", "codes.X.no = 'YES'", "A;ID;0;no", "A Sold 0"),
-        ("overdue_amount", "", "A;ID;9;-700\nB;ID;0;(500)", "A Overdue 9, refused 3"),
+        (
+            "overdue_amount",
+            "",
+            "A;ID;9;-700\nB;ID;0;(500)",
+            "A Overdue 9, refused 3",
+        ),
         (
             "overdue_amount",
             "",
@@ -129,7 +185,15 @@ fn checks_go_by_the_map_alone() {
 
 #[test]
 fn junk_in_a_column_that_could_show_arrears_eases_no_loan() {
-    const JUNK: [&str; 7] = ["cinco mil", "५०००", "?", "#REF!", "7x7", "99/99/2026", "1.2.3"];
+    const JUNK: [&str; 7] = [
+        "cinco mil",
+        "५०००",
+        "?",
+        "#REF!",
+        "7x7",
+        "99/99/2026",
+        "1.2.3",
+    ];
     let fields = LOAN_CHECKS.iter().chain(&["status", "closed_at", "as_of"]);
     let not_needed = [
         "remark",
@@ -162,7 +226,10 @@ fn junk_in_a_column_that_could_show_arrears_eases_no_loan() {
 fn days_that_may_be_grouped_are_refused_outside_china() {
     let list = source("loan;passport;days_overdue\nA;USA 123456789;1.000\n");
     assert_eq!(reports(list.clone(), &Map::default()), "A Overdue 1");
-    assert_eq!(reports(list.in_country(Country::INDONESIA), &Map::default()), "refused 2");
+    assert_eq!(
+        reports(list.in_country(Country::INDONESIA), &Map::default()),
+        "refused 2"
+    );
 }
 
 #[test]
@@ -172,6 +239,11 @@ fn samples_show_amounts_and_examples_show_every_code() {
     );
     let draft = Draft::read(&list, Kind::Loans, &Map::default()).expect("a table");
     assert_eq!(draft.columns[4].samples, ["5.000.000", "13****78"]);
-    let examples = loan_list(list, &Map::default()).expect("a table").examples();
-    assert_eq!(examples.iter().map(|it| it.line).collect::<Vec<_>>(), [2, 4, 5]);
+    let examples = loan_list(list, &Map::default())
+        .expect("a table")
+        .examples();
+    assert_eq!(
+        examples.iter().map(|it| it.line).collect::<Vec<_>>(),
+        [2, 4, 5]
+    );
 }

@@ -16,12 +16,19 @@ fn a_changed_caption_asks_for_the_unit_again() {
         &Map::default(),
         &["amount_unit=1"],
     );
-    assert_eq!(reports(source(&list("CARTERA, 13 filas", "5")), &first), "A Overdue 9 500");
+    assert_eq!(
+        reports(source(&list("CARTERA, 13 filas", "5")), &first),
+        "A Overdue 9 500"
+    );
 
     let next = list("Cartera en miles", "5000");
     assert!(reports(source(&next), &first).contains("[captions] lacks \"cartera en miles\""));
-    let second =
-        confirmed(&next, Kind::Loans, &first, &["cartera en miles=NEUTRAL", "amount_unit=1000"]);
+    let second = confirmed(
+        &next,
+        Kind::Loans,
+        &first,
+        &["cartera en miles=NEUTRAL", "amount_unit=1000"],
+    );
     assert_eq!(reports(source(&next), &second), "A Overdue 9 500000000");
 
     let bare = list("", "5000");
@@ -41,23 +48,40 @@ fn an_added_caption_stops_the_import_if_it_may_matter_and_warns_otherwise() {
         list("担保人名单", "8500000"),
         list("", "8500\nNote: dalam ribuan"),
     ] {
-        assert!(reports(source(&text), &map).contains("[captions] lacks"), "{text}");
+        assert!(
+            reports(source(&text), &map).contains("[captions] lacks"),
+            "{text}"
+        );
     }
     let input = loans(&list("Daftar", "900000"), &map).expect("a table");
-    assert!(input.warnings[0].contains("is not in the map"), "{:?}", input.warnings);
+    assert!(
+        input.warnings[0].contains("is not in the map"),
+        "{:?}",
+        input.warnings
+    );
 }
 
 #[test]
 fn the_details_of_a_printout_may_change_but_not_its_subject() {
     for (first, next, answers, stops) in [
-        ("Daftar\n制表人:张三", "Daftar\n制表人:李四", &["amount_unit=1"][..], false),
+        (
+            "Daftar\n制表人:张三",
+            "Daftar\n制表人:李四",
+            &["amount_unit=1"][..],
+            false,
+        ),
         (
             "Daftar\nSenin, 25/05/2026",
             "Daftar\nMinggu, 31/05/2026",
             &["amount_unit=1", "caption_date=1"],
             false,
         ),
-        ("Laporan: aktif", "Laporan: hapus buku", &["amount_unit=1"], true),
+        (
+            "Laporan: aktif",
+            "Laporan: hapus buku",
+            &["amount_unit=1"],
+            true,
+        ),
         ("已核销贷款清单", "Hapus buku", &["amount_unit=1"], true),
     ] {
         let map = confirmed(&list(first, "5000"), Kind::Loans, &Map::default(), answers);
@@ -67,14 +91,18 @@ fn the_details_of_a_printout_may_change_but_not_its_subject() {
 
 #[test]
 fn a_caption_means_what_the_map_says() {
-    for (caption, meaning, expected) in
-        [("Daftar penjamin", "OTHER_PERSON", ""), ("担保人名单", "NEUTRAL", "A Overdue 9")]
-    {
+    for (caption, meaning, expected) in [
+        ("Daftar penjamin", "OTHER_PERSON", ""),
+        ("担保人名单", "NEUTRAL", "A Overdue 9"),
+    ] {
         let map = format!(
             "version = 2\nconfirmed = true\ncolumns = {{ a = 'loan', b = 'id_number', c = 'days_overdue' }}\ncaptions.'{caption}' = '{meaning}'"
         );
         assert_eq!(
-            reports(source(&format!("{caption}\na,b,c\nA,ID,9\n")), &parsed(&map)),
+            reports(
+                source(&format!("{caption}\na,b,c\nA,ID,9\n")),
+                &parsed(&map)
+            ),
             expected
         );
     }
@@ -83,7 +111,12 @@ fn a_caption_means_what_the_map_says() {
 #[test]
 fn a_month_in_unknown_words_is_asked_for_and_then_checked() {
     let list = |date| format!("Posisi {date}\nloan,id_number,dpd\nA,ID,0\n");
-    let map = confirmed(&list("1 Juni 2026"), Kind::Loans, &Map::default(), &["caption_date=1"]);
+    let map = confirmed(
+        &list("1 Juni 2026"),
+        Kind::Loans,
+        &Map::default(),
+        &["caption_date=1"],
+    );
     let printed = format!("Dicetak 2026-06-01\n{}", list("31 Maret 2026"));
     assert!(reports(source(&printed), &map).contains("is not the date given"));
     let old = list("31 Des 2025 14:30");
@@ -96,11 +129,20 @@ fn a_month_in_unknown_words_is_asked_for_and_then_checked() {
 fn an_edited_draft_names_a_repeated_title_by_its_neighbour() {
     let text = "loan,Nama,KTP,Penjamin,KTP,dpd\nA,Sari W,ID,Budi S,932682198501010017,9\n";
     let draft = written(text, "")
-        .replace("# \"KTP (after Nama)\" = \"\"", "\"KTP (after Nama)\" = \"id_number\"")
-        .replace("# \"KTP (after Penjamin)\" = \"\"", "\"KTP (after Penjamin)\" = \"ignore\"");
+        .replace(
+            "# \"KTP (after Nama)\" = \"\"",
+            "\"KTP (after Nama)\" = \"id_number\"",
+        )
+        .replace(
+            "# \"KTP (after Penjamin)\" = \"\"",
+            "\"KTP (after Penjamin)\" = \"ignore\"",
+        );
     let map = written(text, &draft).replace("confirmed = false", "confirmed = true");
     let swapped = "loan,Penjamin,KTP,Nama,KTP,dpd\nA,Budi S,932682198501010017,Sari W,ID,9\n";
-    let first = loan_list(source(swapped), &parsed(&map)).expect(&map).states().next();
+    let first = loan_list(source(swapped), &parsed(&map))
+        .expect(&map)
+        .states()
+        .next();
     assert_eq!(first.expect("a loan").borrower[0].1, ID);
     let by_position = parsed(&map.replace("after Nama", "column C"));
     assert!(loans(text, &by_position).expect("a table").warnings[0].contains("by its position"));
@@ -113,7 +155,12 @@ fn a_renamed_charge_does_not_lose_its_unit() {
         columns = { a = 'loan', b = 'id_number', c = 'days_overdue', d = 'overdue_amount', Bunga = 'arrears, interest' }",
     );
     let text = "a,b,c,d,Jasa\nA,ID,9,6000,5\n";
-    let map = confirmed(text, Kind::Loans, &map, &["Jasa=arrears", "amount_unit=1000"]);
+    let map = confirmed(
+        text,
+        Kind::Loans,
+        &map,
+        &["Jasa=arrears", "amount_unit=1000"],
+    );
     assert_eq!(reports(source(text), &map), "A Overdue 9 1100000");
     let wider = "a,b,c,d,Jasa,Kol\nA,ID,9,6000,5,\n";
     confirmed(wider, Kind::Loans, &map, &["Kol=written_off"]);
@@ -151,8 +198,19 @@ fn empty_repayment_dates_do_not_replace_the_days_overdue() {
 
 #[test]
 fn signed_days_that_are_all_negative_cause_a_warning() {
-    let map = confirmed("loan,id_number,dpd\nA,ID,-6\nB,ID,9\n", Kind::Loans, &Map::default(), &[]);
-    assert_eq!(loans("loan,id_number,dpd\nB,ID,-40\n", &map).expect("a table").warnings.len(), 1);
+    let map = confirmed(
+        "loan,id_number,dpd\nA,ID,-6\nB,ID,9\n",
+        Kind::Loans,
+        &Map::default(),
+        &[],
+    );
+    assert_eq!(
+        loans("loan,id_number,dpd\nB,ID,-40\n", &map)
+            .expect("a table")
+            .warnings
+            .len(),
+        1
+    );
 }
 
 #[test]
@@ -172,7 +230,10 @@ fn a_caption_that_changes_in_more_than_its_figures_eases_no_flag() {
     ] {
         let input = loans(&list(&first.replace(old, new), "5000"), &map).expect(new);
         assert_eq!(
-            [input.mapping.check_easing("f").is_ok(), !input.has_questions()],
+            [
+                input.mapping.check_easing("f").is_ok(),
+                !input.has_questions()
+            ],
             [is_covered; 2],
             "{new}"
         );
@@ -181,7 +242,12 @@ fn a_caption_that_changes_in_more_than_its_figures_eases_no_flag() {
 
 #[test]
 fn an_added_title_is_asked_about_but_stops_no_script() {
-    let map = confirmed(&list("Daftar", "5000"), Kind::Loans, &Map::default(), &["amount_unit=1"]);
+    let map = confirmed(
+        &list("Daftar", "5000"),
+        Kind::Loans,
+        &Map::default(),
+        &["amount_unit=1"],
+    );
     let input = loans(&list("Daftar\nPT Contoh", "5000"), &map).expect("it is read");
     assert!(input.has_questions() && input.mapping.check_easing("f").is_ok());
     assert!(input.mapping.warnings()[0].contains("PT Contoh"));
@@ -189,9 +255,18 @@ fn an_added_title_is_asked_about_but_stops_no_script() {
 
 #[test]
 fn an_unknown_note_below_the_table_is_named() {
-    let map = confirmed(&list("Daftar", "5000"), Kind::Loans, &Map::default(), &["amount_unit=1"]);
+    let map = confirmed(
+        &list("Daftar", "5000"),
+        Kind::Loans,
+        &Map::default(),
+        &["amount_unit=1"],
+    );
     let input = loans(&list("Daftar", "5000\nSemua kredit hapus buku"), &map).expect("it is read");
-    assert!(input.warnings.iter().any(|it| it.contains("hapus buku")), "{:?}", input.warnings);
+    assert!(
+        input.warnings.iter().any(|it| it.contains("hapus buku")),
+        "{:?}",
+        input.warnings
+    );
 }
 
 #[test]
@@ -199,13 +274,20 @@ fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
     let file = |name: &str| {
         let mut workbook = rust_xlsxwriter::Workbook::new();
         let sheet = workbook.add_worksheet().set_name(name).expect("a name");
-        sheet.write_row_matrix(0, 0, [["loan", "id_number", "dpd"], ["A", ID, "0"]]).expect("rows");
+        sheet
+            .write_row_matrix(0, 0, [["loan", "id_number", "dpd"], ["A", ID, "0"]])
+            .expect("rows");
         Source::bytes("f", workbook.save_to_buffer().expect("a workbook"))
     };
     let mut draft =
         Draft::read(&file("Pune Apr 2026"), Kind::Loans, &Map::default()).expect("a table");
     super::form::fill(&mut draft, &[]);
-    let saved = draft.confirm().expect("no questions").save("map", "", &[]).expect("a map").text;
+    let saved = draft
+        .confirm()
+        .expect("no questions")
+        .save("map", "", &[])
+        .expect("a map")
+        .text;
     for (name, is_covered) in [
         ("Pune May 2026", true),
         ("Sheet2", true),
@@ -214,7 +296,11 @@ fn a_renamed_sheet_eases_no_flag_until_the_map_has_it() {
         ("Pune May 2026 WO", false),
     ] {
         let input = loan_list(file(name), &parsed(&saved)).expect(name).input;
-        assert_eq!(input.mapping.check_easing("f").is_ok(), is_covered, "{name}");
+        assert_eq!(
+            input.mapping.check_easing("f").is_ok(),
+            is_covered,
+            "{name}"
+        );
     }
     assert!(loans("Daftar\nloan,id_number,dpd\nA,ID,9\n", &parsed(&saved)).is_ok());
     let map = parsed(&(saved + "'sheet batte khate' = 'WRITTEN_OFF'"));
@@ -242,17 +328,25 @@ fn a_dash_after_a_currency_does_not_make_a_debt_a_credit() {
 fn no_number_of_notes_hides_a_new_heading() {
     let map = confirmed(&list("", "8500"), Kind::Loans, &Map::default(), &[]);
     let read = |rows: &str| {
-        reports(source(&list("", &format!("8500\n{rows}Hapus buku,,,\nB,ID,0,"))), &map)
+        reports(
+            source(&list("", &format!("8500\n{rows}Hapus buku,,,\nB,ID,0,"))),
+            &map,
+        )
     };
     let found = read(&",,,0\nKosong,,,\nNihil,,,\n".repeat(2_000));
     assert!(found.contains("[captions] lacks \"hapus buku\""), "{found}");
 
     for after in ["", "C,ID,9,8500\n"] {
-        let notes: Vec<_> =
-            ('\u{5000}'..).take(1_100).map(|it| format!("Cabang {it},,,\n{after}")).collect();
+        let notes: Vec<_> = ('\u{5000}'..)
+            .take(1_100)
+            .map(|it| format!("Cabang {it},,,\n{after}"))
+            .collect();
         let found = read(&notes.concat());
         assert!(found.contains("at most 1000 different headings"), "{found}");
         let text = list("", &format!("8500\n{}", notes.concat()));
-        assert!(loans(&text, &Map::default()).is_ok(), "only a confirmed map has the limit");
+        assert!(
+            loans(&text, &Map::default()).is_ok(),
+            "only a confirmed map has the limit"
+        );
     }
 }

@@ -19,7 +19,9 @@ const REPORTS: &str = "A Settled 0, B Overdue 91 112500";
 
 #[test]
 fn the_way_in_which_a_list_is_saved_does_not_matter() -> Result<(), XlsxError> {
-    let reversed = LIST.lines().map(|it| it.rsplit(';').collect::<Vec<_>>().join("\t") + "\r\n");
+    let reversed = LIST
+        .lines()
+        .map(|it| it.rsplit(';').collect::<Vec<_>>().join("\t") + "\r\n");
     for text in [
         LIST.to_owned(),
         reversed.collect(),
@@ -41,8 +43,13 @@ fn the_way_in_which_a_list_is_saved_does_not_matter() -> Result<(), XlsxError> {
         ExcelDateTime::from_ymd(2026, 5, 7)?,
         &Format::new().set_num_format("mm/dd/yy"),
     )?;
-    assert_eq!(reports(Source::bytes("f", workbook.save_to_buffer()?), &parsed(MAP)), REPORTS);
-    workbook.add_worksheet().write_row_matrix(0, 0, LIST.lines().map(|it| it.split(';')))?;
+    assert_eq!(
+        reports(Source::bytes("f", workbook.save_to_buffer()?), &parsed(MAP)),
+        REPORTS
+    );
+    workbook
+        .add_worksheet()
+        .write_row_matrix(0, 0, LIST.lines().map(|it| it.split(';')))?;
     assert!(
         reports(Source::bytes("f", workbook.save_to_buffer()?), &parsed(MAP)).contains("sheets = ")
     );
@@ -56,14 +63,39 @@ fn the_way_in_which_a_list_is_saved_does_not_matter() -> Result<(), XlsxError> {
 fn anything_new_stops_the_import_and_is_the_only_question() {
     for (old, new, message, answer) in [
         (";No;", ";loan;", "\"No\" (loan) is missing", "loan=loan"),
-        ("May 2026", "(ribu)", "is missing", "Tunggakan (ribu)=overdue_amount;amount_unit=1000"),
-        ("Kol", "Kolek", "column \"Kolek\" is not in the map", "Kolek=status"),
+        (
+            "May 2026",
+            "(ribu)",
+            "is missing",
+            "Tunggakan (ribu)=overdue_amount;amount_unit=1000",
+        ),
+        (
+            "Kol",
+            "Kolek",
+            "column \"Kolek\" is not in the map",
+            "Kolek=status",
+        ),
         ("\n", ";x\n", "column \"x\" is not in the map", "x=ignore"),
-        (";01;", ";SETTLED;", "\"SETTLED\" of column \"Kol\"", "SETTLED=SETTLED"),
-        (";01;", ";;", ":2: the value \"(blank)\" of column \"Kol\"", "(blank)=SETTLED"),
+        (
+            ";01;",
+            ";SETTLED;",
+            "\"SETTLED\" of column \"Kol\"",
+            "SETTLED=SETTLED",
+        ),
+        (
+            ";01;",
+            ";;",
+            ":2: the value \"(blank)\" of column \"Kol\"",
+            "(blank)=SETTLED",
+        ),
         (";01;", ";चूका;", "\"चूका\"", "चूका=SETTLED"),
         ("07/05/2026", "05/17/26", "does not fit", "date_format=MDY"),
-        ("07/05/2026", "7 Mei 2026", "[months] lacks \"mei\"", "mei=5"),
+        (
+            "07/05/2026",
+            "7 Mei 2026",
+            "[months] lacks \"mei\"",
+            "mei=5",
+        ),
         (
             "07/05",
             "05/17",
@@ -74,10 +106,17 @@ fn anything_new_stops_the_import_and_is_the_only_question() {
         let text = LIST.replace(old, new);
         let stop = reports(source(&text), &parsed(MAP));
         assert!(stop.contains(message), "{stop}");
-        let map =
-            confirmed(&text, Kind::Loans, &parsed(MAP), &answer.split(';').collect::<Vec<_>>());
+        let map = confirmed(
+            &text,
+            Kind::Loans,
+            &parsed(MAP),
+            &answer.split(';').collect::<Vec<_>>(),
+        );
         let saved = map.save("map", MAP, &[]).expect("a map").text;
-        assert!(saved.contains("# Agreed") && parsed(&saved) == map, "{saved}");
+        assert!(
+            saved.contains("# Agreed") && parsed(&saved) == map,
+            "{saved}"
+        );
         assert_eq!(reports(source(&text), &map), REPORTS);
     }
 }
@@ -87,7 +126,12 @@ fn refused_rows_are_imported_again_with_the_same_map() {
     let grouped =
         "借据号,dpd,借款人,抵押人\n借据号,dpd,身份证号,身份证号\nA,5 6,ID,932682198501010017\n";
     for (text, map, [wrong, right], expected) in [
-        (&*LIST.replace("B;ID", "B;1**2"), parsed(MAP), ["1**2", "ID"], "B Overdue 91 112500"),
+        (
+            &*LIST.replace("B;ID", "B;1**2"),
+            parsed(MAP),
+            ["1**2", "ID"],
+            "B Overdue 91 112500",
+        ),
         (
             grouped,
             confirmed(grouped, Kind::Loans, &Map::default(), &[]),
@@ -96,8 +140,13 @@ fn refused_rows_are_imported_again_with_the_same_map() {
         ),
     ] {
         let mut refused = Vec::new();
-        loans(text, &map).expect(text).write_refused(&mut refused).expect("memory is writable");
-        let corrected = String::from_utf8(refused).expect("UTF-8").replace(wrong, right);
+        loans(text, &map)
+            .expect(text)
+            .write_refused(&mut refused)
+            .expect("memory is writable");
+        let corrected = String::from_utf8(refused)
+            .expect("UTF-8")
+            .replace(wrong, right);
         assert_eq!(reports(source(&corrected), &map), expected, "{corrected}");
     }
 }
@@ -106,8 +155,16 @@ fn refused_rows_are_imported_again_with_the_same_map() {
 fn a_loan_stays_with_its_borrower_only_under_a_confirmed_map() {
     for (text, map, expected) in [
         (LIST, parsed(MAP), false),
-        ("Folio,Loan No,id_number,dpd\nF-7001,001,ID,9\n", Map::default(), true),
-        ("Folio,Loan No,id_number,dpd\nF-7001,L-1,ID,9\n", Map::default(), true),
+        (
+            "Folio,Loan No,id_number,dpd\nF-7001,001,ID,9\n",
+            Map::default(),
+            true,
+        ),
+        (
+            "Folio,Loan No,id_number,dpd\nF-7001,L-1,ID,9\n",
+            Map::default(),
+            true,
+        ),
     ] {
         let first = loan_list(source(text), &map).expect(text).states().next();
         assert_eq!(first.map(|it| it.may_move), Some(expected), "{text}");
@@ -120,24 +177,39 @@ fn a_doubtful_amount_cures_no_loan_under_a_map_for_plain_amounts() {
         format!("{caption}\nloan,id_number,dpd,Past Due Amount\nA,ID,{cells}\n")
     };
     let map = confirmed(&list("", "9,85000"), Kind::Loans, &Map::default(), &[]);
-    for (caption, cells, expected) in
-        [("", "9,85.000", "A Overdue 9"), ("", "9,500/-", "A Overdue 9 50000")]
-    {
-        assert_eq!(reports(source(&list(caption, cells)), &map), expected, "{caption} {cells}");
+    for (caption, cells, expected) in [
+        ("", "9,85.000", "A Overdue 9"),
+        ("", "9,500/-", "A Overdue 9 50000"),
+    ] {
+        assert_eq!(
+            reports(source(&list(caption, cells)), &map),
+            expected,
+            "{caption} {cells}"
+        );
     }
     let repaid = source("loan,id_number,status,balance\nA,ID,SETTLED,Rs. 500/-\n");
     assert_eq!(reports(repaid, &Map::default()), "refused 2");
-    let scaled =
-        loans("loan,id_number,days_overdue,balance\nA,ID,9,5\n", &parsed("amount_unit = 1000"));
+    let scaled = loans(
+        "loan,id_number,days_overdue,balance\nA,ID,9,5\n",
+        &parsed("amount_unit = 1000"),
+    );
     assert!(scaled.expect("a table").guesses().is_some());
 }
 
 #[test]
 fn a_repeated_title_moves_with_its_neighbour() {
     let text = "loan,Nama,KTP,Penjamin,KTP,dpd\nA,Sari,ID,Budi,932682198501010017,9\n";
-    let map = confirmed(text, Kind::Loans, &Map::default(), &["id_number:KTP (column C)"]);
+    let map = confirmed(
+        text,
+        Kind::Loans,
+        &Map::default(),
+        &["id_number:KTP (column C)"],
+    );
     let swapped = "loan,Penjamin,KTP,Nama,KTP,dpd\nA,Budi,932682198501010017,Sari,ID,9\n";
-    let first = loan_list(source(swapped), &map).expect("a table").states().next();
+    let first = loan_list(source(swapped), &map)
+        .expect("a table")
+        .states()
+        .next();
     assert_eq!(first.expect("a loan").borrower[0].1, ID);
 }
 
@@ -147,14 +219,24 @@ fn a_mistake_in_a_new_map_is_named() {
         ("version = 2", "version = 3\nother = 1", "upgrade"),
         ("version = 2", "", "needs version = 2"),
         ("DMY", "D/M", "map:3: date_format"),
-        ("[codes", "[units]\nTungakan = 1\n[codes", "not under [columns]"),
-        ("[codes", "[status]\n1 = 'SOLD'\n[codes", "different meanings"),
+        (
+            "[codes",
+            "[units]\nTungakan = 1\n[codes",
+            "not under [columns]",
+        ),
+        (
+            "[codes",
+            "[status]\n1 = 'SOLD'\n[codes",
+            "different meanings",
+        ),
         ("'ignore'", "'remark'", "nothing checks the remarks"),
         ("1000", "0", "map:5: amount_unit"),
         ("'loan'", "'loan, odd'", "map:8: unknown qualifier"),
         ("'OVERDUE'", "'SETTLED'", "map:16: SETTLED cannot have"),
     ] {
-        let error = Map::parse("map", &MAP.replace(old, new)).expect_err(new).to_string();
+        let error = Map::parse("map", &MAP.replace(old, new))
+            .expect_err(new)
+            .to_string();
         assert!(error.contains(expected), "{error}");
     }
 }
@@ -164,7 +246,13 @@ const COLUMNS: &[(&str, &[&str])] = &[
     ("id_number", &["ID"]),
     (
         "status",
-        &["'RUNNING'", "'SETTLED'", "'CURRENT'", "'SKIP'", "{ status = 'OVERDUE', days = 61 }"],
+        &[
+            "'RUNNING'",
+            "'SETTLED'",
+            "'CURRENT'",
+            "'SKIP'",
+            "{ status = 'OVERDUE', days = 61 }",
+        ],
     ),
     ("days_overdue", &["0", "70", "", "400"]),
     ("other_days_overdue, interest", &["", "0", "95"]),
@@ -172,7 +260,10 @@ const COLUMNS: &[(&str, &[&str])] = &[
     ("document_type", &["'ID_NUMBER'", "'PASSPORT'", "'REFUSE'"]),
     ("applied_measure", &["'FREEZE'", "'NONE'", ""]),
     ("role", &["'BORROWER'", "'OTHER_PERSON'", "'COMPANY'"]),
-    ("classification", &["'NEUTRAL'", "'NORMAL'", "'LOSS'", "'SETTLED'"]),
+    (
+        "classification",
+        &["'NEUTRAL'", "'NORMAL'", "'LOSS'", "'SETTLED'"],
+    ),
     ("written_off", &["'NO'", "'YES'", "'PENDING'", "2026-03-01"]),
     ("sold", &["'NO'", "'YES'"]),
     ("buyer", &["", "'NO'"]),
@@ -194,18 +285,30 @@ fn renamed_reports(seed: u64, naming: u64) -> Vec<String> {
         let mut words: Vec<_> = words.split(',').collect();
         words.sort_by_key(|it| hash(&(seed, naming, salt, it)));
         let neutral = |(index, word): (usize, &str)| {
-            if naming == 0 { format!("x{index}") } else { word.to_owned() }
+            if naming == 0 {
+                format!("x{index}")
+            } else {
+                word.to_owned()
+            }
         };
-        words.into_iter().enumerate().map(neutral).collect::<Vec<_>>()
+        words
+            .into_iter()
+            .enumerate()
+            .map(neutral)
+            .collect::<Vec<_>>()
     };
     let mut titles = shuffled(TITLES, 0);
     let key = titles.pop().expect("a title");
     let mut map = format!(
         "version = 2\nconfirmed = true\ndecimal_mark = '.'\namount_unit = 1\ndays_apply_to = 'all'\ncolumns.'{key}' = 'loan'\n"
     );
-    let mut lines: Vec<_> = [key].into_iter().chain((0..40).map(|it| format!("L{it}"))).collect();
-    let mut used: Vec<_> =
-        (0..COLUMNS.len()).filter(|it| *it < 3 || hash(&(seed, it)).is_multiple_of(2)).collect();
+    let mut lines: Vec<_> = [key]
+        .into_iter()
+        .chain((0..40).map(|it| format!("L{it}")))
+        .collect();
+    let mut used: Vec<_> = (0..COLUMNS.len())
+        .filter(|it| *it < 3 || hash(&(seed, it)).is_multiple_of(2))
+        .collect();
     used.sort_by_key(|it| hash(&(naming, it)));
     for column in used {
         let ((entry, values), title) = (COLUMNS[column], &titles[column]);
@@ -223,7 +326,11 @@ fn renamed_reports(seed: u64, naming: u64) -> Vec<String> {
                 usize::from(hash(&(seed, column, row)).to_le_bytes()[0]) % (2 * values.len());
             line.extend([
                 ",",
-                if row == 0 { title } else { &cells[choice.saturating_sub(values.len())] },
+                if row == 0 {
+                    title
+                } else {
+                    &cells[choice.saturating_sub(values.len())]
+                },
             ]);
         }
     }
@@ -242,7 +349,13 @@ fn renamed_reports(seed: u64, naming: u64) -> Vec<String> {
             )
         )
     });
-    states.chain([format!("{:?} {:?}", list.input.rows.counts(), list.input.warnings)]).collect()
+    states
+        .chain([format!(
+            "{:?} {:?}",
+            list.input.rows.counts(),
+            list.input.warnings
+        )])
+        .collect()
 }
 
 #[test]
@@ -252,7 +365,11 @@ fn renaming_every_title_and_code_changes_no_report() {
         let expected = renamed_reports(seed, 0);
         reported += expected.len();
         for naming in 1..4 {
-            assert_eq!(renamed_reports(seed, naming), expected, "seed {seed}, naming {naming}");
+            assert_eq!(
+                renamed_reports(seed, naming),
+                expected,
+                "seed {seed}, naming {naming}"
+            );
         }
     }
     assert!(reported > 150, "only {reported} rows were accepted");

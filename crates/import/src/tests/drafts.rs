@@ -12,10 +12,16 @@ pub(super) fn reports(file: Source, map: &Map) -> String {
         Err(error) => return error.to_string(),
     };
     let loans = list.states().map(|it| {
-        let amount = it.amounts.overdue.map(|it| format!(" {it}")).unwrap_or_default();
+        let amount = it
+            .amounts
+            .overdue
+            .map(|it| format!(" {it}"))
+            .unwrap_or_default();
         format!("{} {:?} {}{amount}", it.loan, it.status, it.days_overdue)
     });
-    let refused = super::refused_lines(&list.input).into_iter().map(|it| format!("refused {it}"));
+    let refused = super::refused_lines(&list.input)
+        .into_iter()
+        .map(|it| format!("refused {it}"));
     loans.chain(refused).collect::<Vec<_>>().join(", ")
 }
 
@@ -28,11 +34,19 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
     super::form::fill(&mut draft, &fields);
     draft.refresh(&file).expect(text);
     for wanted in answers {
-        assert!(draft.confirm().is_none(), "{wanted} is not asked for: {text}");
+        assert!(
+            draft.confirm().is_none(),
+            "{wanted} is not asked for: {text}"
+        );
         let (key, value) = wanted.split_once('=').expect("an answer");
-        let (name, days) =
-            value.split_once(' ').map_or((value, None), |it| (it.0, it.1.parse().ok()));
-        let mut choices = draft.questions().into_iter().flat_map(|it| it.choices).map(|it| it.1);
+        let (name, days) = value
+            .split_once(' ')
+            .map_or((value, None), |it| (it.0, it.1.parse().ok()));
+        let mut choices = draft
+            .questions()
+            .into_iter()
+            .flat_map(|it| it.choices)
+            .map(|it| it.1);
         let found = choices.find(|it| match it {
             Answer::Columns(columns) => columns[0].0 == key && columns[0].1 == name,
             Answer::Code { value, meaning, .. } => value == key && meaning.code == name,
@@ -47,10 +61,15 @@ pub(super) fn confirmed(text: &str, kind: Kind, map: &Map, answers: &[&str]) -> 
         draft.answer(&answer);
         draft.refresh(&file).expect(text);
     }
-    let map = draft.confirm().unwrap_or_else(|| panic!("{text}: {:?}", draft.questions()));
+    let map = draft
+        .confirm()
+        .unwrap_or_else(|| panic!("{text}: {:?}", draft.questions()));
     let saved = map.save("map", "", &[]).expect("a map").text;
     assert_eq!(parsed(&saved), map, "{saved}");
-    assert!(!Draft::read(&file, kind, &map).expect(text).has_changes(), "{saved}");
+    assert!(
+        !Draft::read(&file, kind, &map).expect(text).has_changes(),
+        "{saved}"
+    );
     map
 }
 
@@ -60,7 +79,10 @@ pub(super) fn parsed(text: &str) -> Map {
 
 pub(super) fn written(text: &str, before: &str) -> String {
     let draft = Draft::read(&source(text), Kind::Loans, &parsed(before)).expect(text);
-    draft.save(&source(text), "map", before).expect("a map").text
+    draft
+        .save(&source(text), "map", before)
+        .expect("a map")
+        .text
 }
 
 /// A list, the answers to its questions, and the beginning of its reports.
@@ -100,7 +122,11 @@ const CASES: &[(&str, &[&str], &str)] = &[
         &["caption_date=1"],
         "f.csv:1: \"Posisi per",
     ),
-    ("Posisi per 01/06/2026\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "A Current 0"),
+    (
+        "Posisi per 01/06/2026\nloan,id_number,dpd\nA,ID,0\n",
+        &["caption_date=1"],
+        "A Current 0",
+    ),
     (
         "Dalam jutaan\nloan,id_number,dpd,Past Due Amount\nA,ID,9,2.5\n",
         &["amount_unit=1000000"],
@@ -116,11 +142,31 @@ const CASES: &[(&str, &[&str], &str)] = &[
         &["amount_unit=1"],
         "A Overdue 9 25000000",
     ),
-    ("Folio,Loan No,id_number,dpd\nF-7001,1,ID,9\n", &["loan:Folio"], "F-7001 Overdue 9"),
-    ("loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n", &["date_format=DMY"], "A Settled 0"),
-    ("loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n", &["date_format=MDY"], "A Current 0"),
-    ("loan,id_number,dpd,Payoff Date\nA,ID,0,17.05.2026 09:30\n", &[], "A Settled 0"),
-    ("loan,id_number,status\nA,ID,Mora 31-60\n", &["Mora 31-60=OVERDUE 31"], "A Overdue 31"),
+    (
+        "Folio,Loan No,id_number,dpd\nF-7001,1,ID,9\n",
+        &["loan:Folio"],
+        "F-7001 Overdue 9",
+    ),
+    (
+        "loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n",
+        &["date_format=DMY"],
+        "A Settled 0",
+    ),
+    (
+        "loan,id_number,dpd,Payoff Date\nA,ID,0,07/05/2026\n",
+        &["date_format=MDY"],
+        "A Current 0",
+    ),
+    (
+        "loan,id_number,dpd,Payoff Date\nA,ID,0,17.05.2026 09:30\n",
+        &[],
+        "A Settled 0",
+    ),
+    (
+        "loan,id_number,status\nA,ID,Mora 31-60\n",
+        &["Mora 31-60=OVERDUE 31"],
+        "A Overdue 31",
+    ),
     (
         "loan,id_number,status,dpd\nA,ID,repaid,-4\nB,ID,late,8\n",
         &["days_apply_to=running"],
@@ -143,13 +189,26 @@ const CASES: &[(&str, &[&str], &str)] = &[
     ),
     (
         "loan,id_number,dpd,Castigo,IFRS9 Stage\nA,ID,9,,1\n",
-        &["written_off:Castigo", "IFRS9 Stage=classification", "1=NORMAL"],
+        &[
+            "written_off:Castigo",
+            "IFRS9 Stage=classification",
+            "1=NORMAL",
+        ],
         "A Overdue 9",
     ),
-    ("loan,id_number,dpd,status\nA,ID,0,?\n", &["?=REFUSE"], "refused 2"),
+    (
+        "loan,id_number,dpd,status\nA,ID,0,?\n",
+        &["?=REFUSE"],
+        "refused 2",
+    ),
     (
         "loan,id_number,dpd,Tipo,Pago\nA,ID,9,Aval,\nB,ID,9,Aval,\nC,ID,0,Titular,17/05/2026\n",
-        &["role:Tipo", "Aval=OTHER_PERSON", "Titular=BORROWER", "closed_at:Pago"],
+        &[
+            "role:Tipo",
+            "Aval=OTHER_PERSON",
+            "Titular=BORROWER",
+            "closed_at:Pago",
+        ],
         "C Settled 0",
     ),
     (
@@ -157,11 +216,31 @@ const CASES: &[(&str, &[&str], &str)] = &[
         &["caption_date=1"],
         "f.csv:1: \"Al 31 de marzo de 2026",
     ),
-    ("Corte May-31\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "A Current 0"),
-    ("Corte Mar-31\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "f.csv:1: \"Corte Mar-31"),
-    ("Mes 02/2026\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=1"], "f.csv:1: \"Mes"),
-    ("loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n", &["7=PASSPORT"], "A Overdue 9"),
-    ("loan,id_number,status\nA,ID,odd\nB,ID,sold\n", &["odd=REFUSE"], "B Sold 0, refused 2"),
+    (
+        "Corte May-31\nloan,id_number,dpd\nA,ID,0\n",
+        &["caption_date=1"],
+        "A Current 0",
+    ),
+    (
+        "Corte Mar-31\nloan,id_number,dpd\nA,ID,0\n",
+        &["caption_date=1"],
+        "f.csv:1: \"Corte Mar-31",
+    ),
+    (
+        "Mes 02/2026\nloan,id_number,dpd\nA,ID,0\n",
+        &["caption_date=1"],
+        "f.csv:1: \"Mes",
+    ),
+    (
+        "loan,Id Type,Id No,dpd\nA,7,USA 123456789,9\n",
+        &["7=PASSPORT"],
+        "A Overdue 9",
+    ),
+    (
+        "loan,id_number,status\nA,ID,odd\nB,ID,sold\n",
+        &["odd=REFUSE"],
+        "B Sold 0, refused 2",
+    ),
     (
         "Folio;Clave;Atraso 2026\nF-1;ID;9\n",
         &["loan:Folio", "id_number:Clave", "days_overdue:Atraso 2026"],
@@ -172,28 +251,75 @@ const CASES: &[(&str, &[&str], &str)] = &[
         &["status:Estado", "Mora=OVERDUE", "Castigado=WRITTEN_OFF"],
         "A Overdue 9",
     ),
-    ("loan,id_number,dpd,Loan Status\nA,ID,0,\n", &["(blank)=WRITTEN_OFF"], "A WrittenOff 0"),
-    ("loan,id_number,status\nA,ID,10010002\n", &["10010002=SETTLED"], "A Settled 0"),
-    ("loan,id_number,dpd,Castigo\nA,ID,0,50000\n", &["written_off:Castigo"], "A WrittenOff 0"),
-    ("loan,id_number,dpd,Sold To\nA,ID,9,Tidak\n", &["Tidak=NO"], "A Overdue 9"),
-    ("loan,id_number,dpd\nA,ID,-6\nB,ID,9\n", &[], "A Current 0, B Overdue 9"),
-    ("loan,id_number,dpd\nA,ID,9 hari\n", &["hari=SAME_UNIT"], "A Overdue 9"),
-    ("loan,id_number,dpd,Payoff Date\nA,ID,0,15-Mei-2026\n", &["mei=5"], "A Settled 0"),
+    (
+        "loan,id_number,dpd,Loan Status\nA,ID,0,\n",
+        &["(blank)=WRITTEN_OFF"],
+        "A WrittenOff 0",
+    ),
+    (
+        "loan,id_number,status\nA,ID,10010002\n",
+        &["10010002=SETTLED"],
+        "A Settled 0",
+    ),
+    (
+        "loan,id_number,dpd,Castigo\nA,ID,0,50000\n",
+        &["written_off:Castigo"],
+        "A WrittenOff 0",
+    ),
+    (
+        "loan,id_number,dpd,Sold To\nA,ID,9,Tidak\n",
+        &["Tidak=NO"],
+        "A Overdue 9",
+    ),
+    (
+        "loan,id_number,dpd\nA,ID,-6\nB,ID,9\n",
+        &[],
+        "A Current 0, B Overdue 9",
+    ),
+    (
+        "loan,id_number,dpd\nA,ID,9 hari\n",
+        &["hari=SAME_UNIT"],
+        "A Overdue 9",
+    ),
+    (
+        "loan,id_number,dpd,Payoff Date\nA,ID,0,15-Mei-2026\n",
+        &["mei=5"],
+        "A Settled 0",
+    ),
     (
         "Bulan Agustus 2025\nloan,id_number,dpd\nA,ID,0\n",
         &["agustus=8", "caption_date=1"],
         "f.csv:1: \"Bulan",
     ),
-    ("Printed 2026-06-01\nloan,id_number,dpd\nA,ID,0\n", &["caption_date=none"], "A Current 0"),
-    ("已核销贷款清单\nloan,id_number,dpd\nA,ID,0\n", &[], "refused 3"),
-    ("loan,id_number,dpd,最早未还日期\nA,ID,0,2026-01-05\n", &[], "refused 2"),
-    ("loan,id_number,dpd,余额(元),未还利息(元)\nA,ID,95,0,300\n", &[], "A Overdue 95"),
+    (
+        "Printed 2026-06-01\nloan,id_number,dpd\nA,ID,0\n",
+        &["caption_date=none"],
+        "A Current 0",
+    ),
+    (
+        "已核销贷款清单\nloan,id_number,dpd\nA,ID,0\n",
+        &[],
+        "refused 3",
+    ),
+    (
+        "loan,id_number,dpd,最早未还日期\nA,ID,0,2026-01-05\n",
+        &[],
+        "refused 2",
+    ),
+    (
+        "loan,id_number,dpd,余额(元),未还利息(元)\nA,ID,95,0,300\n",
+        &[],
+        "A Overdue 95",
+    ),
 ];
 
 #[test]
 fn what_is_ambiguous_is_asked_and_then_read_as_answered() {
     for (text, answers, expected) in CASES {
-        let got = reports(source(text), &confirmed(text, Kind::Loans, &Map::default(), answers));
+        let got = reports(
+            source(text),
+            &confirmed(text, Kind::Loans, &Map::default(), answers),
+        );
         assert!(got.starts_with(expected), "{text}: {got}");
     }
 }
@@ -202,31 +328,58 @@ fn what_is_ambiguous_is_asked_and_then_read_as_answered() {
 fn a_written_draft_changes_nothing_and_cannot_be_confirmed_with_open_questions() {
     for (text, answers, _) in CASES {
         let draft = written(text, "");
-        assert_eq!(reports(source(text), &parsed(&draft)), reports(source(text), &Map::default()));
+        assert_eq!(
+            reports(source(text), &parsed(&draft)),
+            reports(source(text), &Map::default())
+        );
         assert_eq!(written(text, &draft), draft);
         assert!(
-            ![super::ID, "Sari", "Budi", "F-7001"].iter().any(|it| draft.contains(it)),
+            ![super::ID, "Sari", "Budi", "F-7001"]
+                .iter()
+                .any(|it| draft.contains(it)),
             "{draft}"
         );
-        let forced = loans(text, &parsed(&draft.replace("confirmed = false", "confirmed = true")));
-        assert_eq!(matches!(forced, Err(Error::MapOutdated(_))), !answers.is_empty(), "{draft}");
+        let forced = loans(
+            text,
+            &parsed(&draft.replace("confirmed = false", "confirmed = true")),
+        );
+        assert_eq!(
+            matches!(forced, Err(Error::MapOutdated(_))),
+            !answers.is_empty(),
+            "{draft}"
+        );
     }
 }
 
 #[test]
 fn a_draft_serves_files_with_other_columns_but_notices_a_lost_loan_number() {
-    let draft = written("Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,Team One\n", "");
+    let draft = written(
+        "Loan No,Contract,id_number,dpd,Queue\nA,K,ID,9,Team One\n",
+        "",
+    );
     let read = |text| reports(source(text), &parsed(&draft));
-    assert_eq!(read("Contract,id_number,dpd,Queue\nK,ID,9,x\n"), "K Overdue 9");
-    assert_eq!(read("Contract,id_number,dpd,Town\nK,ID,9,Bogor\n"), "K Overdue 9");
+    assert_eq!(
+        read("Contract,id_number,dpd,Queue\nK,ID,9,x\n"),
+        "K Overdue 9"
+    );
+    assert_eq!(
+        read("Contract,id_number,dpd,Town\nK,ID,9,Bogor\n"),
+        "K Overdue 9"
+    );
     assert_eq!(read("借据号,id_number,status\nA,ID,sold\n"), "A Sold 0");
-    assert_eq!(read("Loan No,id_number,dpd,Queue\nA,ID,0,written off\n"), "refused 2");
+    assert_eq!(
+        read("Loan No,id_number,dpd,Queue\nA,ID,0,written off\n"),
+        "refused 2"
+    );
     assert!(
         read("Folio,Contract,id_number,dpd\nA1,K,ID,0\n").contains("\"Loan No\" (loan) is missing")
     );
 
     let edited = parsed(&draft.replace("Queue = \"ignore\"", "Queue = \"sold\""));
-    assert_eq!(reports(source("loan,id_number,dpd,Queue\nA,ID,0,yes\n"), &edited), "A Sold 0");
+    assert_eq!(
+        reports(source("loan,id_number,dpd,Queue\nA,ID,0,yes\n"), &edited),
+        "A Sold 0"
+    );
 }
 
 #[test]
@@ -234,7 +387,10 @@ fn drafting_again_replaces_old_guesses_except_a_lost_loan_number() {
     let draft = written("Loan No,Contract,id_number,dpd,Sisa\nA,K,ID,9,700\n", "");
     let next = "Folio,Contract,id_number,status,Sisa\nA1,K,ID,repaid,700\n";
     let again = written(next, &draft);
-    assert!(!again.contains("dpd") && !again.contains("Sisa = \"ignore\""), "{again}");
+    assert!(
+        !again.contains("dpd") && !again.contains("Sisa = \"ignore\""),
+        "{again}"
+    );
     assert!(reports(source(next), &parsed(&again)).contains("\"Loan No\" (loan) is missing"));
 }
 
@@ -244,7 +400,10 @@ fn a_released_map_keeps_signs_and_roles() {
         "[columns]\nWho = 'role'\n[status]\n2 = 'WRITTEN_OFF'\n-2 = 'SKIP'\n'Paid-up' = 'SETTLED'",
     );
     let text = "loan,id_number,status,Who\nA,ID,2.0,borrower\nB,ID,-2,\nC,ID,paid up,\nD,ID,2,1\n";
-    assert_eq!(reports(source(text), &map), "A WrittenOff 0, C Settled 0, refused 5");
+    assert_eq!(
+        reports(source(text), &map),
+        "A WrittenOff 0, C Settled 0, refused 5"
+    );
     assert!(loans(text, &map).expect("a table").has_questions());
 }
 
@@ -253,7 +412,13 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
     for (map, caption, title, cells, expected) in [
         ("", "(内部资料)", "逾期金额", "9,35", "A Overdue 9 3500"),
         ("", "", "逾期金额(万美元)", "0,0.004", "refused 3"),
-        ("", "(Confidential)", "Past Due Amount", "9,35", "A Overdue 9 3500"),
+        (
+            "",
+            "(Confidential)",
+            "Past Due Amount",
+            "9,35",
+            "A Overdue 9 3500",
+        ),
         (
             "columns.'类别' = 'role'",
             "",
@@ -261,9 +426,27 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
             "9,农户\nB,ID,9,个体户",
             "A Overdue 9, B Overdue 9",
         ),
-        ("columns.'类别' = 'role'", "", "类别", "9,农户\nB,ID,9,OTHER", "A Overdue 9, B Overdue 9"),
-        ("columns.Who = 'role'", "", "Who", "9,借款人\nB,ID,9,G", "A Overdue 9, refused 4"),
-        ("columns.Who = 'role'", "", "Who", "9,个人客户\nB,ID,9,GTR", "A Overdue 9, refused 4"),
+        (
+            "columns.'类别' = 'role'",
+            "",
+            "类别",
+            "9,农户\nB,ID,9,OTHER",
+            "A Overdue 9, B Overdue 9",
+        ),
+        (
+            "columns.Who = 'role'",
+            "",
+            "Who",
+            "9,借款人\nB,ID,9,G",
+            "A Overdue 9, refused 4",
+        ),
+        (
+            "columns.Who = 'role'",
+            "",
+            "Who",
+            "9,个人客户\nB,ID,9,GTR",
+            "A Overdue 9, refused 4",
+        ),
         (
             "columns.Who = 'role'",
             "",
@@ -272,12 +455,36 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
             "A Overdue 9, B Overdue 9 500000, C Overdue 9 500000",
         ),
         ("columns.'本人' = 'role'", "", "本人", "9,是", "A Overdue 9"),
-        ("columns.Who = 'role'", "", "Who", "9,Holder\nB,ID,9,Guarantor", "A Overdue 9"),
-        ("columns.Who = 'role'", "", "Who", "9,H\nB,ID,9,G", "refused 3, refused 4"),
+        (
+            "columns.Who = 'role'",
+            "",
+            "Who",
+            "9,Holder\nB,ID,9,Guarantor",
+            "A Overdue 9",
+        ),
+        (
+            "columns.Who = 'role'",
+            "",
+            "Who",
+            "9,H\nB,ID,9,G",
+            "refused 3, refused 4",
+        ),
         ("", "", "List Month", "9,2026-01", "A Overdue 9"),
         ("", "", "status", "9,SKIP", "refused 3"),
-        ("columns.'客户类型' = 'role'", "", "客户类型", "9,农户", "A Overdue 9"),
-        ("columns.'是否本人' = 'role'", "", "是否本人", "9,是", "A Overdue 9"),
+        (
+            "columns.'客户类型' = 'role'",
+            "",
+            "客户类型",
+            "9,农户",
+            "A Overdue 9",
+        ),
+        (
+            "columns.'是否本人' = 'role'",
+            "",
+            "是否本人",
+            "9,是",
+            "A Overdue 9",
+        ),
         ("status.'-' = 'SKIP'", "", "status", "0,--", ""),
     ] {
         let text = format!("{caption}\nloan,id_number,dpd,{title}\nA,ID,{cells}\n");
@@ -287,11 +494,18 @@ fn without_a_confirmed_map_odd_lists_are_read_as_released() {
 
 #[test]
 fn only_our_own_titles_and_codes_need_no_map() {
-    let warning =
-        |text| loans(text, &Map::default()).expect(text).guesses().map(ToString::to_string);
+    let warning = |text| {
+        loans(text, &Map::default())
+            .expect(text)
+            .guesses()
+            .map(ToString::to_string)
+    };
     let dated = warning("loan,id_number,closed_at\nA,ID,17/05/2026\n");
     assert!(dated.is_some_and(|it| it.contains("formats")));
-    assert_eq!(warning("Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n"), None);
+    assert_eq!(
+        warning("Loan,id_number,status,role\nA,ID,SOLD,OTHER_PERSON\n"),
+        None
+    );
     assert_eq!(
         warning("loan,id_number,status,days_overdue,buyer,paid_by_other\nA,ID,,9,bolt,NO\n"),
         None
@@ -308,7 +522,13 @@ fn only_our_own_titles_and_codes_need_no_map() {
 fn captions_in_unknown_words_are_noticed_without_a_map() {
     let text = "Corte al 2026-01-31\n(en miles)\nloan,id_number,dpd,Past Due Amount\nA,ID,9,2.5\n";
     assert_eq!(reports(source(text), &Map::default()), "A Overdue 9 250");
-    assert_eq!(loans(text, &Map::default()).expect("a table").warnings.len(), 2);
+    assert_eq!(
+        loans(text, &Map::default())
+            .expect("a table")
+            .warnings
+            .len(),
+        2
+    );
 }
 
 #[test]
@@ -322,7 +542,10 @@ fn books_and_customer_lists_have_maps_too() {
     );
     let read = |text: &str| Book::read(source(text), &map, None, now(), &|_| ());
     assert_eq!(read(text).expect("a table").input.rows.counts().applied, 1);
-    assert!(matches!(read(&text.replace(",K", ",loan")), Err(Error::MapOutdated(_))));
+    assert!(matches!(
+        read(&text.replace(",K", ",loan")),
+        Err(Error::MapOutdated(_))
+    ));
 
     let map = confirmed(
         "Socio,id_number\nC,ID\n",
@@ -331,8 +554,19 @@ fn books_and_customer_lists_have_maps_too() {
         &["Socio=reference"],
     );
     let read = |text| CustomerList::read(source(text), &map, &|_| ());
-    assert_eq!(read("id_number,SOCIO\nID,C\n").expect("a table").input.rows.counts().applied, 1);
-    assert!(matches!(read("reference,id_number\nC,ID\n"), Err(Error::MapOutdated(_))));
+    assert_eq!(
+        read("id_number,SOCIO\nID,C\n")
+            .expect("a table")
+            .input
+            .rows
+            .counts()
+            .applied,
+        1
+    );
+    assert!(matches!(
+        read("reference,id_number\nC,ID\n"),
+        Err(Error::MapOutdated(_))
+    ));
 }
 
 #[test]
@@ -357,7 +591,10 @@ fn outside_china_a_servers_utc_is_not_saved() {
     let file = source("loan,id_number,dpd\nA,28471936,9\n").in_country(kenya);
     let mut draft = Draft::read(&file, Kind::Loans, &map).expect("a table");
     let text = draft.save(&file, "map", "").expect("a map").text;
-    assert!(draft.confirm().is_none() && text.contains("# time_zone = "), "{text}");
+    assert!(
+        draft.confirm().is_none() && text.contains("# time_zone = "),
+        "{text}"
+    );
     let forced = parsed(&text.replace("confirmed = false", "confirmed = true"));
     assert!(loan_list(file, &forced).expect("a table").input.warnings[0].contains("time_zone"));
     super::form::fill(&mut draft, &[]);

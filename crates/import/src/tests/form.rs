@@ -9,11 +9,23 @@ use crate::{Draft, Kind, Map, Source};
 /// Gives answers such as `overdue_amount:A+B`, chooses none for the other open fields, and accepts the form.
 pub(super) fn fill(draft: &mut Draft, answers: &[&str]) {
     let Some(form) = &mut draft.form else { return };
-    let position = |title| draft.columns.iter().position(|it| it.title == title).expect("a column");
+    let position = |title| {
+        draft
+            .columns
+            .iter()
+            .position(|it| it.title == title)
+            .expect("a column")
+    };
     for field in form.fields() {
-        match answers.iter().find_map(|it| it.strip_prefix(field.name)?.strip_prefix(':')) {
+        match answers
+            .iter()
+            .find_map(|it| it.strip_prefix(field.name)?.strip_prefix(':'))
+        {
             Some(titles) => {
-                form.choose(field.name, &titles.split('+').map(position).collect::<Vec<_>>());
+                form.choose(
+                    field.name,
+                    &titles.split('+').map(position).collect::<Vec<_>>(),
+                );
             }
             None if field.is_open => form.choose(field.name, &[]),
             None => {}
@@ -28,19 +40,32 @@ fn read(file: &Source) -> Draft {
 
 fn open_fields(draft: &Draft) -> String {
     let fields = draft.form.as_ref().expect("a form").fields();
-    fields.iter().filter(|it| it.is_open).map(|it| it.name).collect::<Vec<_>>().join(" ")
+    fields
+        .iter()
+        .filter(|it| it.is_open)
+        .map(|it| it.name)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
 fn guesses_that_could_cure_a_debt_or_flag_a_trifle_cannot_be_accepted() {
     for (titles, cells, expected) in [
         ("dpd,Overdue Amount", "95,8400", ""),
-        ("Estado,Mora", "Activo,96", "days_overdue status overdue_amount"),
+        (
+            "Estado,Mora",
+            "Activo,96",
+            "days_overdue status overdue_amount",
+        ),
         ("dpd,Overdue Balance", "120,3.50", "overdue_amount"),
         ("dpd,Vencido", "120,3.50", "overdue_amount"),
         ("dpd,Castigo", "0,Si", "status overdue_amount written_off"),
         ("dpd,Overdue Amount,Estado", "0,0,Castigado", "status"),
-        ("status,Sisa", "repaid,42000", "days_overdue overdue_amount balance"),
+        (
+            "status,Sisa",
+            "repaid,42000",
+            "days_overdue overdue_amount balance",
+        ),
     ] {
         let mut draft = read(&source(&format!("loan,id_number,{titles}\nA,ID,{cells}\n")));
         assert_eq!(open_fields(&draft), expected, "{titles}");
@@ -59,7 +84,12 @@ fn the_chosen_columns_give_the_days_and_the_amount() {
             "A Overdue 96",
         ),
         ("Desde", "2026-05-02", "days_overdue:Desde", "A Overdue 30"),
-        ("dpd,Vencido", "9,350", "overdue_amount:Vencido;amount_unit=0.01", "A Overdue 9 350"),
+        (
+            "dpd,Vencido",
+            "9,350",
+            "overdue_amount:Vencido;amount_unit=0.01",
+            "A Overdue 9 350",
+        ),
         (
             "dpd,Principal Overdue,Jasa",
             "9,3.00,0.50",
@@ -100,7 +130,10 @@ fn fifty_irrelevant_columns_add_no_question() {
         let mut lines: Vec<_> = list.split(' ').map(str::to_owned).collect();
         let before = questions(&lines);
         for (number, values) in VALUES.iter().cycle().take(50).enumerate() {
-            lines[0].extend([if number == 3 { ",KYC Status " } else { ",x" }, &number.to_string()]);
+            lines[0].extend([
+                if number == 3 { ",KYC Status " } else { ",x" },
+                &number.to_string(),
+            ]);
             for (line, value) in lines[1..].iter_mut().zip(values) {
                 line.extend([",", value]);
             }
@@ -125,7 +158,11 @@ fn an_unread_mark_of_a_current_loan_is_named_and_amounts_are_legible() {
 #[test]
 fn a_field_that_loses_its_column_is_asked_for() {
     let mut draft = read(&source("loan,id_number,dpd\nA,ID,95\n"));
-    draft.form.as_mut().expect("a form").choose("overdue_amount", &[2]);
+    draft
+        .form
+        .as_mut()
+        .expect("a form")
+        .choose("overdue_amount", &[2]);
     assert_eq!(open_fields(&draft), "days_overdue");
 }
 
@@ -136,7 +173,10 @@ fn a_nigerian_lender_says_which_number_it_has() {
     assert_eq!(open_fields(&draft), "bvn id_number overdue_amount");
     fill(&mut draft, &["bvn:id_number"]);
     draft.refresh(&file).expect("a table");
-    assert_eq!(draft.confirm().expect("a map").columns["id_number"], "id_number, bvn");
+    assert_eq!(
+        draft.confirm().expect("a map").columns["id_number"],
+        "id_number, bvn"
+    );
 }
 
 #[test]
@@ -144,6 +184,12 @@ fn an_unread_role_is_named_and_a_misplaced_number_is_masked() {
     let draft = read(&source(
         "loan,id_number,dpd,balance,Peran\nA,ID,9,390.533.447-05,Peminjam\nB,ID,9,,Peminjam\nC,ID,9,,Penjamin\n",
     ));
-    assert_eq!(draft.telling_columns().map(|it| &*it.title).collect::<Vec<_>>(), ["Peran"]);
+    assert_eq!(
+        draft
+            .telling_columns()
+            .map(|it| &*it.title)
+            .collect::<Vec<_>>(),
+        ["Peran"]
+    );
     assert_eq!(draft.columns[3].samples, ["39****05"]);
 }

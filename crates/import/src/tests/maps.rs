@@ -7,7 +7,9 @@ const LIST: &str = "单据,身份证号,5月末违约时长,客户经理,电话,
     L-1,ID,0,丙,13912345678,完结,A\nL-2,ID,5,丙,13912345678,逾期,A\n";
 
 fn questions(text: &str, kind: Kind, map: &Map) -> Vec<Question> {
-    Questions::find(&source(text), kind, map).expect("a table").list
+    Questions::find(&source(text), kind, map)
+        .expect("a table")
+        .list
 }
 
 fn entries(questions: &[Question]) -> Vec<&str> {
@@ -29,10 +31,16 @@ fn one_draft_lists_everything_and_its_answers_last_into_the_next_month() {
         r#""完结" = """#,
     ];
     assert_eq!(entries(&open), expected);
-    assert!(open[0].text.contains("(13****78)") && open[0].text.contains("客户经理"), "{open:?}");
+    assert!(
+        open[0].text.contains("(13****78)") && open[0].text.contains("客户经理"),
+        "{open:?}"
+    );
     let draft = saved(&Map::default(), "", &open);
     let unanswered = Map::parse("map", &draft).expect("the draft is a map");
-    assert_eq!(entries(&questions(LIST, Kind::Loans, &unanswered)), expected);
+    assert_eq!(
+        entries(&questions(LIST, Kind::Loans, &unanswered)),
+        expected
+    );
     assert_eq!(saved(&unanswered, &draft, &open), draft);
 
     let answers = [
@@ -47,7 +55,10 @@ fn one_draft_lists_everything_and_its_answers_last_into_the_next_month() {
     let map = Map::parse("map", &edited).expect("a map");
     for list in [LIST.to_owned(), LIST.replace("5月", "6月")] {
         let input = loans(&list, &map).expect("a table");
-        assert_eq!((input.has_questions(), input.rows.counts().applied), (false, 2));
+        assert_eq!(
+            (input.has_questions(), input.rows.counts().applied),
+            (false, 2)
+        );
     }
     assert!(!saved(&map, &edited, &[]).contains('#'));
 }
@@ -56,10 +67,21 @@ fn one_draft_lists_everything_and_its_answers_last_into_the_next_month() {
 fn an_obstacle_does_not_hide_the_other_questions() {
     let twice = "身份证号,身份证号,号码\nID,ID,13912345678\n";
     let open = questions(twice, Kind::Customers, &Map::default());
-    let expected = [r#""TITLE" = "id_number""#, r#""号码" = """#, r#""TITLE" = "reference""#];
+    let expected = [
+        r#""TITLE" = "id_number""#,
+        r#""号码" = """#,
+        r#""TITLE" = "reference""#,
+    ];
     assert_eq!(entries(&open), expected);
-    let open = questions("借据号,身份证号,状态\nA,ID,逾期\n", Kind::Loans, &Map::default());
-    assert_eq!((entries(&open), open[0].is_required), (vec![r#""TITLE" = "days_overdue""#], false));
+    let open = questions(
+        "借据号,身份证号,状态\nA,ID,逾期\n",
+        Kind::Loans,
+        &Map::default(),
+    );
+    assert_eq!(
+        (entries(&open), open[0].is_required),
+        (vec![r#""TITLE" = "days_overdue""#], false)
+    );
 }
 
 #[test]
@@ -90,7 +112,11 @@ fn a_map_that_names_a_title_without_its_group_still_applies() {
     let text = "单据,dpd,借款人,,抵押人\n单据,dpd,手机号,身份证号,身份证号\nA,40,13912345678,ID,932682198501010017\n";
     let map = "ignore = ['身份证号']\n[columns]\n'单据' = 'loan'\n'手机号' = 'phone'";
     let input = loans(text, &Map::parse("map", map).expect("a map")).expect("a table");
-    let read: Vec<_> = input.layout.sheets[0].columns.iter().map(|it| it.0.as_str()).collect();
+    let read: Vec<_> = input.layout.sheets[0]
+        .columns
+        .iter()
+        .map(|it| it.0.as_str())
+        .collect();
     assert_eq!(read, ["单据", "dpd", "借款人 手机号", "借款人 身份证号"]);
     assert_eq!(input.unread_columns().count(), 0);
 }

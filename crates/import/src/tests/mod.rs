@@ -52,11 +52,17 @@ fn options() -> Options {
 }
 
 fn customers(text: &str) -> Input {
-    CustomerList::read(source(text), &Map::default(), &|_| ()).expect("a table").input
+    CustomerList::read(source(text), &Map::default(), &|_| ())
+        .expect("a table")
+        .input
 }
 
 fn refused_lines(input: &Input) -> Vec<u32> {
-    let refused = input.rows.remarks().into_iter().filter(|it| it.fate == RowOutcome::Refused);
+    let refused = input
+        .rows
+        .remarks()
+        .into_iter()
+        .filter(|it| it.fate == RowOutcome::Refused);
     let mut lines: Vec<_> = refused.flat_map(|it| it.lines).collect();
     lines.sort_unstable();
     lines
@@ -91,7 +97,10 @@ fn a_loan_row_is_refused_unless_its_cells_agree() {
         );
         let input = loans(&text, &Map::default()).expect(cells);
         let got = input.rows.cause(0).unwrap_or_default();
-        assert!(got.contains(cause) && got.is_empty() == cause.is_empty(), "{cells}: {got}");
+        assert!(
+            got.contains(cause) && got.is_empty() == cause.is_empty(),
+            "{cells}: {got}"
+        );
     }
 }
 
@@ -108,7 +117,10 @@ fn rows_of_one_loan_must_agree_and_be_readable() {
 #[test]
 fn a_row_without_a_number_keeps_its_borrowers_loans_from_ending() {
     let text = "loan,id_number,days_overdue\nA,ID,0\n,ID,125\nB,932682198501010017,0\n";
-    assert_eq!(refused_lines(&loans(text, &Map::default()).expect("a table")), [2, 3]);
+    assert_eq!(
+        refused_lines(&loans(text, &Map::default()).expect("a table")),
+        [2, 3]
+    );
 }
 
 #[test]
@@ -130,9 +142,11 @@ fn a_title_with_an_unknown_note_is_not_read() {
 
 #[test]
 fn one_page_of_several_is_not_a_complete_file() {
-    for (footer, is_complete) in
-        [("共 5 条，第 1/3 页", false), ("共 1 条，第 1/1 页", true), ("Total: page 2 of 3", false)]
-    {
+    for (footer, is_complete) in [
+        ("共 5 条，第 1/3 页", false),
+        ("共 1 条，第 1/1 页", true),
+        ("Total: page 2 of 3", false),
+    ] {
         let input = customers(&format!("客户号,身份证号\n1,ID\n{footer},\n"));
         assert_eq!(input.gaps.is_empty(), is_complete, "{footer}");
     }
@@ -151,10 +165,19 @@ fn applications_are_not_taken_for_loans() {
         let text = format!("{header},身份证号\nS-1,2026-05-01,ID\n");
         Book::read(source(&text), &Map::default(), kind, now(), &|_| ())
     };
-    for header in ["申请编号,申请时间", "订单号,application date", "application id,date"]
-    {
-        assert!(matches!(read(header, None), Err(Error::KindNeeded(_))), "{header}");
-        assert!(read(header, Some(ActivityKind::Applied)).is_ok(), "{header}");
+    for header in [
+        "申请编号,申请时间",
+        "订单号,application date",
+        "application id,date",
+    ] {
+        assert!(
+            matches!(read(header, None), Err(Error::KindNeeded(_))),
+            "{header}"
+        );
+        assert!(
+            read(header, Some(ActivityKind::Applied)).is_ok(),
+            "{header}"
+        );
     }
     for header in ["借据号,申请日期", "申请编号,放款日期", "case_ref,date"] {
         assert!(read(header, None).is_ok(), "{header}");
@@ -168,7 +191,10 @@ fn a_mistake_in_a_map_is_named_by_line() {
         ("[status]\nx = 'PAID'", "map:2: unknown variant"),
         ("time_zone = 'Europe/Paris'", "daylight saving"),
         ("[columns]\n状态 = 'status'", "quotation marks"),
-        ("ignore = 'a'\n[columns]\na = 'status'", "both mapped and ignored"),
+        (
+            "ignore = 'a'\n[columns]\na = 'status'",
+            "both mapped and ignored",
+        ),
     ] {
         let error = Map::parse("map", text).expect_err(text).to_string();
         assert!(error.contains(expected), "{error}");
@@ -187,9 +213,15 @@ fn refused_rows_stay_text_and_can_be_imported_again() {
     assert!(first.starts_with(
         "\u{feff}loan,id_number,days_overdue,remark,refused_line,refused_because\r\n"
     ));
-    assert!(first.contains(&format!("\r\n007\t,{ID}\t,soon,'=1+1,3,")), "{first}");
+    assert!(
+        first.contains(&format!("\r\n007\t,{ID}\t,soon,'=1+1,3,")),
+        "{first}"
+    );
     let corrected = loans(&first.replacen("soon", "4", 1), &Map::default()).expect("a table");
-    assert_eq!((corrected.rows.counts().applied, refused_lines(&corrected)), (1, vec![3]));
+    assert_eq!(
+        (corrected.rows.counts().applied, refused_lines(&corrected)),
+        (1, vec![3])
+    );
     assert_eq!(written(corrected).matches("refused_because").count(), 1);
 }
 
@@ -211,7 +243,11 @@ fn packed_rows_come_back_unchanged_and_are_found_by_key() {
         items.push(row, &text(row), ()).expect("it fits");
     }
     items.index();
-    assert!(items.ids().all(|id| format!("{:?}", items.text(id)) == format!("{:?}", text(id))));
+    assert!(
+        items
+            .ids()
+            .all(|id| format!("{:?}", items.text(id)) == format!("{:?}", text(id)))
+    );
     assert_eq!(items.find("借-7"), [7, 1_007, 2_007, 3_007, 4_007]);
     assert_eq!((items.find("借").len(), items.groups().count()), (0, 1_000));
 }
@@ -219,7 +255,13 @@ fn packed_rows_come_back_unchanged_and_are_found_by_key() {
 #[test]
 fn a_borrower_with_several_loans_moves_once() {
     let mut measures = Measures::default();
-    measures.add_steps([("a", 0, 2), ("b", 3, 0), ("a", 2, 5), ("c", 0, 2), ("c", 2, 0)]);
+    measures.add_steps([
+        ("a", 0, 2),
+        ("b", 3, 0),
+        ("a", 2, 5),
+        ("c", 0, 2),
+        ("c", 2, 0),
+    ]);
     assert_eq!((measures.rise(), measures.fall()), (1, 1));
 }
 
@@ -228,8 +270,15 @@ fn the_sized_quota_fits_a_list_into_a_day_with_a_fifth_free() {
     assert_eq!(hourly_quota(20_000), 1_043);
     for loans in (1..100_000).step_by(97) {
         let flags = hourly_quota(loans);
-        let quota =
-            Quota { flags, window: "1h".parse().expect("a span"), used: 0, is_backfill: false };
-        assert!(quota.share() * 24 >= loans && quota.share() * 5 <= flags * 4, "{loans}");
+        let quota = Quota {
+            flags,
+            window: "1h".parse().expect("a span"),
+            used: 0,
+            is_backfill: false,
+        };
+        assert!(
+            quota.share() * 24 >= loans && quota.share() * 5 <= flags * 4,
+            "{loans}"
+        );
     }
 }

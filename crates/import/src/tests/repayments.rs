@@ -9,8 +9,11 @@ use crate::Map;
 /// The report of loan A under a confirmed map. `cells` has its status, and then a value for each entry.
 fn read(unit: &str, entries: &[&str], cells: &str) -> String {
     let titles = &["x", "y", "z"][..entries.len()];
-    let columns: Vec<_> =
-        titles.iter().zip(entries).map(|(title, it)| format!("{title} = '{it}'")).collect();
+    let columns: Vec<_> = titles
+        .iter()
+        .zip(entries)
+        .map(|(title, it)| format!("{title} = '{it}'"))
+        .collect();
     let map = parsed(&format!(
         "version = 2\nconfirmed = true\ndate_format = 'DMY'\namount_unit = {unit}\ndays_apply_to = 'running'\n\
         status = {{ open = 'RUNNING', late = 'OVERDUE', ok = 'CURRENT', paid = 'SETTLED', bad = {{ status = 'OVERDUE', days = 91 }} }}\n\
@@ -21,7 +24,10 @@ fn read(unit: &str, entries: &[&str], cells: &str) -> String {
         parsed(&map.save("map", "", &[]).expect("a map").text).amount_unit(),
         map.amount_unit()
     );
-    reports(source(&format!("a;b;c;{}\nA;ID;{cells}\n", titles.join(";"))), &map)
+    reports(
+        source(&format!("a;b;c;{}\nA;ID;{cells}\n", titles.join(";"))),
+        &map,
+    )
 }
 
 #[test]
@@ -38,7 +44,10 @@ fn days_are_counted_from_the_start_of_the_arrears() {
     ] {
         assert_eq!(read("1", &["overdue_since"], cells), expected, "{cells}");
     }
-    for (title, expected) in [("overdue_since", "A Overdue 92"), ("逾期起始日", "refused 2")] {
+    for (title, expected) in [
+        ("overdue_since", "A Overdue 92"),
+        ("逾期起始日", "refused 2"),
+    ] {
         let list = source(&format!("loan,id_number,{title}\nA,ID,2026-03-01\n"));
         assert_eq!(reports(list, &Map::default()), expected);
     }
@@ -72,7 +81,11 @@ fn empty_days_mean_none_only_beside_an_explicit_zero() {
 
 #[test]
 fn the_parts_of_an_overdue_amount_are_added_in_their_unit() {
-    let entries = ["days_overdue", "overdue_amount, part", "overdue_amount, part"];
+    let entries = [
+        "days_overdue",
+        "overdue_amount, part",
+        "overdue_amount, part",
+    ];
     for (unit, cells, expected) in [
         ("1", "open;9;3.00;0.50", "A Overdue 9 350"),
         ("0.01", "open;9;300;50", "A Overdue 9 350"),
@@ -92,19 +105,48 @@ fn the_parts_of_an_overdue_amount_are_added_in_their_unit() {
 #[test]
 fn a_repayment_needs_only_the_fields_that_could_show_a_debt() {
     for junk in ["99/99/2026", "#REF!"] {
-        for field in
-            ["granted_at", "notice_ref", "contract_no", "matures_at", "report_date", "phone"]
-        {
-            assert_eq!(read("1", &[field], &format!("paid;{junk}")), "A Settled 0", "{field}");
-            assert_eq!(read("1", &[field], &format!("ok;{junk}")), "A Current 0", "{field}");
+        for field in [
+            "granted_at",
+            "notice_ref",
+            "contract_no",
+            "matures_at",
+            "report_date",
+            "phone",
+        ] {
+            assert_eq!(
+                read("1", &[field], &format!("paid;{junk}")),
+                "A Settled 0",
+                "{field}"
+            );
+            assert_eq!(
+                read("1", &[field], &format!("ok;{junk}")),
+                "A Current 0",
+                "{field}"
+            );
         }
-        assert_eq!(read("1", &["days_overdue"], &format!("paid;{junk}")), "A Settled 0");
-        assert_eq!(read("1", &["closed_at"], &format!("paid;{junk}")), "A Settled 0");
-        assert_eq!(read("1", &["balance"], &format!("paid;{junk}")), "refused 2");
-        assert_eq!(read("1", &["balance", "matures_at"], &format!("ok;900;{junk}")), "refused 2");
+        assert_eq!(
+            read("1", &["days_overdue"], &format!("paid;{junk}")),
+            "A Settled 0"
+        );
+        assert_eq!(
+            read("1", &["closed_at"], &format!("paid;{junk}")),
+            "A Settled 0"
+        );
+        assert_eq!(
+            read("1", &["balance"], &format!("paid;{junk}")),
+            "refused 2"
+        );
+        assert_eq!(
+            read("1", &["balance", "matures_at"], &format!("ok;900;{junk}")),
+            "refused 2"
+        );
     }
     assert_eq!(
-        read("1", &["granted_at", "closed_at"], "paid;05/01/2062;01/05/2026"),
+        read(
+            "1",
+            &["granted_at", "closed_at"],
+            "paid;05/01/2062;01/05/2026"
+        ),
         "A Settled 0"
     );
     let list = source("loan,phone,bank_card,dpd\nA,13912345678,62**01,0\nB,13912345679,62**01,9\n");
@@ -115,12 +157,17 @@ fn a_repayment_needs_only_the_fields_that_could_show_a_debt() {
 fn one_rounded_number_casts_doubt_on_those_that_end_in_zero() {
     let genuine =
         "loan,id_number,dpd\nA,9999990404900010,9\nB,9999990101900001,9\nC,9999990505900020,0\n";
-    for (more, refused) in [("D,0000000000000000,9", vec![5]), ("D,9999990202900000,9", vec![2, 5])]
-    {
+    for (more, refused) in [
+        ("D,0000000000000000,9", vec![5]),
+        ("D,9999990202900000,9", vec![2, 5]),
+    ] {
         let list = source(&format!("{genuine}{more}")).in_country(Country::INDONESIA);
         let input = loan_list(list, &Map::default()).expect("a table").input;
         assert_eq!(refused_lines(&input), refused);
-        assert_eq!(input.rows.remarks()[0].cause.contains("spreadsheet"), refused.len() > 1);
+        assert_eq!(
+            input.rows.remarks()[0].cause.contains("spreadsheet"),
+            refused.len() > 1
+        );
     }
 }
 

@@ -21,7 +21,10 @@ fn signs_of_default_refuse_a_repayment() {
         ("状态,备注", "结清,本金已还清仍欠利息"),
         ("逾期天数,实际还款人", "0,担保人"),
         ("逾期天数,应计非应计标志", "0,非应计"),
-        ("dpd,到期日,余额,展期到期日,是否展期", "0,2024-01-01,900,2025-01-01,是"),
+        (
+            "dpd,到期日,余额,展期到期日,是否展期",
+            "0,2024-01-01,900,2025-01-01,是",
+        ),
         ("dpd,到期日,余额,是否允许展期", "0,2024-01-01,900,是"),
         ("状态,回购金额", "结清,8200"),
         ("状态,结清类型", "结清,逾期回购"),
@@ -47,7 +50,10 @@ fn signs_of_default_refuse_a_repayment() {
     ] {
         let got = outcome(titles, cells);
         let title = titles.split(',').nth(1).expect("two titles");
-        assert!(got.contains(&format!("contradicts {title} ")), "{titles}: {got}");
+        assert!(
+            got.contains(&format!("contradicts {title} ")),
+            "{titles}: {got}"
+        );
     }
 }
 
@@ -69,7 +75,10 @@ fn signs_that_the_person_owes_nothing_refuse_a_flag() {
         ("催收记录", "\"5/3 无人接听\n5/20 已结清\""),
     ] {
         let got = outcome(&format!("逾期天数,{title}"), &format!("95,{cell}"));
-        assert!(got.contains(&format!("contradicts {title} ")), "{cell}: {got}");
+        assert!(
+            got.contains(&format!("contradicts {title} ")),
+            "{cell}: {got}"
+        );
     }
 }
 
@@ -77,35 +86,99 @@ fn signs_that_the_person_owes_nothing_refuse_a_flag() {
 fn similar_wording_refuses_nothing() {
     for (titles, cells, expected) in [
         ("逾期天数,本金余额,未还利息", "95,0,3000", "Overdue 95"),
-        ("dpd,Principal Balance,Interest Due", "95,0,3000", "Overdue 95"),
-        ("逾期天数,到期日,展期到期日,贷款余额", "0,2026-01-01,2027-01-01,5000", "Current 0"),
-        ("逾期天数,到期日,备注,贷款余额", "0,2026-01-01,已展期,5000", "Current 0"),
-        ("逾期天数,尚欠本金,优惠券核销金额,逾期金额", "0,8200,20,0E-02", "Current 0"),
+        (
+            "dpd,Principal Balance,Interest Due",
+            "95,0,3000",
+            "Overdue 95",
+        ),
+        (
+            "逾期天数,到期日,展期到期日,贷款余额",
+            "0,2026-01-01,2027-01-01,5000",
+            "Current 0",
+        ),
+        (
+            "逾期天数,到期日,备注,贷款余额",
+            "0,2026-01-01,已展期,5000",
+            "Current 0",
+        ),
+        (
+            "逾期天数,尚欠本金,优惠券核销金额,逾期金额",
+            "0,8200,20,0E-02",
+            "Current 0",
+        ),
         ("逾期天数,委案逾期天数,入催账龄", "0,95,M4", "Current 0"),
         ("逾期天数,增信措施,接听人", "95,保证人,担保人", "Overdue 95"),
-        ("逾期天数,下一还款日,额度状态", "0,2026-06-20,正常", "Current 0"),
+        (
+            "逾期天数,下一还款日,额度状态",
+            "0,2026-06-20,正常",
+            "Current 0",
+        ),
         ("逾期天数,备注", "95,他行贷款已结清", "Overdue 95"),
         ("逾期天数,备注", "95,本金已还清，欠息", "Overdue 95"),
         ("状态,备注", "结清,欠息已还清", "Settled 0"),
         ("状态,备注", "结清,父亲代还，无欠息", "Settled 0"),
-        ("逾期天数,反欺诈,备注", "95,未命中伪冒规则,伪冒风险低", "Overdue 95"),
-        ("dpd,Notes", "95,No evidence of identity theft", "Overdue 95"),
-        ("状态,备注,还款前剩余本金", "结清,本金及欠息全部收回,5000", "Settled 0"),
-        ("dpd,应计非应计标志,Accrued Unpaid Interest", "0,应计,41.2", "Current 0"),
-        ("dpd,公证类型,未还本金起息日", "0,强制执行,2026-04-20", "Current 0"),
+        (
+            "逾期天数,反欺诈,备注",
+            "95,未命中伪冒规则,伪冒风险低",
+            "Overdue 95",
+        ),
+        (
+            "dpd,Notes",
+            "95,No evidence of identity theft",
+            "Overdue 95",
+        ),
+        (
+            "状态,备注,还款前剩余本金",
+            "结清,本金及欠息全部收回,5000",
+            "Settled 0",
+        ),
+        (
+            "dpd,应计非应计标志,Accrued Unpaid Interest",
+            "0,应计,41.2",
+            "Current 0",
+        ),
+        (
+            "dpd,公证类型,未还本金起息日",
+            "0,强制执行,2026-04-20",
+            "Current 0",
+        ),
         ("dpd,减值阶段", "0,阶段一(逾期30天内)", "Current 0"),
-        ("逾期天数,备注", "95,客户称已还清，经核实未到账", "Overdue 95"),
-        ("状态,第二还款来源,备注", "结清,抵押担保,未还金额0", "Settled 0"),
+        (
+            "逾期天数,备注",
+            "95,客户称已还清，经核实未到账",
+            "Overdue 95",
+        ),
+        (
+            "状态,第二还款来源,备注",
+            "结清,抵押担保,未还金额0",
+            "Settled 0",
+        ),
         ("逾期天数,会员等级", "0,M2", "Current 0"),
         ("逾期天数,是否支持转让", "0,是", "Current 0"),
         ("逾期天数,账龄", "0,M12", "Current 0"),
         ("逾期天数,账龄", "5,M12", "Overdue 5"),
         ("逾期天数,账龄,放款日期", "0,M4,2026-01-20", "Current 0"),
-        ("逾期天数,最早未还日期,首次逾期日期", "0,2026-06-01,2025-03-01", "Current 0"),
+        (
+            "逾期天数,最早未还日期,首次逾期日期",
+            "0,2026-06-01,2025-03-01",
+            "Current 0",
+        ),
         ("逾期天数,利息余额,剩余利息", "0,412.33,900", "Current 0"),
-        ("逾期天数,协议,诉讼状态,是否诉讼", "0,执行中,已撤诉,是", "Current 0"),
-        ("dpd,IFRS9 Stage,Onboarding Stage,CO_FLAG", "0,2,3,N", "Current 0"),
-        ("状态,诉讼状态,剩余额度,剩余期数,存款余额", "结清,执行中,900,3,20", "Settled 0"),
+        (
+            "逾期天数,协议,诉讼状态,是否诉讼",
+            "0,执行中,已撤诉,是",
+            "Current 0",
+        ),
+        (
+            "dpd,IFRS9 Stage,Onboarding Stage,CO_FLAG",
+            "0,2,3,N",
+            "Current 0",
+        ),
+        (
+            "状态,诉讼状态,剩余额度,剩余期数,存款余额",
+            "结清,执行中,900,3,20",
+            "Settled 0",
+        ),
         ("逾期天数,备注", "0,尚欠本金5000元，正常还款", "Current 0"),
         ("逾期天数,备注", "95,非本人接听", "Overdue 95"),
         ("逾期天数,备注,是否冒名", "95,已排除冒名,否", "Overdue 95"),
@@ -124,7 +197,10 @@ fn a_column_that_behaves_like_arrears_causes_a_warning_under_any_title() {
     }
     let rows = loans(&text, &Map::default()).expect("a table").rows;
     let remarks = rows.remarks();
-    let named: Vec<_> = remarks.iter().map(|it| (&it.cause[..5], &*it.lines)).collect();
+    let named: Vec<_> = remarks
+        .iter()
+        .map(|it| (&it.cause[..5], &*it.lines))
+        .collect();
     assert_eq!(named, [("QXJE:", &[2][..])]);
 }
 
@@ -136,7 +212,11 @@ fn a_whole_list_of_tiny_amounts_needs_its_unit() {
             writeln!(text, "L{row},ID,95,{row}.82").expect("a string");
         }
         let list = loan_list(source(&text), &Map::default()).expect("a table");
-        assert_eq!(list.states().filter_map(|it| it.amounts.overdue).count(), sent, "{title}");
+        assert_eq!(
+            list.states().filter_map(|it| it.amounts.overdue).count(),
+            sent,
+            "{title}"
+        );
         assert_eq!(list.input.warnings.is_empty(), sent > 0, "{title}");
     }
 }
@@ -145,7 +225,12 @@ fn a_whole_list_of_tiny_amounts_needs_its_unit() {
 fn a_unit_that_is_doubtful_in_most_rows_is_doubtful_in_all() {
     let text = "借据号,身份证号,逾期天数,贷款金额,逾期金额\nA,ID,95,30,5\nB,ID,95,200,12.5\n";
     let list = loan_list(source(text), &Map::default()).expect("a table");
-    assert_eq!(list.states().map(|it| it.amounts.overdue).collect::<Vec<_>>(), [None, None]);
+    assert_eq!(
+        list.states()
+            .map(|it| it.amounts.overdue)
+            .collect::<Vec<_>>(),
+        [None, None]
+    );
 }
 
 #[test]
@@ -160,7 +245,10 @@ fn a_doubtful_cell_is_named_in_a_warning() {
         let rows = loans(&text, &Map::default()).expect(titles).rows;
         let remarks = rows.remarks();
         let named = remarks.first().and_then(|it| it.cause.split(':').next());
-        assert_eq!((rows.counts().applied, named), (1, titles.split(',').next()));
+        assert_eq!(
+            (rows.counts().applied, named),
+            (1, titles.split(',').next())
+        );
     }
 }
 
@@ -184,12 +272,19 @@ fn an_amount_or_loan_date_that_is_left_out_gets_a_warning_and_refuses_nothing() 
         ("overdue_amount", "9;inf", "like 1234.50"),
         ("overdue_amount;欠息", "9;500;#N/A", "damaged"),
         ("granted_at", "0;2026-07-01", "after the date"),
-        ("granted_at", "0;2026-01-01\nA;ID;0;2026-02-01", "rows differ"),
+        (
+            "granted_at",
+            "0;2026-01-01\nA;ID;0;2026-02-01",
+            "rows differ",
+        ),
     ] {
         let text = format!("loan;id_number;days_overdue;{titles}\nA;ID;{cells}\n");
         let rows = loans(&text, &Map::default()).expect(titles).rows;
         let got = rows.remarks().first().map_or("", |it| it.cause);
-        assert!(got.contains(expected) && got.is_empty() == expected.is_empty(), "{text}{got}");
+        assert!(
+            got.contains(expected) && got.is_empty() == expected.is_empty(),
+            "{text}{got}"
+        );
         assert_eq!(rows.counts().applied, 1, "{text}");
     }
 }
@@ -197,8 +292,14 @@ fn an_amount_or_loan_date_that_is_left_out_gets_a_warning_and_refuses_nothing() 
 #[test]
 fn trusting_the_given_date_turns_a_date_column_into_a_warning() {
     let list = source("借据号,身份证号,dpd,数据月份\nA,ID,0,202602\n");
-    let options = Options { trust_as_of: true, ..options() };
-    let rows = LoanList::read(list, &Map::default(), options, &|_| ()).expect("a table").input.rows;
+    let options = Options {
+        trust_as_of: true,
+        ..options()
+    };
+    let rows = LoanList::read(list, &Map::default(), options, &|_| ())
+        .expect("a table")
+        .input
+        .rows;
     assert_eq!((rows.counts().applied, rows.remarks().len()), (1, 1));
 }
 
@@ -212,16 +313,28 @@ fn a_failed_payout_is_not_recorded() {
 
 #[test]
 fn a_sheets_name_can_give_a_date_or_a_unit() -> Result<(), rust_xlsxwriter::XlsxError> {
-    for (name, warnings, is_sent) in
-        [("5月明细", 0, true), ("2026年2月", 1, true), ("明细(万元)", 1, false)]
-    {
+    for (name, warnings, is_sent) in [
+        ("5月明细", 0, true),
+        ("2026年2月", 1, true),
+        ("明细(万元)", 1, false),
+    ] {
         let mut workbook = rust_xlsxwriter::Workbook::new();
-        let rows = [["借据号", "身份证号", "逾期天数", "逾期金额"], ["A", ID, "95", "8"]];
-        workbook.add_worksheet().set_name(name)?.write_row_matrix(0, 0, rows)?;
+        let rows = [
+            ["借据号", "身份证号", "逾期天数", "逾期金额"],
+            ["A", ID, "95", "8"],
+        ];
+        workbook
+            .add_worksheet()
+            .set_name(name)?
+            .write_row_matrix(0, 0, rows)?;
         let file = Source::bytes("f.xlsx", workbook.save_to_buffer()?);
         let list = loan_list(file, &Map::default()).expect("a table");
         assert_eq!(list.input.warnings.len(), warnings, "{name}");
-        assert_eq!(list.states().any(|it| it.amounts.overdue.is_some()), is_sent, "{name}");
+        assert_eq!(
+            list.states().any(|it| it.amounts.overdue.is_some()),
+            is_sent,
+            "{name}"
+        );
     }
     Ok(())
 }

@@ -23,7 +23,10 @@ pub(crate) fn subject(name: &str) -> Option<Field> {
         (Field::RepaidList, REPAID, ""),
         (Field::OthersList, OTHER_PEOPLE, "逾期 overdue"),
     ];
-    subjects.into_iter().find(|(_, words, also)| is_only_about(name, words, also)).map(|it| it.0)
+    subjects
+        .into_iter()
+        .find(|(_, words, also)| is_only_about(name, words, also))
+        .map(|it| it.0)
 }
 
 /// Whether a title shows that a list of guarantors still identifies the borrower.
@@ -33,7 +36,9 @@ pub(crate) fn is_borrowers(title: &str) -> bool {
 
 fn is_only_about(name: &str, subject: &str, also: &str) -> bool {
     let name = folded(name).replace(|it: char| it.is_ascii_digit(), "");
-    let rest = LENDERS.iter().fold(&*name, |rest, it| rest.rsplit(it).next().unwrap_or(rest));
+    let rest = LENDERS
+        .iter()
+        .fold(&*name, |rest, it| rest.rsplit(it).next().unwrap_or(rest));
     has_word(rest, subject) && consists_of(rest, &format!("{subject} {NEUTRAL} {also}"))
 }
 
@@ -45,7 +50,10 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
     let unit = words.find_map(|word| {
         // As in 以万元为单位.
         let word = word.trim_end_matches("单位");
-        let word = word.split_once('以').filter(|it| it.1.contains('元')).map_or(word, |it| it.1);
+        let word = word
+            .split_once('以')
+            .filter(|it| it.1.contains('元'))
+            .map_or(word, |it| it.1);
         let word = word.rsplit("单位").next()?.rsplit("金额").next()?;
         let word = word.trim_start_matches(['均', '为', '是', '以', '按']);
         let word = word.trim_start_matches("人民币");
@@ -55,13 +63,25 @@ pub(crate) fn unit_note(caption: &str) -> Option<String> {
         let mut units = ["万元", "千元", "百万元", "亿元", "美元", "港元", "欧元"].into_iter();
         units
             .find(|it| word.starts_with(it) || word == it.trim_end_matches('元'))
-            .or_else(|| ["thousands", "millions"].into_iter().find(|it| word.contains(it)))
+            .or_else(|| {
+                ["thousands", "millions"]
+                    .into_iter()
+                    .find(|it| word.contains(it))
+            })
     });
     // As in RMB '000 and $000s.
     let is_zeros = |(at, _): (usize, &str)| {
         text[..at].ends_with(['\'', '’', '$', '£', '€', '¥'])
             || (text[at..].starts_with("000s") && !text[..at].ends_with(char::is_numeric))
     };
-    let unit = unit.or_else(|| text.match_indices("000").any(is_zeros).then_some("thousands"))?;
-    Some(if unit.is_ascii() { format!("unit: {unit}") } else { format!("单位:{unit}") })
+    let unit = unit.or_else(|| {
+        text.match_indices("000")
+            .any(is_zeros)
+            .then_some("thousands")
+    })?;
+    Some(if unit.is_ascii() {
+        format!("unit: {unit}")
+    } else {
+        format!("单位:{unit}")
+    })
 }

@@ -44,7 +44,9 @@ const DATE_TITLES: &[&str] = &[
 ];
 const VAGUE_DATE_TITLES: usize = 4;
 /// In a list of loans, a bare "date" is more likely the date of the list.
-const LOAN_DATE_TITLES: &[&str] = DATE_TITLES.split_at(DATE_TITLES.len() - VAGUE_DATE_TITLES).0;
+const LOAN_DATE_TITLES: &[&str] = DATE_TITLES
+    .split_at(DATE_TITLES.len() - VAGUE_DATE_TITLES)
+    .0;
 
 /// One contract may have several loans, so its number only stands in for a missing loan number.
 const CONTRACT_COLUMN: Column = Column {
@@ -101,7 +103,11 @@ const CLOSED_AT_COLUMN: Column = Column {
 };
 
 pub(crate) const OF_LOANS: [Column; 9] = [
-    Column { name: "loan", titles: LOAN_NUMBER_TITLES, is_required: false },
+    Column {
+        name: "loan",
+        titles: LOAN_NUMBER_TITLES,
+        is_required: false,
+    },
     STATUS_COLUMN,
     Column {
         name: "days_overdue",
@@ -129,20 +135,47 @@ pub(crate) const OF_LOANS: [Column; 9] = [
         is_required: false,
     },
     CLOSED_AT_COLUMN,
-    Column { name: "granted_at", titles: LOAN_DATE_TITLES, is_required: false },
+    Column {
+        name: "granted_at",
+        titles: LOAN_DATE_TITLES,
+        is_required: false,
+    },
     CONTRACT_COLUMN,
     Column {
         name: "as_of",
-        titles: &["asofdate", "数据日期", "统计日期", "数据截止日期", "统计截止日期", "快照日期"],
+        titles: &[
+            "asofdate",
+            "数据日期",
+            "统计日期",
+            "数据截止日期",
+            "统计截止日期",
+            "快照日期",
+        ],
         is_required: false,
     },
-    Column { name: "notice_ref", titles: &["告知编号", "通知编号"], is_required: false },
+    Column {
+        name: "notice_ref",
+        titles: &["告知编号", "通知编号"],
+        is_required: false,
+    },
 ];
 
 pub(crate) const OF_ACTIVITY: [Column; 8] = [
-    Column { name: "case_ref", titles: LOAN_NUMBER_TITLES, is_required: false },
-    Column { name: "kind", titles: &["activity", "type", "类型"], is_required: false },
-    Column { name: "observed_at", titles: DATE_TITLES, is_required: false },
+    Column {
+        name: "case_ref",
+        titles: LOAN_NUMBER_TITLES,
+        is_required: false,
+    },
+    Column {
+        name: "kind",
+        titles: &["activity", "type", "类型"],
+        is_required: false,
+    },
+    Column {
+        name: "observed_at",
+        titles: DATE_TITLES,
+        is_required: false,
+    },
     CLOSED_AT_COLUMN,
     STATUS_COLUMN,
     CONTRACT_COLUMN,

@@ -19,8 +19,9 @@ const UNITS: [(&str, u64); 5] = [
 ];
 
 /// Parts of titles that only a table of granted loans has.
-const LOAN_WORDS: [&str; 9] =
-    ["loan", "grant", "disburs", "借", "贷", "放", "起息", "start", "contract"];
+const LOAN_WORDS: [&str; 9] = [
+    "loan", "grant", "disburs", "借", "贷", "放", "起息", "start", "contract",
+];
 
 /// What a title is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,7 +45,11 @@ pub(super) enum Topic {
 /// For each topic, in order: groups of words of which its title needs one each, and words that it
 /// must not have.
 const TOPICS: [(Topic, &[&str], &str); 5] = [
-    (Topic::Instalment, &["期次 期号 instalmentno installmentno"], "总 剩余"),
+    (
+        Topic::Instalment,
+        &["期次 期号 instalmentno installmentno"],
+        "总 剩余",
+    ),
     (
         Topic::UnpaidSince,
         &[
@@ -61,8 +66,16 @@ const TOPICS: [(Topic, &[&str], &str); 5] = [
         ],
         "额度 期数 日 结清 原始 还款前 剩余利息 before limit date original opening",
     ),
-    (Topic::Impairment, &["ifrs ecl 减值 三阶段 impairment", "stage 阶段"], "金额 amount"),
-    (Topic::Lawsuit, &["诉 法务 司法 案件 仲裁 legal litigat"], "投诉"),
+    (
+        Topic::Impairment,
+        &["ifrs ecl 减值 三阶段 impairment", "stage 阶段"],
+        "金额 amount",
+    ),
+    (
+        Topic::Lawsuit,
+        &["诉 法务 司法 案件 仲裁 legal litigat"],
+        "投诉",
+    ),
 ];
 
 /// A title, as the vocabulary sees it.
@@ -103,7 +116,11 @@ impl Hints {
         Self {
             title: title.to_owned(),
             topic,
-            fields: fields.into_iter().flatten().filter(|_| !title.is_empty()).collect(),
+            fields: fields
+                .into_iter()
+                .flatten()
+                .filter(|_| !title.is_empty())
+                .collect(),
             phone: phone_beside(titles, place).map(str::to_owned),
         }
     }
@@ -159,16 +176,25 @@ pub(crate) fn qualifiers(field: Field, title: &str, titles: &[&str]) -> Qualifie
     let has = |words| has_word(&name, words);
     let mut all = match field {
         Field::Days | Field::OtherDays => {
-            vec![(Is::Interest, is_of_interest(title)), (Is::Current, has("当前 current"))]
+            vec![
+                (Is::Interest, is_of_interest(title)),
+                (Is::Current, has("当前 current")),
+            ]
         }
         Field::OverdueAmount => {
-            vec![(Is::Total, has("总 合计 total")), (Is::Interest, has("本息"))]
+            vec![
+                (Is::Total, has("总 合计 total")),
+                (Is::Interest, has("本息")),
+            ]
         }
         Field::Arrears | Field::Owed => vec![
             (Is::Days, counts_days(title)),
             (Is::Count, has("期数 月数 period instal")),
             (Is::Mark, has("是否 flag")),
-            (Is::Overdue, has("是否逾期 逾期标志 逾期标识 isoverdue overdueflag")),
+            (
+                Is::Overdue,
+                has("是否逾期 逾期标志 逾期标识 isoverdue overdueflag"),
+            ),
             (Is::OrAge, has("账龄 帐龄") && !has("逾期")),
             (Is::Principal, has("本金 欠本 principal")),
             (Is::Interest, is_of_interest(title)),
@@ -181,14 +207,20 @@ pub(crate) fn qualifiers(field: Field, title: &str, titles: &[&str]) -> Qualifie
             (Is::Total, is_running_total(title)),
         ],
         Field::Interest => {
-            vec![(Is::Unpaid, has("未 欠")), (Is::Future, has("剩余 待还 应还 remaining"))]
+            vec![
+                (Is::Unpaid, has("未 欠")),
+                (Is::Future, has("剩余 待还 应还 remaining")),
+            ]
         }
         Field::Remaining if recognise_value(title, "1") == Some(Field::Interest) => {
             return qualifiers(Field::Interest, title, titles).with(Is::Interest);
         }
         Field::Remark => vec![(Is::UsualWords, true)],
         Field::UnpaidSince => vec![(Is::Unpaid, has("未还 unpaid"))],
-        Field::Extended => vec![(Is::Maturity, has("到期 maturity")), (Is::Count, has("次数"))],
+        Field::Extended => vec![
+            (Is::Maturity, has("到期 maturity")),
+            (Is::Count, has("次数")),
+        ],
         // In a list of purchases on credit, the "buyer" is the customer.
         Field::Buyer => vec![(Is::OrCustomer, name == field.name())],
         Field::Status | Field::Settled | Field::ClosedAt => {
@@ -199,7 +231,9 @@ pub(crate) fn qualifiers(field: Field, title: &str, titles: &[&str]) -> Qualifie
         _ => Vec::new(),
     };
     all.push((Is::Amount, field.is_event() && has("金额 本金 amount amt")));
-    all.into_iter().filter(|it| it.1).fold(Qualifiers::default(), |all, it| all.with(it.0))
+    all.into_iter()
+        .filter(|it| it.1)
+        .fold(Qualifiers::default(), |all, it| all.with(it.0))
 }
 
 /// The unit that a title or a caption gives its amounts.
@@ -207,11 +241,16 @@ pub(crate) fn unit(title: &str) -> Option<Unit> {
     if has_unknown_unit(title) {
         return Some(Unit::Unknown);
     }
-    multiple(title).or(title.contains('元').then_some(1)).map(Unit::Times)
+    multiple(title)
+        .or(title.contains('元').then_some(1))
+        .map(Unit::Times)
 }
 
 pub(crate) fn multiple(title: &str) -> Option<u64> {
-    UNITS.iter().find(|(word, _)| title.contains(word)).map(|it| it.1)
+    UNITS
+        .iter()
+        .find(|(word, _)| title.contains(word))
+        .map(|it| it.1)
 }
 
 /// Whether a title gives a multiple or a currency that is not converted.
@@ -225,7 +264,10 @@ fn has_unknown_unit(title: &str) -> bool {
 /// Whether a column's sums hint at the unit of an overdue amount that has none.
 pub(crate) fn is_loan_size(title: &str) -> bool {
     (has_word(title, "万 千元") && has_word(title, "金额 余额 本金 额度"))
-        || has_word(title, "贷款金额 借款金额 放款金额 发放金额 合同金额 借据金额")
+        || has_word(
+            title,
+            "贷款金额 借款金额 放款金额 发放金额 合同金额 借据金额",
+        )
 }
 
 /// Whether amounts under this title are often given in 万元 without saying so.
@@ -234,7 +276,17 @@ pub(crate) fn may_omit_unit(title: &str) -> bool {
 }
 
 pub(super) fn is_currency(title: &str) -> bool {
-    ["币种", "币别", "货币", "CCY", "ccy", "Currency", "currency", "Currency Code"].contains(&title)
+    [
+        "币种",
+        "币别",
+        "货币",
+        "CCY",
+        "ccy",
+        "Currency",
+        "currency",
+        "Currency Code",
+    ]
+    .contains(&title)
 }
 
 fn is_running_total(title: &str) -> bool {

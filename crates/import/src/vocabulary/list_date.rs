@@ -44,8 +44,11 @@ struct Period {
 
 /// The text in a row that dates the list differently, if there is one. A certain one is preferred.
 pub(crate) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Option<OtherDate> {
-    let cells: Vec<_> =
-        row.cells().map(|it| with_year_first(&clean(it))).filter(|cell| !cell.is_empty()).collect();
+    let cells: Vec<_> = row
+        .cells()
+        .map(|it| with_year_first(&clean(it)))
+        .filter(|cell| !cell.is_empty())
+        .collect();
     let mut found = Vec::new();
     for (index, cell) in cells.iter().enumerate() {
         let label = cell.to_lowercase().replace([' ', '_', '-'], "");
@@ -55,10 +58,15 @@ pub(crate) fn other_date(row: &Row<'_>, as_of: Time, offset: UtcOffset) -> Optio
             Some(next) if is_labelled && !cell.contains("20") => format!("{cell} {next}"),
             _ => cell.clone(),
         };
-        let phrases = text.split([';', ',', '(', ')']).flat_map(|it| it.split("  "));
+        let phrases = text
+            .split([';', ',', '(', ')'])
+            .flat_map(|it| it.split("  "));
         found.extend(phrases.filter_map(|phrase| {
-            let Period { first, last, is_certain } =
-                period(phrase, cells.len() == 1, offset).or_else(|| bare_month(phrase, as_of))?;
+            let Period {
+                first,
+                last,
+                is_certain,
+            } = period(phrase, cells.len() == 1, offset).or_else(|| bare_month(phrase, as_of))?;
             let is_export = as_of < first && has_word(phrase, EXPORT_LABELS);
             (as_of < first || last < as_of).then(|| OtherDate {
                 text: mask_identifiers(phrase.trim().trim_end_matches("T00:00:00.000")),
@@ -75,8 +83,14 @@ pub(super) fn date_column(title: &str) -> Option<Field> {
     const MONTHS: &str = "数据月份 统计月份 报表月份 报告月份 数据年月 统计年月 datamonth reportmonth reportingmonth";
     const LOOSE: &str = "reportdate reportingdate businessdate bizdate statdate cutoffdate etldate etldt dt 报告日期 \
         报表日期 会计日期 业务日期 账务日期 跑批日期 截止日期 截至日期 截止日 基准日 基准日期 数据时间 统计时间 报告期 月份 年月";
-    let all = [(Field::ListDay, DAYS), (Field::ListMonth, MONTHS), (Field::ReportDate, LOOSE)];
-    all.into_iter().find(|(_, titles)| titles.split(' ').any(|it| it == title)).map(|it| it.0)
+    let all = [
+        (Field::ListDay, DAYS),
+        (Field::ListMonth, MONTHS),
+        (Field::ReportDate, LOOSE),
+    ];
+    all.into_iter()
+        .find(|(_, titles)| titles.split(' ').any(|it| it == title))
+        .map(|it| it.0)
 }
 
 /// The days and months in a text, whatever their labels, each as its first and last day.
@@ -86,15 +100,23 @@ pub(crate) fn dates_in(text: &str, offset: UtcOffset) -> Vec<(Time, Time)> {
 
 /// Whether a caption has a word that says what its date is.
 pub(crate) fn has_label(text: &str) -> bool {
-    let plain = text.to_lowercase().replace([' ', '_', '-'], "").replace("overdue", "");
-    [LABELS, LOOSE_LABELS, LATER_LABELS, OF_LOANS, UNRELATED].iter().any(|it| has_word(&plain, it))
+    let plain = text
+        .to_lowercase()
+        .replace([' ', '_', '-'], "")
+        .replace("overdue", "");
+    [LABELS, LOOSE_LABELS, LATER_LABELS, OF_LOANS, UNRELATED]
+        .iter()
+        .any(|it| has_word(&plain, it))
 }
 
 /// A warning if the name of a sheet that is read has another date. People reuse last month's sheet
 /// without renaming it, so this does not stop the import.
 pub(crate) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> Option<Cause> {
-    let mut names =
-        layout.sheets.iter().filter(|it| it.is_read).filter_map(|it| it.name.as_deref());
+    let mut names = layout
+        .sheets
+        .iter()
+        .filter(|it| it.is_read)
+        .filter_map(|it| it.name.as_deref());
     let other = names.find(|name| {
         period(&with_year_first(&clean(name)), true, offset)
             .or_else(|| bare_month(name, as_of))
@@ -105,13 +127,18 @@ pub(crate) fn check_sheets(layout: &Layout, as_of: Time, offset: UtcOffset) -> O
 
 /// The warning about a text that gives the list another date.
 pub(crate) fn warning(text: &str) -> Cause {
-    cause!(CaptionDate, "{text:?} differs from the date given for this import, which is used")
-        .quoting(format!("{text:?}"))
+    cause!(
+        CaptionDate,
+        "{text:?} differs from the date given for this import, which is used"
+    )
+    .quoting(format!("{text:?}"))
 }
 
 /// A text with its English dates, such as `Sep 30, 2026` or `September 2026`, rewritten in digits.
 fn with_year_first(text: &str) -> String {
-    let parts: Vec<_> = text.split_inclusive(|it: char| !it.is_ascii_alphanumeric()).collect();
+    let parts: Vec<_> = text
+        .split_inclusive(|it: char| !it.is_ascii_alphanumeric())
+        .collect();
     let word = |at: usize| parts[at].trim_end_matches(|it: char| !it.is_ascii_alphanumeric());
     let (mut rewritten, mut at) = (String::new(), 0);
     while at < parts.len() {
@@ -139,10 +166,19 @@ fn with_year_first(text: &str) -> String {
 fn english_date(words: &[&str], is_joined: bool) -> Option<(String, usize)> {
     let named = |word: &str| english_month(&word.to_ascii_lowercase());
     let number = |word: &str| {
-        let digits = ["st", "nd", "rd", "th"].iter().find_map(|it| word.strip_suffix(it));
-        digits.unwrap_or(word).parse::<u8>().ok().filter(|it| (1..=31).contains(it))
+        let digits = ["st", "nd", "rd", "th"]
+            .iter()
+            .find_map(|it| word.strip_suffix(it));
+        digits
+            .unwrap_or(word)
+            .parse::<u8>()
+            .ok()
+            .filter(|it| (1..=31).contains(it))
     };
-    let is_year = |word: &str| word.parse::<u16>().is_ok_and(|it| (2000..2100).contains(&it));
+    let is_year = |word: &str| {
+        word.parse::<u16>()
+            .is_ok_and(|it| (2000..2100).contains(&it))
+    };
     match *words {
         [first, year, ..] if is_year(year) => Some((format!("{year}-{:02}", named(first)?), 2)),
         [first, second, year] if is_year(year) => {
@@ -157,9 +193,10 @@ fn english_date(words: &[&str], is_joined: bool) -> Option<(String, usize)> {
             };
             Some((format!("{year}-{month:02}-{day:02}"), 3))
         }
-        [day, month, year] if is_joined && year.len() == 2 && number(year).is_some() => {
-            Some((format!("20{year}-{:02}-{:02}", named(month)?, number(day)?), 3))
-        }
+        [day, month, year] if is_joined && year.len() == 2 && number(year).is_some() => Some((
+            format!("20{year}-{:02}-{:02}", named(month)?, number(day)?),
+            3,
+        )),
         _ => None,
     }
 }
@@ -170,8 +207,13 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     // These are not due dates.
     let plain = plain.replace("overdue", "late").replace("pastdue", "late");
     let plain = with_quarter_as_month(plain);
-    let label = LABELS.split(' ').chain(LOOSE_LABELS.split(' ')).find(|it| plain.contains(it));
-    let (before, after) = label.and_then(|it| plain.split_once(it)).unwrap_or(("", &plain));
+    let label = LABELS
+        .split(' ')
+        .chain(LOOSE_LABELS.split(' '))
+        .find(|it| plain.contains(it));
+    let (before, after) = label
+        .and_then(|it| plain.split_once(it))
+        .unwrap_or(("", &plain));
     // What follows the next label is another date. Of a range, the end counts.
     let own = after.split("日期:").find(|it| it.contains("20"))?;
     let own = own.split("时间:").find(|it| it.contains("20"))?;
@@ -187,18 +229,32 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
     if has_word(&plain, LABELS) && first == last {
         // The import may have a time of day.
         let last = last.plus(DAY).plus(DAY).just_before();
-        return Some(Period { first: first.minus(DAY), last, is_certain: true });
+        return Some(Period {
+            first: first.minus(DAY),
+            last,
+            is_certain: true,
+        });
     }
     if label.is_none() && has_word(&plain, LATER_LABELS) {
-        return Some(Period { first: Time::MIN, last: last.plus(SLACK), is_certain: false });
+        return Some(Period {
+            first: Time::MIN,
+            last: last.plus(SLACK),
+            is_certain: false,
+        });
     }
-    let is_dated = ["日期:", "时间:", "date:"].iter().any(|it| plain.starts_with(it));
+    let is_dated = ["日期:", "时间:", "date:"]
+        .iter()
+        .any(|it| plain.starts_with(it));
     let is_caption = !plain.contains(':')
         && !has_word(&plain, OF_LOANS)
         && (has_word(&plain, CAPTIONS) || (is_alone && plain.starts_with("20")));
     // A month is what a list is about, whereas a day may be when it was made.
     let is_certain = first != last;
-    let period = Period { first: first.minus(SLACK), last: last.plus(SLACK), is_certain };
+    let period = Period {
+        first: first.minus(SLACK),
+        last: last.plus(SLACK),
+        is_certain,
+    };
     (label.is_some() || is_dated || is_caption).then_some(period)
 }
 
@@ -206,17 +262,22 @@ fn period(phrase: &str, is_alone: bool, offset: UtcOffset) -> Option<Period> {
 fn with_quarter_as_month(text: String) -> String {
     let quarters = [("一", "3月"), ("二", "6月"), ("三", "9月"), ("四", "12月")];
     quarters.iter().fold(text, |text, (quarter, month)| {
-        text.replace("年第", "年").replace(&format!("{quarter}季度末"), month)
+        text.replace("年第", "年")
+            .replace(&format!("{quarter}季度末"), month)
     })
 }
 
 /// The period of a caption that begins with a month and has no year, such as 9月份贷款清单.
 fn bare_month(phrase: &str, as_of: Time) -> Option<Period> {
     let (number, rest) = phrase.trim().split_once('月')?;
-    let number: u8 =
-        number.parse().ok().filter(|_| has_word(rest, CAPTIONS) && !has_word(rest, OF_LOANS))?;
+    let number: u8 = number
+        .parse()
+        .ok()
+        .filter(|_| has_word(rest, CAPTIONS) && !has_word(rest, OF_LOANS))?;
     let year: u16 = as_of.plus(SLACK).to_string().get(..4)?.parse().ok()?;
-    let mut starts = [year, year - 1].into_iter().filter_map(|it| month(&format!("{it}-{number}")));
+    let mut starts = [year, year - 1]
+        .into_iter()
+        .filter_map(|it| month(&format!("{it}-{number}")));
     let start = starts.find(|it| it.minus(SLACK) <= as_of)?;
     Some(Period {
         first: start.minus(SLACK),
@@ -233,12 +294,19 @@ fn dates(text: &str, offset: UtcOffset) -> impl Iterator<Item = (Time, Time)> {
     runs.filter_map(move |run| {
         let run = &run[run.find("20")?..];
         // A time may follow the day directly, since spaces have been removed.
-        let ends =
-            run.char_indices().map(|(at, it)| at + it.len_utf8()).rev().filter(|end| *end >= 8);
-        let day = ends.take(MAX_TRIES).find_map(|end| moment(&run[..end], offset).ok());
+        let ends = run
+            .char_indices()
+            .map(|(at, it)| at + it.len_utf8())
+            .rev()
+            .filter(|end| *end >= 8);
+        let day = ends
+            .take(MAX_TRIES)
+            .find_map(|end| moment(&run[..end], offset).ok());
         match day {
             Some(day) => Some((day.at, day.at)),
-            None => month(run).filter(|_| run.len() > 4).map(|first| (first, first.plus(MONTH))),
+            None => month(run)
+                .filter(|_| run.len() > 4)
+                .map(|first| (first, first.plus(MONTH))),
         }
     })
 }

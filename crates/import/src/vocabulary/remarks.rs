@@ -36,7 +36,12 @@ const NOT_REPAID: &[&str] = &[
     "paid by guarantor",
 ];
 /// English remarks that say that the borrower has repaid the whole loan.
-const REPAID: &[&str] = &["paid in full", "repaid in full", "settled in full", "paid off"];
+const REPAID: &[&str] = &[
+    "paid in full",
+    "repaid in full",
+    "settled in full",
+    "paid off",
+];
 /// Phrases for a debt that remains, in whole or in part.
 const STILL_OWED: &str = "仍欠,尚欠,未还,未清,未结,欠息,挂账,still owes,still owed,still unpaid";
 /// Phrases for arrears that remain.
@@ -87,21 +92,27 @@ fn statements(text: &str) -> impl Iterator<Item = &str> {
 fn latest(text: &str) -> impl Iterator<Item = &str> {
     let is_payment = |it: &str| {
         (says_ended(it)
-            || has_word(it, "归还欠 偿还欠 已还 已结 已付 已补 已归还 已收 收回 减免 完毕"))
+            || has_word(
+                it,
+                "归还欠 偿还欠 已还 已结 已付 已补 已归还 已收 收回 减免 完毕",
+            ))
             && !it.contains("本金已")
     };
     clauses(text).rev().take_while(move |it| !is_payment(it))
 }
 
 fn clauses(text: &str) -> impl DoubleEndedIterator<Item = &str> {
-    text.split([',', '，', ';', '；', '。', '\n']).map(str::trim)
+    text.split([',', '，', ';', '；', '。', '\n'])
+        .map(str::trim)
 }
 
 /// Whether a text has one of the phrases, which commas separate, in a clause that does not deny it.
 fn mentions(text: &str, phrases: &str) -> bool {
     let text = text.to_ascii_lowercase().replace(['_', '-'], " ");
-    let mut around =
-        phrases.split(',').filter(|it| text.contains(it)).filter_map(|it| text.rsplit_once(it));
+    let mut around = phrases
+        .split(',')
+        .filter(|it| text.contains(it))
+        .filter_map(|it| text.rsplit_once(it));
     around.any(|(before, after)| {
         let before = clauses(before).next_back().unwrap_or_default();
         let after = clauses(after).next().unwrap_or_default();

@@ -28,7 +28,11 @@ pub(super) fn is_own_relationship(titles: &[&str], place: usize) -> bool {
         return false;
     }
     let is_plain = |it: &&&str| **it != title && !names_staff(it) && !has_word(it, "数 是否");
-    let others: Vec<_> = titles.iter().filter(is_plain).map(|it| folded(it)).collect();
+    let others: Vec<_> = titles
+        .iter()
+        .filter(is_plain)
+        .map(|it| folded(it))
+        .collect();
     let is_repeated = |words| others.iter().filter(|it| has_word(it, words)).count() > 1;
     let is_second = |it: &String| {
         names_party(it)
@@ -41,20 +45,28 @@ pub(super) fn is_own_relationship(titles: &[&str], place: usize) -> bool {
         .is_some_and(|it| it.ends_with('人') && has_word(it, "推荐 证明 收款 代偿 代还 还款"));
     let has_two_people = follows_person
         || others.iter().any(is_second)
-        || ["姓名 客户名称", "身份证 证件号"].into_iter().any(is_repeated);
+        || ["姓名 客户名称", "身份证 证件号"]
+            .into_iter()
+            .any(is_repeated);
     !has_two_people
 }
 
 /// The title of a phone next to a column.
 pub(super) fn phone_beside<'a>(titles: &[&'a str], place: usize) -> Option<&'a str> {
     let mut beside = titles.iter().skip(place.saturating_sub(1)).take(3);
-    beside.find(|it| has_word(&folded(it), "电话 手机 联系方式 phone mobile")).copied()
+    beside
+        .find(|it| has_word(&folded(it), "电话 手机 联系方式 phone mobile"))
+        .copied()
 }
 
 pub(super) fn of_relationship(text: &str, phone: Option<&str>) -> Role {
     let text = folded(text);
     if has_word(&text, KIN) {
-        if phone.is_some() { Role::Unclear } else { Role::Other }
+        if phone.is_some() {
+            Role::Unclear
+        } else {
+            Role::Other
+        }
     } else if has_word(&text, OTHER_ROLES) {
         Role::Other
     } else if has_word(&text, BORROWER_ROLES) {

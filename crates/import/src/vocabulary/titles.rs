@@ -65,10 +65,17 @@ const COMPOSED: &[(Field, &[&str], &[&str])] = &[
         &[LATE, DAYS, "本金 利息 本息 欠息 欠本 principal interest"],
         &["连续 天 in of"],
     ),
-    (Field::OtherDays, &["unpaid", DAYS, "principal interest"], &[]),
+    (
+        Field::OtherDays,
+        &["unpaid", DAYS, "principal interest"],
+        &[],
+    ),
     (
         Field::OverdueAmount,
-        &["逾期 拖欠 overdue pastdue arrears", "金额 总额 合计 本息 amount amt total"],
+        &[
+            "逾期 拖欠 overdue pastdue arrears",
+            "金额 总额 合计 本息 amount amt total",
+        ],
         &["总 in"],
     ),
     (
@@ -78,7 +85,11 @@ const COMPOSED: &[(Field, &[&str], &[&str])] = &[
         ],
         &["本金 未还 在贷 principal amount unpaid remaining total"],
     ),
-    (Field::Settled, &["结清 还清 settled repaid paidoff"], &[MARKS]),
+    (
+        Field::Settled,
+        &["结清 还清 settled repaid paidoff"],
+        &[MARKS],
+    ),
     (
         Field::WrittenOff,
         &["核销 writtenoff writeoff chargedoff chargeoff"],
@@ -95,7 +106,11 @@ const COMPOSED: &[(Field, &[&str], &[&str])] = &[
         &[MARKS, DATES_AND_SUMS],
     ),
     // Abbreviations of "charge-off" and "write-off".
-    (Field::Arrears, &["co wo chgoff", "flag ind date amt amount"], &[]),
+    (
+        Field::Arrears,
+        &["co wo chgoff", "flag ind date amt amount"],
+        &[],
+    ),
     (
         Field::Buyer,
         &["受让 转让对象 assignee soldto debtbuyer"],
@@ -106,16 +121,30 @@ const COMPOSED: &[(Field, &[&str], &[&str])] = &[
         &["逾期 overdue pastdue", "起始 开始 起算 since"],
         &["日期 日 时间 date"],
     ),
-    (Field::MaturesAt, &["到期 maturity"], &["日期 日 时间 合同 date"]),
+    (
+        Field::MaturesAt,
+        &["到期 maturity"],
+        &["日期 日 时间 合同 date"],
+    ),
     (
         Field::Role,
-        &["是否 is", "保证人 担保人 主借款人 主借人 主贷人 guarantor primaryborrower"],
+        &[
+            "是否 is",
+            "保证人 担保人 主借款人 主借人 主贷人 guarantor primaryborrower",
+        ],
         &["为"],
     ),
-    (Field::Role, &["角色 role"], &["客户 人员 人 参与 关系 当事 类型 customer party borrower"]),
     (
         Field::Role,
-        &["客户 人员 关系人 当事人 责任 主体 借款人 party", "类型 类别 身份 type"],
+        &["角色 role"],
+        &["客户 人员 人 参与 关系 当事 类型 customer party borrower"],
+    ),
+    (
+        Field::Role,
+        &[
+            "客户 人员 关系人 当事人 责任 主体 借款人 party",
+            "类型 类别 身份 type",
+        ],
         &["还款 人"],
     ),
 ];
@@ -127,7 +156,10 @@ const REMARKS: &str = "备注 说明 催收状态 催收情况 催收记录 催�
 
 /// The column that a folded title stands for.
 pub(crate) fn recognise(title: &str) -> Option<Field> {
-    if let Some(field) = SELF_NAMED.iter().find(|it| it.name().replace('_', "") == title) {
+    if let Some(field) = SELF_NAMED
+        .iter()
+        .find(|it| it.name().replace('_', "") == title)
+    {
         return Some(*field);
     }
     let composed = COMPOSED.iter().find(|(_, needed, allowed)| {
@@ -146,7 +178,10 @@ pub(crate) fn recognise(title: &str) -> Option<Field> {
         return None;
     }
     if has_word(title, DISPOSALS)
-        && has_word(title, "是否 标志 标识 标记 状态 日期 金额 余额 价 flag date amount sheet")
+        && has_word(
+            title,
+            "是否 标志 标识 标记 状态 日期 金额 余额 价 flag date amount sheet",
+        )
         && !has_word(title, NOT_DISPOSED)
     {
         return Some(Field::Arrears);
@@ -174,7 +209,11 @@ pub(super) fn recognise_value(title: &str, text: &str) -> Option<Field> {
         return None;
     }
     let text = text.trim_end_matches('类');
-    let is = |values: &str| values.split(',').any(|value| value.eq_ignore_ascii_case(text));
+    let is = |values: &str| {
+        values
+            .split(',')
+            .any(|value| value.eq_ignore_ascii_case(text))
+    };
     if is(ROLES) && !has_word(title, PAYERS) {
         let others = "联系 接听 增信 措施 对象 来源 方式 担保 保证 抵押 共同 共借 contact";
         (!has_word(&folded(title), others) && !is_relationship(title)).then_some(Field::Role)
@@ -221,7 +260,10 @@ pub(super) fn recognise_value(title: &str, text: &str) -> Option<Field> {
 /// Whether a folded title says nothing about the loan's present arrears.
 pub(super) fn is_unrelated(title: &str) -> bool {
     // These only contain "paid" and "count".
-    has_word(&title.replace("unpaid", " ").replace("account", " "), NOT_ARREARS)
+    has_word(
+        &title.replace("unpaid", " ").replace("account", " "),
+        NOT_ARREARS,
+    )
 }
 
 /// Whether a title is that of a number of days.

@@ -24,7 +24,10 @@ const VALUES: [(Status, &str); 8] = [
         Status::Running,
         "running active open outstanding repaying disbursed granted unsettled 未结清 未还清 还款中 在贷 已放款 放款成功 使用中",
     ),
-    (Status::Current, "current normal performing uptodate m0 正常 正常还款 正常还款中 未逾期"),
+    (
+        Status::Current,
+        "current normal performing uptodate m0 正常 正常还款 正常还款中 未逾期",
+    ),
     (
         Status::Overdue,
         "overdue pastdue delinquent late inarrears 逾期 已逾期 逾期中 逾期未还 逾期未结清 催收中",
@@ -33,25 +36,41 @@ const VALUES: [(Status, &str); 8] = [
         Status::Settled,
         "settled repaid paidoff paidinfull fullypaid 结清 已结清 还清 已还清 提前结清 正常结清 逾期结清 逾期已结清",
     ),
-    (Status::WrittenOff, "writtenoff writeoff chargedoff chargeoff 核销 已核销 呆账 坏账"),
+    (
+        Status::WrittenOff,
+        "writtenoff writeoff chargedoff chargeoff 核销 已核销 呆账 坏账",
+    ),
     (Status::Sold, "sold 转让 已转让 债权转让 已出售 转出"),
     (Status::ReportedInError, "reportedinerror 误报"),
-    (Status::Skip, "rejected declined 拒绝 已拒绝 审批拒绝 审批中 审核中 待放款 未放款 放款失败"),
+    (
+        Status::Skip,
+        "rejected declined 拒绝 已拒绝 审批拒绝 审批中 审核中 待放款 未放款 放款失败",
+    ),
 ];
 
 static USUAL: LazyLock<BTreeMap<&str, Status>> = LazyLock::new(|| {
-    VALUES.iter().flat_map(|(status, all)| all.split(' ').map(|it| (it, *status))).collect()
+    VALUES
+        .iter()
+        .flat_map(|(status, all)| all.split(' ').map(|it| (it, *status)))
+        .collect()
 });
 
 const KINDS: [(ActivityKind, [&str; 4]); 2] = [
-    (ActivityKind::Applied, ["applied", "application", "申请", "进件"]),
+    (
+        ActivityKind::Applied,
+        ["applied", "application", "申请", "进件"],
+    ),
     (ActivityKind::Granted, ["granted", "loan", "放款", "贷款"]),
 ];
 
 /// What a value says in a column that the map assigns to the role.
 pub(crate) fn of_assigned_role(hints: &Hints, text: &str) -> CellReading {
     // The Chinese words for other people are known, so any other is a type of customer, such as 农户.
-    let is_type = text.chars().filter(|it| matches!(it, '\u{4e00}'..='\u{9fff}')).count() > 1;
+    let is_type = text
+        .chars()
+        .filter(|it| matches!(it, '\u{4e00}'..='\u{9fff}'))
+        .count()
+        > 1;
     CellReading {
         role: role::of_value(&hints.title, text, is_type.then_some(Role::Unstated)),
         ..CellReading::default()
@@ -62,36 +81,63 @@ pub(crate) fn of_assigned_role(hints: &Hints, text: &str) -> CellReading {
 pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellReading {
     let (title, none) = (hints.title.as_str(), CellReading::default());
     match field {
-        Field::Status | Field::ClosedAt => CellReading { status: usual_meaning(text), ..none },
-        Field::Measure => CellReading { measure: term(text).ok(), ..none },
+        Field::Status | Field::ClosedAt => CellReading {
+            status: usual_meaning(text),
+            ..none
+        },
+        Field::Measure => CellReading {
+            measure: term(text).ok(),
+            ..none
+        },
         Field::Kind => {
-            let found = KINDS.iter().find(|(_, names)| names.contains(&&*text.to_lowercase()));
-            CellReading { kind: found.map(|it| it.0), ..none }
+            let found = KINDS
+                .iter()
+                .find(|(_, names)| names.contains(&&*text.to_lowercase()));
+            CellReading {
+                kind: found.map(|it| it.0),
+                ..none
+            }
         }
         Field::DocumentType => {
             let found = document_type(text);
-            CellReading { document: found.flatten(), ..none }
-                .with([(Fact::Unsupported, found == Some(None))])
+            CellReading {
+                document: found.flatten(),
+                ..none
+            }
+            .with([(Fact::Unsupported, found == Some(None))])
         }
-        Field::Role => {
-            CellReading { role: role::of_value(title, text, Some(Role::Unstated)), ..none }
+        Field::Role => CellReading {
+            role: role::of_value(title, text, Some(Role::Unstated)),
+            ..none
+        },
+        Field::Classification => CellReading {
+            status: usual_meaning(text),
+            grade: grade(text),
+            ..none
         }
-        Field::Classification => {
-            CellReading { status: usual_meaning(text), grade: grade(text), ..none }
-                .with([(Fact::Disposed, says_disposed(text))])
-        }
+        .with([(Fact::Disposed, says_disposed(text))]),
         Field::Currency => {
             let is_other = unit_note(text).map(|_| true);
-            CellReading { mark: is_yuan(text).then_some(false).or(is_other), ..none }
+            CellReading {
+                mark: is_yuan(text).then_some(false).or(is_other),
+                ..none
+            }
         }
-        Field::Arrears => CellReading { grade: grade(text), ..of_mark(title, text) }
-            .with([(Fact::Repaid, says_repaid(text))]),
+        Field::Arrears => CellReading {
+            grade: grade(text),
+            ..of_mark(title, text)
+        }
+        .with([(Fact::Repaid, says_repaid(text))]),
         Field::NotGranted | Field::PaidByOther if recognise_value(title, text) == Some(field) => {
-            CellReading { mark: Some(true), ..none }
+            CellReading {
+                mark: Some(true),
+                ..none
+            }
         }
-        Field::Enforced if is_enforced(Topic::Lawsuit, text) => {
-            CellReading { mark: Some(true), ..none }
-        }
+        Field::Enforced if is_enforced(Topic::Lawsuit, text) => CellReading {
+            mark: Some(true),
+            ..none
+        },
         _ => of_mark(title, text),
     }
 }
@@ -116,8 +162,12 @@ pub(crate) fn of_unread(hints: &Hints, text: &str) -> CellReading {
         (title.ends_with("单位") || title.eq_ignore_ascii_case("unit")) && unit_note(text).is_some()
     };
     let field = recognise_value(title, text).or_else(|| is_unit().then_some(Field::Currency));
-    let mut reading =
-        CellReading { field, ..field.map(|it| of_recognised(it, hints, text)).unwrap_or_default() };
+    let mut reading = CellReading {
+        field,
+        ..field
+            .map(|it| of_recognised(it, hints, text))
+            .unwrap_or_default()
+    };
     if is_currency(title) {
         reading.mark = Some(!is_yuan(text));
     } else if *topic == Topic::Impersonation {
@@ -144,8 +194,14 @@ fn of_mark(title: &str, text: &str) -> CellReading {
     let is_pending = text.starts_with(['待', '拟'])
         || text.ends_with('中')
         || text.eq_ignore_ascii_case("pending");
-    CellReading { mark: yes_or_no(title, text), ..CellReading::default() }
-        .with([(Fact::Pending, is_pending), (Fact::Normal, text.starts_with("正常"))])
+    CellReading {
+        mark: yes_or_no(title, text),
+        ..CellReading::default()
+    }
+    .with([
+        (Fact::Pending, is_pending),
+        (Fact::Normal, text.starts_with("正常")),
+    ])
 }
 
 /// A value that repeats a part of its title means yes.
@@ -175,20 +231,40 @@ fn is_yuan(text: &str) -> bool {
 
 /// What a status means at every lender.
 pub(super) fn usual_meaning(text: &str) -> Option<Status> {
-    let text =
-        text.to_lowercase().replace(|it: char| it.is_whitespace() || matches!(it, '_' | '-'), "");
+    let text = text
+        .to_lowercase()
+        .replace(|it: char| it.is_whitespace() || matches!(it, '_' | '-'), "");
     // M1, M2, M3+ and so on are months in arrears.
-    let months = || text.strip_prefix('m')?.trim_end_matches('+').parse::<u8>().ok();
-    USUAL.get(&*text).copied().or_else(|| months().filter(|it| *it > 0).map(|_| Status::Overdue))
+    let months = || {
+        text.strip_prefix('m')?
+            .trim_end_matches('+')
+            .parse::<u8>()
+            .ok()
+    };
+    USUAL
+        .get(&*text)
+        .copied()
+        .or_else(|| months().filter(|it| *it > 0).map(|_| Status::Overdue))
 }
 
 fn grade(text: &str) -> Option<Grade> {
     const GRADES: [(Grade, &str); 4] = [
-        (Grade::Bad, "逾期贷款 已回购 损失 呆账 呆滞 坏账 已出表 已理赔 已代偿 抵债 loss baddebt"),
-        (Grade::Impaired, "次级 可疑 不良 substandard doubtful nonperforming"),
+        (
+            Grade::Bad,
+            "逾期贷款 已回购 损失 呆账 呆滞 坏账 已出表 已理赔 已代偿 抵债 loss baddebt",
+        ),
+        (
+            Grade::Impaired,
+            "次级 可疑 不良 substandard doubtful nonperforming",
+        ),
         (Grade::Neutral, "关注 specialmention watch"),
         (Grade::Normal, "正常 pass normal"),
     ];
     let usual = usual_meaning(text).map(Grade::of);
-    usual.or_else(|| GRADES.iter().find(|(_, words)| has_word(&folded(text), words)).map(|it| it.0))
+    usual.or_else(|| {
+        GRADES
+            .iter()
+            .find(|(_, words)| has_word(&folded(text), words))
+            .map(|it| it.0)
+    })
 }

@@ -32,7 +32,11 @@ pub(crate) struct CallBody<R> {
 impl<R> CallBody<R> {
     pub(crate) fn new(
         (body, headers): (Body, &HeaderMap),
-        AdmittedCall { caller, stream, mut call }: AdmittedCall,
+        AdmittedCall {
+            caller,
+            stream,
+            mut call,
+        }: AdmittedCall,
         clock: Clock,
         running: R,
     ) -> Self {
@@ -44,14 +48,22 @@ impl<R> CallBody<R> {
             let ended: TokenEnd = Box::pin(ended(token, clock));
             (ended, stream)
         });
-        Self { body, call, ends, is_over: false, _running: running }
+        Self {
+            body,
+            call,
+            ends,
+            is_over: false,
+            _running: running,
+        }
     }
 }
 
 /// Done when a token is revoked, or expires.
 async fn ended(token: Arc<Token>, clock: Clock) {
     let expired = async {
-        let Some(end) = token.expires_at else { return std::future::pending().await };
+        let Some(end) = token.expires_at else {
+            return std::future::pending().await;
+        };
         while clock.now() < end {
             tokio::time::sleep(CHECK_EVERY).await;
         }

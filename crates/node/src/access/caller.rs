@@ -49,7 +49,11 @@ impl Caller {
     /// Fails if the current caller's token has been revoked since the call was admitted.
     pub(crate) fn check_revoked() -> Result<(), Status> {
         let is_revoked = CALLER.try_with(|it| it.token().is_some_and(|token| token.is_revoked()));
-        if is_revoked.unwrap_or(false) { Err(super::bad_token()) } else { Ok(()) }
+        if is_revoked.unwrap_or(false) {
+            Err(super::bad_token())
+        } else {
+            Ok(())
+        }
     }
 
     /// The token that the caller presented.
@@ -67,7 +71,9 @@ impl Caller {
 
     /// The person to whom the token belongs.
     pub(crate) fn person(&self) -> Option<&str> {
-        self.token().map(|token| token.shown.person.as_str()).filter(|name| !name.is_empty())
+        self.token()
+            .map(|token| token.shown.person.as_str())
+            .filter(|name| !name.is_empty())
     }
 
     /// Whether the caller may see decisions on borrowers.

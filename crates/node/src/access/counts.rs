@@ -24,22 +24,34 @@ struct EndedCalls {
 impl CallCounts {
     /// A call to the method at `path` begins; `None`: there is no such method.
     pub(super) fn begin(self: &Arc<Self>, path: Option<&'static str>, now: Time) -> CountedCall {
-        let method = path.and_then(|path| path.rsplit('/').next()).unwrap_or("unknown");
+        let method = path
+            .and_then(|path| path.rsplit('/').next())
+            .unwrap_or("unknown");
         let (token, code) = (String::new(), Code::Cancelled);
-        CountedCall { counts: self.clone(), method, began: now, token, code }
+        CountedCall {
+            counts: self.clone(),
+            method,
+            began: now,
+            token,
+            code,
+        }
     }
 
     /// All counts.
     pub(crate) fn all(&self) -> Vec<(Kind, u64)> {
         let counts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        counts.iter().map(|(kind, ended)| (kind.clone(), ended.count)).collect()
+        counts
+            .iter()
+            .map(|(kind, ended)| (kind.clone(), ended.count))
+            .collect()
     }
 
     /// When the latest call of this method began that has succeeded.
     pub(crate) fn last_success(&self, method: &str) -> Option<Time> {
         let counts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let succeeded =
-            counts.iter().filter(|((of, _, code), _)| *of == method && *code == name(Code::Ok));
+        let succeeded = counts
+            .iter()
+            .filter(|((of, _, code), _)| *of == method && *code == name(Code::Ok));
         succeeded.filter_map(|(_, ended)| ended.last_began).max()
     }
 }
@@ -57,7 +69,11 @@ pub(crate) struct CountedCall {
 
 impl Drop for CountedCall {
     fn drop(&mut self) {
-        let kind = (self.method, std::mem::take(&mut self.token), name(self.code));
+        let kind = (
+            self.method,
+            std::mem::take(&mut self.token),
+            name(self.code),
+        );
         let mut counts = self.counts.0.lock().unwrap_or_else(PoisonError::into_inner);
         let ended = counts.entry(kind).or_default();
         ended.count += 1;

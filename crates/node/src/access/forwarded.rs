@@ -24,12 +24,22 @@ pub(crate) struct SystemUser(pub u32);
 
 impl SystemUser {
     pub(crate) fn of(extensions: &Extensions) -> Option<Self> {
-        let local = extensions.get::<UdsConnectInfo>().and_then(|info| info.peer_cred);
-        local.map(|peer| Self(peer.uid())).or_else(|| extensions.get().copied())
+        let local = extensions
+            .get::<UdsConnectInfo>()
+            .and_then(|info| info.peer_cred);
+        local
+            .map(|peer| Self(peer.uid()))
+            .or_else(|| extensions.get().copied())
     }
 
     pub(crate) fn forwarded(headers: &HeaderMap) -> Option<Self> {
-        headers.get(SYSTEM_USER)?.to_str().ok()?.parse().ok().map(Self)
+        headers
+            .get(SYSTEM_USER)?
+            .to_str()
+            .ok()?
+            .parse()
+            .ok()
+            .map(Self)
     }
 }
 
@@ -57,7 +67,10 @@ impl Caller {
 impl Access {
     /// The caller that another node of the cluster has named.
     pub(crate) fn forwarded_caller(&self, headers: &HeaderMap) -> Result<Caller, Status> {
-        let name = headers.get(CALLER).and_then(|name| name.to_str().ok()).unwrap_or_default();
+        let name = headers
+            .get(CALLER)
+            .and_then(|name| name.to_str().ok())
+            .unwrap_or_default();
         match (name, &self.tokens) {
             ("owner", _) => Ok(Caller::Owner),
             ("anonymous", None) => Ok(Caller::Anonymous),

@@ -72,9 +72,15 @@ impl Access {
     /// # Errors
     /// When the file cannot be read.
     pub(crate) fn open(file: Option<(&Path, SecretAccess)>) -> anyhow::Result<Self> {
-        let tokens =
-            file.map(|(file, access)| TokenStore::open(file, access)).transpose()?.map(Arc::new);
-        Ok(Self { tokens, sso: None, counts: Arc::default() })
+        let tokens = file
+            .map(|(file, access)| TokenStore::open(file, access))
+            .transpose()?
+            .map(Arc::new);
+        Ok(Self {
+            tokens,
+            sso: None,
+            counts: Arc::default(),
+        })
     }
 
     /// Also accepts the ID tokens that `sso` verifies.
@@ -103,7 +109,10 @@ impl Access {
 
     /// Whether a call has a token that this node does not know. In a cluster, it may be a new one.
     pub(crate) fn has_unknown_token(&self, headers: &HeaderMap) -> bool {
-        let given = self.tokens.as_ref().zip(headers.get(AUTHORIZATION).and_then(bearer));
+        let given = self
+            .tokens
+            .as_ref()
+            .zip(headers.get(AUTHORIZATION).and_then(bearer));
         given.is_some_and(|(tokens, text)| !sso::is_id_token(text) && tokens.find(text).is_none())
     }
 
@@ -123,7 +132,11 @@ impl Access {
         // A method without an access rule never reaches the router.
         let method = method.ok_or_else(|| Status::unimplemented(""));
         match method.and_then(|method| self.caller(method, headers, (at_socket, now), &mut call)) {
-            Ok((caller, stream)) => Ok(AdmittedCall { caller, stream, call }),
+            Ok((caller, stream)) => Ok(AdmittedCall {
+                caller,
+                stream,
+                call,
+            }),
             Err(status) => {
                 call.code = status.code();
                 Err(status)
@@ -139,7 +152,9 @@ impl Access {
         (at_socket, now): (bool, Time),
         call: &mut CountedCall,
     ) -> Result<(Caller, Option<OpenStream>), Status> {
-        let Some(tokens) = &self.tokens else { return Ok((Caller::Anonymous, None)) };
+        let Some(tokens) = &self.tokens else {
+            return Ok((Caller::Anonymous, None));
+        };
         let roles = match callers {
             Callers::Anybody if at_socket => return Ok((Caller::Owner, None)),
             Callers::Anybody => return Ok((Caller::Guest, None)),
@@ -166,11 +181,16 @@ impl Access {
         };
         let token = if sso::is_id_token(text) {
             let why = "this node accepts no ID tokens: its configuration has no [sso]";
-            let sso = self.sso.as_ref().ok_or_else(|| refusal(ErrorReason::BadToken, why))?;
+            let sso = self
+                .sso
+                .as_ref()
+                .ok_or_else(|| refusal(ErrorReason::BadToken, why))?;
             sso::METRIC_LABEL.clone_into(&mut call.token);
             sso.verify(text, now)?
         } else {
-            let token = tokens.find(text).filter(|it| it.expires_at.is_none_or(|end| now < end));
+            let token = tokens
+                .find(text)
+                .filter(|it| it.expires_at.is_none_or(|end| now < end));
             let token = token.ok_or_else(bad_token)?;
             call.token.clone_from(&token.shown.name);
             token
@@ -189,10 +209,14 @@ impl Access {
                 "a token with a stream limit cannot open an optional stream: make separate calls";
             return Err(refusal(ErrorReason::TooManyStreams, why));
         }
-        let stream = method.is_some_and(Method::is_stream).then(|| token.open_stream().ok_or(()));
+        let stream = method
+            .is_some_and(Method::is_stream)
+            .then(|| token.open_stream().ok_or(()));
         let stream = stream.transpose().map_err(|()| {
-            let why =
-                format!("the token {:?} has reached its limit of open streams", token.shown.name);
+            let why = format!(
+                "the token {:?} has reached its limit of open streams",
+                token.shown.name
+            );
             refusal_for_now(ErrorReason::TooManyStreams, why, STREAM_RETRY)
         })?;
         Ok((Caller::Token(token), stream))
@@ -201,8 +225,15 @@ impl Access {
 
 /// A method's path, and who may call it; `None` if it is not served.
 fn method(path: &str) -> Option<(&'static str, Callers)> {
-    let public = || Some((*PUBLIC_METHODS.iter().find(|it| **it == path)?, Callers::Anybody));
-    Method::from_path(path).map(|it| (it.path(), it.spec().callers)).or_else(public)
+    let public = || {
+        Some((
+            *PUBLIC_METHODS.iter().find(|it| **it == path)?,
+            Callers::Anybody,
+        ))
+    };
+    Method::from_path(path)
+        .map(|it| (it.path(), it.spec().callers))
+        .or_else(public)
 }
 
 /// The token in an `authorization` header.
@@ -222,8 +253,10 @@ fn bad_token() -> Status {
 /// The status for the caller, with the time after which there is one.
 pub(crate) fn take_call(token: &Token) -> Result<(), Status> {
     token.rate().take().map_err(|wait| {
-        let why =
-            format!("the token {:?} has exceeded its limit of calls per second", token.shown.name);
+        let why = format!(
+            "the token {:?} has exceeded its limit of calls per second",
+            token.shown.name
+        );
         refusal_for_now(ErrorReason::TooManyCalls, why, wait)
     })
 }
@@ -247,7 +280,9 @@ pub(crate) fn require_role_of(method: Method, caller: &Caller) -> Result<(), Sta
 
 /// A role as people write it.
 pub(crate) fn role_name(role: Role) -> String {
-    role.as_str_name().trim_start_matches("ROLE_").to_lowercase()
+    role.as_str_name()
+        .trim_start_matches("ROLE_")
+        .to_lowercase()
 }
 
 fn lacks_role(path: &str, roles: &[Role], token: &Token) -> Status {

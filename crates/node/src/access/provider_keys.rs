@@ -28,7 +28,10 @@ pub(super) struct ProviderKeys {
 #[derive(Debug)]
 enum Source {
     File(PathBuf),
-    Provider { provider: Box<Provider>, url: Option<String> },
+    Provider {
+        provider: Box<Provider>,
+        url: Option<String>,
+    },
 }
 
 impl ProviderKeys {
@@ -42,9 +45,19 @@ impl ProviderKeys {
             let provider =
                 Provider::new(&config.issuer, config.ca_file.as_deref(), config.proxy()?);
             let provider = Box::new(provider.context("sso.ca_file")?);
-            (Source::Provider { provider, url: config.keys_url.clone() }, KeySet::default())
+            (
+                Source::Provider {
+                    provider,
+                    url: config.keys_url.clone(),
+                },
+                KeySet::default(),
+            )
         };
-        Ok(Self { source, keys: watch::Sender::new(keys), wanted: Notify::new() })
+        Ok(Self {
+            source,
+            keys: watch::Sender::new(keys),
+            wanted: Notify::new(),
+        })
     }
 
     pub(super) fn current(&self) -> watch::Ref<'_, KeySet> {

@@ -16,7 +16,10 @@ pub(crate) struct Rate {
 
 impl Rate {
     pub(super) fn new(per_second: u32) -> Self {
-        Self { per_second, left: Mutex::new((f64::from(per_second), Instant::now())) }
+        Self {
+            per_second,
+            left: Mutex::new((f64::from(per_second), Instant::now())),
+        }
     }
 
     /// Takes one call.
@@ -30,7 +33,11 @@ impl Rate {
         let most = f64::from(self.per_second);
         let mut state = self.left.lock().unwrap_or_else(PoisonError::into_inner);
         let now = Instant::now();
-        let left = now.duration_since(state.1).as_secs_f64().mul_add(most, state.0).min(most);
+        let left = now
+            .duration_since(state.1)
+            .as_secs_f64()
+            .mul_add(most, state.0)
+            .min(most);
         if left < 1.0 {
             return Err(Duration::from_secs_f64((1.0 - left) / most));
         }

@@ -38,7 +38,10 @@ impl Sso {
     /// # Errors
     /// When a configured file is unusable.
     pub(crate) fn new(config: &SsoConfig) -> anyhow::Result<Arc<Self>> {
-        Ok(Arc::new(Self { keys: ProviderKeys::new(config)?, config: config.clone() }))
+        Ok(Arc::new(Self {
+            keys: ProviderKeys::new(config)?,
+            config: config.clone(),
+        }))
     }
 
     /// Loads the provider's keys once.
@@ -62,7 +65,13 @@ impl Sso {
 
     /// The person behind an ID token, with the roles of their groups.
     pub(super) fn verify(&self, text: &str, now: Time) -> Result<Arc<Token>, Status> {
-        let SsoConfig { issuer, client_id, groups_claim, groups, .. } = &self.config;
+        let SsoConfig {
+            issuer,
+            client_id,
+            groups_claim,
+            groups,
+            ..
+        } = &self.config;
         let now = interlock_wire::timestamp(now).seconds;
         let backdating = self.config.backdating_secs();
         let identity = IdToken::parse(text)
@@ -71,7 +80,10 @@ impl Sso {
             })
             .map_err(|error| refusal(ErrorReason::BadToken, error))?;
         let (name, person) = self.names(&identity)?;
-        let roles = identity.texts(groups_claim).into_iter().filter_map(|group| groups.get(group));
+        let roles = identity
+            .texts(groups_claim)
+            .into_iter()
+            .filter_map(|group| groups.get(group));
         let roles: BTreeSet<i32> = roles.flatten().map(|role| role.0.into()).collect();
         if roles.is_empty() {
             let why = if identity.is_withheld(groups_claim) {
@@ -88,7 +100,10 @@ impl Sso {
             name,
             person,
             roles: roles.into_iter().collect(),
-            expires_at: Some(prost_types::Timestamp { seconds: identity.valid_until, nanos: 0 }),
+            expires_at: Some(prost_types::Timestamp {
+                seconds: identity.valid_until,
+                nanos: 0,
+            }),
             ..Default::default()
         });
         token.ok_or_else(super::bad_token)
@@ -101,7 +116,9 @@ impl Sso {
             let why = format!("the ID token's claim {claim:?} cannot name a person: {why}");
             refusal(ErrorReason::BadToken, why)
         };
-        let person = identity.text(claim).filter(|it| !it.is_empty() && it.trim() == *it);
+        let person = identity
+            .text(claim)
+            .filter(|it| !it.is_empty() && it.trim() == *it);
         let person = person.ok_or_else(|| unusable("it is missing or has surrounding spaces"))?;
         let name = format!("{PREFIX}{person}");
         // The audit log must be able to store the name.

@@ -49,13 +49,18 @@ impl TryFrom<String> for RoleName {
     fn try_from(name: String) -> Result<Self, String> {
         let role = Role::from_str_name(&format!("ROLE_{}", name.to_uppercase()));
         let role = role.filter(|role| *role != Role::Unspecified);
-        role.map(Self).ok_or_else(|| format!("expected a role such as \"lookup\", got {name:?}"))
+        role.map(Self)
+            .ok_or_else(|| format!("expected a role such as \"lookup\", got {name:?}"))
     }
 }
 
 impl SsoConfig {
     pub(crate) fn proxy(&self) -> anyhow::Result<Option<Proxy>> {
-        self.proxy.as_deref().map(str::parse::<Proxy>).transpose().context("sso.proxy")
+        self.proxy
+            .as_deref()
+            .map(str::parse::<Proxy>)
+            .transpose()
+            .context("sso.proxy")
     }
 
     /// `tokens` is the setting `api.tokens`.
@@ -65,7 +70,11 @@ impl SsoConfig {
             "sso: expected api.tokens as well: without it, the API is open to everybody"
         );
         secure_url(&self.issuer).context("sso.issuer")?;
-        self.keys_url.as_deref().map(secure_url).transpose().context("sso.keys_url")?;
+        self.keys_url
+            .as_deref()
+            .map(secure_url)
+            .transpose()
+            .context("sso.keys_url")?;
         ensure!(
             self.keys_file.is_none() || (self.keys_url.is_none() && self.ca_file.is_none()),
             "sso.keys_file: expected neither keys_url nor ca_file beside it"
@@ -86,7 +95,8 @@ impl SsoConfig {
             "sso.groups: expected a group with a role"
         );
         ensure!(
-            self.backdating_allowance.is_none_or(|span| span <= MAX_BACKDATING_ALLOWANCE),
+            self.backdating_allowance
+                .is_none_or(|span| span <= MAX_BACKDATING_ALLOWANCE),
             "sso.backdating_allowance: expected at most {MAX_BACKDATING_ALLOWANCE}"
         );
         Ok(())

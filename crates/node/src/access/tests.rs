@@ -11,7 +11,9 @@ const SOCKET: (bool, Time) = (true, Time::MIN);
 
 fn admit(access: &Access, path: &str, listener: (bool, Time)) -> Result<Caller, Code> {
     let admitted = access.admit(path, &HeaderMap::new(), listener);
-    admitted.map(|call| call.caller).map_err(|status| status.code())
+    admitted
+        .map(|call| call.caller)
+        .map_err(|status| status.code())
 }
 
 #[test]
@@ -25,7 +27,10 @@ fn only_an_open_api_has_anonymous_callers() {
         crate::custody::SecretAccess::Owner,
     )))
     .expect("no tokens yet");
-    assert!(matches!(admit(&access, LOOKUP, TCP), Err(Code::Unauthenticated)));
+    assert!(matches!(
+        admit(&access, LOOKUP, TCP),
+        Err(Code::Unauthenticated)
+    ));
     assert!(matches!(admit(&access, LOOKUP, SOCKET), Ok(Caller::Owner)));
     assert!(matches!(admit(&access, HEALTH, TCP), Ok(Caller::Guest)));
 }

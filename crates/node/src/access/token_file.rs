@@ -72,7 +72,10 @@ impl TokenRow {
     /// Equality, but for the mark and for the order of the roles, which the file does not keep.
     pub(super) fn is_same(&self, other: &Self) -> bool {
         let normalised = |row: &Self| {
-            let mut row = Self { holder: Holder::Unmarked, ..row.clone() };
+            let mut row = Self {
+                holder: Holder::Unmarked,
+                ..row.clone()
+            };
             row.roles.sort();
             row
         };
@@ -108,7 +111,10 @@ pub(super) fn parse(text: &str) -> anyhow::Result<Vec<TokenRow>> {
         }
         let prefix = row.person_prefix();
         let person = comments.iter().find_map(|line| line.strip_prefix(&prefix));
-        row.holder = Holder::new(comments.contains(&&*row.backend_line()), person.unwrap_or(""));
+        row.holder = Holder::new(
+            comments.contains(&&*row.backend_line()),
+            person.unwrap_or(""),
+        );
     }
     Ok(token)
 }
@@ -116,14 +122,26 @@ pub(super) fn parse(text: &str) -> anyhow::Result<Vec<TokenRow>> {
 pub(super) fn to_text(mut token: Vec<TokenRow>) -> anyhow::Result<String> {
     let mut text = HEADER.to_owned();
     for row in &mut token {
-        let newer: Vec<_> =
-            row.roles.extract_if(.., |it| NEWER_ROLES.contains(&it.as_str())).collect();
+        let newer: Vec<_> = row
+            .roles
+            .extract_if(.., |it| NEWER_ROLES.contains(&it.as_str()))
+            .collect();
         let mark = match &row.holder {
             Holder::Unmarked => None,
             Holder::Backend => Some(row.backend_line()),
             Holder::Person(name) => Some(row.person_prefix() + name),
         };
-        text.extend(newer.iter().map(|role| row.grant_line(role)).chain(mark).map(|it| it + "\n"));
+        text.extend(
+            newer
+                .iter()
+                .map(|role| row.grant_line(role))
+                .chain(mark)
+                .map(|it| it + "\n"),
+        );
     }
-    Ok(text + &toml::to_string(&TokenFile { version: VERSION, token })?)
+    Ok(text
+        + &toml::to_string(&TokenFile {
+            version: VERSION,
+            token,
+        })?)
 }

@@ -43,7 +43,11 @@ struct Usage {
 impl Usage {
     fn new(calls_per_second: u32) -> Arc<Self> {
         let rate = Rate::new(calls_per_second);
-        Arc::new(Self { rate, streams: AtomicU32::new(0), revoked: watch::Sender::new(false) })
+        Arc::new(Self {
+            rate,
+            streams: AtomicU32::new(0),
+            revoked: watch::Sender::new(false),
+        })
     }
 }
 
@@ -52,7 +56,8 @@ impl Token {
         let time = |text: &str| text.parse::<Time>().with_context(|| format!("{text:?}"));
         let role = |name: &String| {
             let role = Role::from_str_name(&format!("ROLE_{name}"));
-            role.map(i32::from).with_context(|| format!("expected a role, got {name:?}"))
+            role.map(i32::from)
+                .with_context(|| format!("expected a role, got {name:?}"))
         };
         let expires_at = row.expires_at.as_deref().map(time).transpose()?;
         let (backend, person) = row.holder.fields();
@@ -68,20 +73,34 @@ impl Token {
             person,
         };
         let usage = Usage::new(row.calls_per_second);
-        Ok(Self { shown, sha256: Some(row.sha256.clone()), expires_at, usage })
+        Ok(Self {
+            shown,
+            sha256: Some(row.sha256.clone()),
+            expires_at,
+            usage,
+        })
     }
 
     /// The credential of a person with a verified ID token. `None` without a valid expiry time.
     pub(super) fn unstored(shown: v1::Token) -> Option<Arc<Self>> {
         let expires_at = Some(interlock_wire::time(shown.expires_at.as_ref()?).ok()?);
-        Some(Arc::new(Self { shown, sha256: None, expires_at, usage: Usage::new(0) }))
+        Some(Arc::new(Self {
+            shown,
+            sha256: None,
+            expires_at,
+            usage: Usage::new(0),
+        }))
     }
 
     /// The same token with another mark.
     fn marked(&self, holder: &Holder) -> Arc<Self> {
         let (backend, person) = holder.fields();
         Arc::new(Self {
-            shown: v1::Token { backend, person, ..self.shown.clone() },
+            shown: v1::Token {
+                backend,
+                person,
+                ..self.shown.clone()
+            },
             sha256: self.sha256.clone(),
             expires_at: self.expires_at,
             usage: self.usage.clone(),
@@ -109,14 +128,26 @@ impl Token {
     /// Done once it is revoked.
     pub(crate) async fn revoked(&self) {
         // It cannot be dropped while it is borrowed.
-        let _ = self.usage.revoked.subscribe().wait_for(|revoked| *revoked).await;
+        let _ = self
+            .usage
+            .revoked
+            .subscribe()
+            .wait_for(|revoked| *revoked)
+            .await;
     }
 
     /// One more open stream; `None`: there is no room for it.
     pub(crate) fn open_stream(self: &Arc<Self>) -> Option<OpenStream> {
-        let most = if self.shown.streams == 0 { u32::MAX } else { self.shown.streams };
+        let most = if self.shown.streams == 0 {
+            u32::MAX
+        } else {
+            self.shown.streams
+        };
         let one_more = |open: u32| (open < most).then(|| open + 1);
-        self.usage.streams.fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_more).ok()?;
+        self.usage
+            .streams
+            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_more)
+            .ok()?;
         Some(OpenStream(self.clone()))
     }
 }
@@ -174,7 +205,12 @@ impl TokenStore {
             Err(error) => return Err(error).with_context(wrong),
         };
         let (tokens, writing) = (Mutex::new(tokens), Mutex::new(()));
-        Ok(Self { file: file.to_owned(), tokens, version: AtomicU64::new(0), writing })
+        Ok(Self {
+            file: file.to_owned(),
+            tokens,
+            version: AtomicU64::new(0),
+            writing,
+        })
     }
 
     /// The token with this text.
@@ -223,13 +259,20 @@ impl TokenStore {
         }
         *tokens = new;
         drop(tokens);
-        Ok(if has_changed { self.write(self.rows()) } else { Ok(()) })
+        Ok(if has_changed {
+            self.write(self.rows())
+        } else {
+            Ok(())
+        })
     }
 
     /// All tokens, by name.
     pub(crate) fn list(&self) -> Vec<v1::Token> {
         let tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-        tokens.values().map(|(_, token)| token.shown.clone()).collect()
+        tokens
+            .values()
+            .map(|(_, token)| token.shown.clone())
+            .collect()
     }
 
     /// Makes a token, and returns its text.
@@ -277,9 +320,14 @@ impl TokenStore {
     /// When there is none of that name, or the file cannot be written. Nothing has changed then.
     pub(crate) fn mark(&self, name: &str, holder: Holder) -> Result<v1::Token, TokenError> {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let (row, token) =
-            tokens.get_mut(name).ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
+        let mut tokens = self
+            .tokens
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone();
+        let (row, token) = tokens
+            .get_mut(name)
+            .ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
         *token = token.marked(&holder);
         row.holder = holder;
         let shown = token.shown.clone();
@@ -296,7 +344,11 @@ impl TokenStore {
     /// When there is none of that name, or the file cannot be written.
     pub(crate) fn revoke(&self, name: &str) -> Result<v1::Token, TokenError> {
         let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let removed = self.tokens.lock().unwrap_or_else(PoisonError::into_inner).remove(name);
+        let removed = self
+            .tokens
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .remove(name);
         let (_, token) = removed.ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
         token.usage.revoked.send_replace(true);
         self.version.fetch_add(1, Ordering::SeqCst);
@@ -340,7 +392,12 @@ mod tests {
 
     fn asked(name: &str) -> v1::CreateTokenRequest {
         let roles = vec![Role::Lookup.into(), Role::Flag.into()];
-        v1::CreateTokenRequest { name: name.to_owned(), roles, streams: 1, ..Default::default() }
+        v1::CreateTokenRequest {
+            name: name.to_owned(),
+            roles,
+            streams: 1,
+            ..Default::default()
+        }
     }
 
     #[test]
@@ -349,12 +406,18 @@ mod tests {
         let file = directory.path().join("tokens.toml");
         let store = TokenStore::open(&file, SecretAccess::Owner).expect("there is none yet");
         let now = Time::from_micros(1_000_000).expect("a time");
-        let (shown, text) = store.create(&asked("loans"), (now, Some(now))).expect("a new name");
+        let (shown, text) = store
+            .create(&asked("loans"), (now, Some(now)))
+            .expect("a new name");
         assert!(matches!(
             store.create(&asked("loans"), (now, None)),
             Err(TokenError::NameTaken(_))
         ));
-        assert!(!std::fs::read_to_string(&file).expect("it is there").contains(&text));
+        assert!(
+            !std::fs::read_to_string(&file)
+                .expect("it is there")
+                .contains(&text)
+        );
         let again = TokenStore::open(&file, SecretAccess::Owner).expect("it was written");
         assert_eq!(again.list(), [shown]);
         let token = again.find(&text).expect("it holds");
@@ -368,7 +431,9 @@ mod tests {
         assert!(again.find(&text).is_none());
         assert!(matches!(again.revoke("loans"), Err(TokenError::Unknown(_))));
         assert_eq!(
-            TokenStore::open(&file, SecretAccess::Owner).expect("it was written").list(),
+            TokenStore::open(&file, SecretAccess::Owner)
+                .expect("it was written")
+                .list(),
             []
         );
     }
@@ -379,9 +444,14 @@ mod tests {
         let store = TokenStore::open(&directory.path().join("tokens.toml"), SecretAccess::Owner)
             .expect("none yet");
         let now = Time::from_micros(1_000_000).expect("a time");
-        let (_, text) = store.create(&asked("loans"), (now, None)).expect("a new name");
+        let (_, text) = store
+            .create(&asked("loans"), (now, None))
+            .expect("a new name");
         std::fs::create_dir(directory.path().join("tokens.toml.new")).expect("it is in the way");
-        assert!(matches!(store.revoke("loans"), Err(TokenError::MayReturn(_))));
+        assert!(matches!(
+            store.revoke("loans"),
+            Err(TokenError::MayReturn(_))
+        ));
         assert!(store.find(&text).is_none());
     }
 

@@ -68,7 +68,12 @@ impl Queue {
 impl CheckLog {
     pub(crate) fn new(disk: DiskWatch) -> Self {
         let writing = tokio::sync::Mutex::new(());
-        Self { queue: Mutex::default(), added: Notify::new(), writing, disk }
+        Self {
+            queue: Mutex::default(),
+            added: Notify::new(),
+            writing,
+            disk,
+        }
     }
 
     /// Queues a check, unless its application is too old to be kept.
@@ -166,7 +171,10 @@ mod tests {
     fn simultaneous_checks_get_different_keys_and_a_full_queue_counts_what_it_drops() {
         let mut queue = Queue::default();
         for _ in 0..=MAX_WAITING {
-            queue.push(CheckRow { answered_at: Some(5), ..CheckRow::default() });
+            queue.push(CheckRow {
+                answered_at: Some(5),
+                ..CheckRow::default()
+            });
         }
         assert!(queue.rows[0].key() < queue.rows[1].key());
         assert_eq!((queue.rows.len(), queue.counts.dropped), (MAX_WAITING, 1));

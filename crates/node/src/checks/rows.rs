@@ -18,7 +18,10 @@ pub(crate) fn new_row(at: Time, findings: Option<&v1::LastCheck>, observed_at: T
             ..CheckSummary::default()
         },
         findings: findings.map(v1::LastCheck::encode_to_vec),
-        expires_at: observed_at.min(at).plus(activity_kept(ActivityKind::Applied)).micros(),
+        expires_at: observed_at
+            .min(at)
+            .plus(activity_kept(ActivityKind::Applied))
+            .micros(),
         ..CheckRow::default()
     }
 }
@@ -35,8 +38,12 @@ pub(crate) fn findings_of(row: &CheckRow) -> Option<v1::LastCheck> {
 
 /// What a borrower may see of the findings: not how many others have used an identifier.
 pub(crate) fn reasons(check: &v1::LastCheck) -> Option<v1::CheckReasons> {
-    let mut shared_id_types: Vec<_> =
-        check.shared_identifiers.iter().filter(|it| it.review).map(|it| it.id_type).collect();
+    let mut shared_id_types: Vec<_> = check
+        .shared_identifiers
+        .iter()
+        .filter(|it| it.review)
+        .map(|it| it.id_type)
+        .collect();
     shared_id_types.sort_unstable();
     shared_id_types.dedup();
     (check.measure() != v1::Measure::None).then(|| v1::CheckReasons {
@@ -67,7 +74,10 @@ pub(crate) fn recorded_check(row: &CheckRow) -> v1::RecordedCheck {
         loans: row.summary.loans,
         counts_partial: row.summary.is_partial,
         reasons: findings_of(row).as_ref().and_then(reasons),
-        attributes: row.attributes.as_deref().and_then(|it| v1::Attributes::decode(it).ok()),
+        attributes: row
+            .attributes
+            .as_deref()
+            .and_then(|it| v1::Attributes::decode(it).ok()),
         expires_at: Some(timestamp(time(row.expires_at))),
     }
 }

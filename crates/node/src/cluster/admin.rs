@@ -107,8 +107,13 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
             // Whatever the old log still offers is kept.
             let _ = catch_up(&database, &store, &keys, &mut applied).await;
             let (database, keys, store) = (&database, &keys, &store);
-            let history =
-                History { database, keys, store, position: applied.position, node: &config.name };
+            let history = History {
+                database,
+                keys,
+                store,
+                position: applied.position,
+                node: &config.name,
+            };
             parting = history.parting().await.unwrap_or(Some(Parting::Unknown));
         }
         UnconfirmedMarker::set(&last_signed)?;
@@ -120,17 +125,32 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
     if replaced {
         raise_loss_alarm(&mut store, parting, node.clock.now())?;
     }
-    adopt(&node, &store, &mut last_commit, Applied { position, needs_purge })?;
+    adopt(
+        &node,
+        &store,
+        &mut last_commit,
+        Applied {
+            position,
+            needs_purge,
+        },
+    )?;
     let synchronous_replication = database.roster().await?.synchronous_replication;
     let (cluster, step) = (hex(&position.cluster), position.step);
-    Ok(Initialised { cluster, step, replaced, synchronous_replication })
+    Ok(Initialised {
+        cluster,
+        step,
+        replaced,
+        synchronous_replication,
+    })
 }
 
 /// Another history's writes are lost from where the two parted, not from where this store ends.
 fn raise_loss_alarm(store: &mut Store, parting: Option<Parting>, now: Time) -> anyhow::Result<()> {
     let is_undated = store.loss()?.is_some_and(|earlier| earlier.since.is_none());
     store.note_possible_loss(random()?, now)?;
-    let Some((parting, loss)) = parting.zip(store.loss()?) else { return Ok(()) };
+    let Some((parting, loss)) = parting.zip(store.loss()?) else {
+        return Ok(());
+    };
     let parted = parting.time().filter(|_| !is_undated).map(Time::micros);
     let since = parted.map(|parted| loss.since.map_or(parted, |since| since.min(parted)));
     let row = StoredRow::encode(&LossRow { since, ..loss });
@@ -150,7 +170,9 @@ pub(super) fn complete(
 ) -> anyhow::Result<bool> {
     let needs_purge = has_unqueued_destruction(store)?;
     node.open_replica(
-        SigningPrecondition::Careful { last_signed: last_signed.head() },
+        SigningPrecondition::Careful {
+            last_signed: last_signed.head(),
+        },
         store,
         None,
     )?;
@@ -166,7 +188,9 @@ pub(super) fn adopt(
 ) -> anyhow::Result<()> {
     let access = Access::open(node.config.tokens_file())?;
     let tokens = access.tokens().map(|tokens| tokens.export()).transpose()?;
-    let tokens = store.meta(MetaKey::Tokens)?.or(tokens.map(|(_, text)| text.into_bytes()));
+    let tokens = store
+        .meta(MetaKey::Tokens)?
+        .or(tokens.map(|(_, text)| text.into_bytes()));
     let (applied, salts) = (applied.encode(), last_commit.salts());
     let rows = [
         (MetaKey::Position, Some(applied.as_slice())),
@@ -187,13 +211,18 @@ pub async fn remove(config: &Config, name: &str) -> anyhow::Result<()> {
     let nodes = database.roster().await?.nodes;
     let Some(node) = nodes.iter().find(|node| node.name == name) else {
         let names: Vec<_> = nodes.iter().map(|node| node.name.as_str()).collect();
-        bail!(NeedsOperator(format!("the cluster has no node {name}, only: {}", names.join(", "))));
+        bail!(NeedsOperator(format!(
+            "the cluster has no node {name}, only: {}",
+            names.join(", ")
+        )));
     };
     // A running node registers again within this time.
     tokio::time::sleep(MAX_IDLE.saturating_sub(node.idle)).await;
     let nodes = database.roster().await?.nodes;
     ensure!(
-        !nodes.iter().any(|node| node.name == name && node.idle < MAX_IDLE),
+        !nodes
+            .iter()
+            .any(|node| node.name == name && node.idle < MAX_IDLE),
         NeedsOperator(format!("node {name} is running: stop it first"))
     );
     Ok(database.deregister(name).await?)
@@ -210,7 +239,9 @@ pub async fn join(
 ) -> anyhow::Result<Joined> {
     let node = Node::from(materials);
     let (_lock, last_signed) = node.lock()?;
-    let database = node.cluster_config()?.connect(node.config.secret_access())?;
+    let database = node
+        .cluster_config()?
+        .connect(node.config.secret_access())?;
     if !replace {
         let store = Store::open(&node.config.data, random()?)?;
         ensure!(
@@ -227,7 +258,11 @@ pub async fn join(
 
 /// Whether a store has nothing to lose: it is new, or an incomplete copy.
 pub(super) fn is_blank(store: &Store) -> anyhow::Result<bool> {
-    let key = if store.is_replicated()? { MetaKey::Position } else { MetaKey::Consortium };
+    let key = if store.is_replicated()? {
+        MetaKey::Position
+    } else {
+        MetaKey::Consortium
+    };
     Ok(store.meta(key)?.is_none())
 }
 
@@ -281,7 +316,10 @@ pub async fn detach(materials: LoadedConfig, force: bool) -> anyhow::Result<Deta
     // New keys overwrite the old ones in place.
     let deleted = Keys::generate(&config.keys).and_then(|_| std::fs::remove_file(&config.keys));
     deleted.with_context(|| format!("detached, but cannot delete {}", config.keys.display()))?;
-    Ok(Detached { step: applied.position.step, forced })
+    Ok(Detached {
+        step: applied.position.step,
+        forced,
+    })
 }
 
 /// Applies the rest of the log and halts it. Returns the last leader's state.
@@ -294,7 +332,10 @@ async fn close_log(
     let config = node.cluster_config()?;
     let keys = Keys::load(&config.keys)?;
     let keys = keys.with_context(|| format!("{} is missing", config.keys.display()))?;
-    let reason = format!("node {} has been detached, which ends the cluster", config.name);
+    let reason = format!(
+        "node {} has been detached, which ends the cluster",
+        config.name
+    );
     let (head, state) = match catch_up(database, store, &keys, applied).await {
         Ok(last) => last,
         // An earlier attempt got this far.
@@ -307,7 +348,11 @@ async fn close_log(
     let lease = lease.context("another node has just taken over")?;
     database.halt(applied.position.cluster, &reason).await?;
     let is_last = lease.is_continuous() && state.term == head.term;
-    Ok(if is_last { state } else { LeaderState::default() })
+    Ok(if is_last {
+        state
+    } else {
+        LeaderState::default()
+    })
 }
 
 /// Applies the log to a stopped node's store. Returns the head and the leader's state.
@@ -321,7 +366,10 @@ async fn catch_up(
         let fetched = database.fetch(applied.position, keys).await?;
         for step in fetched.steps {
             let Step { changes } = Step::decode(step.payload.as_slice())?;
-            let next = Applied { position: step.position, ..*applied };
+            let next = Applied {
+                position: step.position,
+                ..*applied
+            };
             next.commit(store, &ungroup(&changes)?)?;
             *applied = next;
         }
@@ -337,7 +385,10 @@ async fn require_no_leader(database: &Database, head: Head) -> anyhow::Result<()
     let end = Instant::now() + LEASE;
     while head.leader.is_some() && Instant::now() < end {
         tokio::time::sleep(POLL_EVERY).await;
-        let later = database.exists().await?.filter(|later| later.version != head.version);
+        let later = database
+            .exists()
+            .await?
+            .filter(|later| later.version != head.version);
         if let Some(leader) = later.and_then(|later| later.leader) {
             bail!("node {leader} leads the cluster: stop all of its nodes first");
         }

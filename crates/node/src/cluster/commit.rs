@@ -55,15 +55,26 @@ struct Round {
 impl TermLease {
     pub(super) fn new(lease: Lease, cluster: Arc<Cluster>) -> Arc<Self> {
         cluster.view_mut().term = lease.term();
-        let held = Held { lease, written_at: Instant::now(), stepped_at: None, is_lost: false };
-        Arc::new(Self { cluster, held: Mutex::new(held) })
+        let held = Held {
+            lease,
+            written_at: Instant::now(),
+            stepped_at: None,
+            is_lost: false,
+        };
+        Arc::new(Self {
+            cluster,
+            held: Mutex::new(held),
+        })
     }
 
     fn begin(&self, held: &mut Held) -> Result<Round, Error> {
         if std::mem::replace(&mut held.is_lost, true) {
             return Err(Error::Deposed);
         }
-        Ok(Round { number: self.cluster.rounds.start(), started_at: Instant::now() })
+        Ok(Round {
+            number: self.cluster.rounds.start(),
+            started_at: Instant::now(),
+        })
     }
 
     fn complete(&self, held: &mut Held, round: &Round) {
@@ -182,7 +193,10 @@ impl LogDisk {
     /// The step for the log; `None` if it changes nothing. `at` is its time in µs.
     fn step(&mut self, changes: &Changes, at: i64) -> anyhow::Result<Option<Step>> {
         // A change of tokens is followed by its audit entry, so it is logged before it is acknowledged.
-        let tokens = self.tokens.as_ref().filter(|it| Some(it.version()) != self.logged_tokens);
+        let tokens = self
+            .tokens
+            .as_ref()
+            .filter(|it| Some(it.version()) != self.logged_tokens);
         let tokens = tokens.map(|tokens| tokens.export()).transpose()?;
         let row = tokens.as_ref().map(|(version, text)| {
             self.logged_tokens = Some(*version);
@@ -190,12 +204,19 @@ impl LogDisk {
         });
         // Changes of customers may leave no other dated trace by which their loss could be noticed.
         let customers = (Column::Meta, MetaKey::Customers.bytes());
-        let trace = changes.iter().any(|(column, key, _)| (column, key) == customers).then(|| {
-            let first = self.customers_changed_at.get_or_insert(at).to_be_bytes();
-            ([CUSTOMER_CHANGES, &first].concat(), at.to_be_bytes())
-        });
-        let trace = trace.as_ref().map(|(key, at)| (Column::Meta, &key[..], Some(&at[..])));
-        let step = Step { changes: group(changes.iter().chain(row).chain(trace)) };
+        let trace = changes
+            .iter()
+            .any(|(column, key, _)| (column, key) == customers)
+            .then(|| {
+                let first = self.customers_changed_at.get_or_insert(at).to_be_bytes();
+                ([CUSTOMER_CHANGES, &first].concat(), at.to_be_bytes())
+            });
+        let trace = trace
+            .as_ref()
+            .map(|(key, at)| (Column::Meta, &key[..], Some(&at[..])));
+        let step = Step {
+            changes: group(changes.iter().chain(row).chain(trace)),
+        };
         Ok(Some(step).filter(|step| self.is_first || !step.changes.is_empty()))
     }
 }
@@ -228,7 +249,9 @@ impl Disk<AfterCommit> for LogDisk {
         }
         let correction = self.states.fresh.clock.correction;
         self.states.last = state.clone();
-        self.copy.lock().publish(state, Source::Own { correction })?;
+        self.copy
+            .lock()
+            .publish(state, Source::Own { correction })?;
         if std::mem::take(&mut self.is_first) {
             // That step has raised the alarm, which now degrades the node in place of the note.
             let discarded = self.lease.cluster.view_mut().discarded.take();

@@ -39,7 +39,9 @@ pub(super) async fn run(mut queue: MirrorQueue, cluster: Arc<Cluster>, copy: Sha
             purged(number, &cluster, copy.clone()).await;
             continue;
         }
-        let (Some(request), cluster) = (request_for(input), cluster.clone()) else { continue };
+        let (Some(request), cluster) = (request_for(input), cluster.clone()) else {
+            continue;
+        };
         in_flight.spawn(timeout(SUBMIT_TIMEOUT, async move {
             let Some(caller) = committed else {
                 submit(&cluster, request).await;
@@ -67,7 +69,11 @@ async fn purged(number: u64, cluster: &Cluster, copy: SharedCopy) {
 async fn submit(cluster: &Cluster, request: SubmitRequest) -> Option<()> {
     match cluster.leading() {
         Some(term) => term.writer.commit(submitted_input(request)?).await.ok(),
-        None => SiblingClient::new(cluster.leader_channel()?).submit(request).await.ok().map(drop),
+        None => SiblingClient::new(cluster.leader_channel()?)
+            .submit(request)
+            .await
+            .ok()
+            .map(drop),
     }
 }
 
@@ -75,15 +81,27 @@ fn request_for(input: Input) -> Option<SubmitRequest> {
     let input = match input {
         Input::LookedUp(subject) => Submitted::LookedUp(subject.0.to_vec()),
         Input::Checks(rows) => Submitted::Checks(
-            rows.iter().flat_map(CheckRow::encode_length_delimited_to_vec).collect(),
+            rows.iter()
+                .flat_map(CheckRow::encode_length_delimited_to_vec)
+                .collect(),
         ),
-        Input::Audit { person, act: BACKUP_ACT, detail, .. } => {
+        Input::Audit {
+            person,
+            act: BACKUP_ACT,
+            detail,
+            ..
+        } => {
             let (account, uid) = (person.by().to_owned(), person.uid());
-            Submitted::BackupStarted(BackupStarted { account, uid, detail: detail.text })
+            Submitted::BackupStarted(BackupStarted {
+                account,
+                uid,
+                detail: detail.text,
+            })
         }
-        Input::BackedUp { backup, records } => {
-            Submitted::BackupMade(BackupMade { sha256: backup.0.to_vec(), records })
-        }
+        Input::BackedUp { backup, records } => Submitted::BackupMade(BackupMade {
+            sha256: backup.0.to_vec(),
+            records,
+        }),
         _ => return None,
     };
     Some(SubmitRequest { input: Some(input) })
@@ -100,14 +118,24 @@ pub(crate) fn submitted_input(request: SubmitRequest) -> Option<Input> {
             }
             Input::Checks(rows)
         }
-        Submitted::BackupStarted(BackupStarted { account, uid, detail }) => {
+        Submitted::BackupStarted(BackupStarted {
+            account,
+            uid,
+            detail,
+        }) => {
             let person = Actor::account(account, uid);
-            Input::Audit { person, act: BACKUP_ACT, subject: None, detail: detail.into() }
+            Input::Audit {
+                person,
+                act: BACKUP_ACT,
+                subject: None,
+                detail: detail.into(),
+            }
         }
         // The service passes these to the buffer of copies.
         Submitted::CounterCopies(_) => return None,
-        Submitted::BackupMade(BackupMade { sha256, records }) => {
-            Input::BackedUp { backup: Digest::from_slice(&sha256)?, records }
-        }
+        Submitted::BackupMade(BackupMade { sha256, records }) => Input::BackedUp {
+            backup: Digest::from_slice(&sha256)?,
+            records,
+        },
     })
 }

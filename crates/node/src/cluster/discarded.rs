@@ -123,12 +123,27 @@ pub(super) fn keep(
 fn latest_entries(store: &Store) -> anyhow::Result<Vec<u8>> {
     let [mut journal, audit] = tails(store)?;
     for (_, value) in &mut journal {
-        let JournalRow { recorded_at, kind, count, .. } = StoredRow::decode(value)?;
-        *value =
-            StoredRow::encode(&JournalRow { recorded_at, kind, count, ..JournalRow::default() });
+        let JournalRow {
+            recorded_at,
+            kind,
+            count,
+            ..
+        } = StoredRow::decode(value)?;
+        *value = StoredRow::encode(&JournalRow {
+            recorded_at,
+            kind,
+            count,
+            ..JournalRow::default()
+        });
     }
     let loan = |(time, key): (Time, _)| {
-        (key, StoredRow::encode(&LoanRow { reported_at: time.micros(), ..LoanRow::default() }))
+        (
+            key,
+            StoredRow::encode(&LoanRow {
+                reported_at: time.micros(),
+                ..LoanRow::default()
+            }),
+        )
     };
     let loans: Vec<_> = latest_loans(store)?.into_iter().map(loan).collect();
     let customers = store.prefix(Column::Meta, CUSTOMER_CHANGES)?;
@@ -139,9 +154,13 @@ fn latest_entries(store: &Store) -> anyhow::Result<Vec<u8>> {
         (Column::Meta, &customers),
     ];
     let rows = columns.into_iter().flat_map(|(column, rows)| {
-        rows.iter().map(move |(key, value)| (column, key.as_slice(), Some(value.as_slice())))
+        rows.iter()
+            .map(move |(key, value)| (column, key.as_slice(), Some(value.as_slice())))
     });
-    Ok(Step { changes: group(rows) }.encode_to_vec())
+    Ok(Step {
+        changes: group(rows),
+    }
+    .encode_to_vec())
 }
 
 impl Discarded {
@@ -155,17 +174,30 @@ impl Discarded {
                 Step::decode(bytes.with_context(unreadable)?.as_slice()).with_context(unreadable)?
             }
         };
-        let journal_start = store.range_from(Column::Journal, &[], 1)?.pop().map(|(key, _)| key);
-        let (charters, now) =
-            (with_stored_charters(Charters::first(node.first.clone()), store)?, node.clock.now());
+        let journal_start = store
+            .range_from(Column::Journal, &[], 1)?
+            .pop()
+            .map(|(key, _)| key);
+        let (charters, now) = (
+            with_stored_charters(Charters::first(node.first.clone()), store)?,
+            node.clock.now(),
+        );
         let may_have_expired = |time: Time| {
-            charters.scheduled().iter().any(|it| time.plus(it.limits.retention) <= now)
+            charters
+                .scheduled()
+                .iter()
+                .any(|it| time.plus(it.limits.retention) <= now)
         };
-        let mut this = Self { note, ..Self::default() };
+        let mut this = Self {
+            note,
+            ..Self::default()
+        };
         let (mut shared, mut first) = (Vec::new(), Time::MAX);
         for (column, key, value) in ungroup(&step.changes)? {
             let value = value.unwrap_or_default();
-            let Some(time) = entry_time(column, key, value) else { continue };
+            let Some(time) = entry_time(column, key, value) else {
+                continue;
+            };
             let stored = stored_time(store, column, key)?;
             let is_obsolete = match column {
                 Column::Journal => journal_start.as_deref().is_some_and(|it| key < it),
@@ -182,7 +214,8 @@ impl Discarded {
                 }
                 this.loans += u64::from(column == Column::Retention);
                 this.customers |= column == Column::Meta;
-                this.audit.extend((column == Column::Audit).then(|| audit_entry(key, value)));
+                this.audit
+                    .extend((column == Column::Audit).then(|| audit_entry(key, value)));
             }
         }
         this.since = shared.into_iter().filter(|time| *time <= first).max();
@@ -197,7 +230,10 @@ impl Discarded {
     /// in its first step, and so commits it.
     pub(super) fn raised_in(&self, store: &Store, now: Time) -> anyhow::Result<Store> {
         let (since, until) = (self.since.map(Time::micros), self.until.map(Time::micros));
-        let known = store.loss()?.unwrap_or(LossRow { since, ..LossRow::default() });
+        let known = store.loss()?.unwrap_or(LossRow {
+            since,
+            ..LossRow::default()
+        });
         let loss = LossRow {
             found_at: now.micros(),
             // An unknown start sorts first, and so stays unknown.

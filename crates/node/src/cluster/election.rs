@@ -61,7 +61,9 @@ pub(super) struct BackOff {
 
 impl BackOff {
     fn extend(&mut self) {
-        let is_repeated = self.until.is_some_and(|until| until.elapsed() < MAX_BACK_OFF * 4);
+        let is_repeated = self
+            .until
+            .is_some_and(|until| until.elapsed() < MAX_BACK_OFF * 4);
         self.pause = if is_repeated {
             (self.pause * 2).clamp(MIN_BACK_OFF, MAX_BACK_OFF)
         } else {
@@ -157,20 +159,32 @@ impl<N: Network> Candidate<N> {
 
     async fn acquire(&mut self, seen: &mut Observed) -> Option<Lease> {
         let acquired = self.try_acquire(&seen.head).await;
-        seen.is_unwritable = acquired.as_ref().is_err_and(|it| !matches!(it, Error::Refused(_)));
-        acquired.inspect_err(|error| self.write_failed(error)).ok().flatten()
+        seen.is_unwritable = acquired
+            .as_ref()
+            .is_err_and(|it| !matches!(it, Error::Refused(_)));
+        acquired
+            .inspect_err(|error| self.write_failed(error))
+            .ok()
+            .flatten()
     }
 
     /// Takes the lease, unless the database is the wrong one, may have lost commits, or takes no steps.
     async fn try_acquire(&mut self, head: &Head) -> Result<Option<Lease>, Error> {
-        let Cluster { name, keys, database, .. } = &*self.cluster;
+        let Cluster {
+            name,
+            keys,
+            database,
+            ..
+        } = &*self.cluster;
         // A leader that has fallen silent here may be writing to a promoted standby.
         if head.leader.is_some() && database.find_newer_server(COMPARE_BEFORE_TAKEOVER).await {
             return Ok(None);
         }
         if !confirm_log(&self.cluster).await? {
-            self.back_off =
-                BackOff { pause: Duration::ZERO, until: Some(Instant::now() + MIN_BACK_OFF) };
+            self.back_off = BackOff {
+                pause: Duration::ZERO,
+                until: Some(Instant::now() + MIN_BACK_OFF),
+            };
             // The witnesses may be waiting for this node too, and need it to report no fault.
             self.retry_refused_write().await;
             return Ok(None);
@@ -196,7 +210,13 @@ impl<N: Network> Candidate<N> {
             return self.note_error(error);
         }
         self.back_off.extend();
-        if self.cluster.view_mut().write_error.replace(error.to_string()).is_none() {
+        if self
+            .cluster
+            .view_mut()
+            .write_error
+            .replace(error.to_string())
+            .is_none()
+        {
             tracing::error!(%error, "look-ups are degraded and writes are refused");
         }
     }
@@ -225,16 +245,25 @@ impl<N: Network> Candidate<N> {
     async fn follow(&mut self, observed: &mut Option<Observed>) -> anyhow::Result<bool> {
         let (round, started_at) = (self.cluster.rounds.start(), Instant::now());
         let position = self.copy.lock().position;
-        let fetched = match self.cluster.database.fetch(position, &self.cluster.keys).await {
+        let fetched = match self
+            .cluster
+            .database
+            .fetch(position, &self.cluster.keys)
+            .await
+        {
             Ok(fetched) => fetched,
             Err(error) => return self.fetch_failed(&error, position).await.map(|()| false),
         };
         let (head, now) = (fetched.head.clone(), Instant::now());
         let last = observed.take();
-        let unchanged = last.as_ref().filter(|last| last.head.version == head.version);
+        let unchanged = last
+            .as_ref()
+            .filter(|last| last.head.version == head.version);
         // Otherwise the change may have been made long ago.
-        let is_new =
-            unchanged.is_none() && last.as_ref().is_some_and(|it| it.read_at.elapsed() < MAX_LAG);
+        let is_new = unchanged.is_none()
+            && last
+                .as_ref()
+                .is_some_and(|it| it.read_at.elapsed() < MAX_LAG);
         let since = unchanged.map_or(now, |last| last.since);
         let is_current =
             fetched.steps.last().map_or(position, |step| step.position) == head.position;
@@ -250,7 +279,12 @@ impl<N: Network> Candidate<N> {
             // The operator's consent was for this start, not for a takeover weeks later.
             self.first_signature = FirstSignature::Careful;
         }
-        *observed = Some(Observed { head, since, read_at: now, is_unwritable });
+        *observed = Some(Observed {
+            head,
+            since,
+            read_at: now,
+            is_unwritable,
+        });
         if is_current {
             self.cluster.view_mut().current_at = Some(started_at);
             self.cluster.rounds.completed.send_replace(round);
@@ -264,15 +298,18 @@ impl<N: Network> Candidate<N> {
         let apply = move || {
             let mut copy = copy.lock();
             if let Some(position) = steps.last().map(|step| step.position) {
-                let steps = steps.iter().map(|step| Step::decode(step.payload.as_slice()));
+                let steps = steps
+                    .iter()
+                    .map(|step| Step::decode(step.payload.as_slice()));
                 let steps = steps.collect::<Result<Vec<_>, _>>()?;
                 copy.apply(&steps, position)?;
             }
             // The state describes the head, so it waits until the store is there.
             match state.filter(|_| is_current) {
-                Some(state) => {
-                    copy.publish(LeaderState::decode(state.as_slice())?, Source::Log { is_new })
-                }
+                Some(state) => copy.publish(
+                    LeaderState::decode(state.as_slice())?,
+                    Source::Log { is_new },
+                ),
                 None => Ok(()),
             }
         };
@@ -287,7 +324,12 @@ impl<N: Network> Candidate<N> {
 
     fn note_head(&self, head: &Head, is_new: bool, is_leased: bool) {
         let mut view = self.cluster.view_mut();
-        if view.database_error.take().or(view.diverged.take()).is_some() {
+        if view
+            .database_error
+            .take()
+            .or(view.diverged.take())
+            .is_some()
+        {
             tracing::info!(step = head.position.step, "this node follows the log again");
         }
         (view.halted, view.holdings) = (None, None);
@@ -296,20 +338,28 @@ impl<N: Network> Candidate<N> {
             view.leader_seen_at = Some(Instant::now());
         }
         drop(view);
-        let name = head.leader.as_ref().filter(|name| is_leased && **name != self.cluster.name);
-        self.cluster.leader.send_if_modified(|leader| match (&*leader, name) {
-            (Leader::None, None) => false,
-            (Leader::Remote { term, .. }, Some(_)) if *term == head.term => false,
-            (_, None) => {
-                *leader = Leader::None;
-                true
-            }
-            (_, Some(name)) => {
-                tracing::info!(leader = name, term = head.term, "another node leads");
-                *leader = Leader::Remote { name: name.clone(), term: head.term };
-                true
-            }
-        });
+        let name = head
+            .leader
+            .as_ref()
+            .filter(|name| is_leased && **name != self.cluster.name);
+        self.cluster
+            .leader
+            .send_if_modified(|leader| match (&*leader, name) {
+                (Leader::None, None) => false,
+                (Leader::Remote { term, .. }, Some(_)) if *term == head.term => false,
+                (_, None) => {
+                    *leader = Leader::None;
+                    true
+                }
+                (_, Some(name)) => {
+                    tracing::info!(leader = name, term = head.term, "another node leads");
+                    *leader = Leader::Remote {
+                        name: name.clone(),
+                        term: head.term,
+                    };
+                    true
+                }
+            });
     }
 
     async fn fetch_failed(&self, error: &Error, position: Position) -> anyhow::Result<()> {
@@ -325,8 +375,9 @@ impl<N: Network> Candidate<N> {
                     Some("the server lacks commits that this node has applied".to_owned());
                 if !database.find_newer_server(COMPARE_BEFORE_HALT).await {
                     // The next round finds out whether that has worked.
-                    let _ =
-                        database.halt_if_lacking(position, &Parting::Unknown.reason(name)).await;
+                    let _ = database
+                        .halt_if_lacking(position, &Parting::Unknown.reason(name))
+                        .await;
                 }
             }
             error => self.note_error(error),

@@ -54,16 +54,22 @@ struct Facts<'a> {
 
 /// What a node registers about its configuration. A pepper's check is no secret: the charter has it too.
 pub(super) fn labels(feed: FeedId, peppers: &Peppers, zone: &TimeZone) -> BTreeSet<String> {
-    let peppers = peppers.all().map(|(epoch, pepper)| pepper_label(epoch, pepper.check()));
+    let peppers = peppers
+        .all()
+        .map(|(epoch, pepper)| pepper_label(epoch, pepper.check()));
     let rules = format!("rules-{NEWEST_CHARTER_RULES}");
-    peppers.chain([format!("feed-{}", feed.number.0), zone_label(zone), rules]).collect()
+    peppers
+        .chain([format!("feed-{}", feed.number.0), zone_label(zone), rules])
+        .collect()
 }
 
 /// The newest charter rules that both this program and all these nodes can read.
 pub(super) fn lowest_rules<'a>(nodes: impl Iterator<Item = &'a Node>) -> u32 {
     nodes
         .map(|node| {
-            node.labels.iter().find_map(|it| it.strip_prefix("rules-")?.parse::<u32>().ok())
+            node.labels
+                .iter()
+                .find_map(|it| it.strip_prefix("rules-")?.parse::<u32>().ok())
         })
         .map(|rules| rules.unwrap_or(UNLABELLED_RULES))
         .fold(NEWEST_CHARTER_RULES, u32::min)
@@ -71,7 +77,9 @@ pub(super) fn lowest_rules<'a>(nodes: impl Iterator<Item = &'a Node>) -> u32 {
 
 /// The number of the feed whose key a node uses, if it says so.
 pub(super) fn feed_of(labels: &BTreeSet<String>) -> Option<u32> {
-    labels.iter().find_map(|label| label.strip_prefix("feed-")?.parse().ok())
+    labels
+        .iter()
+        .find_map(|label| label.strip_prefix("feed-")?.parse().ok())
 }
 
 /// The offsets of a node's time zone. Nodes up to release 0.3.0 do not register them.
@@ -83,9 +91,16 @@ pub(super) fn utc_offsets_of(labels: &BTreeSet<String>) -> Option<&str> {
 /// has the zone's latest rules, and makes the label independent of when the node started.
 fn zone_label(zone: &TimeZone) -> String {
     let [january, july] = [1, 7].map(|month| {
-        date(2100, month, 15).to_zoned(zone.clone()).expect("the date is in range").offset()
+        date(2100, month, 15)
+            .to_zoned(zone.clone())
+            .expect("the date is in range")
+            .offset()
     });
-    if january == july { format!("zone-{january}") } else { format!("zone-{january}/{july}") }
+    if january == july {
+        format!("zone-{january}")
+    } else {
+        format!("zone-{january}/{july}")
+    }
 }
 
 fn pepper_label(epoch: u32, check: Digest) -> String {
@@ -93,7 +108,12 @@ fn pepper_label(epoch: u32, check: Digest) -> String {
 }
 
 fn pepper_epoch(label: &str) -> Option<u32> {
-    label.strip_prefix("pepper-")?.split_once('-')?.0.parse().ok()
+    label
+        .strip_prefix("pepper-")?
+        .split_once('-')?
+        .0
+        .parse()
+        .ok()
 }
 
 /// Compares this node with the roster as it was last read.
@@ -112,11 +132,19 @@ pub(super) fn assess(cluster: &Cluster, handles: &NodeHandles) -> Fitness {
         view.is_mistimed && view.has_log() && !view.inherited.contains(&DegradedReason::Clock);
     Facts {
         labels: &cluster.labels,
-        leader: siblings.iter().copied().find(|node| Some(&node.name) == leader.as_ref()),
+        leader: siblings
+            .iter()
+            .copied()
+            .find(|node| Some(&node.name) == leader.as_ref()),
         siblings,
         is_leader_unreachable: view.is_leader_unreachable(),
         named_peppers: named
-            .map(|it| (it.pepper_epoch, pepper_label(it.pepper_epoch, it.pepper_check)))
+            .map(|it| {
+                (
+                    it.pepper_epoch,
+                    pepper_label(it.pepper_epoch, it.pepper_check),
+                )
+            })
             .collect(),
         epoch: charters.at(now).pepper_epoch,
         has_own_fault: is_mistimed
@@ -155,7 +183,11 @@ impl Facts<'_> {
             || self.has_own_fault
             || lacking.iter().any(|(epoch, _)| *epoch <= self.epoch);
         Fitness {
-            problems: lacking.iter().map(problem).chain(no_route.clone()).collect(),
+            problems: lacking
+                .iter()
+                .map(problem)
+                .chain(no_route.clone())
+                .collect(),
             is_misconfigured,
             is_unfit: fails_calls || !lacking.is_empty(),
             is_outdone: fails_calls && self.siblings.iter().any(|node| node.eligible),
@@ -166,13 +198,17 @@ impl Facts<'_> {
     /// The epochs of the peppers that only other nodes have, each with one of those nodes.
     fn lacking_peppers(&self) -> Vec<(u32, &str)> {
         let is_wrong = |epoch, label: &String| {
-            self.named_peppers.iter().any(|(it, named)| *it == epoch && named != label)
+            self.named_peppers
+                .iter()
+                .any(|(it, named)| *it == epoch && named != label)
         };
         let mut lacking = Vec::new();
         for node in &self.siblings {
             // A node of release 0.2.0 has no labels, but is eligible only with the newest pepper.
-            let implied =
-                self.named_peppers.last().filter(|_| node.labels.is_empty() && node.eligible);
+            let implied = self
+                .named_peppers
+                .last()
+                .filter(|_| node.labels.is_empty() && node.eligible);
             for label in node.labels.iter().chain(implied.map(|(_, label)| label)) {
                 let epoch = pepper_epoch(label).filter(|epoch| !is_wrong(*epoch, label));
                 let epoch = epoch.filter(|_| !self.labels.contains(label));
@@ -215,7 +251,11 @@ mod tests {
             has_own_fault: false,
         }
         .judge();
-        [fitness.is_misconfigured, fitness.is_unfit, fitness.is_outdone]
+        [
+            fitness.is_misconfigured,
+            fitness.is_unfit,
+            fitness.is_outdone,
+        ]
     }
 
     #[test]
@@ -224,15 +264,45 @@ mod tests {
         let (fine, warned, out) = ([false; 3], [true, true, false], [true; 3]);
         for (case, own, leader, epoch, expected) in [
             ("alike", both, node(both, true), 2, fine),
-            ("another time zone", "feed-1 zone-+08", node("feed-1 zone-+00", true), 2, fine),
+            (
+                "another time zone",
+                "feed-1 zone-+08",
+                node("feed-1 zone-+00", true),
+                2,
+                fine,
+            ),
             ("before the epoch", first, node(both, true), 1, warned),
             ("in the epoch", first, node(both, true), 2, out),
             ("nobody has the pepper", first, node(first, true), 2, fine),
             ("nobody is better", first, node(both, false), 2, warned),
-            ("an earlier pepper", "feed-1 pepper-2-b", node(both, true), 2, out),
-            ("a wrong pepper", "feed-1 pepper-1-a pepper-2-x", node(both, true), 2, out),
-            ("the other's is wrong", both, node("feed-1 pepper-2-x", true), 2, fine),
-            ("one that no charter names yet", both, node("feed-1 pepper-3-c", true), 2, warned),
+            (
+                "an earlier pepper",
+                "feed-1 pepper-2-b",
+                node(both, true),
+                2,
+                out,
+            ),
+            (
+                "a wrong pepper",
+                "feed-1 pepper-1-a pepper-2-x",
+                node(both, true),
+                2,
+                out,
+            ),
+            (
+                "the other's is wrong",
+                both,
+                node("feed-1 pepper-2-x", true),
+                2,
+                fine,
+            ),
+            (
+                "one that no charter names yet",
+                both,
+                node("feed-1 pepper-3-c", true),
+                2,
+                warned,
+            ),
             ("beside release 0.2.0", first, node("", true), 2, out),
             ("another key", both, node("feed-2", true), 2, out),
             (

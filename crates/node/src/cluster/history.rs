@@ -43,14 +43,20 @@ pub(super) enum Parting {
 impl Parting {
     /// The reason for halting a log that lacks commits of `node`.
     pub(super) fn reason(self, node: &str) -> String {
-        let time = self.time().map(|at| format!("{PARTED_AFTER}{at}")).unwrap_or_default();
+        let time = self
+            .time()
+            .map(|at| format!("{PARTED_AFTER}{at}"))
+            .unwrap_or_default();
         format!("{LOST_COMMITS} that node {node} has applied{time}")
     }
 
     /// `None` if the log was halted for something else than lost commits.
     fn of_reason(reason: &str) -> Option<Self> {
         let time = reason.strip_prefix(LOST_COMMITS)?.split_once(PARTED_AFTER);
-        Some(time.and_then(|(_, time)| time.parse().ok()).map_or(Self::Unknown, Self::After))
+        Some(
+            time.and_then(|(_, time)| time.parse().ok())
+                .map_or(Self::Unknown, Self::After),
+        )
     }
 
     /// Whether this should replace `recorded` in the reason of the halt. Each replacement moves the
@@ -105,8 +111,13 @@ impl History<'_> {
         if self.position.step >= head.position.step {
             return Ok(self.position != head.position);
         }
-        let steps = self.database.steps_before(self.position.step + 1, self.keys).await?;
-        Ok(steps.first().is_some_and(|step| step.position != self.position))
+        let steps = self
+            .database
+            .steps_before(self.position.step + 1, self.keys)
+            .await?;
+        Ok(steps
+            .first()
+            .is_some_and(|step| step.position != self.position))
     }
 
     /// Reads the log backwards, from the last step that the store can share with it.
@@ -114,7 +125,9 @@ impl History<'_> {
         let mut end = head.position.step.min(self.position.step) + 1;
         while end > 1 {
             let steps = self.database.steps_before(end, self.keys).await?;
-            let Some(oldest) = steps.last() else { return Ok(Parting::Unknown) };
+            let Some(oldest) = steps.last() else {
+                return Ok(Parting::Unknown);
+            };
             end = oldest.position.step;
             let store = self.store.clone();
             if let Some(time) = run_blocking(move || latest_shared(&store, &steps)).await?? {
@@ -122,7 +135,11 @@ impl History<'_> {
             }
         }
         // They share no entry that was made since the cluster was created.
-        Ok(self.database.log_started_at().await?.map_or(Parting::Unknown, Parting::After))
+        Ok(self
+            .database
+            .log_started_at()
+            .await?
+            .map_or(Parting::Unknown, Parting::After))
     }
 }
 
@@ -168,7 +185,9 @@ pub(super) fn stored_time(
     column: Column,
     key: &[u8],
 ) -> anyhow::Result<Option<Time>> {
-    Ok(store.get(column, key)?.and_then(|value| entry_time(column, key, &value)))
+    Ok(store
+        .get(column, key)?
+        .and_then(|value| entry_time(column, key, &value)))
 }
 
 fn audit_row(value: &[u8]) -> Option<AuditRow> {
@@ -182,7 +201,9 @@ pub(super) fn tails(store: &Store) -> anyhow::Result<[Vec<Row>; 2]> {
     let audit = <AuditHeadRow as StoredRow>::decode(&meta(MetaKey::AuditHead)?)?.number;
     let tail = |column, last: u64| {
         let first = (last + 1).saturating_sub(MAX_TAIL as u64);
-        store.range_from(column, &number_key(first), MAX_TAIL).context("cannot read the store")
+        store
+            .range_from(column, &number_key(first), MAX_TAIL)
+            .context("cannot read the store")
     };
     Ok([tail(Column::Journal, journal)?, tail(Column::Audit, audit)?])
 }
@@ -204,11 +225,18 @@ pub(super) fn latest_loans(store: &Store) -> anyhow::Result<BTreeSet<(Time, Vec<
 pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::Result<String> {
     let [journal, audit] = tails(store)?;
     let is_later = |time: Option<Time>| time > parting.time();
-    let later = journal.iter().filter(|(key, it)| is_later(entry_time(Column::Journal, key, it)));
+    let later = journal
+        .iter()
+        .filter(|(key, it)| is_later(entry_time(Column::Journal, key, it)));
     let entries: u64 = later.map(|(_, value)| journal_entries(value)).sum();
-    let loans = latest_loans(store)?.iter().filter(|(time, _)| is_later(Some(*time))).count();
+    let loans = latest_loans(store)?
+        .iter()
+        .filter(|(time, _)| is_later(Some(*time)))
+        .count();
     let changes = store.prefix(Column::Meta, CUSTOMER_CHANGES)?;
-    let customers = changes.iter().any(|(key, it)| is_later(entry_time(Column::Meta, key, it)));
+    let customers = changes
+        .iter()
+        .any(|(key, it)| is_later(entry_time(Column::Meta, key, it)));
     let mut acts = BTreeMap::<String, usize>::new();
     for row in audit.iter().filter_map(|(_, value)| audit_row(value)) {
         if is_later(Time::from_micros(row.at)) {
@@ -216,7 +244,10 @@ pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::R
         }
     }
     let is_cut = entries >= MAX_TAIL as u64 || [loans, acts.values().sum()].contains(&MAX_TAIL);
-    let acts: Vec<_> = acts.iter().map(|(act, count)| format!("{count} {act}")).collect();
+    let acts: Vec<_> = acts
+        .iter()
+        .map(|(act, count)| format!("{count} {act}"))
+        .collect();
     Ok(format!(
         "{}, node {node} holds {}{entries} journal {}{}{} and {}",
         if parting == Parting::Unknown {
@@ -231,7 +262,11 @@ pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::R
             1 => ", reports on 1 loan".to_owned(),
             _ => format!(", reports on {loans} loans"),
         },
-        if customers { ", changes of customers" } else { "" },
+        if customers {
+            ", changes of customers"
+        } else {
+            ""
+        },
         if acts.is_empty() {
             "no audit entry".to_owned()
         } else {

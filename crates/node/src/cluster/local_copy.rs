@@ -73,7 +73,11 @@ impl LocalCopy {
     /// Applies steps in one commit, after which the copy is at `position`. Blocks.
     pub(super) fn apply(&mut self, steps: &[Step], position: Position) -> anyhow::Result<()> {
         let rows = ungroup(steps.iter().flat_map(|step| &step.changes))?;
-        Applied { position, needs_purge: self.needs_purge }.commit(&self.store, &rows)?;
+        Applied {
+            position,
+            needs_purge: self.needs_purge,
+        }
+        .commit(&self.store, &rows)?;
         self.position = position;
         self.cluster.database.note_position(position);
         self.last_commit.follow(&self.store)?;
@@ -93,8 +97,12 @@ impl LocalCopy {
 
     /// Makes the API accept the tokens that the store has, if it has any.
     pub(super) fn load_tokens(&self) -> anyhow::Result<()> {
-        let Some(tokens) = self.access.tokens() else { return Ok(()) };
-        let Some(row) = self.store.meta(MetaKey::Tokens)? else { return Ok(()) };
+        let Some(tokens) = self.access.tokens() else {
+            return Ok(());
+        };
+        let Some(row) = self.store.meta(MetaKey::Tokens)? else {
+            return Ok(());
+        };
         if let Err(error) = tokens.replace(str::from_utf8(&row)?)? {
             tracing::warn!("the cluster's tokens are in use, but not in their file: {error:#}");
         }
@@ -117,7 +125,11 @@ impl LocalCopy {
             clock.move_to(state::time(state.at));
         }
         let is_same = |old: &LeaderState| (old.term, old.beat) == (state.term, state.beat);
-        let seen_at = self.state.as_ref().filter(|(old, _)| is_same(old)).map(|(_, at)| *at);
+        let seen_at = self
+            .state
+            .as_ref()
+            .filter(|(old, _)| is_same(old))
+            .map(|(_, at)| *at);
         let difference = self.clock.now().micros().saturating_sub(state.at);
         let (correction, is_mistimed) = match source {
             _ if self.clock.stepped().is_some() => (0, false),

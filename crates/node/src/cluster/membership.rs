@@ -66,8 +66,14 @@ pub(super) async fn require_unique_name(
     database: &Database,
     siblings: &Siblings,
 ) -> anyhow::Result<()> {
-    let nodes = database.roster().await.map(|roster| roster.nodes).unwrap_or_default();
-    let Some(other) = nodes.iter().find(|node| node.name == config.name) else { return Ok(()) };
+    let nodes = database
+        .roster()
+        .await
+        .map(|roster| roster.nodes)
+        .unwrap_or_default();
+    let Some(other) = nodes.iter().find(|node| node.name == config.name) else {
+        return Ok(());
+    };
     let status = current_status(siblings.channel(&other.address), STATUS_TIMEOUT).await;
     ensure!(
         !status.is_ok_and(|status| status.node == config.name),
@@ -105,7 +111,9 @@ impl Membership {
     pub(super) async fn register(&self, eligible: bool) {
         // The task that follows the log reports the database's faults.
         if !self.cluster.view().past.has_read_roster() {
-            let Ok(roster) = self.cluster.database.roster().await else { return };
+            let Ok(roster) = self.cluster.database.roster().await else {
+                return;
+            };
             self.cluster.note_roster(roster);
         }
         // Other nodes will later take an eligible one for a node that was up to date.
@@ -123,8 +131,13 @@ impl Membership {
             eligible: eligible && !is_waiting,
             idle: Duration::ZERO,
         };
-        let Ok(roster) = self.cluster.database.register(&node).await else { return };
-        let (at, path) = (roster.registered_at(&node.name), self.cluster.registration.clone());
+        let Ok(roster) = self.cluster.database.register(&node).await else {
+            return;
+        };
+        let (at, path) = (
+            roster.registered_at(&node.name),
+            self.cluster.registration.clone(),
+        );
         self.cluster.note_roster(roster);
         let Some(at) = at else { return };
         if let Ok(Err(error)) = run_blocking(move || record_registration(&path, at)).await {
@@ -183,7 +196,11 @@ impl Membership {
         loop {
             let fitness = assess(&self.cluster, &self.handles);
             let last = std::mem::replace(&mut self.cluster.view_mut().fitness, fitness.clone());
-            for problem in fitness.problems.iter().filter(|it| !last.problems.contains(it)) {
+            for problem in fitness
+                .problems
+                .iter()
+                .filter(|it| !last.problems.contains(it))
+            {
                 tracing::warn!("{problem}");
             }
             sleep(CHECK_EVERY).await;
@@ -205,7 +222,14 @@ impl Membership {
                         SiblingClient::new(self.cluster.siblings.channel(&node.address));
                     probes.spawn(async move {
                         let status = client.get_status(v1::GetClusterStatusRequest {});
-                        Some(timeout(PROBE_TIMEOUT, status).await.ok()?.ok()?.into_inner().node)
+                        Some(
+                            timeout(PROBE_TIMEOUT, status)
+                                .await
+                                .ok()?
+                                .ok()?
+                                .into_inner()
+                                .node,
+                        )
                     });
                 }
             }
@@ -213,9 +237,13 @@ impl Membership {
             {
                 let mut view = self.cluster.view_mut();
                 view.unreachable =
-                    leader.filter(|(name, _)| !reached.contains(name)).map(|(_, term)| {
-                        view.unreachable.filter(|(it, _)| *it == term).unwrap_or((term, began_at))
-                    });
+                    leader
+                        .filter(|(name, _)| !reached.contains(name))
+                        .map(|(_, term)| {
+                            view.unreachable
+                                .filter(|(it, _)| *it == term)
+                                .unwrap_or((term, began_at))
+                        });
                 view.reached = reached;
             }
             sleep(PROBE_EVERY).await;
@@ -252,10 +280,23 @@ impl Membership {
     }
 
     async fn investigate(&self) -> anyhow::Result<()> {
-        let Cluster { name, keys, database, .. } = &*self.cluster;
+        let Cluster {
+            name,
+            keys,
+            database,
+            ..
+        } = &*self.cluster;
         let store = self.handles.read.store.clone();
-        let position = Applied::read(&store)?.context("the store has no position")?.position;
-        let history = History { database, keys, store: &store, position, node: name };
+        let position = Applied::read(&store)?
+            .context("the store has no position")?
+            .position;
+        let history = History {
+            database,
+            keys,
+            store: &store,
+            position,
+            node: name,
+        };
         if let Some(parting) = history.parting().await? {
             let name = name.clone();
             let holdings = run_blocking(move || holdings(&store, &name, parting)).await??;
@@ -271,7 +312,9 @@ impl Membership {
                 sleep(CHECK_EVERY).await;
                 continue;
             };
-            let request = own_request(v1::StepDownRequest { to: self.cluster.name.clone() });
+            let request = own_request(v1::StepDownRequest {
+                to: self.cluster.name.clone(),
+            });
             if let Err(status) = ClusterClient::new(leader).step_down(request).await {
                 tracing::error!(
                     why = status.message(),
@@ -284,8 +327,9 @@ impl Membership {
 
     async fn has_current_sibling(&self) -> bool {
         let siblings = self.cluster.siblings().into_iter();
-        let mut asked: JoinSet<_> =
-            siblings.map(|(_, channel)| current_status(channel, STATUS_TIMEOUT)).collect();
+        let mut asked: JoinSet<_> = siblings
+            .map(|(_, channel)| current_status(channel, STATUS_TIMEOUT))
+            .collect();
         while let Some(status) = asked.join_next().await {
             if matches!(status, Ok(Ok(_))) {
                 return true;
@@ -303,7 +347,9 @@ pub(super) async fn current_status(
     let mut client = SiblingClient::new(channel);
     let status = timeout(limit, client.get_status(v1::GetClusterStatusRequest {})).await;
     let status = status.ok().context("it does not answer")?;
-    let status = status.map_err(|status| anyhow!("{}", status.message()))?.into_inner();
+    let status = status
+        .map_err(|status| anyhow!("{}", status.message()))?
+        .into_inner();
     for problem in [&status.database_error, &status.diverged] {
         ensure!(problem.is_empty(), "{problem}");
     }

@@ -122,7 +122,9 @@ impl Rounds {
     async fn wait_for(&self, round: u64, limit: Duration) -> bool {
         self.wanted.notify_one();
         let mut completed = self.completed.subscribe();
-        timeout(limit, completed.wait_for(|completed| *completed >= round)).await.is_ok()
+        timeout(limit, completed.wait_for(|completed| *completed >= round))
+            .await
+            .is_ok()
     }
 
     fn is_overdue(&self) -> bool {
@@ -190,7 +192,11 @@ impl Cluster {
 
     /// Waits as a look-up does: see [`Self::catch_up`], unless `reads` is `local`.
     pub(crate) async fn before_read(&self) -> Overdue<'_> {
-        if self.reads == Reads::Linearizable { self.catch_up().await } else { Overdue(None) }
+        if self.reads == Reads::Linearizable {
+            self.catch_up().await
+        } else {
+            Overdue(None)
+        }
     }
 
     /// Waits until the store has every step that any node can have shown, for `read_timeout` at most.
@@ -205,21 +211,31 @@ impl Cluster {
     /// Waits until the store has every step that any node can have shown, so that their cursors and
     /// tokens are valid here.
     pub(crate) async fn require_current(&self) -> Result<(), Status> {
-        if self.is_current_after(WATCH_TIMEOUT).await { Ok(()) } else { Err(not_current()) }
+        if self.is_current_after(WATCH_TIMEOUT).await {
+            Ok(())
+        } else {
+            Err(not_current())
+        }
     }
 
     /// Whether the store gets those steps within `limit`. A node without the log does not wait.
     async fn is_current_after(&self, limit: Duration) -> bool {
         let started = self.rounds.started.load(Ordering::SeqCst);
         // A standby may have applied the leader's running commit before the leader has.
-        let round = if self.view().holds_lease() { started } else { started + 1 };
+        let round = if self.view().holds_lease() {
+            started
+        } else {
+            started + 1
+        };
         let has_log = self.view().has_log();
         has_log && self.rounds.wait_for(round, limit).await
     }
 
     /// This node's term, while its lease certainly holds.
     fn term(&self) -> Option<Arc<Term>> {
-        let Leader::Local(term) = self.leader.borrow().clone() else { return None };
+        let Leader::Local(term) = self.leader.borrow().clone() else {
+            return None;
+        };
         self.view().holds_lease().then_some(term)
     }
 
@@ -230,7 +246,9 @@ impl Cluster {
 
     /// A channel to the leader, if another node leads.
     pub(crate) fn leader_channel(&self) -> Option<Channel> {
-        let Leader::Remote { name, .. } = self.leader.borrow().clone() else { return None };
+        let Leader::Remote { name, .. } = self.leader.borrow().clone() else {
+            return None;
+        };
         self.channel_to(&name)
     }
 
@@ -243,11 +261,18 @@ impl Cluster {
     pub(crate) async fn step_down(&self, to: &str) -> Result<(), Status> {
         let _ = timeout(SUCCESSOR_TIMEOUT, self.await_successor(to)).await;
         let successor = self.view().successor(&self.name, to).ok_or_else(|| {
-            let who = if to.is_empty() { "no standby can" } else { "that node cannot" };
+            let who = if to.is_empty() {
+                "no standby can"
+            } else {
+                "that node cannot"
+            };
             let why = format!("{who} take over: see `interlock cluster status`");
             refusal(ErrorReason::NoSuccessor, why)
         })?;
-        *self.successor.lock().unwrap_or_else(PoisonError::into_inner) = Some(successor);
+        *self
+            .successor
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner) = Some(successor);
         self.handover.notify_one();
         Ok(())
     }
@@ -274,11 +299,16 @@ impl Cluster {
             Leader::Remote { name, .. } => name != old,
         });
         let waited = timeout(HANDOVER_TIMEOUT, changed).await;
-        waited.map(drop).map_err(|_| no_leader("no other node has taken over yet"))
+        waited
+            .map(drop)
+            .map_err(|_| no_leader("no other node has taken over yet"))
     }
 
     fn take_successor(&self) -> Option<String> {
-        self.successor.lock().unwrap_or_else(PoisonError::into_inner).take()
+        self.successor
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .take()
     }
 }
 
@@ -292,7 +322,11 @@ impl ClusterNode for Cluster {
         let request = router::own_request(v1::GetStatusRequest {});
         let response = match self.leading() {
             Some(term) => term.operator_service().get_status(request).await,
-            None => OperatorClient::new(self.leader_channel()?).get_status(request).await,
+            None => {
+                OperatorClient::new(self.leader_channel()?)
+                    .get_status(request)
+                    .await
+            }
         };
         Some(response.ok()?.into_inner())
     }
@@ -308,7 +342,12 @@ impl ClusterNode for Cluster {
     }
 
     fn lowest_rules(&self) -> u32 {
-        fitness::lowest_rules(self.view().nodes().iter().filter(|node| node.name != self.name))
+        fitness::lowest_rules(
+            self.view()
+                .nodes()
+                .iter()
+                .filter(|node| node.name != self.name),
+        )
     }
 
     fn member_comparison(&self) -> MemberComparison {
@@ -318,7 +357,9 @@ impl ClusterNode for Cluster {
     fn siblings(&self) -> Vec<(String, Channel)> {
         let view = self.view();
         let others = view.nodes().iter().filter(|node| node.name != self.name);
-        others.map(|node| (node.name.clone(), self.siblings.channel(&node.address))).collect()
+        others
+            .map(|node| (node.name.clone(), self.siblings.channel(&node.address)))
+            .collect()
     }
 
     fn health(&self, reasons: &mut Vec<v1::DegradedReason>) -> Health {
@@ -340,14 +381,28 @@ impl ClusterNode for Cluster {
         };
         let (id, node) = (self.keys.cluster().to_vec(), self.name.clone());
         let view = self.view();
-        let leader = if view.has_leader() { leader } else { String::new() };
-        let mut status = v1::ClusterStatus { id, node, is_leader, leader, ..view.status() };
+        let leader = if view.has_leader() {
+            leader
+        } else {
+            String::new()
+        };
+        let mut status = v1::ClusterStatus {
+            id,
+            node,
+            is_leader,
+            leader,
+            ..view.status()
+        };
         // Its own registration is as old as the database's outage.
         if let Some(own) = status.nodes.iter_mut().find(|it| it.name == self.name) {
             own.applied_step = view.applied_step;
         }
         // Only a node with the same feed key can be reached.
-        for node in status.nodes.iter_mut().filter(|node| view.reached.contains(&node.name)) {
+        for node in status
+            .nodes
+            .iter_mut()
+            .filter(|node| view.reached.contains(&node.name))
+        {
             node.feed = node.feed.or(fitness::feed_of(&self.labels));
         }
         status
@@ -356,7 +411,9 @@ impl ClusterNode for Cluster {
 
 impl std::fmt::Debug for Cluster {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Cluster").field("name", &self.name).finish_non_exhaustive()
+        f.debug_struct("Cluster")
+            .field("name", &self.name)
+            .finish_non_exhaustive()
     }
 }
 

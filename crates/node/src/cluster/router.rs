@@ -55,10 +55,13 @@ impl Buffered {
     async fn read(request: Request<Body>) -> Result<Self, Status> {
         let (head, body) = request.into_parts();
         match Limited::new(body, MAX_REQUEST_BYTES).collect().await {
-            Ok(body) => Ok(Self { head, body: body.to_bytes() }),
-            Err(error) if error.is::<LengthLimitError>() => {
-                Err(Status::out_of_range("the request is larger than the limit of 4 MiB"))
-            }
+            Ok(body) => Ok(Self {
+                head,
+                body: body.to_bytes(),
+            }),
+            Err(error) if error.is::<LengthLimitError>() => Err(Status::out_of_range(
+                "the request is larger than the limit of 4 MiB",
+            )),
             Err(error) => Err(Status::from_error(error)),
         }
     }
@@ -164,7 +167,10 @@ fn warn_of_staleness(headers: &mut HeaderMap) {
     let both = headers.get(WARNING_HEADER).and_then(|first| {
         HeaderValue::from_bytes(&[first.as_bytes(), b"; ", MAY_BE_STALE.as_bytes()].concat()).ok()
     });
-    headers.insert(WARNING_HEADER, both.unwrap_or(HeaderValue::from_static(MAY_BE_STALE)));
+    headers.insert(
+        WARNING_HEADER,
+        both.unwrap_or(HeaderValue::from_static(MAY_BE_STALE)),
+    );
 }
 
 async fn run_here(
@@ -176,7 +182,9 @@ async fn run_here(
     Caller::check_revoked()?;
     let Ok(response) = local.oneshot(request).await;
     let refusal = Status::from_header_map(response.headers());
-    refusal.and_then(|status| cluster.correct_refusal(&status)).map_or(Ok(response), Err)
+    refusal
+        .and_then(|status| cluster.correct_refusal(&status))
+        .map_or(Ok(response), Err)
 }
 
 /// The leader's response, unless there is none soon.
@@ -228,7 +236,9 @@ async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Bod
             return Err(no_leader(format!("the call was not run: {failure}")));
         }
         if Instant::now() >= deadline {
-            return Err(no_leader("the call was not run: this node reaches no leader"));
+            return Err(no_leader(
+                "the call was not run: this node reaches no leader",
+            ));
         }
         tokio::select! {
             _ = leaders.changed() => {}
@@ -249,7 +259,9 @@ async fn in_term(cluster: &Cluster, request: Request<Body>) -> Option<Response<B
 pub(crate) async fn run_forwarded(cluster: &Cluster, request: Request<Body>) -> Response<Body> {
     in_term(cluster, request).await.unwrap_or_else(|| {
         let mut response = no_leader("the call was not run: the node no longer leads").into_http();
-        response.headers_mut().insert(NOT_RUN, HeaderValue::from_static("1"));
+        response
+            .headers_mut()
+            .insert(NOT_RUN, HeaderValue::from_static("1"));
         response
     })
 }
@@ -265,7 +277,11 @@ async fn forward(
         Err(error) => {
             let first: &(dyn Error + 'static) = &error;
             let mut causes = std::iter::successors(Some(first), |cause| (*cause).source());
-            if causes.any(<dyn Error>::is::<DialError>) { Ok(None) } else { Err(interrupted()) }
+            if causes.any(<dyn Error>::is::<DialError>) {
+                Ok(None)
+            } else {
+                Err(interrupted())
+            }
         }
     }
 }
@@ -277,9 +293,13 @@ fn ending_in_status(body: Body) -> Body {
     }
     let trailers = |_| {
         let mut trailers = HeaderMap::new();
-        interrupted().add_header(&mut trailers).map(|()| Frame::trailers(trailers))
+        interrupted()
+            .add_header(&mut trailers)
+            .map(|()| Frame::trailers(trailers))
     };
-    Body::new(StreamBody::new(BodyStream::new(body).map(move |frame| frame.or_else(trailers))))
+    Body::new(StreamBody::new(
+        BodyStream::new(body).map(move |frame| frame.or_else(trailers)),
+    ))
 }
 
 /// Whether a response is `SHUTTING_DOWN`, which means that the leader's term ended during the call.
@@ -309,8 +329,14 @@ mod tests {
     #[test]
     fn the_warning_of_staleness_keeps_an_earlier_one() {
         let mut headers = HeaderMap::new();
-        headers.insert(WARNING_HEADER, HeaderValue::from_static("a pepper is missing"));
+        headers.insert(
+            WARNING_HEADER,
+            HeaderValue::from_static("a pepper is missing"),
+        );
         warn_of_staleness(&mut headers);
-        assert_eq!(headers[WARNING_HEADER], format!("a pepper is missing; {MAY_BE_STALE}"));
+        assert_eq!(
+            headers[WARNING_HEADER],
+            format!("a pepper is missing; {MAY_BE_STALE}")
+        );
     }
 }

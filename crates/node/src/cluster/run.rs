@@ -67,11 +67,19 @@ pub(crate) async fn run<N: Network>(
     let mut tasks = JoinSet::new();
     let (handles, cluster, copy, queue) =
         open(&node, keys, database, siblings, &shutdown, &mut tasks)?;
-    tasks.spawn(node.transport_keys().keep_valid(credentials.clone(), shutdown));
+    tasks.spawn(
+        node.transport_keys()
+            .keep_valid(credentials.clone(), shutdown),
+    );
 
     let mut listeners = JoinSet::new();
-    listeners::open_siblings(&config.listen, &transport, (&handles, &cluster), &mut listeners)
-        .await?;
+    listeners::open_siblings(
+        &config.listen,
+        &transport,
+        (&handles, &cluster),
+        &mut listeners,
+    )
+    .await?;
     let membership = Membership {
         cluster: cluster.clone(),
         handles: handles.clone(),
@@ -107,7 +115,11 @@ pub(crate) async fn run<N: Network>(
         listeners::open_api(&node.config, &network, &handles, source, &mut listeners).await?;
         tracing::info!(member = %node.feed.member, node = config.name, consortium = %node.consortium(), "ready");
         ready(&handles);
-        handles.read.readiness.drain_after(stop, node.config.api.drain).await;
+        handles
+            .read
+            .readiness
+            .drain_after(stop, node.config.api.drain)
+            .await;
         anyhow::Ok(())
     };
     let (served, failed) = tokio::select! {
@@ -116,15 +128,27 @@ pub(crate) async fn run<N: Network>(
         () = membership.run() => (Ok(()), None),
     };
     // Once this node has resigned, there may be no leader to store them.
-    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read.writer)).await;
+    let _ = timeout(
+        CHECKS_TIMEOUT,
+        handles.read.checks.flush(&handles.read.writer),
+    )
+    .await;
     resign.shut_down();
     let mut leader = cluster.leader.subscribe();
-    let _ = timeout(RESIGN_TIMEOUT, leader.wait_for(|it| !matches!(it, Leader::Local(_)))).await;
+    let _ = timeout(
+        RESIGN_TIMEOUT,
+        leader.wait_for(|it| !matches!(it, Leader::Local(_))),
+    )
+    .await;
     trigger.shut_down();
     let deregister = timeout(RENEW_EVERY, membership.register(false));
     let _ = tokio::join!(close(listeners, "the listeners"), deregister);
     handles.read.lookup_log.flush().await;
-    let _ = timeout(CHECKS_TIMEOUT, handles.read.checks.flush(&handles.read.writer)).await;
+    let _ = timeout(
+        CHECKS_TIMEOUT,
+        handles.read.checks.flush(&handles.read.writer),
+    )
+    .await;
     stop_following.shut_down();
     let ended = match failed {
         Some(ended) => ended,
@@ -139,13 +163,15 @@ pub(crate) async fn run<N: Network>(
 
 /// Only a leader listens for other members. A wrong address must show now, and not in an emergency.
 async fn check_peer_address(node: &Node, network: &impl Network) -> anyhow::Result<()> {
-    let Some(address) = &node.config.listen else { return Ok(()) };
+    let Some(address) = &node.config.listen else {
+        return Ok(());
+    };
     match network.listen(address).await {
         // Perhaps by the leader, on the same machine.
         Err(error) if error.kind() == ErrorKind::AddrInUse => Ok(()),
-        bound => {
-            bound.map(drop).with_context(|| format!("cannot listen at {address} for other members"))
-        }
+        bound => bound
+            .map(drop)
+            .with_context(|| format!("cannot listen at {address} for other members")),
     }
 }
 
@@ -160,8 +186,10 @@ async fn prepare_store(
     let keys = || {
         let keys = Keys::load(path).with_context(|| format!("cannot read {}", path.display()))?;
         keys.ok_or_else(|| {
-            let why =
-                format!("{} is missing: run `interlock cluster join --replace`", path.display());
+            let why = format!(
+                "{} is missing: run `interlock cluster join --replace`",
+                path.display()
+            );
             anyhow::Error::from(NeedsOperator(why))
         })
     };
@@ -177,10 +205,16 @@ async fn prepare_store(
         let keys = keys()?;
         database.note_position(applied.position);
         // Without the database the node starts anyway, degraded.
-        if !matches!(database.fetch(applied.position, &keys).await, Err(Error::Pruned)) {
+        if !matches!(
+            database.fetch(applied.position, &keys).await,
+            Err(Error::Pruned)
+        ) {
             return Ok(keys);
         }
-        tracing::warn!(step = applied.position.step, "the store is older than the log");
+        tracing::warn!(
+            step = applied.position.step,
+            "the store is older than the log"
+        );
     }
     drop(store);
     let joined =
@@ -212,8 +246,14 @@ fn open(
         "cluster.keys and the store belong to different clusters: run `interlock cluster join --replace`, or repeat `interlock cluster init --replace` if that was interrupted"
     );
     database.note_position(applied.position);
-    let cluster =
-        Cluster::new(node, keys, database, siblings, store.clone(), applied.position.step)?;
+    let cluster = Cluster::new(
+        node,
+        keys,
+        database,
+        siblings,
+        store.clone(),
+        applied.position.step,
+    )?;
     cluster.view_mut().discarded = Discarded::find(node, &store)?;
     let mut charters = with_stored_charters(Charters::first(node.first.clone()), &store)?;
     // Other versions in this node's charter file count once a leader has logged them.
@@ -222,16 +262,24 @@ fn open(
             charters = charters.with("charter", signed)?.unwrap_or(charters);
         }
     }
-    node.config.check_peppers_at_start(&node.peppers, &charters, node.clock.now())?;
+    node.config
+        .check_peppers_at_start(&node.peppers, &charters, node.clock.now())?;
     let (charters, watched) = watch::channel(Arc::new(charters));
     // Until a leader is heard, the store is as of this node's last commit.
     let at = last_commit.last_run().unwrap_or_else(|| node.clock.now());
     let at = at.min(node.clock.now()).micros();
-    let unknown = LeaderState { at, ..LeaderState::default() };
+    let unknown = LeaderState {
+        at,
+        ..LeaderState::default()
+    };
     let fresh = state::freshness(&unknown, store.loss()?, 0, Instant::now());
     let report = Report::of_store(&store, &fresh)?;
     let (writer, mirror, queue) = writer::mirror(fresh, report);
-    let side = WriterSide { writer, links: Arc::default(), charters: CharterWatch::new(watched) };
+    let side = WriterSide {
+        writer,
+        links: Arc::default(),
+        charters: CharterWatch::new(watched),
+    };
     let stores = (store.clone(), content_keys, last_commit.salts());
     let handles = node.handles(stores, side, Some(cluster.clone()), shutdown, tasks)?;
     let destructions = PurgeHandle::new(Scope::of(applied.needs_purge));

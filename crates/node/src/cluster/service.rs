@@ -60,7 +60,9 @@ impl ClusterApi for ClusterService {
         } else {
             let channel = cluster.leader_channel().filter(|_| !leader.is_empty());
             let channel = channel.ok_or_else(|| no_leader("there is no leader to step down"))?;
-            ClusterClient::new(channel).step_down(own_request(request)).await?;
+            ClusterClient::new(channel)
+                .step_down(own_request(request))
+                .await?;
         }
         cluster.await_leader_other_than(&leader).await?;
         Ok(Response::new(cluster.status()))
@@ -83,14 +85,20 @@ impl Sibling for SiblingService {
         _: Request<sibling::CopyStoreRequest>,
     ) -> Reply<Self::CopyStoreStream> {
         tracing::info!("another node copies the store");
-        Ok(Response::new(snapshot::send(self.read.store.clone(), self.cluster.keys())))
+        Ok(Response::new(snapshot::send(
+            self.read.store.clone(),
+            self.cluster.keys(),
+        )))
     }
 
     async fn submit(
         &self,
         call: Request<sibling::SubmitRequest>,
     ) -> Reply<sibling::SubmitResponse> {
-        let term = self.cluster.leading().ok_or_else(|| no_leader("the node no longer leads"))?;
+        let term = self
+            .cluster
+            .leading()
+            .ok_or_else(|| no_leader("the node no longer leads"))?;
         if let Some(sibling::submit_request::Input::CounterCopies(batch)) = &call.get_ref().input
             && let Some(counter) = &self.read.counter_context.configured
         {
@@ -99,7 +107,10 @@ impl Sibling for SiblingService {
         }
         let input = submitted_input(call.into_inner());
         let input = input.ok_or_else(|| Status::invalid_argument("an unknown input"))?;
-        term.writer.commit(input).await.map_err(|_| shutting_down())?;
+        term.writer
+            .commit(input)
+            .await
+            .map_err(|_| shutting_down())?;
         Ok(Response::new(sibling::SubmitResponse {}))
     }
 
@@ -109,6 +120,8 @@ impl Sibling for SiblingService {
         &self,
         call: Request<sibling::ReadLookupsRequest>,
     ) -> Reply<Self::ReadLookupsStream> {
-        self.read.read_own_lookups(call.into_inner()).map(Response::new)
+        self.read
+            .read_own_lookups(call.into_inner())
+            .map(Response::new)
     }
 }

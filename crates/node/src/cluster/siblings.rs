@@ -29,8 +29,17 @@ impl Roster for OwnKey {
 
 /// The transport to and from the other nodes.
 pub(super) fn transport<N>(node: &Node, network: N, credentials: Arc<Credentials>) -> Transport<N> {
-    let own = OwnKey { consortium: node.consortium(), feed: node.feed, key: node.signer.public() };
-    Transport { network, credentials, roster: Arc::new(own), clock: node.clock.clone() }
+    let own = OwnKey {
+        consortium: node.consortium(),
+        feed: node.feed,
+        key: node.signer.public(),
+    };
+    Transport {
+        network,
+        credentials,
+        roster: Arc::new(own),
+        clock: node.clock.clone(),
+    }
 }
 
 /// One channel for each address.
@@ -42,12 +51,18 @@ pub(super) struct Siblings {
 impl Siblings {
     pub(super) fn new<N: Network>(transport: Transport<N>, feed: FeedId) -> Self {
         let open = move |address: &str| transport.channel(address, feed.member);
-        Self { open: Box::new(open), channels: Mutex::default() }
+        Self {
+            open: Box::new(open),
+            channels: Mutex::default(),
+        }
     }
 
     pub(super) fn channel(&self, address: &str) -> Channel {
         let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
-        channels.entry(address.to_owned()).or_insert_with(|| (self.open)(address)).clone()
+        channels
+            .entry(address.to_owned())
+            .or_insert_with(|| (self.open)(address))
+            .clone()
     }
 }
 
@@ -65,9 +80,18 @@ mod tests {
     fn only_a_holder_of_the_same_feed_key_is_a_sibling() {
         let (consortium, clock) = (ConsortiumId([1; 32]), Clock::system());
         let key = |seed| Arc::new(SigningKey::from_seed([seed; 32]));
-        let own = OwnKey { consortium, feed: feed(0, 1), key: Signer::public(&*key(1)) };
+        let own = OwnKey {
+            consortium,
+            feed: feed(0, 1),
+            key: Signer::public(&*key(1)),
+        };
         let is_admitted = |feed, seed| {
-            let keys = TransportKeys { consortium, feed, signer: key(seed), clock: clock.clone() };
+            let keys = TransportKeys {
+                consortium,
+                feed,
+                signer: key(seed),
+                clock: clock.clone(),
+            };
             let identity = keys.fresh().expect("it signs");
             verify_certificate(identity.certificate_der(), &own, clock.now()).is_ok()
         };

@@ -46,10 +46,17 @@ pub(super) struct NoSource(String);
 /// The parts of a copy of `store`.
 pub(crate) fn send(store: Store, keys: &Keys) -> ReceiverStream<Result<CopyStoreResponse, Status>> {
     let (sender, parts) = mpsc::channel(MAX_WAITING);
-    let mut part = CopyStoreResponse { keys: keys.export().to_vec(), rows: Vec::new() };
+    let mut part = CopyStoreResponse {
+        keys: keys.export().to_vec(),
+        rows: Vec::new(),
+    };
     let runtime = Handle::current();
     tokio::task::spawn_blocking(move || {
-        let send = |part| runtime.block_on(sender.send_timeout(part, MAX_STALL)).is_ok();
+        let send = |part| {
+            runtime
+                .block_on(sender.send_timeout(part, MAX_STALL))
+                .is_ok()
+        };
         let (mut bytes, mut position, mut is_received) = (0, Vec::new(), true);
         let visited = store.visit_all(|column, key, value| {
             if is_position(column, key) {
@@ -64,9 +71,16 @@ pub(crate) fn send(store: Store, keys: &Keys) -> ReceiverStream<Result<CopyStore
             is_received
         });
         // Last, because it marks the copy as complete.
-        push(&mut part.rows, (Column::Meta, MetaKey::Position.bytes(), Some(&position)));
+        push(
+            &mut part.rows,
+            (Column::Meta, MetaKey::Position.bytes(), Some(&position)),
+        );
         if is_received {
-            send(visited.map(|()| part).map_err(|error| Status::internal(error.to_string())));
+            send(
+                visited
+                    .map(|()| part)
+                    .map_err(|error| Status::internal(error.to_string())),
+            );
         }
     });
     ReceiverStream::new(parts)
@@ -97,7 +111,9 @@ pub(super) async fn receive(
         // A damaged store cannot tell, and one of another origin has backups that are not the cluster's.
         let old = Store::open(&node.config.data, random()?).ok();
         let old = old.filter(|old| old.is_replicated().unwrap_or(false));
-        let loans = old.and_then(|old| old.loan_content_ids().ok()).unwrap_or_default();
+        let loans = old
+            .and_then(|old| old.loan_content_ids().ok())
+            .unwrap_or_default();
         interlock_store::discard(&node.config.data)?;
         let store = Store::open(&node.config.data, random()?)?;
         store.set_replicated(true, &[])?;
@@ -108,9 +124,16 @@ pub(super) async fn receive(
         let written = write(store.clone(), first, parts).await?;
         anyhow::Ok((written, Discarded::find(node, &store)?))
     };
-    let ((step, rows), discarded) =
-        copy.await.with_context(|| format!("cannot copy the store of {from}"))?;
-    Ok(Joined { from, step, rows, kept, discarded })
+    let ((step, rows), discarded) = copy
+        .await
+        .with_context(|| format!("cannot copy the store of {from}"))?;
+    Ok(Joined {
+        from,
+        step,
+        rows,
+        kept,
+        discarded,
+    })
 }
 
 /// Backs up this node's store, unless it is empty or the log has all of it. Returns the backup.
@@ -127,14 +150,22 @@ async fn keep_old_store(
             return Ok(None);
         }
     };
-    let position = Applied::read(&store).ok().flatten().map(|applied| applied.position);
+    let position = Applied::read(&store)
+        .ok()
+        .flatten()
+        .map(|applied| applied.position);
     let keys = Keys::load(&node.cluster_config()?.keys).ok().flatten();
     if let Some((position, keys)) = position.zip(keys)
         && database.fetch(position, &keys).await.is_ok()
     {
         return Ok(None);
     }
-    discarded::keep(node, &store, position.map_or(0, |position| position.step), backup)
+    discarded::keep(
+        node,
+        &store,
+        position.map_or(0, |position| position.step),
+        backup,
+    )
 }
 
 /// The node to copy from, preferably a standby.
@@ -186,7 +217,11 @@ async fn write(
             if let Some(applied) = applied {
                 store.spare_live_loans()?;
                 // This node may have content keys of statements that were erased while it was away.
-                Applied { needs_purge: true, ..applied }.commit(&store, &[])?;
+                Applied {
+                    needs_purge: true,
+                    ..applied
+                }
+                .commit(&store, &[])?;
             }
             anyhow::Ok((rows.len() as u64, applied))
         };

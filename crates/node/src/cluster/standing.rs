@@ -31,17 +31,23 @@ pub async fn standing(config: &Config) -> anyhow::Result<MembershipState> {
     let database = cluster.connect(config.secret_access())?;
     let keys = Keys::load(&cluster.keys)
         .with_context(|| format!("cannot read {}", cluster.keys.display()))?;
-    Ok(read(&database, keys).await.unwrap_or_else(|error| match error {
-        Error::Unavailable(cause) | Error::Refused(cause) | Error::WrongPassword(cause) => {
-            MembershipState::Unavailable(cause)
-        }
-        error => MembershipState::Diverged(error.to_string()),
-    }))
+    Ok(read(&database, keys)
+        .await
+        .unwrap_or_else(|error| match error {
+            Error::Unavailable(cause) | Error::Refused(cause) | Error::WrongPassword(cause) => {
+                MembershipState::Unavailable(cause)
+            }
+            error => MembershipState::Diverged(error.to_string()),
+        }))
 }
 
 async fn read(database: &Database, keys: Option<Keys>) -> Result<MembershipState, Error> {
-    let Some(head) = database.exists().await? else { return Ok(MembershipState::NotInitialised) };
-    let Some(keys) = keys else { return Ok(MembershipState::NotJoined) };
+    let Some(head) = database.exists().await? else {
+        return Ok(MembershipState::NotInitialised);
+    };
+    let Some(keys) = keys else {
+        return Ok(MembershipState::NotJoined);
+    };
     if keys.cluster() != head.position.cluster {
         return Ok(MembershipState::OtherCluster);
     }

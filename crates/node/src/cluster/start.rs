@@ -40,7 +40,9 @@ pub async fn start(
     ready: impl FnOnce(&NodeHandles),
 ) -> anyhow::Result<()> {
     let (node, mut stop) = (Node::from(materials), pin!(stop));
-    let database = node.cluster_config()?.connect(node.config.secret_access())?;
+    let database = node
+        .cluster_config()?
+        .connect(node.config.secret_access())?;
     let (mut logged, mut new_keys) = (String::new(), None);
     while let Err(error) = enter(&node, &database, &mut new_keys).await {
         let is_passing = error.is::<NoSource>()
@@ -107,12 +109,22 @@ async fn enter(
         Some(_) if is_blank => {
             let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
             let siblings = Siblings::new(siblings::transport(node, Tcp, credentials), node.feed);
-            return snapshot::source(config, database, &siblings).await.map(drop);
+            return snapshot::source(config, database, &siblings)
+                .await
+                .map(drop);
         }
         Some(_) => return Ok(()),
     };
     tracing::info!("this node has created the cluster");
     let (store, mut last_commit, _) = node.open_stores()?;
     let needs_purge = complete(node, &store, &last_signed)?;
-    adopt(node, &store, &mut last_commit, Applied { position, needs_purge })
+    adopt(
+        node,
+        &store,
+        &mut last_commit,
+        Applied {
+            position,
+            needs_purge,
+        },
+    )
 }

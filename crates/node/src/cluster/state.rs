@@ -44,19 +44,23 @@ pub(super) fn encode(
 ) -> LeaderState {
     let is_confirmed = report.has_own_records && !fresh.lacks_own_records;
     let confirmed_feed = is_confirmed.then_some(feed.number.0);
-    let state = (0..).zip(CLOCK_STATES).find(|(_, state)| *state == fresh.clock.state);
+    let state = (0..)
+        .zip(CLOCK_STATES)
+        .find(|(_, state)| *state == fresh.clock.state);
     LeaderState {
         at: fresh.at.micros(),
         horizon: report.horizon.micros(),
         frontier: fresh.frontier.0.to_vec(),
         unheard: fresh.unheard.iter().map(ToString::to_string).collect(),
         missing_statements: fresh.missing_statements,
-        unreadable_charter: fresh.unreadable_charter.map(|charter| sibling::UnreadableCharter {
-            id: charter.id.0.to_vec(),
-            version: charter.version,
-            rules: charter.rules,
-            issued_at: charter.issued_at.micros(),
-        }),
+        unreadable_charter: fresh
+            .unreadable_charter
+            .map(|charter| sibling::UnreadableCharter {
+                id: charter.id.0.to_vec(),
+                version: charter.version,
+                rules: charter.rules,
+                issued_at: charter.issued_at.micros(),
+            }),
         clock: Some(sibling::Clock {
             state: state.map_or(0, |(number, _)| number),
             ahead: fresh.clock.ahead,
@@ -75,14 +79,21 @@ pub(super) fn encode(
 /// The leader's counts of customers.
 pub(super) fn customers(state: &LeaderState) -> Result<CustomerCountsRow, prost::DecodeError> {
     let cohorts = CustomerCountsRow::decode(state.customer_cohorts.as_slice())?.cohorts;
-    Ok(CustomerCountsRow { by_epoch: state.customers.clone(), cohorts })
+    Ok(CustomerCountsRow {
+        by_epoch: state.customers.clone(),
+        cohorts,
+    })
 }
 
 /// Keeps the previous leader's findings about other members, whom the new one is still dialling.
 pub(super) fn carry_over(state: &mut LeaderState, previous: &LeaderState) {
     let about_peers = [DegradedReason::Behind, DegradedReason::Isolated].map(i32::from);
-    state.degraded.retain(|it| !about_peers.contains(it) || previous.degraded.contains(it));
-    state.unheard.retain(|member| previous.unheard.contains(member));
+    state
+        .degraded
+        .retain(|it| !about_peers.contains(it) || previous.degraded.contains(it));
+    state
+        .unheard
+        .retain(|member| previous.unheard.contains(member));
     state.counts_partial |= previous.counts_partial;
     state.is_catching_up &= previous.is_catching_up;
 }
@@ -115,14 +126,23 @@ pub(super) fn freshness(
     };
     Freshness {
         frontier: digest(&state.frontier),
-        unheard: state.unheard.iter().filter_map(|member| member.parse().ok()).collect(),
+        unheard: state
+            .unheard
+            .iter()
+            .filter_map(|member| member.parse().ok())
+            .collect(),
         unreadable_charter: state.unreadable_charter.as_ref().map(unreadable),
         missing_statements: state.missing_statements,
         clock: ClockStatus {
-            state: CLOCK_STATES.get(clock.state as usize).copied().unwrap_or(ClockState::Uncertain),
+            state: CLOCK_STATES
+                .get(clock.state as usize)
+                .copied()
+                .unwrap_or(ClockState::Uncertain),
             ahead: clock.ahead,
             correction,
-            jump: clock.jump.and_then(|jump| JumpRow::decode(jump.as_slice()).ok()),
+            jump: clock
+                .jump
+                .and_then(|jump| JumpRow::decode(jump.as_slice()).ok()),
         },
         at: time(state.at),
         // The leader has judged these, and sends its degraded reasons.
@@ -161,7 +181,11 @@ impl ClockOffset {
     pub(super) fn estimate(&self, latest: i64) -> i64 {
         // Each sample is the offset plus a delay, so the least one is the best.
         let least = self.0.iter().copied().min().unwrap_or(0).min(latest);
-        if (0..=MAX_DELAY).contains(&least) { 0 } else { least }
+        if (0..=MAX_DELAY).contains(&least) {
+            0
+        } else {
+            least
+        }
     }
 }
 
@@ -173,10 +197,22 @@ mod tests {
     fn a_standby_gets_the_counts_of_customers_from_any_leader() {
         use interlock_engine::ledger::rows::{CustomerRow, PepperId};
         let mut counts = CustomerCountsRow::default();
-        counts.add(&CustomerRow { peppers: vec![PepperId::default()], ..CustomerRow::default() });
-        let older = LeaderState { customers: counts.by_epoch.clone(), ..LeaderState::default() };
-        let newer = LeaderState { customer_cohorts: counts.encode_to_vec(), ..older.clone() };
-        assert_eq!(customers(&older).map(|it| (it.total(), it.cohorts.len())), Ok((1, 0)));
+        counts.add(&CustomerRow {
+            peppers: vec![PepperId::default()],
+            ..CustomerRow::default()
+        });
+        let older = LeaderState {
+            customers: counts.by_epoch.clone(),
+            ..LeaderState::default()
+        };
+        let newer = LeaderState {
+            customer_cohorts: counts.encode_to_vec(),
+            ..older.clone()
+        };
+        assert_eq!(
+            customers(&older).map(|it| (it.total(), it.cohorts.len())),
+            Ok((1, 0))
+        );
         assert_eq!(customers(&newer), Ok(counts));
         assert!(is_news(&newer, &older));
     }
@@ -190,18 +226,42 @@ mod tests {
             }
             offset.estimate(latest)
         };
-        assert_eq!(estimate(&[], 86_400_000_000), 0, "an old state says nothing about clocks");
-        assert_eq!(estimate(&[], -7), -7, "never before a write that is applied");
+        assert_eq!(
+            estimate(&[], 86_400_000_000),
+            0,
+            "an old state says nothing about clocks"
+        );
+        assert_eq!(
+            estimate(&[], -7),
+            -7,
+            "never before a write that is applied"
+        );
         assert_eq!(estimate(&[40_000, 2_000_000], 2_000_000), 0);
-        assert_eq!(estimate(&[40_000, 86_400_000_000], 86_400_000_000), 86_400_000_000, "a jump");
-        assert_eq!(estimate(&[5_040_000, 5_002_000, 5_900_000], 5_900_000), 5_002_000);
+        assert_eq!(
+            estimate(&[40_000, 86_400_000_000], 86_400_000_000),
+            86_400_000_000,
+            "a jump"
+        );
+        assert_eq!(
+            estimate(&[5_040_000, 5_002_000, 5_900_000], 5_900_000),
+            5_002_000
+        );
     }
 
     #[test]
     fn partial_counts_are_news_and_outlast_a_change_of_leader() {
         let mut state = LeaderState::default();
-        assert!(is_news(&LeaderState { compared_after_switch: true, ..state.clone() }, &state));
-        let partial = LeaderState { counts_partial: true, ..state.clone() };
+        assert!(is_news(
+            &LeaderState {
+                compared_after_switch: true,
+                ..state.clone()
+            },
+            &state
+        ));
+        let partial = LeaderState {
+            counts_partial: true,
+            ..state.clone()
+        };
         assert!(is_news(&partial, &state));
         carry_over(&mut state, &partial);
         assert!(state.counts_partial);
@@ -210,7 +270,10 @@ mod tests {
     #[test]
     fn a_loss_in_the_store_degrades_whatever_the_leader_says() {
         let is_degraded = |degrades| {
-            let loss = Some(LossRow { degrades, ..LossRow::default() });
+            let loss = Some(LossRow {
+                degrades,
+                ..LossRow::default()
+            });
             freshness(&LeaderState::default(), loss, 0, Instant::now()).has_lost_commits
         };
         assert!(is_degraded(true) && !is_degraded(false));

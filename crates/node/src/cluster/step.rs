@@ -13,10 +13,19 @@ pub(super) struct UnknownColumn(String);
 
 /// Adds a row to the last group, or to a new one if that is of another column.
 pub(super) fn push(groups: &mut Vec<ColumnRows>, (column, key, value): RowChange<'_>) {
-    let row = Row { key: key.to_vec(), value: value.map(<[u8]>::to_vec) };
-    match groups.last_mut().filter(|group| group.column == column.name()) {
+    let row = Row {
+        key: key.to_vec(),
+        value: value.map(<[u8]>::to_vec),
+    };
+    match groups
+        .last_mut()
+        .filter(|group| group.column == column.name())
+    {
         Some(group) => group.rows.push(row),
-        None => groups.push(ColumnRows { column: column.name().to_owned(), rows: vec![row] }),
+        None => groups.push(ColumnRows {
+            column: column.name().to_owned(),
+            rows: vec![row],
+        }),
     }
 }
 
@@ -32,7 +41,10 @@ pub(super) fn ungroup<'a>(
     let mut changes = Vec::new();
     for ColumnRows { column, rows } in groups {
         let column = Column::named(column).ok_or_else(|| UnknownColumn(column.clone()))?;
-        changes.extend(rows.iter().map(|row| (column, row.key.as_slice(), row.value.as_deref())));
+        changes.extend(
+            rows.iter()
+                .map(|row| (column, row.key.as_slice(), row.value.as_deref())),
+        );
     }
     Ok(changes)
 }
@@ -49,27 +61,51 @@ impl Applied {
     /// `None` if the store has no such row.
     pub(super) fn read(store: &Store) -> anyhow::Result<Option<Self>> {
         let row = store.meta(MetaKey::Position)?;
-        row.map(|row| Self::decode(&row).context("the store's position is damaged")).transpose()
+        row.map(|row| Self::decode(&row).context("the store's position is damaged"))
+            .transpose()
     }
 
     /// Commits the rows that bring a store to this position, and the position.
     pub(super) fn commit(&self, store: &Store, rows: &[RowChange<'_>]) -> Result<(), StoreError> {
         let row = self.encode();
-        let row = (Column::Meta, MetaKey::Position.bytes(), Some(row.as_slice()));
+        let row = (
+            Column::Meta,
+            MetaKey::Position.bytes(),
+            Some(row.as_slice()),
+        );
         store.apply(rows.iter().copied().chain([row]))
     }
 
     pub(super) fn decode(bytes: &[u8]) -> Option<Self> {
         let (cluster, rest) = bytes.split_first_chunk()?;
         let (step, rest) = rest.split_first_chunk()?;
-        let (hash, &[needs_purge]) = rest.split_first_chunk()? else { return None };
-        let position = Position { cluster: *cluster, step: u64::from_be_bytes(*step), hash: *hash };
-        Some(Self { position, needs_purge: needs_purge != 0 })
+        let (hash, &[needs_purge]) = rest.split_first_chunk()? else {
+            return None;
+        };
+        let position = Position {
+            cluster: *cluster,
+            step: u64::from_be_bytes(*step),
+            hash: *hash,
+        };
+        Some(Self {
+            position,
+            needs_purge: needs_purge != 0,
+        })
     }
 
     pub(super) fn encode(&self) -> Vec<u8> {
-        let Position { cluster, step, hash } = &self.position;
-        [cluster.as_slice(), &step.to_be_bytes(), hash, &[u8::from(self.needs_purge)]].concat()
+        let Position {
+            cluster,
+            step,
+            hash,
+        } = &self.position;
+        [
+            cluster.as_slice(),
+            &step.to_be_bytes(),
+            hash,
+            &[u8::from(self.needs_purge)],
+        ]
+        .concat()
     }
 }
 
@@ -86,7 +122,9 @@ mod tests {
             (Column::Timers, b"b", None),
             (Column::Meta, b"", Some(b"c")),
         ];
-        let step = sibling::Step { changes: group(rows.into_iter()) };
+        let step = sibling::Step {
+            changes: group(rows.into_iter()),
+        };
         let mut step = sibling::Step::decode(step.encode_to_vec().as_slice()).expect("it is one");
         assert_eq!(ungroup(&step.changes).expect("known columns"), rows);
         step.changes[1].column = "newer".to_owned();

@@ -105,8 +105,14 @@ impl<N: Network> Candidate<N> {
         let mut keeper = tokio::spawn(lease.clone().keep());
         let (trigger, shutdown) = Shutdown::channel();
         let mut tasks = JoinSet::new();
-        let start =
-            Opening { lease: lease.clone(), number, resumes, was_alive, previous, shutdown };
+        let start = Opening {
+            lease: lease.clone(),
+            number,
+            resumes,
+            was_alive,
+            previous,
+            shutdown,
+        };
         let end = match self.open(start, &mut tasks).await {
             Ok(running) => self.serve(running, &mut keeper, &trigger).await,
             Err(error) => Ok(End::Unfit(error)),
@@ -147,7 +153,14 @@ impl<N: Network> Candidate<N> {
     }
 
     async fn open(&mut self, opening: Opening, tasks: &mut JoinSet<()>) -> anyhow::Result<Running> {
-        let Opening { lease, number, resumes, was_alive, previous, shutdown } = opening;
+        let Opening {
+            lease,
+            number,
+            resumes,
+            was_alive,
+            previous,
+            shutdown,
+        } = opening;
         if let Some(closing) = self.closing.take() {
             closing.await?;
         }
@@ -157,7 +170,10 @@ impl<N: Network> Candidate<N> {
         if let Some(discarded) = &self.cluster.view().discarded {
             store = discarded.raised_in(&store, node.clock.now())?;
         }
-        let inherited = previous.as_ref().map(|state| state.degraded.clone()).unwrap_or_default();
+        let inherited = previous
+            .as_ref()
+            .map(|state| state.degraded.clone())
+            .unwrap_or_default();
         let last_run = previous.as_ref().map(|state| state::time(state.at));
         let replica = run_blocking(move || node.open_replica(start, &store, last_run)).await??;
         let (mut writing, side) = Writing::new(replica, &self.node.clock);
@@ -165,9 +181,16 @@ impl<N: Network> Candidate<N> {
         // balancer does not lead here by then, that attempt fails and restarts their back-off.
         writing.dial_after = BALANCER_DELAY;
         let handles = self.handles.for_term(side.clone(), shutdown);
-        let ReadState { feed, peppers, clock, .. } = &*handles.read;
+        let ReadState {
+            feed,
+            peppers,
+            clock,
+            ..
+        } = &*handles.read;
         let readiness = Readiness::new(*feed, side, &handles.disk, peppers, clock, None);
-        let context = self.node.peer_context(&self.network, &self.credentials, &handles);
+        let context = self
+            .node
+            .peer_context(&self.network, &self.credentials, &handles);
         listeners::open_peers(&self.node.config, &context, &handles, tasks).await?;
         self.copy.lock().load_tokens()?;
         let (tokens, writer) = (handles.access.tokens().cloned(), handles.writer.clone());
@@ -189,12 +212,19 @@ impl<N: Network> Candidate<N> {
                 counter_monitor: handles.read.counter_context.monitor.clone(),
                 fresh: writer.freshness(),
                 report: writer.last_report(),
-                last: LeaderState { term: number, settings, ..LeaderState::default() },
+                last: LeaderState {
+                    term: number,
+                    settings,
+                    ..LeaderState::default()
+                },
                 previous: previous.filter(|_| was_alive),
                 began_at: Instant::now(),
                 is_clock_stepped: self.node.clock.stepped().is_some(),
             },
-            logged_tokens: tokens.as_ref().filter(|_| has_tokens).map(|it| it.version()),
+            logged_tokens: tokens
+                .as_ref()
+                .filter(|_| has_tokens)
+                .map(|it| it.version()),
             tokens,
             is_first: true,
             customers_changed_at: None,
@@ -203,22 +233,46 @@ impl<N: Network> Candidate<N> {
         };
         let parts = (None, None, self.meters.clone());
         let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
-        tasks.spawn(compare_members(handles.read.counter_context.clone(), handles.links.clone()));
-        tasks.spawn(keep_in_step(handles.read.counter_context.clone(), handles.writer.clone()));
+        tasks.spawn(compare_members(
+            handles.read.counter_context.clone(),
+            handles.links.clone(),
+        ));
+        tasks.spawn(keep_in_step(
+            handles.read.counter_context.clone(),
+            handles.writer.clone(),
+        ));
         let routes = handles.member_routes().routes().prepare();
-        let term = Arc::new(Term { handles, routes, calls: RwLock::default() });
-        Ok(Running { term, readiness, inherited, writer, writer_ended })
+        let term = Arc::new(Term {
+            handles,
+            routes,
+            calls: RwLock::default(),
+        });
+        Ok(Running {
+            term,
+            readiness,
+            inherited,
+            writer,
+            writer_ended,
+        })
     }
 
     /// Takes calls until the term ends, and stops the writer.
     async fn serve(
         &self,
-        Running { term, readiness, inherited, writer, mut writer_ended }: Running,
+        Running {
+            term,
+            readiness,
+            inherited,
+            writer,
+            mut writer_ended,
+        }: Running,
         keeper: &mut tokio::task::JoinHandle<interlock_cluster::Error>,
         trigger: &ShutdownTrigger,
     ) -> anyhow::Result<End> {
         self.cluster.take_successor();
-        self.cluster.leader.send_replace(Leader::Local(term.clone()));
+        self.cluster
+            .leader
+            .send_replace(Leader::Local(term.clone()));
         // The previous leader may not have finished a destruction. This node has purged that content
         // or is doing so, and its destroyer then tells the replica.
         if matches!(destruction_begun(&self.handles.read.store), Ok(Some(_))) {
@@ -267,13 +321,23 @@ impl<N: Network> Candidate<N> {
             if faults.is_empty() {
                 healthy_at = Instant::now();
             }
-            let is_shared = faults.iter().all(|fault| inherited.contains(&(*fault).into()));
-            let patience = if is_shared { SHARED_FAULT_PATIENCE } else { FAULT_PATIENCE };
+            let is_shared = faults
+                .iter()
+                .all(|fault| inherited.contains(&(*fault).into()));
+            let patience = if is_shared {
+                SHARED_FAULT_PATIENCE
+            } else {
+                FAULT_PATIENCE
+            };
             // A node that is alone goes on leading while it drains.
             let should_yield = self.is_draining()
                 || healthy_at.elapsed() > patience
                 || fitness::assess(&self.cluster, &self.handles).is_unfit;
-            let has_successor = self.cluster.view().successor(&self.cluster.name, "").is_some();
+            let has_successor = self
+                .cluster
+                .view()
+                .successor(&self.cluster.name, "")
+                .is_some();
             if self.resigning.has_begun() || (should_yield && has_successor) {
                 return None;
             }

@@ -110,21 +110,31 @@ impl View {
 
     /// Why it is no use to wait for a leader.
     pub(super) fn no_leader_because(&self) -> Option<String> {
-        let fault =
-            self.diverged.as_ref().or(self.database_fault()).or(self.fitness.no_route.as_ref());
+        let fault = self
+            .diverged
+            .as_ref()
+            .or(self.database_fault())
+            .or(self.fitness.no_route.as_ref());
         let awaited = Some(self.awaited()).filter(|awaited| !awaited.is_empty());
-        fault.cloned().or(awaited.map(|awaited| witnesses::explain(&awaited)))
+        fault
+            .cloned()
+            .or(awaited.map(|awaited| witnesses::explain(&awaited)))
     }
 
     pub(super) fn is_leader_unreachable(&self) -> bool {
-        let has_lasted =
-            |since| self.leader_seen_at.is_some_and(|at| at > since + UNREACHABLE_AFTER);
-        self.unreachable.is_some_and(|(term, since)| term == self.term && has_lasted(since))
+        let has_lasted = |since| {
+            self.leader_seen_at
+                .is_some_and(|at| at > since + UNREACHABLE_AFTER)
+        };
+        self.unreachable
+            .is_some_and(|(term, since)| term == self.term && has_lasted(since))
     }
 
     /// The nodes that must confirm the log before this one may lead.
     pub(super) fn witnesses(&self) -> Vec<&Node> {
-        let Some((roster, _)) = &self.roster else { return Vec::new() };
+        let Some((roster, _)) = &self.roster else {
+            return Vec::new();
+        };
         self.past.of(roster, &self.name, self.leader_seen_at)
     }
 
@@ -142,7 +152,9 @@ impl View {
 
     /// Whether a leader has judged the member's readiness until a moment ago.
     pub(super) fn has_recent_verdict(&self) -> bool {
-        self.inherited_from.1.is_some_and(|at| at.elapsed() <= RECONNECT_GRACE)
+        self.inherited_from
+            .1
+            .is_some_and(|at| at.elapsed() <= RECONNECT_GRACE)
     }
 
     pub(super) fn leader_seen_within(&self, period: Duration) -> bool {
@@ -160,14 +172,20 @@ impl View {
     }
 
     pub(super) fn nodes(&self) -> &[Node] {
-        self.roster.as_ref().map_or(&[], |(roster, _)| &roster.nodes)
+        self.roster
+            .as_ref()
+            .map_or(&[], |(roster, _)| &roster.nodes)
     }
 
     /// The other nodes that have registered lately. An old roster shows none.
     pub(super) fn running_siblings(&self) -> Vec<&Node> {
-        let Some((roster, read_at)) = &self.roster else { return Vec::new() };
+        let Some((roster, read_at)) = &self.roster else {
+            return Vec::new();
+        };
         let others = roster.nodes.iter().filter(|node| node.name != self.name);
-        others.filter(|node| node.idle + read_at.elapsed() < MAX_IDLE).collect()
+        others
+            .filter(|node| node.idle + read_at.elapsed() < MAX_IDLE)
+            .collect()
     }
 
     pub(super) fn node(&self, name: &str) -> Option<&Node> {
@@ -179,7 +197,9 @@ impl View {
         let can_lead = |node: &&Node| node.name != leader && node.eligible && node.idle < MAX_IDLE;
         let standbys = self.nodes().iter().filter(can_lead);
         let chosen = standbys.filter(|node| wanted.is_empty() || node.name == wanted);
-        chosen.max_by_key(|node| node.step).map(|node| node.name.clone())
+        chosen
+            .max_by_key(|node| node.step)
+            .map(|node| node.name.clone())
     }
 
     /// Why the node is degraded. `is_overdue`: a read has given up waiting.
@@ -189,13 +209,24 @@ impl View {
         let checks = [
             (DegradedReason::Clock, self.is_mistimed),
             (DegradedReason::NoDatabase, self.database_fault().is_some()),
-            (DegradedReason::ReplicationLag, self.has_log() && self.is_behind(is_overdue)),
-            (DegradedReason::NoLeader, self.has_log() && (!self.has_leader() || awaits_verdict)),
+            (
+                DegradedReason::ReplicationLag,
+                self.has_log() && self.is_behind(is_overdue),
+            ),
+            (
+                DegradedReason::NoLeader,
+                self.has_log() && (!self.has_leader() || awaits_verdict),
+            ),
             (DegradedReason::Diverged, self.diverged.is_some()),
-            (DegradedReason::Configuration, self.settings_differ || self.fitness.is_misconfigured),
+            (
+                DegradedReason::Configuration,
+                self.settings_differ || self.fitness.is_misconfigured,
+            ),
             (DegradedReason::DataLoss, self.discarded.is_some()),
         ];
-        let own = checks.into_iter().filter_map(|(reason, fails)| fails.then_some(reason));
+        let own = checks
+            .into_iter()
+            .filter_map(|(reason, fails)| fails.then_some(reason));
         self.inherited.iter().copied().chain(own)
     }
 
@@ -212,8 +243,15 @@ impl View {
     /// The status, without what names this node and the leader.
     pub(super) fn status(&self) -> v1::ClusterStatus {
         let lag = self.current_at.unwrap_or(self.started_at).elapsed();
-        let lag = if self.holds_lease() { Duration::ZERO } else { lag };
-        let roster_age = self.roster.as_ref().map_or(Duration::ZERO, |(_, at)| at.elapsed());
+        let lag = if self.holds_lease() {
+            Duration::ZERO
+        } else {
+            lag
+        };
+        let roster_age = self
+            .roster
+            .as_ref()
+            .map_or(Duration::ZERO, |(_, at)| at.elapsed());
         let node = |node: &Node| v1::ClusterNode {
             name: node.name.clone(),
             address: node.address.clone(),
@@ -238,7 +276,10 @@ impl View {
             settings_differ: self.settings_differ || self.fitness.is_misconfigured,
             problems: self.fitness.problems.clone(),
             awaited_nodes: self.awaited(),
-            snapshot_age: self.roster.as_ref().map_or(0, |(roster, _)| roster.snapshot_age),
+            snapshot_age: self
+                .roster
+                .as_ref()
+                .map_or(0, |(roster, _)| roster.snapshot_age),
             nodes: self.nodes().iter().map(node).collect(),
             ..Default::default()
         }
@@ -252,12 +293,19 @@ mod tests {
     fn following() -> View {
         // Never too long ago, however slowly the test runs.
         let at = Some(Instant::now() + Duration::from_secs(3_600));
-        View { current_at: at, leader_seen_at: at, ..View::new("a", 0) }
+        View {
+            current_at: at,
+            leader_seen_at: at,
+            ..View::new("a", 0)
+        }
     }
 
     #[test]
     fn a_read_that_gave_up_degrades_a_node_without_taking_it_out_of_service() {
-        let view = View { has_current_sibling: true, ..following() };
+        let view = View {
+            has_current_sibling: true,
+            ..following()
+        };
         assert_eq!(view.reasons(false).count(), 0);
         assert!(view.reasons(true).eq([DegradedReason::ReplicationLag]));
         assert_eq!(view.health(false), Health::default());
@@ -265,15 +313,26 @@ mod tests {
 
     #[test]
     fn a_node_stays_degraded_after_a_vacancy_until_the_new_leader_has_judged() {
-        let view = |inherited_from| View { term: 2, inherited_from, ..following() };
-        assert!(view((1, None)).reasons(false).eq([DegradedReason::NoLeader]));
+        let view = |inherited_from| View {
+            term: 2,
+            inherited_from,
+            ..following()
+        };
+        assert!(
+            view((1, None))
+                .reasons(false)
+                .eq([DegradedReason::NoLeader])
+        );
         assert_eq!(view((1, following().current_at)).reasons(false).count(), 0);
         assert_eq!(view((2, None)).reasons(false).count(), 0);
     }
 
     #[test]
     fn a_node_without_the_database_yields_only_to_one_that_has_it() {
-        let mut view = View { database_error: Some("refused".into()), ..View::new("a", 0) };
+        let mut view = View {
+            database_error: Some("refused".into()),
+            ..View::new("a", 0)
+        };
         let health = view.health(false);
         assert!(view.reasons(true).eq([DegradedReason::NoDatabase]));
         assert!(health.is_cut_off && !health.is_outpaced);
@@ -283,14 +342,21 @@ mod tests {
 
     #[test]
     fn a_leader_whose_lease_has_run_out_is_neither_leader_nor_current() {
-        let view = View { lease_until: Some(Instant::now()), current_at: None, ..following() };
+        let view = View {
+            lease_until: Some(Instant::now()),
+            current_at: None,
+            ..following()
+        };
         assert!(view.reasons(false).eq([DegradedReason::ReplicationLag]));
         assert!(!view.health(true).is_leader);
     }
 
     #[test]
     fn a_node_that_knows_of_discarded_writes_is_degraded_before_it_leads() {
-        let view = View { discarded: Some(Discarded::default()), ..following() };
+        let view = View {
+            discarded: Some(Discarded::default()),
+            ..following()
+        };
         assert!(view.reasons(false).eq([DegradedReason::DataLoss]));
     }
 
@@ -305,10 +371,18 @@ mod tests {
             eligible: true,
             idle: Duration::ZERO,
         };
-        let roster = Roster { nodes: vec![node], ..Roster::default() };
+        let roster = Roster {
+            nodes: vec![node],
+            ..Roster::default()
+        };
         let running = |read_at: Option<Instant>| {
             let roster = read_at.map(|at| (roster.clone(), at));
-            View { roster, ..following() }.running_siblings().len()
+            View {
+                roster,
+                ..following()
+            }
+            .running_siblings()
+            .len()
         };
         assert_eq!(running(following().current_at), 1);
         assert_eq!(running(Instant::now().checked_sub(MAX_IDLE)), 0);

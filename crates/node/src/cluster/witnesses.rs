@@ -40,8 +40,13 @@ pub(super) struct Witnesses {
 impl Witnesses {
     /// Reads the file that [`record_registration`] has written, if there is one.
     pub(super) fn load(path: &Path) -> Self {
-        let millis = std::fs::read_to_string(path).ok().and_then(|text| text.trim().parse().ok());
-        Self { registered_at: millis.map(Duration::from_millis), ..Self::default() }
+        let millis = std::fs::read_to_string(path)
+            .ok()
+            .and_then(|text| text.trim().parse().ok());
+        Self {
+            registered_at: millis.map(Duration::from_millis),
+            ..Self::default()
+        }
     }
 
     pub(super) const fn has_read_roster(&self) -> bool {
@@ -56,14 +61,23 @@ impl Witnesses {
             if known < self.registered_at || roster.nodes.iter().any(was_waiting) {
                 return roster.nodes.iter().map(|node| node.name.clone()).collect();
             }
-            let nodes = || roster.nodes.iter().filter(|node| !node.labels.contains(UNCONFIRMED));
+            let nodes = || {
+                roster
+                    .nodes
+                    .iter()
+                    .filter(|node| !node.labels.contains(UNCONFIRMED))
+            };
             // A node that was stopped is not eligible, but has registered its last step.
             let last_step = nodes().map(|node| node.step).max();
             let current = || nodes().filter(|node| node.eligible || Some(node.step) == last_step);
             let latest = current().map(|node| node.idle).min().unwrap_or_default();
             let running = current().filter(|node| node.idle <= latest + CONCURRENT);
             let running: BTreeSet<_> = running.map(|node| node.name.clone()).collect();
-            if running.contains(own) { BTreeSet::new() } else { running }
+            if running.contains(own) {
+                BTreeSet::new()
+            } else {
+                running
+            }
         });
         let since = self.restored_at.unwrap_or_else(Instant::now);
         self.restored_at = (roster.continuity == Continuity::Restored).then_some(since);
@@ -86,11 +100,19 @@ impl Witnesses {
             // every power cut that one does not survive into an outage.
             (Continuity::Restarted, _) => {
                 leader_seen_at.is_none()
-                    && self.ran_alone.as_ref().is_some_and(|it| it.contains(&node.name))
+                    && self
+                        .ran_alone
+                        .as_ref()
+                        .is_some_and(|it| it.contains(&node.name))
             }
             _ => false,
         };
-        roster.nodes.iter().filter(|node| node.name != own).filter(is_witness).collect()
+        roster
+            .nodes
+            .iter()
+            .filter(|node| node.name != own)
+            .filter(is_witness)
+            .collect()
     }
 
     pub(super) fn is_confirmed(&self, node: &Node) -> bool {
@@ -151,26 +173,45 @@ mod tests {
 
     /// The witnesses of `own`: a and b were running last, c was killed earlier, and d was stopped.
     fn witnesses(own: &str, continuity: Continuity, seen: Option<Instant>) -> String {
-        let nodes =
-            [("a", true, 9, 600), ("b", true, 8, 601), ("c", true, 5, 700), ("d", false, 7, 600)];
+        let nodes = [
+            ("a", true, 9, 600),
+            ("b", true, 8, 601),
+            ("c", true, 5, 700),
+            ("d", false, 7, 600),
+        ];
         among(nodes.map(node).into(), own, continuity, seen)
     }
 
     fn among(nodes: Vec<Node>, own: &str, continuity: Continuity, seen: Option<Instant>) -> String {
-        let roster = Roster { nodes, continuity, ..Roster::default() };
+        let roster = Roster {
+            nodes,
+            continuity,
+            ..Roster::default()
+        };
         let mut past = Witnesses::default();
         past.note(&roster, own);
-        past.of(&roster, own, seen).iter().map(|node| node.name.as_str()).collect()
+        past.of(&roster, own, seen)
+            .iter()
+            .map(|node| node.name.as_str())
+            .collect()
     }
 
     #[test]
     fn only_a_node_that_may_have_missed_commits_waits() {
         let (now, later) = (Instant::now(), Instant::now() + Duration::from_secs(3_600));
         assert_eq!(witnesses("c", Continuity::Unbroken, None), "");
-        assert_eq!(witnesses("b", Continuity::Restarted, None), "", "after a power cut");
+        assert_eq!(
+            witnesses("b", Continuity::Restarted, None),
+            "",
+            "after a power cut"
+        );
         assert_eq!(witnesses("c", Continuity::Restarted, None), "ab");
         assert_eq!(witnesses("d", Continuity::Restarted, None), "ab");
-        assert_eq!(witnesses("c", Continuity::Restarted, Some(now)), "", "it has caught up since");
+        assert_eq!(
+            witnesses("c", Continuity::Restarted, Some(now)),
+            "",
+            "it has caught up since"
+        );
         assert_eq!(witnesses("a", Continuity::Restored, Some(now)), "bcd");
         assert_eq!(witnesses("a", Continuity::Restored, Some(later)), "");
     }
@@ -178,7 +219,10 @@ mod tests {
     #[test]
     fn after_a_cold_backup_a_stale_node_waits_for_those_that_were_stopped_last() {
         let stopped = [("a", false, 9, 600), ("b", false, 9, 601)].map(node);
-        let waiting = Node { labels: [UNCONFIRMED.to_owned()].into(), ..node(("c", false, 9, 0)) };
+        let waiting = Node {
+            labels: [UNCONFIRMED.to_owned()].into(),
+            ..node(("c", false, 9, 0))
+        };
         for (case, stale) in [
             ("killed", node(("c", true, 5, 700))),
             ("stopped a moment earlier", node(("c", false, 8, 602))),
@@ -186,8 +230,16 @@ mod tests {
             ("restarted while it waits", waiting),
         ] {
             let nodes = || stopped.iter().chain([&stale]).cloned().collect();
-            assert_eq!(among(nodes(), "c", Continuity::Restarted, None), "ab", "{case}");
-            assert_eq!(among(nodes(), "b", Continuity::Restarted, None), "", "{case}");
+            assert_eq!(
+                among(nodes(), "c", Continuity::Restarted, None),
+                "ab",
+                "{case}"
+            );
+            assert_eq!(
+                among(nodes(), "b", Continuity::Restarted, None),
+                "",
+                "{case}"
+            );
         }
     }
 }

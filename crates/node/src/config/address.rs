@@ -33,7 +33,9 @@ where
     if has_both {
         return Ok(Some(text));
     }
-    Err(D::Error::custom(format!("expected host:port, such as 0.0.0.0:7100, got {text:?}")))
+    Err(D::Error::custom(format!(
+        "expected host:port, such as 0.0.0.0:7100, got {text:?}"
+    )))
 }
 
 /// Deserialises a required `host:port` setting.

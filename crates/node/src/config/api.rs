@@ -52,8 +52,15 @@ impl ApiConfig {
         let clients = self.client_certificates.clone();
         match (self.certificate.clone(), self.key.clone()) {
             (Some(certificate), Some(key)) => {
-                ensure!(self.listen.is_some(), "api.certificate: expected api.listen as well");
-                Ok(Some(ApiTlsFiles { certificate, key, clients }))
+                ensure!(
+                    self.listen.is_some(),
+                    "api.certificate: expected api.listen as well"
+                );
+                Ok(Some(ApiTlsFiles {
+                    certificate,
+                    key,
+                    clients,
+                }))
             }
             (None, None) if clients.is_none() => Ok(None),
             _ => bail!(
@@ -84,7 +91,10 @@ impl ApiConfig {
             self.listen.is_some() || self.socket.is_some(),
             "api: expected listen or socket, got neither"
         );
-        ensure!(self.max_connections != Some(0), "api.max_connections: expected at least 1, got 0");
+        ensure!(
+            self.max_connections != Some(0),
+            "api.max_connections: expected at least 1, got 0"
+        );
         if let Some(socket) = &self.socket {
             private_socket::is_socket(socket).context("api.socket")?;
         }
@@ -105,20 +115,39 @@ mod tests {
                 "charter = \"c\"\nmember = \"acme\"\nfeed_key = \"f\"\npepper = \"p\"\ndata = \"d\"\n[api]\n{api}"
             );
             std::fs::write(&file, text).expect("it is ours");
-            Config::load(&file).map(drop).map_err(|error| format!("{error:#}"))
+            Config::load(&file)
+                .map(drop)
+                .map_err(|error| format!("{error:#}"))
         };
-        let (any, loopback) = ("listen = \"0.0.0.0:7200\"\n", "listen = \"127.0.0.1:7200\"\n");
-        let (tls, tokens) =
-            ("certificate = \"c\"\nkey = \"k\"\n", "tokens = \"t\"\nsocket = \"s\"\n");
+        let (any, loopback) = (
+            "listen = \"0.0.0.0:7200\"\n",
+            "listen = \"127.0.0.1:7200\"\n",
+        );
+        let (tls, tokens) = (
+            "certificate = \"c\"\nkey = \"k\"\n",
+            "tokens = \"t\"\nsocket = \"s\"\n",
+        );
         assert_eq!(loaded(&[any, tls, tokens].concat()), Ok(()));
         assert_eq!(loaded(&[loopback, tls].concat()), Ok(()));
         for (api, expected) in [
             ([any, tls].concat(), "api.tokens"),
-            ([loopback, "tokens = \"t\"\n"].concat(), "expected api.socket as well"),
+            (
+                [loopback, "tokens = \"t\"\n"].concat(),
+                "expected api.socket as well",
+            ),
             ([any, tokens].concat(), "api.certificate"),
-            ([loopback, "key = \"k\"\n"].concat(), "expected both certificate and key"),
-            ([loopback, "client_certificates = \"k\"\n"].concat(), "expected both"),
-            (["socket = \"s\"\n", tls].concat(), "expected api.listen as well"),
+            (
+                [loopback, "key = \"k\"\n"].concat(),
+                "expected both certificate and key",
+            ),
+            (
+                [loopback, "client_certificates = \"k\"\n"].concat(),
+                "expected both",
+            ),
+            (
+                ["socket = \"s\"\n", tls].concat(),
+                "expected api.listen as well",
+            ),
         ] {
             let error = loaded(&api).expect_err(&api);
             assert!(error.contains(expected), "{api}: {error}");

@@ -96,8 +96,18 @@ impl ClusterConfig {
     }
 
     fn connection(&self) -> DatabaseConfig {
-        let Self { database: url, password_file, ca_file, .. } = self.clone();
-        DatabaseConfig { prefix: "cluster.", url, password_file, ca_file }
+        let Self {
+            database: url,
+            password_file,
+            ca_file,
+            ..
+        } = self.clone();
+        DatabaseConfig {
+            prefix: "cluster.",
+            url,
+            password_file,
+            ca_file,
+        }
     }
 
     pub(super) fn check(&self, config: &Config) -> anyhow::Result<()> {
@@ -124,7 +134,10 @@ impl ClusterConfig {
             "cluster.advertise: expected the address at which the other nodes reach this one, got {}",
             self.advertise()
         );
-        ensure!(!self.read_timeout().is_zero(), "cluster.read_timeout: expected more than 0");
+        ensure!(
+            !self.read_timeout().is_zero(),
+            "cluster.read_timeout: expected more than 0"
+        );
         ensure!(
             self.log_retention() >= MIN_LOG_RETENTION,
             "cluster.log_retention: expected at least 2s"
@@ -140,6 +153,8 @@ impl ClusterConfig {
 /// Omits the URL, which may have a password.
 impl std::fmt::Debug for ClusterConfig {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("ClusterConfig").field("name", &self.name).finish_non_exhaustive()
+        f.debug_struct("ClusterConfig")
+            .field("name", &self.name)
+            .finish_non_exhaustive()
     }
 }

@@ -45,7 +45,9 @@ pub struct CounterConfig {
 
 impl CounterConfig {
     pub(crate) fn timeout(&self) -> Duration {
-        self.timeout.map_or(TIMEOUT, |span| Duration::from_micros(span.micros().unsigned_abs()))
+        self.timeout.map_or(TIMEOUT, |span| {
+            Duration::from_micros(span.micros().unsigned_abs())
+        })
     }
 
     pub(crate) fn needs_review(&self, shared: &SharedIdentifier) -> bool {
@@ -77,10 +79,14 @@ impl CounterConfig {
             name.parse::<interlock_record::Digest>().is_err(),
             "counter.key: expected the name of a file, not the key itself"
         );
-        ensure!(!self.timeout().is_zero(), "counter.timeout: expected more than 0");
-        for (name, value, least) in
-            [("people", self.review_people, MIN_PEOPLE), ("defaulted", self.review_defaulted, 1)]
-        {
+        ensure!(
+            !self.timeout().is_zero(),
+            "counter.timeout: expected more than 0"
+        );
+        for (name, value, least) in [
+            ("people", self.review_people, MIN_PEOPLE),
+            ("defaulted", self.review_defaulted, 1),
+        ] {
             ensure!(
                 value.is_none_or(|it| it == 0 || (least..=MAX_PEOPLE).contains(&it)),
                 "counter.review_{name}: expected {least} to {MAX_PEOPLE}, or 0 for never"
@@ -93,7 +99,8 @@ impl CounterConfig {
 impl Config {
     /// The file which shows that this node has used a counter, even to a new or restored store.
     pub fn counter_marker(&self) -> PathBuf {
-        self.last_signed.with_file_name(format!("{}.uses-counter", self.member))
+        self.last_signed
+            .with_file_name(format!("{}.uses-counter", self.member))
     }
 
     pub(super) fn counter_use(&self) -> CounterUse {

@@ -24,12 +24,15 @@ impl Config {
         const AT: Timestamp = Timestamp::constant(1_767_225_600, 0);
         let usual = [Offset::UTC, Offset::constant(8)];
         self.country.is_none()
-            && self.time_zone().is_ok_and(|it| !usual.contains(&it.to_offset(AT)))
+            && self
+                .time_zone()
+                .is_ok_and(|it| !usual.contains(&it.to_offset(AT)))
     }
 
     /// The file that names the country of the stored data. A node that has only run in China has none.
     pub fn country_marker(&self) -> PathBuf {
-        self.last_signed.with_file_name(format!("{}.country", self.member))
+        self.last_signed
+            .with_file_name(format!("{}.country", self.member))
     }
 
     /// The country in [`Self::country_marker`].
@@ -41,9 +44,12 @@ impl Config {
         let unreadable = || format!("cannot read {}", marker.display());
         match std::fs::read_to_string(&marker) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-            text => {
-                text.with_context(unreadable)?.trim().parse().map(Some).with_context(unreadable)
-            }
+            text => text
+                .with_context(unreadable)?
+                .trim()
+                .parse()
+                .map(Some)
+                .with_context(unreadable),
         }
     }
 

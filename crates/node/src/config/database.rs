@@ -28,10 +28,18 @@ impl DatabaseConfig {
     /// When the password or the certificates cannot be read.
     pub fn settings(&self, access: SecretAccess) -> anyhow::Result<Settings> {
         let password = self.password_file.as_deref().map(|path| {
-            let what = || format!("cannot read {}password_file {}", self.prefix, path.display());
+            let what = || {
+                format!(
+                    "cannot read {}password_file {}",
+                    self.prefix,
+                    path.display()
+                )
+            };
             access.check(path).with_context(what)?;
             let text = Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
-            let password = text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']);
+            let password = text
+                .trim_start_matches('\u{feff}')
+                .trim_end_matches(['\r', '\n']);
             ensure!(!password.is_empty(), "{}: it is empty", what());
             Ok(Zeroizing::new(password.to_owned()))
         });
@@ -40,7 +48,11 @@ impl DatabaseConfig {
                 .with_context(|| format!("cannot read {}ca_file {}", self.prefix, path.display()))
         });
         let (password, ca_pem) = (password.transpose()?, ca_pem.transpose()?);
-        Ok(Settings { url: self.url.clone(), password, ca_pem })
+        Ok(Settings {
+            url: self.url.clone(),
+            password,
+            ca_pem,
+        })
     }
 
     /// The database, which is connected to with its first use. Needs a runtime.
@@ -49,7 +61,11 @@ impl DatabaseConfig {
     /// As [`Self::settings`], or when the URL is invalid.
     pub fn connect(&self, access: SecretAccess) -> anyhow::Result<Database> {
         let config = self.clone();
-        let reload = move || config.settings(access).map_err(|error| format!("{error:#}"));
+        let reload = move || {
+            config
+                .settings(access)
+                .map_err(|error| format!("{error:#}"))
+        };
         Database::with_reload(&self.settings(access)?, reload)
             .with_context(|| format!("{}database", self.prefix))
     }

@@ -73,13 +73,15 @@ impl Environment {
     /// # Errors
     /// As [`Self::settings`], or when a required setting is missing.
     pub fn load<T: DeserializeOwned>(&self, path: &Path) -> anyhow::Result<T> {
-        self.settings::<T>(path)?.try_into().map_err(|error: toml::de::Error| {
-            anyhow::anyhow!(
-                "{}: {}",
-                self.describe(path),
-                error.to_string().trim().replace('\n', " ")
-            )
-        })
+        self.settings::<T>(path)?
+            .try_into()
+            .map_err(|error: toml::de::Error| {
+                anyhow::anyhow!(
+                    "{}: {}",
+                    self.describe(path),
+                    error.to_string().trim().replace('\n', " ")
+                )
+            })
     }
 
     /// The settings of a file with the variables applied.
@@ -87,7 +89,11 @@ impl Environment {
     /// # Errors
     /// When the file cannot be read, or a setting or variable is invalid.
     pub fn settings<T: DeserializeOwned>(&self, path: &Path) -> anyhow::Result<Table> {
-        let mut settings = if self.replaces(path) { Table::new() } else { self.read::<T>(path)? };
+        let mut settings = if self.replaces(path) {
+            Table::new()
+        } else {
+            self.read::<T>(path)?
+        };
         for (name, text) in &self.0 {
             let keys = name[PREFIX.len()..].to_lowercase();
             parse::<T>(&keys, text)
@@ -99,7 +105,9 @@ impl Environment {
 
     fn replaces(&self, path: &Path) -> bool {
         !self.is_empty()
-            && [DEFAULT_PATH, DEFAULT_COUNTER_PATH].map(Path::new).contains(&path)
+            && [DEFAULT_PATH, DEFAULT_COUNTER_PATH]
+                .map(Path::new)
+                .contains(&path)
             && matches!(path.try_exists(), Ok(false))
     }
 
@@ -121,7 +129,10 @@ fn parse<T: DeserializeOwned>(keys: &str, text: &OsStr) -> anyhow::Result<Value>
     let text = text.to_str().context("expected UTF-8")?;
     ensure!(!text.is_empty(), "expected a value, got an empty one");
     // A type error would quote the value.
-    ensure!(keys != "passphrase", "expected {PREFIX}PASSPHRASE__FILE or {PREFIX}PASSPHRASE__ENV");
+    ensure!(
+        keys != "passphrase",
+        "expected {PREFIX}PASSPHRASE__FILE or {PREFIX}PASSPHRASE__ENV"
+    );
     let validate = validate::<T>;
     match text.parse::<Value>() {
         Ok(value @ (Value::Array(_) | Value::Table(_))) => validate(keys, value),
@@ -152,8 +163,15 @@ fn insert(table: &mut Table, keys: &str, value: Value) -> anyhow::Result<()> {
         table.insert(keys.to_owned(), value);
         return Ok(());
     };
-    let inner = table.entry(key).or_insert_with(|| Table::new().into()).as_table_mut();
-    insert(inner.with_context(|| format!("`{key}` is already set to a single value"))?, rest, value)
+    let inner = table
+        .entry(key)
+        .or_insert_with(|| Table::new().into())
+        .as_table_mut();
+    insert(
+        inner.with_context(|| format!("`{key}` is already set to a single value"))?,
+        rest,
+        value,
+    )
 }
 
 #[cfg(test)]
@@ -165,8 +183,9 @@ mod tests {
         let file = tempfile::NamedTempFile::new().expect("a temporary file");
         let text = "charter = 'c'\nmember = 'acme'\nfeed_key = 'f'\npepper = 'p'\ndata = 'd'\n[api]\nsocket = 's'";
         std::fs::write(&file, text).expect("file is writable");
-        let variables =
-            variables.iter().map(|(name, text)| (format!("{PREFIX}{name}"), text.into()));
+        let variables = variables
+            .iter()
+            .map(|(name, text)| (format!("{PREFIX}{name}"), text.into()));
         Config::load_with(file.path(), &Environment(variables.collect()))
             .map_err(|error| format!("{error:#}"))
     }
@@ -199,7 +218,11 @@ mod tests {
     #[test]
     fn unknown_and_malformed_variables_are_errors() {
         for (name, text, expected) in [
-            ("API__LISTN", "x", "INTERLOCK__API__LISTN: unknown field `listn`"),
+            (
+                "API__LISTN",
+                "x",
+                "INTERLOCK__API__LISTN: unknown field `listn`",
+            ),
             ("API_LISTEN", "x", "INTERLOCK__API_LISTEN: unknown field"),
             ("VARIABLES", "[]", "unknown field"),
             ("", "x", "unknown field"),
@@ -212,7 +235,10 @@ mod tests {
             ("METRICS__LISTEN", "0.0.0.0:9100", "metrics.allow_remote"),
         ] {
             let error = load(&[(name, text)]).expect_err(name);
-            assert!(error.contains(expected) && !error.contains("sesame"), "{name}: {error}");
+            assert!(
+                error.contains(expected) && !error.contains("sesame"),
+                "{name}: {error}"
+            );
         }
     }
 }

@@ -31,7 +31,11 @@ pub struct UsedFile {
 impl Config {
     /// Who may use the keys, peppers, passwords, tokens and content keys.
     pub const fn secret_access(&self) -> SecretAccess {
-        if self.allow_group_secrets { SecretAccess::Group } else { SecretAccess::Owner }
+        if self.allow_group_secrets {
+            SecretAccess::Group
+        } else {
+            SecretAccess::Owner
+        }
     }
 
     pub(crate) fn tokens_file(&self) -> Option<(&Path, SecretAccess)> {
@@ -42,7 +46,10 @@ impl Config {
     pub fn files(&self) -> Vec<UsedFile> {
         let mut files = Vec::new();
         let mut add = |usage, path: Option<&Path>| {
-            files.extend(path.map(|path| UsedFile { path: path.to_owned(), usage }));
+            files.extend(path.map(|path| UsedFile {
+                path: path.to_owned(),
+                usage,
+            }));
         };
         add(FileUse::Read, Some(&self.charter));
         add(FileUse::Secret, self.feed_key.as_deref());
@@ -70,7 +77,10 @@ impl Config {
         add(FileUse::Read, self.local.overlay.as_deref());
         add(FileUse::Directory, Some(&self.data));
         add(FileUse::Directory, Some(&self.content_keys()));
-        add(FileUse::Directory, self.lookups.as_ref().map(|lookups| lookups.log.as_path()));
+        add(
+            FileUse::Directory,
+            self.lookups.as_ref().map(|lookups| lookups.log.as_path()),
+        );
         add(FileUse::Write, Some(&self.last_signed));
         add(FileUse::Write, Some(&self.last_commit()));
         if self.signer.is_some() {

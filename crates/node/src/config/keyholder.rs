@@ -42,7 +42,10 @@ impl Config {
             };
             return Ok(Keyholder::File(file.clone()));
         };
-        ensure!(self.feed_key.is_none(), "expected feed_key or signer, got both");
+        ensure!(
+            self.feed_key.is_none(),
+            "expected feed_key or signer, got both"
+        );
         match (&signer.command, &signer.socket) {
             (Some(words), None) if words.is_empty() => bail!("signer.command: expected a program"),
             (Some(words), None) => Ok(Keyholder::Signer(SignerAddress::Command(words.clone()))),
@@ -97,7 +100,8 @@ impl Config {
             KeyFile::Encrypted(key) => {
                 let passphrase = PassphraseSource::try_from(self.passphrase.clone())?
                     .get(self.secret_access())?;
-                key.open(&passphrase).with_context(|| path.display().to_string())?
+                key.open(&passphrase)
+                    .with_context(|| path.display().to_string())?
             }
         };
         Ok(SigningKey::from_seed(*seed))
@@ -120,6 +124,10 @@ impl Config {
 /// Refuses a path at which no signer can ever listen. A missing socket is only an outage.
 pub(super) fn check_socket(path: &Path) -> anyhow::Result<()> {
     let is_other = std::fs::metadata(path).is_ok_and(|found| !found.file_type().is_socket());
-    ensure!(!is_other, "signer.socket: expected a socket or nothing at {}", path.display());
+    ensure!(
+        !is_other,
+        "signer.socket: expected a socket or nothing at {}",
+        path.display()
+    );
     Ok(())
 }

@@ -50,7 +50,9 @@ impl FromStr for Amount {
             && is_number(fraction)
             && whole.len() <= DIGITS.0
             && decimals.len() <= DIGITS.1;
-        let units = format!("{whole}{decimals:0<width$}", width = DIGITS.1).parse().ok();
+        let units = format!("{whole}{decimals:0<width$}", width = DIGITS.1)
+            .parse()
+            .ok();
         units.filter(|_| is_valid).map(Self).ok_or(
             "expected an amount such as 12500.50, without a sign or separators, and with at most four decimals",
         )
@@ -97,7 +99,10 @@ mod tests {
             ("007.120000", "7.12"),
             ("999999999999999.9999", "999999999999999.9999"),
         ] {
-            assert_eq!(text.parse::<Amount>().map(|it| it.to_string()).as_deref(), Ok(shown));
+            assert_eq!(
+                text.parse::<Amount>().map(|it| it.to_string()).as_deref(),
+                Ok(shown)
+            );
         }
         for text in [
             "",

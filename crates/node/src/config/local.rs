@@ -58,7 +58,10 @@ impl BrakeConfig {
             (Span::from_secs(1)..=Span::from_days(7)).contains(&within),
             "brake.within: expected 1s to 7d, got {within}"
         );
-        Ok(BrakeSettings { customers: self.customers, within })
+        Ok(BrakeSettings {
+            customers: self.customers,
+            within,
+        })
     }
 }
 
@@ -68,9 +71,13 @@ impl LocalConfig {
         if !self.strict_four_eyes {
             return Ok(());
         }
-        let tokens =
-            access.tokens().context("local.strict_four_eyes: expected api.tokens as well")?.list();
-        let unmarked = tokens.into_iter().filter(|it| !it.backend && it.person.is_empty());
+        let tokens = access
+            .tokens()
+            .context("local.strict_four_eyes: expected api.tokens as well")?
+            .list();
+        let unmarked = tokens
+            .into_iter()
+            .filter(|it| !it.backend && it.person.is_empty());
         let names: Vec<_> = unmarked.map(|it| it.name).collect();
         ensure!(
             names.is_empty(),
@@ -93,7 +100,11 @@ impl LocalConfig {
         };
         Ok(LocalSettings {
             overlay,
-            mode: if self.simulated { Mode::Simulated } else { Mode::Real },
+            mode: if self.simulated {
+                Mode::Simulated
+            } else {
+                Mode::Real
+            },
             simulated_reasons: self.simulated_reasons.iter().copied().collect(),
             groups: self.groups.clone(),
             four_eyes: self.four_eyes || self.strict_four_eyes,

@@ -89,7 +89,9 @@ impl Config {
     }
 
     fn clock_for(&self, charters: &Charters) -> anyhow::Result<Clock> {
-        self.clock.as_ref().map_or_else(|| Ok(Clock::system()), |own| own.clock(charters.newest()))
+        self.clock
+            .as_ref()
+            .map_or_else(|| Ok(Clock::system()), |own| own.clock(charters.newest()))
     }
 
     pub(super) fn counter_key(&self) -> anyhow::Result<Option<CounterKey>> {
@@ -106,10 +108,14 @@ impl Config {
             .with_context(|| format!("cannot read the charter {name}"))?;
         let (first, later) = interlock_engine::charter::file::read(&name, &text)?;
         let (stored, new) = later.split_at(self.count_stored(&later));
-        let mut charters =
-            Charters::first(first.clone()).with_stored(&name, stored)?.with_all(&name, new)?;
+        let mut charters = Charters::first(first.clone())
+            .with_stored(&name, stored)?
+            .with_all(&name, new)?;
         // After a key rotation, only the store may have the version that adds the feed.
-        let feed = FeedId { member: self.member, number: FeedNumber(self.feed) };
+        let feed = FeedId {
+            member: self.member,
+            number: FeedNumber(self.feed),
+        };
         if charters.feed(feed).is_none() && charters.member_ids().contains(&self.member) {
             let data = self.data.display().to_string();
             for signed in interlock_store::stored_charters(&self.data)? {
@@ -129,7 +135,10 @@ impl Config {
         }
         // A store that cannot be read is reported when the node opens it.
         let stored = interlock_store::stored_charters(&self.data).unwrap_or_default();
-        later.iter().take_while(|it| stored.iter().any(|row| row.document == it.document)).count()
+        later
+            .iter()
+            .take_while(|it| stored.iter().any(|row| row.document == it.document))
+            .count()
     }
 
     /// The versions in the charter file and in the store. The node may be running.
@@ -144,7 +153,10 @@ impl Config {
 
     /// The node's feed, with the key that the charter names for it.
     pub(super) fn named_in(&self, charters: &Charters) -> anyhow::Result<(FeedId, PublicKey)> {
-        let feed = FeedId { member: self.member, number: FeedNumber(self.feed) };
+        let feed = FeedId {
+            member: self.member,
+            number: FeedNumber(self.feed),
+        };
         let named = charters.feed(feed).with_context(|| {
             format!("the charter {} does not name feed {feed}: if a later version does, get it with `interlock charter export` at another node", self.charter.display())
         })?;
@@ -155,7 +167,9 @@ impl Config {
     pub(crate) const PLACEHOLDERS_FORMAT: TextFormat = TextFormat {
         name: "a list of placeholders",
         may_start: |text| {
-            text.split_whitespace().next().is_some_and(|it| it.parse::<IdType>().is_ok())
+            text.split_whitespace()
+                .next()
+                .is_some_and(|it| it.parse::<IdType>().is_ok())
         },
     };
 
@@ -222,7 +236,9 @@ impl Config {
             Ok::<_, anyhow::Error>(pepper)
         };
         let files = self.pepper_files(first_epoch)?;
-        let peppers = files.into_iter().map(|(key, file)| anyhow::Ok((key, read(key, &file)?)));
+        let peppers = files
+            .into_iter()
+            .map(|(key, file)| anyhow::Ok((key, read(key, &file)?)));
         Ok(Peppers::configured(
             peppers.collect::<anyhow::Result<_>>()?,
             self.unused_pepper_epochs.clone(),
@@ -235,9 +251,10 @@ impl Config {
     /// When an epoch is not a number.
     pub fn pepper_files(&self, first_epoch: u32) -> anyhow::Result<BTreeMap<PepperKey, PathBuf>> {
         match &self.pepper {
-            PepperFiles::One(file) => {
-                Ok(BTreeMap::from([(PepperKey::scheduled(first_epoch), file.clone())]))
-            }
+            PepperFiles::One(file) => Ok(BTreeMap::from([(
+                PepperKey::scheduled(first_epoch),
+                file.clone(),
+            )])),
             PepperFiles::Epochs(files) => files
                 .iter()
                 .map(|(epoch, file)| {

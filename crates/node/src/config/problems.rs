@@ -49,13 +49,17 @@ impl Problem {
     /// Whether a file is not there.
     pub fn is_missing_file(&self) -> bool {
         let not_found = |error: &io::Error| error.kind() == ErrorKind::NotFound;
-        self.error.chain().any(|cause| cause.downcast_ref().is_some_and(not_found))
+        self.error
+            .chain()
+            .any(|cause| cause.downcast_ref().is_some_and(not_found))
     }
 
     /// Whether the current user may not read a file.
     pub fn is_forbidden(&self) -> bool {
         let forbidden = |error: &io::Error| error.kind() == ErrorKind::PermissionDenied;
-        self.error.chain().any(|cause| cause.downcast_ref().is_some_and(forbidden))
+        self.error
+            .chain()
+            .any(|cause| cause.downcast_ref().is_some_and(forbidden))
     }
 }
 
@@ -77,12 +81,19 @@ impl Config {
         if let Some(charters) = &charters {
             note(Requirement::Charter, self.named_in(charters).map(drop));
         }
-        let with = if self.signer.is_some() { Requirement::Signer } else { Requirement::FeedKey };
+        let with = if self.signer.is_some() {
+            Requirement::Signer
+        } else {
+            Requirement::FeedKey
+        };
         note(with, self.check_keyholder(charters.as_ref()));
         note(Requirement::Pepper, self.check_peppers(charters.as_ref()));
         note(Requirement::Counter, self.check_counter());
         note(Requirement::Certificate, self.check_certificate());
-        note(Requirement::Settings, self.sso.as_ref().map(Sso::new).transpose().map(drop));
+        note(
+            Requirement::Settings,
+            self.sso.as_ref().map(Sso::new).transpose().map(drop),
+        );
         note(
             Requirement::Tokens,
             Access::open(self.tokens_file()).and_then(|it| self.local.check_tokens(&it)),
@@ -97,7 +108,10 @@ impl Config {
             note(Requirement::Settings, checked);
         }
         if let (Some(clock), Some(charters)) = (&self.clock, &charters) {
-            note(Requirement::Settings, clock.clock(charters.newest()).map(drop));
+            note(
+                Requirement::Settings,
+                clock.clock(charters.newest()).map(drop),
+            );
         }
         problems
     }
@@ -111,7 +125,11 @@ impl Config {
             return Ok(vec![listen.clone()]);
         }
         let (.., charters) = self.charters()?;
-        Ok(charters.addresses(self.member).into_iter().map(str::to_owned).collect())
+        Ok(charters
+            .addresses(self.member)
+            .into_iter()
+            .map(str::to_owned)
+            .collect())
     }
 
     /// Asks the signer at `signer.socket` whether it has the charter's key. `None` if there is no
@@ -121,7 +139,11 @@ impl Config {
         check_socket(&path).ok()?;
         let socket = SignerAddress::Socket(path);
         let (_, key) = self.named_in(&self.charters().ok()?.2).ok()?;
-        Some(ExternalSigner::connect(socket, key).map(drop).map_err(anyhow::Error::from))
+        Some(
+            ExternalSigner::connect(socket, key)
+                .map(drop)
+                .map_err(anyhow::Error::from),
+        )
     }
 
     /// Loads the identity provider's keys as the node does. `None` if there is no `[sso]`, or if
@@ -133,8 +155,14 @@ impl Config {
 
     /// Whether [`Self::problems`] cannot decrypt the feed key, and so checks only its public half.
     pub fn lacks_passphrase(&self) -> bool {
-        let key = self.feed_key.as_ref().map(|path| KeyFile::read(path, self.secret_access()));
-        matches!((key, self.has_passphrase()), (Some(Ok(KeyFile::Encrypted(_))), Ok(false)))
+        let key = self
+            .feed_key
+            .as_ref()
+            .map(|path| KeyFile::read(path, self.secret_access()));
+        matches!(
+            (key, self.has_passphrase()),
+            (Some(Ok(KeyFile::Encrypted(_))), Ok(false))
+        )
     }
 
     /// The passphrase may be available only where the node runs, or known only to its operator.
@@ -172,12 +200,17 @@ impl Config {
     }
 
     fn check_counter(&self) -> anyhow::Result<()> {
-        ensure!(self.counter.is_some() || !self.counter_marker().exists(), MISSING_COUNTER);
+        ensure!(
+            self.counter.is_some() || !self.counter_marker().exists(),
+            MISSING_COUNTER
+        );
         self.counter_key().map(drop).context("counter.key")
     }
 
     fn check_certificate(&self) -> anyhow::Result<()> {
-        self.api.tls()?.map_or(Ok(()), |files| check_certificate(&files))
+        self.api
+            .tls()?
+            .map_or(Ok(()), |files| check_certificate(&files))
     }
 }
 
@@ -192,11 +225,18 @@ pub fn find_program(name: &str) -> anyhow::Result<PathBuf> {
     };
     if name.contains('/') {
         let path = PathBuf::from(name);
-        ensure!(is_program(&path), "expected a program, there is none at {name}");
+        ensure!(
+            is_program(&path),
+            "expected a program, there is none at {name}"
+        );
         return Ok(path);
     }
     let paths = std::env::var_os("PATH").unwrap_or_default();
-    let found = std::env::split_paths(&paths).map(|path| path.join(name)).find(|it| is_program(it));
-    let Some(found) = found else { bail!("expected a program, there is no {name:?} in PATH") };
+    let found = std::env::split_paths(&paths)
+        .map(|path| path.join(name))
+        .find(|it| is_program(it));
+    let Some(found) = found else {
+        bail!("expected a program, there is no {name:?} in PATH")
+    };
     Ok(found)
 }

@@ -24,15 +24,25 @@ impl RetentionConfig {
     pub(super) fn check(self) -> anyhow::Result<()> {
         for (name, keep, min) in [
             ("journal", self.journal, MIN_JOURNAL),
-            ("idempotency_keys", self.idempotency_keys, MIN_IDEMPOTENCY_KEYS),
+            (
+                "idempotency_keys",
+                self.idempotency_keys,
+                MIN_IDEMPOTENCY_KEYS,
+            ),
         ] {
             let keep = keep.unwrap_or(Span::MAX);
-            ensure!(keep >= min, "retention.{name}: expected at least {min}, got {keep}");
+            ensure!(
+                keep >= min,
+                "retention.{name}: expected at least {min}, got {keep}"
+            );
         }
         Ok(())
     }
 
     pub(super) const fn settings(self) -> RetentionSettings {
-        RetentionSettings { journal: self.journal, idempotency_keys: self.idempotency_keys }
+        RetentionSettings {
+            journal: self.journal,
+            idempotency_keys: self.idempotency_keys,
+        }
     }
 }

@@ -21,7 +21,10 @@ impl ExpectedEntry {
     /// `None` if the loan is not shared, or is too old to have an entry.
     pub(super) fn of(loan_key: &[u8], state: &Loan, now: Time) -> Option<Self> {
         let oldest = now.minus(activity_kept(ActivityKind::Granted));
-        let draft = state.draft.as_ref().filter(|it| time(it.observed_at) > oldest)?;
+        let draft = state
+            .draft
+            .as_ref()
+            .filter(|it| time(it.observed_at) > oldest)?;
         Some(Self {
             loan_key: loan_key.to_vec(),
             subject: draft.subject.clone(),
@@ -35,7 +38,13 @@ impl ExpectedEntry {
     pub(super) fn verify(self, draft: &mut CopyDraft<'_>) -> Result<(), LedgerError> {
         let matches =
             |it: Entry| it.id == self.id && it.as_of == self.as_of && it.cause == self.cause;
-        if !draft.stored(&self.subject)?.entries.iter().filter_map(EntryCopy::read).any(matches) {
+        if !draft
+            .stored(&self.subject)?
+            .entries
+            .iter()
+            .filter_map(EntryCopy::read)
+            .any(matches)
+        {
             draft.changes.unapplied_loans.push(self.loan_key);
         }
         Ok(())

@@ -67,7 +67,9 @@ impl InstanceClient {
                 .await
                 .unwrap_or_else(|_| Err(Status::unavailable("its batch has no result")));
         }
-        let response = Box::pin(self.client.clone().call(request)).await?.into_inner();
+        let response = Box::pin(self.client.clone().call(request))
+            .await?
+            .into_inner();
         if is_check {
             self.takes_batches.store(response.mark.is_some(), Relaxed);
         } else if is_drawdown {
@@ -94,8 +96,10 @@ impl InstanceClient {
     async fn send_batch(self: Arc<Self>) {
         sleep(LINGER).await;
         let waiting = std::mem::take(&mut *self.waiting());
-        let (checks, mut replies): (Vec<_>, Vec<_>) =
-            waiting.into_iter().filter(|(_, reply)| !reply.is_closed()).unzip();
+        let (checks, mut replies): (Vec<_>, Vec<_>) = waiting
+            .into_iter()
+            .filter(|(_, reply)| !reply.is_closed())
+            .unzip();
         let abandoned = async {
             for reply in &mut replies {
                 reply.closed().await;
@@ -186,7 +190,11 @@ mod tests {
 
     async fn is_batched(client: Arc<InstanceClient>, size: usize) -> Option<bool> {
         let operation = Some(Operation::Check(Check::default()));
-        let request = CallRequest { charter: vec![1; size], operation, ..Default::default() };
+        let request = CallRequest {
+            charter: vec![1; size],
+            operation,
+            ..Default::default()
+        };
         let response = client.call(request).await.ok()?;
         assert_eq!(response.id.len(), size, "each caller gets its own response");
         Some(response.known)
@@ -199,10 +207,18 @@ mod tests {
             assert_eq!(is_batched(client.clone(), 1).await, Some(false));
         }
         client.unbatched.forget_permits(MAX_UNBATCHED);
-        assert_eq!(is_batched(client.clone(), MAX_CHECK_BYTES).await, Some(false));
-        let checks: JoinSet<_> =
-            (0..MAX_BATCH + 9).map(|it| is_batched(client.clone(), it)).collect();
-        let batched = checks.join_all().await.into_iter().filter(|it| it.expect("it is answered"));
+        assert_eq!(
+            is_batched(client.clone(), MAX_CHECK_BYTES).await,
+            Some(false)
+        );
+        let checks: JoinSet<_> = (0..MAX_BATCH + 9)
+            .map(|it| is_batched(client.clone(), it))
+            .collect();
+        let batched = checks
+            .join_all()
+            .await
+            .into_iter()
+            .filter(|it| it.expect("it is answered"));
         assert!(batched.count() >= MAX_BATCH);
     }
 
@@ -213,7 +229,12 @@ mod tests {
         client.takes_batches.store(true, Relaxed);
         for expected in [false, true] {
             let operation = Some(Operation::Drawdown(Drawdown::default()));
-            let response = client.call(CallRequest { operation, ..Default::default() }).await;
+            let response = client
+                .call(CallRequest {
+                    operation,
+                    ..Default::default()
+                })
+                .await;
             assert_eq!(response.expect("it is answered").known, expected);
         }
     }

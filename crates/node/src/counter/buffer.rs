@@ -51,7 +51,11 @@ impl CopyBuffer {
     pub(super) fn push(&self, response: &mut CallResponse) {
         let (copies, mark) = (response.copies.take(), response.mark.take());
         if copies.is_some() || mark.is_some() {
-            let response = CallResponse { copies, mark, ..CallResponse::default() };
+            let response = CallResponse {
+                copies,
+                mark,
+                ..CallResponse::default()
+            };
             let encoded = response.encode_length_delimited_to_vec().into();
             self.queue().push_back(encoded);
         }
@@ -122,7 +126,9 @@ impl CopyBuffer {
     }
 
     async fn forward(&self, leader: Option<Channel>) {
-        let Some(mut leader) = leader.map(SiblingClient::new) else { return };
+        let Some(mut leader) = leader.map(SiblingClient::new) else {
+            return;
+        };
         for batch in self.batches() {
             let input = Some(submit_request::Input::CounterCopies(batch.concat()));
             match timeout(STORE_TIMEOUT, leader.submit(SubmitRequest { input })).await {
@@ -146,7 +152,9 @@ impl CopyBuffer {
 
 /// Runs on every node of a cluster, and passes the buffer on while another node leads.
 pub(crate) async fn forward_copies(node: CounterContext, leader: impl Fn() -> Option<Channel>) {
-    let Some(counter) = &node.configured else { return };
+    let Some(counter) = &node.configured else {
+        return;
+    };
     let mut is_running = true;
     while is_running {
         is_running = tokio::select! {
@@ -178,7 +186,8 @@ impl CopyWriter<'_> {
         let mut is_interrupted = self.counter.updating_copies.lock().await;
         if std::mem::replace(&mut *is_interrupted, true) {
             // The commit of a cancelled update may still be in the writer's queue.
-            self.commit(vec![Input::CounterCopies(CopyChanges::default())]).await?;
+            self.commit(vec![Input::CounterCopies(CopyChanges::default())])
+                .await?;
         }
         let mut batches = self.counter.buffer.batches();
         let last = batches.pop().unwrap_or_default();
@@ -240,7 +249,12 @@ impl CopyWriter<'_> {
     async fn commit(self, inputs: Vec<Input>) -> Result<(), Status> {
         let mut begun = Vec::new();
         for input in inputs {
-            begun.push(self.writer.begin_commit(input).await.map_err(|_| shutting_down())?);
+            begun.push(
+                self.writer
+                    .begin_commit(input)
+                    .await
+                    .map_err(|_| shutting_down())?,
+            );
         }
         for commit in begun {
             commit.committed().await.map_err(|_| shutting_down())?;
@@ -257,9 +271,16 @@ mod tests {
     use super::*;
 
     fn response() -> CallResponse {
-        let tombstones = vec![Tombstone { id: vec![1; 32], at: 1, ..Tombstone::default() }];
+        let tombstones = vec![Tombstone {
+            id: vec![1; 32],
+            at: 1,
+            ..Tombstone::default()
+        }];
         CallResponse {
-            copies: Some(Copies { tombstones, ..Copies::default() }),
+            copies: Some(Copies {
+                tombstones,
+                ..Copies::default()
+            }),
             ..CallResponse::default()
         }
     }
@@ -282,10 +303,16 @@ mod tests {
 
     #[test]
     fn a_forwarded_response_is_held_before_it_is_stored() {
-        let (buffer, encoded) =
-            (CopyBuffer::default(), response().encode_length_delimited_to_vec());
-        buffer.push_forwarded(&encoded[..9]).expect_err("it is truncated");
-        buffer.push_forwarded(&encoded.repeat(2)).expect("it is valid");
+        let (buffer, encoded) = (
+            CopyBuffer::default(),
+            response().encode_length_delimited_to_vec(),
+        );
+        buffer
+            .push_forwarded(&encoded[..9])
+            .expect_err("it is truncated");
+        buffer
+            .push_forwarded(&encoded.repeat(2))
+            .expect("it is valid");
         let held = buffer.held(&MemoryLedger::default(), &BTreeSet::from([vec![1; 32]]));
         assert_eq!((held.ok(), buffer.queue().len()), (response().copies, 2));
     }

@@ -31,7 +31,8 @@ pub(crate) fn counted_row(
 /// Rebuilds a check from the answer that the counter keeps with an application, if the node lacks it. Blocks.
 pub(super) fn refill_check(node: &CounterContext, entry: &Entry) {
     if let Some((subject, row)) = rebuilt(node, entry) {
-        node.checks.push_if_missing(&node.store, subject, row, node.now());
+        node.checks
+            .push_if_missing(&node.store, subject, row, node.now());
     }
 }
 
@@ -41,7 +42,10 @@ fn rebuilt(node: &CounterContext, entry: &Entry) -> Option<(SubjectTag, CheckRow
         return None;
     }
     let (counter, answer) = (node.configured.as_ref()?, entry.answer.as_ref()?);
-    let (owned, id_type) = (counter.key.open(node.me, entry)?, entry.id_type().try_into().ok()?);
+    let (owned, id_type) = (
+        counter.key.open(node.me, entry)?,
+        entry.id_type().try_into().ok()?,
+    );
     let row = CheckRow {
         subject: owned.subject.0.to_vec(),
         application: entry.id.clone(),
@@ -54,7 +58,9 @@ fn rebuilt(node: &CounterContext, entry: &Entry) -> Option<(SubjectTag, CheckRow
 fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<LenderRange> {
     let micros = |within: Option<prost_types::Duration>| {
         within.map_or(0, |it| {
-            it.seconds.saturating_mul(1_000_000).saturating_add(i64::from(it.nanos / 1_000))
+            it.seconds
+                .saturating_mul(1_000_000)
+                .saturating_add(i64::from(it.nanos / 1_000))
         })
     };
     let range = |kind: ActivityKind, within: i64, least: u64, most: u64| LenderRange {
@@ -73,7 +79,11 @@ fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<Lende
         ),
         range(ActivityKind::Granted, i64::MAX, 0, counts.loans.into()),
     ];
-    for rule in policy.activities.iter().filter(|it| it.covers(id_type, policy)) {
+    for rule in policy
+        .activities
+        .iter()
+        .filter(|it| it.covers(id_type, policy))
+    {
         let (kind, within) = (v1::ActivityKind::from(rule.kind), rule.within.micros());
         let met = answer.rules.iter().filter_map(|it| it.account);
         let same = met.filter(|it| it.kind() == kind && micros(it.within) == within);
@@ -84,9 +94,10 @@ fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<Lende
     }
     // Attributes cover only documents, and also count what has been closed since.
     if let Some(all) = answer.attributes.as_ref().filter(|_| id_type.is_document()) {
-        for (kind, windows) in
-            [(ActivityKind::Applied, &all.applied), (ActivityKind::Granted, &all.granted)]
-        {
+        for (kind, windows) in [
+            (ActivityKind::Applied, &all.applied),
+            (ActivityKind::Granted, &all.granted),
+        ] {
             ranges.extend(windows.iter().map(|it| {
                 let within = Span::from_days(1).micros().saturating_mul(it.days.into());
                 range(kind, within, 0, it.lenders.into())

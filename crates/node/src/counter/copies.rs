@@ -40,7 +40,12 @@ pub(super) struct StoredMarks {
 
 impl<'a> CopyDraft<'a> {
     pub(super) fn new(ledger: &'a dyn Ledger) -> Self {
-        Self { ledger, changes: CopyChanges::default(), deleted: Vec::new(), sent: None }
+        Self {
+            ledger,
+            changes: CopyChanges::default(),
+            deleted: Vec::new(),
+            sent: None,
+        }
     }
 
     pub(super) fn get<M: Message + Default>(&self, key: &[u8]) -> Result<Option<M>, LedgerError> {
@@ -48,14 +53,19 @@ impl<'a> CopyDraft<'a> {
             Some(changed) => changed.clone(),
             None => self.ledger.get(Column::Retention, key)?,
         };
-        bytes.map(|it| M::decode(&it[..])).transpose().map_err(|error| LedgerError::Corrupt {
-            column: Column::Retention.name(),
-            what: error.to_string(),
-        })
+        bytes
+            .map(|it| M::decode(&it[..]))
+            .transpose()
+            .map_err(|error| LedgerError::Corrupt {
+                column: Column::Retention.name(),
+                what: error.to_string(),
+            })
     }
 
     pub(super) fn put(&mut self, key: &[u8], value: &impl Message) {
-        self.changes.rows.insert(key.to_vec(), Some(value.encode_to_vec()));
+        self.changes
+            .rows
+            .insert(key.to_vec(), Some(value.encode_to_vec()));
     }
 
     pub(super) fn remove(&mut self, key: Vec<u8>) {
@@ -74,8 +84,12 @@ impl<'a> CopyDraft<'a> {
     ) -> Result<BTreeMap<Vec<u8>, Vec<u8>>, LedgerError> {
         let from = [prefix, after, &[0]].concat();
         let rows =
-            self.ledger.range(Column::Retention, &from, &end_of_prefix(prefix), MAX_BATCH)?;
-        Ok(rows.into_iter().map(|(key, value)| (key[prefix.len()..].to_vec(), value)).collect())
+            self.ledger
+                .range(Column::Retention, &from, &end_of_prefix(prefix), MAX_BATCH)?;
+        Ok(rows
+            .into_iter()
+            .map(|(key, value)| (key[prefix.len()..].to_vec(), value))
+            .collect())
     }
 
     /// Adds what the counter has returned, in any order.
@@ -90,17 +104,24 @@ impl<'a> CopyDraft<'a> {
     }
 
     fn add_tombstone(&mut self, tombstone: &Tombstone) -> Result<(), LedgerError> {
-        if self.tombstone(&tombstone.id)?.is_some_and(|known| !tombstone.supersedes(&known)) {
+        if self
+            .tombstone(&tombstone.id)?
+            .is_some_and(|known| !tombstone.supersedes(&known))
+        {
             return Ok(());
         }
         self.put(
             &CopyKey::Tombstone.of(&tombstone.id),
-            &Tombstone { id: Vec::new(), ..tombstone.clone() },
+            &Tombstone {
+                id: Vec::new(),
+                ..tombstone.clone()
+            },
         );
         if let Some(subject) = self.subject(&tombstone.id)? {
             let row = self.row(&subject)?;
             let deleted = self.delete(&subject, row, |it| tombstone.deletes(it));
-            self.deleted.extend(deleted.into_iter().map(|(entry, _)| (entry, tombstone.at)));
+            self.deleted
+                .extend(deleted.into_iter().map(|(entry, _)| (entry, tombstone.at)));
         }
         Ok(())
     }
@@ -123,7 +144,10 @@ impl<'a> CopyDraft<'a> {
                 self.put(&CopyKey::Subject.of(&new.id), &copy.subject);
             }
             let earlier = row.iter().filter(|(old, _)| old.id == new.id);
-            if earlier.flat_map(|(old, _)| &old.documents).any(|it| !new.documents.contains(it)) {
+            if earlier
+                .flat_map(|(old, _)| &old.documents)
+                .any(|it| !new.documents.contains(it))
+            {
                 // A correction has removed a stranger's document.
                 self.changes.purged.push(CopyKey::Entries.of(subject));
             }
@@ -172,7 +196,10 @@ impl<'a> CopyDraft<'a> {
                 let row = self.row(name)?;
                 let expiry = Expiry::new(row.iter().map(|it| &it.0));
                 self.delete(name, row, |it| expiry.of(it) <= now);
-            } else if self.tombstone(name)?.is_some_and(|it| it.at <= oldest_tombstone) {
+            } else if self
+                .tombstone(name)?
+                .is_some_and(|it| it.at <= oldest_tombstone)
+            {
                 self.remove(kind.of(name));
             }
         }
@@ -222,8 +249,12 @@ impl<'a> CopyDraft<'a> {
     pub(super) fn uncopied(&self, changes: &[Change]) -> Result<Vec<Vec<u8>>, LedgerError> {
         let mut subjects = BTreeSet::new();
         for same in changes.chunk_by(|a, b| a.subject == b.subject) {
-            let known: Vec<_> =
-                self.stored(&same[0].subject)?.entries.iter().map(EntryCopy::digest).collect();
+            let known: Vec<_> = self
+                .stored(&same[0].subject)?
+                .entries
+                .iter()
+                .map(EntryCopy::digest)
+                .collect();
             if same.iter().any(|it| !known.contains(&it.digest)) {
                 subjects.insert(same[0].subject.clone());
             }
@@ -232,7 +263,10 @@ impl<'a> CopyDraft<'a> {
     }
 
     pub(super) fn deleted_at(&self, entry: &Entry) -> Result<Option<i64>, LedgerError> {
-        Ok(self.tombstone(&entry.id)?.filter(|it| it.deletes(entry)).map(|it| it.at))
+        Ok(self
+            .tombstone(&entry.id)?
+            .filter(|it| it.deletes(entry))
+            .map(|it| it.at))
     }
 
     /// Keeps marks until the counter confirms them. A later mark does not prove that an earlier one survived.
@@ -240,7 +274,10 @@ impl<'a> CopyDraft<'a> {
         marks.sort_by_key(|it| (it.number, it.token));
         marks.dedup();
         for marks in marks.chunks(MAX_BATCH) {
-            let batch = counter::Sync { marks: marks.to_vec(), ..Default::default() };
+            let batch = counter::Sync {
+                marks: marks.to_vec(),
+                ..Default::default()
+            };
             // Numbers are used again after a loss.
             let digest = Sha256::digest(batch.encode_to_vec());
             let name = [&marks[0].number.to_be_bytes()[..], &digest[..8]].concat();
@@ -250,7 +287,10 @@ impl<'a> CopyDraft<'a> {
 
     pub(super) fn marks(&self) -> Result<StoredMarks, LedgerError> {
         let names = self.page(CopyKey::Marks.prefix(), &[])?;
-        let mut stored = StoredMarks { has_more: names.len() == MAX_BATCH, ..Default::default() };
+        let mut stored = StoredMarks {
+            has_more: names.len() == MAX_BATCH,
+            ..Default::default()
+        };
         for name in names {
             let key = CopyKey::Marks.of(&name);
             let marks = self.get::<counter::Sync>(&key)?.unwrap_or_default().marks;
@@ -258,7 +298,9 @@ impl<'a> CopyDraft<'a> {
                 stored.has_more = true;
                 break;
             }
-            stored.batches.push((key, marks.last().map_or(0, |it| it.number)));
+            stored
+                .batches
+                .push((key, marks.last().map_or(0, |it| it.number)));
             stored.marks.extend(marks);
         }
         Ok(stored)
@@ -266,7 +308,10 @@ impl<'a> CopyDraft<'a> {
 
     pub(super) fn tombstone(&self, id: &[u8]) -> Result<Option<Tombstone>, LedgerError> {
         let stored = self.get::<Tombstone>(&CopyKey::Tombstone.of(id))?;
-        Ok(stored.map(|it| Tombstone { id: id.to_vec(), ..it }))
+        Ok(stored.map(|it| Tombstone {
+            id: id.to_vec(),
+            ..it
+        }))
     }
 
     pub(super) fn subject(&self, id: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
@@ -274,12 +319,17 @@ impl<'a> CopyDraft<'a> {
     }
 
     pub(super) fn stored(&self, subject: &[u8]) -> Result<Copies, LedgerError> {
-        Ok(self.get::<Copies>(&CopyKey::Entries.of(subject))?.unwrap_or_default())
+        Ok(self
+            .get::<Copies>(&CopyKey::Entries.of(subject))?
+            .unwrap_or_default())
     }
 
     fn row(&self, subject: &[u8]) -> Result<Row, LedgerError> {
         let copies = self.stored(subject)?.entries;
-        Ok(copies.into_iter().filter_map(|copy| Some((copy.read()?, copy))).collect())
+        Ok(copies
+            .into_iter()
+            .filter_map(|copy| Some((copy.read()?, copy)))
+            .collect())
     }
 
     fn put_row(&mut self, subject: &[u8], row: Row) {
@@ -288,14 +338,22 @@ impl<'a> CopyDraft<'a> {
             self.remove(key);
         } else {
             let entries = row.into_iter().map(|(_, copy)| copy).collect();
-            self.put(&key, &Copies { entries, tombstones: Vec::new() });
+            self.put(
+                &key,
+                &Copies {
+                    entries,
+                    tombstones: Vec::new(),
+                },
+            );
         }
     }
 }
 
 /// Whether an encoded row is intact and has no expired entry, so that it need not be read again.
 fn is_unexpired(row: &[u8], now: i64) -> bool {
-    let Ok(copies) = Copies::decode(row) else { return false };
+    let Ok(copies) = Copies::decode(row) else {
+        return false;
+    };
     let entries: Vec<_> = copies.entries.iter().filter_map(EntryCopy::read).collect();
     let expiry = Expiry::new(&entries);
     entries.iter().all(|it| now < expiry.of(it))

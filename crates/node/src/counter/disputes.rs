@@ -25,23 +25,34 @@ impl Counter {
         writer: &WriterHandle,
     ) -> Result<(), Status> {
         let _copying = self.copying_disputes.lock().await;
-        let mut listed = self.list(node, Of::Disputed(true), Vec::new(), MAX_DISPUTE_PAGES).await?;
+        let mut listed = self
+            .list(node, Of::Disputed(true), Vec::new(), MAX_DISPUTE_PAGES)
+            .await?;
         let store = node.store.clone();
         let queued = read_for_stream(move || counter_disputes(&store)).await?;
         // A dispute may be missing only because the counter has lost it.
         let ids: BTreeSet<_> = listed.entries.iter().map(|it| it.id.clone()).collect();
-        let missing: Vec<_> =
-            queued.values().map(|it| it.flag.clone()).filter(|id| !ids.contains(id)).collect();
+        let missing: Vec<_> = queued
+            .values()
+            .map(|it| it.flag.clone())
+            .filter(|id| !ids.contains(id))
+            .collect();
         for ids in missing.chunks(MAX_IDS) {
             let mut found = Box::pin(self.get_current(node, ids)).await?;
             found.retain(|it| it.open_dispute(listed.at).is_some());
             listed.entries.extend(found);
         }
-        let mut open: Vec<_> =
-            listed.entries.iter().filter_map(|it| self.dispute_row(node.me, it)).collect();
+        let mut open: Vec<_> = listed
+            .entries
+            .iter()
+            .filter_map(|it| self.dispute_row(node.me, it))
+            .collect();
         open.sort_by_key(|it| (it.deadline, it.subject.clone(), it.flag.clone()));
         if queued.values().ne(&open) {
-            writer.commit(Input::CounterDisputes(open)).await.map_err(|_| shutting_down())?;
+            writer
+                .commit(Input::CounterDisputes(open))
+                .await
+                .map_err(|_| shutting_down())?;
         }
         Ok(())
     }

@@ -38,7 +38,9 @@ impl CopyWriter<'_> {
         let finder = self.erasure_finder();
         self.change_erasures(move |draft| {
             let loans = finder.ever_deleted(loans, draft.ledger)?;
-            loans.into_iter().try_for_each(|it| finder.note(&it.0, it.1.into_iter(), draft))
+            loans
+                .into_iter()
+                .try_for_each(|it| finder.note(&it.0, it.1.into_iter(), draft))
         })
         .await
     }
@@ -47,7 +49,11 @@ impl CopyWriter<'_> {
     pub(crate) async fn erase_returned_loans(self) -> Result<(), Status> {
         const PENDING: &[u8] = CopyKey::ErasuresPending.prefix();
         self.search_audit_log().await?;
-        if self.change_erasures(|draft| draft.get::<bool>(PENDING)).await?.is_none() {
+        if self
+            .change_erasures(|draft| draft.get::<bool>(PENDING))
+            .await?
+            .is_none()
+        {
             return Ok(());
         }
         let mut next = Some(Vec::new());
@@ -68,7 +74,9 @@ impl CopyWriter<'_> {
         let mut next = Some(Vec::new());
         while let Some(after) = next {
             let finder = self.erasure_finder();
-            next = self.change_erasures(move |draft| finder.note_page(&after, draft)).await?;
+            next = self
+                .change_erasures(move |draft| finder.note_page(&after, draft))
+                .await?;
         }
         self.change_erasures(|draft| {
             draft.remove(PENDING.to_vec());
@@ -87,8 +95,17 @@ impl CopyWriter<'_> {
     }
 
     pub(super) fn erasure_finder(self) -> ErasureFinder {
-        let oldest = self.node.clock.now().minus(activity_kept(ActivityKind::Granted)).micros();
-        ErasureFinder { key: self.counter.key.clone(), member: self.node.me, oldest }
+        let oldest = self
+            .node
+            .clock
+            .now()
+            .minus(activity_kept(ActivityKind::Granted))
+            .micros();
+        ErasureFinder {
+            key: self.counter.key.clone(),
+            member: self.node.me,
+            oldest,
+        }
     }
 
     /// These changes can be repeated, so unlike [`Self::update`] it takes no lock and stores no copies.
@@ -103,7 +120,10 @@ impl CopyWriter<'_> {
         })
         .await?;
         if changes != CopyChanges::default() {
-            self.writer.commit(Input::CounterCopies(changes)).await.map_err(|_| shutting_down())?;
+            self.writer
+                .commit(Input::CounterCopies(changes))
+                .await
+                .map_err(|_| shutting_down())?;
         }
         Ok(result)
     }
@@ -128,8 +148,12 @@ impl ErasureFinder {
         let mut places = Vec::new();
         for (number, tags) in &loans {
             let first = keys.len();
-            for id in self.key.ids(self.member, ActivityKind::Granted, number, tags.iter().copied())
-            {
+            for id in self.key.ids(
+                self.member,
+                ActivityKind::Granted,
+                number,
+                tags.iter().copied(),
+            ) {
                 keys.extend([CopyKey::Erasure.of(&id), CopyKey::Tombstone.of(&id)]);
             }
             places.push(first..keys.len());
@@ -151,22 +175,39 @@ impl ErasureFinder {
         draft: &mut CopyDraft<'_>,
     ) -> Result<(), LedgerError> {
         let tags: Vec<_> = tags.collect();
-        let ids = self.key.ids(self.member, ActivityKind::Granted, number, tags.iter().copied());
+        let ids = self.key.ids(
+            self.member,
+            ActivityKind::Granted,
+            number,
+            tags.iter().copied(),
+        );
         for (tag, id) in tags.into_iter().zip(&ids) {
             let audited = erased_at(draft.ledger, id)?.filter(|at| *at > self.oldest);
             let barred = match draft.tombstone(id)? {
                 Some(tombstone) if tombstone.bars_loan => barred_since(&ids, draft)?,
                 _ => None,
             };
-            let Some(at) = audited.max(barred) else { continue };
+            let Some(at) = audited.max(barred) else {
+                continue;
+            };
             let known = ErasedLoan::known_until(draft.ledger, number, tag)?;
             if known < Some(at) {
                 let returned = ids.iter().filter(|_| known < audited).cloned();
                 let erase = |id| {
-                    Update { id, action: Some(Action::Erase(false)), queued_at: 0 }.encode_to_vec()
+                    Update {
+                        id,
+                        action: Some(Action::Erase(false)),
+                        queued_at: 0,
+                    }
+                    .encode_to_vec()
                 };
                 let (number, updates) = (number.to_owned(), returned.map(erase).collect());
-                draft.changes.erased_loans.push(ErasedLoan { number, tag, at, updates });
+                draft.changes.erased_loans.push(ErasedLoan {
+                    number,
+                    tag,
+                    at,
+                    updates,
+                });
             }
         }
         Ok(())
@@ -202,14 +243,18 @@ fn barred_since(ids: &[Vec<u8>], draft: &CopyDraft<'_>) -> Result<Option<i64>, L
 
 /// Indexes the erasures in the next audit entries. Returns whether there may be more.
 fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
-    let searched = draft.get::<u64>(CopyKey::AuditPosition.prefix())?.unwrap_or(0);
+    let searched = draft
+        .get::<u64>(CopyKey::AuditPosition.prefix())?
+        .unwrap_or(0);
     let mut count = 0;
     while count < AUDIT_ENTRIES_PER_PAGE
         && let Some(sealed) = row::<SealedRow>(draft.ledger, &number_key(searched + count + 1))?
     {
         count += 1;
         let entry = AuditRow::decode(&sealed.entry[..]).unwrap_or_default();
-        let Some(id) = erased_entry(&entry) else { continue };
+        let Some(id) = erased_entry(&entry) else {
+            continue;
+        };
         let key = CopyKey::Erasure.of(&id.0);
         if draft.get::<i64>(&key)? < Some(entry.at) {
             draft.put(&key, &entry.at);
@@ -224,7 +269,10 @@ fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
 
 /// Release 0.3.0 audits an erasure at a counter with the text `of ID, ground GROUND`.
 fn erased_entry(entry: &AuditRow) -> Option<StatementId> {
-    let text = entry.detail.strip_prefix("of ").filter(|_| entry.act == CounterWrite::ERASE)?;
+    let text = entry
+        .detail
+        .strip_prefix("of ")
+        .filter(|_| entry.act == CounterWrite::ERASE)?;
     let id = unhex(text.split_once(", ground ")?.0)?;
     StatementId::from_slice(&id).filter(|it| it.is_of_counter())
 }
@@ -245,17 +293,31 @@ mod tests {
         let (empty, person) = (MemoryLedger::default(), Actor::node());
         let (mut ledger, id) = (Draft::new(&empty), StatementId::of_counter([1; 32]));
         let detail = format!("of {}, ground LAW", hex(&id.0));
-        for act in (0..AUDIT_ENTRIES_PER_PAGE).map(|_| "WITHDRAW").chain(["ERASE"]) {
-            let entry =
-                AuditEntry { person: &person, act, subject: None, detail: detail.clone().into() };
+        for act in (0..AUDIT_ENTRIES_PER_PAGE)
+            .map(|_| "WITHDRAW")
+            .chain(["ERASE"])
+        {
+            let entry = AuditEntry {
+                person: &person,
+                act,
+                subject: None,
+                detail: detail.clone().into(),
+            };
             append_audit(&mut ledger, time(7), entry).unwrap();
         }
         let mut draft = CopyDraft::new(&ledger);
         let pending = CopyKey::ErasuresPending.prefix();
-        for expected in [(true, None, None), (false, Some(7), Some(true)), (false, Some(7), None)] {
+        for expected in [
+            (true, None, None),
+            (false, Some(7), Some(true)),
+            (false, Some(7), None),
+        ] {
             let has_more = search_audit_page(&mut draft).unwrap();
             let at = draft.get::<i64>(&CopyKey::Erasure.of(&id.0)).unwrap();
-            assert_eq!((has_more, at, draft.get::<bool>(pending).unwrap()), expected);
+            assert_eq!(
+                (has_more, at, draft.get::<bool>(pending).unwrap()),
+                expected
+            );
             draft.remove(pending.to_vec());
         }
         let searched = draft.get::<u64>(CopyKey::AuditPosition.prefix()).unwrap();

@@ -65,7 +65,10 @@ impl Counter {
         let mut deleted = BTreeMap::new();
         while !ids.is_empty() {
             let page = ids.split_off(ids.len().saturating_sub(MAX_IDS));
-            let get = Operation::Get(Ids { ids: page, with_tombstones: true });
+            let get = Operation::Get(Ids {
+                ids: page,
+                with_tombstones: true,
+            });
             let tombstones = self.call(node, get).await?.tombstones.into_iter();
             for tombstone in tombstones.filter(|it| lost.contains(it.at)) {
                 if !tombstone.moved_to.is_empty() && !deleted.contains_key(&tombstone.id) {
@@ -85,7 +88,10 @@ impl CounterContext {
             return Ok(ReplayState::default());
         }
         let store = self.store.clone();
-        read_store_in(turn(&CALLS).await, move || ReplayState::read(&store, &cases)).await
+        read_store_in(turn(&CALLS).await, move || {
+            ReplayState::read(&store, &cases)
+        })
+        .await
     }
 }
 

@@ -41,12 +41,20 @@ impl Counter {
     ) -> Result<bool, LedgerError> {
         let is_of_loan = |entry: Entry| {
             entry.kind() == ActivityKind::Granted
-                && self.key.open(node.me, &entry).is_some_and(|it| loan_key(&it.case_ref) == key)
+                && self
+                    .key
+                    .open(node.me, &entry)
+                    .is_some_and(|it| loan_key(&it.case_ref) == key)
         };
         let copies = CopyDraft::new(&node.store);
         for tag in tags(&loan.counted().borrower) {
             let stored = copies.stored(&self.key.pseudonym(tag))?;
-            if stored.entries.iter().filter_map(EntryCopy::read).any(is_of_loan) {
+            if stored
+                .entries
+                .iter()
+                .filter_map(EntryCopy::read)
+                .any(is_of_loan)
+            {
                 return Ok(true);
             }
         }
@@ -64,7 +72,10 @@ impl Counter {
         if held.entries.is_empty() {
             return Ok(false);
         }
-        let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: true });
+        let get = Operation::Get(Ids {
+            ids: ids.to_vec(),
+            with_tombstones: true,
+        });
         let found = timeout(self.config.timeout(), self.call(node, get))
             .await
             .map_err(|_| unavailable("the counter has not answered in time"))??;
@@ -85,7 +96,10 @@ impl Counter {
         ids: &[Vec<u8>],
     ) -> Result<Vec<Entry>, Status> {
         let held = self.held(node, ids).await?;
-        let get = Operation::Get(Ids { ids: ids.to_vec(), with_tombstones: false });
+        let get = Operation::Get(Ids {
+            ids: ids.to_vec(),
+            with_tombstones: false,
+        });
         let found = self.call(node, get.clone()).await?.entries;
         let outdated = outdated(ids, &found, &held);
         if outdated.is_empty() || !self.keeps_history(node).await? {
@@ -113,7 +127,11 @@ impl CopyBuffer {
     ) -> Result<Vec<Put>, LedgerError> {
         let parts = self.split(ledger, updates, named_ids)?.into_iter();
         Ok(parts
-            .map(|(part, held)| Put { updates: part.to_vec(), held: Some(held), position: None })
+            .map(|(part, held)| Put {
+                updates: part.to_vec(),
+                held: Some(held),
+                position: None,
+            })
             .collect())
     }
 
@@ -142,9 +160,13 @@ impl CopyBuffer {
 fn named_ids(update: &Update) -> Vec<Vec<u8>> {
     match &update.action {
         Some(Action::Record(draft)) => draft.ids.clone(),
-        Some(Action::Loan(loan)) => {
-            loan.draft.iter().flat_map(|it| &it.ids).chain(&loan.former_ids).cloned().collect()
-        }
+        Some(Action::Loan(loan)) => loan
+            .draft
+            .iter()
+            .flat_map(|it| &it.ids)
+            .chain(&loan.former_ids)
+            .cloned()
+            .collect(),
         _ => vec![update.id.clone()],
     }
 }
@@ -161,7 +183,10 @@ fn outdated(ids: &[Vec<u8>], found: &[Entry], held: &Copies) -> Vec<Vec<u8>> {
         .tombstones
         .iter()
         .filter(|it| found.get(&it.id).is_some_and(|entry| it.deletes(entry)));
-    newer.map(|it| it.id).chain(deleted.map(|it| it.id.clone())).collect()
+    newer
+        .map(|it| it.id)
+        .chain(deleted.map(|it| it.id.clone()))
+        .collect()
 }
 
 #[cfg(test)]
@@ -174,17 +199,38 @@ mod tests {
     #[test]
     fn updates_are_split_until_their_copies_fit() {
         let buffer = CopyBuffer::default();
-        let updates = [1, 2, 3, 4].map(|it| Update { id: vec![it], action: None, queued_at: 0 });
+        let updates = [1, 2, 3, 4].map(|it| Update {
+            id: vec![it],
+            action: None,
+            queued_at: 0,
+        });
         for Update { id, .. } in &updates {
-            let entry = Entry { id: id.clone(), ..Entry::default() }.encode_to_vec();
-            let copy =
-                EntryCopy { subject: id.clone(), entry, proof: vec![0; MAX_COPIES_BYTES / 3] };
-            let copies = Some(Copies { entries: vec![copy], ..Copies::default() });
-            buffer.push(&mut CallResponse { copies, ..CallResponse::default() });
+            let entry = Entry {
+                id: id.clone(),
+                ..Entry::default()
+            }
+            .encode_to_vec();
+            let copy = EntryCopy {
+                subject: id.clone(),
+                entry,
+                proof: vec![0; MAX_COPIES_BYTES / 3],
+            };
+            let copies = Some(Copies {
+                entries: vec![copy],
+                ..Copies::default()
+            });
+            buffer.push(&mut CallResponse {
+                copies,
+                ..CallResponse::default()
+            });
         }
-        let parts = buffer.split(&MemoryLedger::default(), &updates, named_ids).expect("memory");
-        let sizes: Vec<_> =
-            parts.iter().map(|(part, held)| (part.len(), held.entries.len())).collect();
+        let parts = buffer
+            .split(&MemoryLedger::default(), &updates, named_ids)
+            .expect("memory");
+        let sizes: Vec<_> = parts
+            .iter()
+            .map(|(part, held)| (part.len(), held.entries.len()))
+            .collect();
         assert_eq!(sizes, [(2, 2), (2, 2)]);
     }
 }

@@ -41,7 +41,10 @@ impl CounterKey {
             mac: Hmac::new_from_slice(secret).expect("HMAC takes keys of any length"),
             check: Digest([0; 32]),
         };
-        Self { check: Digest(key.hash("check", &[])), ..key }
+        Self {
+            check: Digest(key.hash("check", &[])),
+            ..key
+        }
     }
 
     /// The public value by which the counter knows that all members have the same key.
@@ -60,12 +63,19 @@ impl CounterKey {
     }
 
     pub(crate) fn person(&self, identifiers: &[IdentifierTags]) -> Person {
-        let identifiers = identifiers.iter().take(MAX_IDENTIFIERS).map(|it| Identifier {
-            id_type: it.id_type.map(v1::IdType::from).unwrap_or_default().into(),
-            pseudonyms: tags(std::slice::from_ref(it)).map(|tag| self.pseudonym(tag)).collect(),
-            is_counted: false,
-        });
-        Person { identifiers: identifiers.collect() }
+        let identifiers = identifiers
+            .iter()
+            .take(MAX_IDENTIFIERS)
+            .map(|it| Identifier {
+                id_type: it.id_type.map(v1::IdType::from).unwrap_or_default().into(),
+                pseudonyms: tags(std::slice::from_ref(it))
+                    .map(|tag| self.pseudonym(tag))
+                    .collect(),
+                is_counted: false,
+            });
+        Person {
+            identifiers: identifiers.collect(),
+        }
     }
 
     /// The ids that a member's entry would have under each of these tags.
@@ -79,10 +89,17 @@ impl CounterKey {
         let hash = |tag: SubjectTag| {
             self.hash(
                 "entry",
-                &[member.as_str().as_bytes(), &[0, kind.number()], &tag.0, case.as_bytes()],
+                &[
+                    member.as_str().as_bytes(),
+                    &[0, kind.number()],
+                    &tag.0,
+                    case.as_bytes(),
+                ],
             )
         };
-        tags.take(MAX_IDS).map(|tag| StatementId::of_counter(hash(tag)).0.to_vec()).collect()
+        tags.take(MAX_IDS)
+            .map(|tag| StatementId::of_counter(hash(tag)).0.to_vec())
+            .collect()
     }
 
     /// An entry to record under the first of `borrower`. Without a case number, `unique` identifies it.
@@ -93,10 +110,25 @@ impl CounterKey {
         borrower: &[IdentifierTags],
         unique: &str,
     ) -> Draft {
-        let Activity { subject, id_type, kind, observed_at, case_ref, journey } = activity;
-        let documents = borrower.iter().filter(|it| it.is_document()).flat_map(|it| &it.all);
+        let Activity {
+            subject,
+            id_type,
+            kind,
+            observed_at,
+            case_ref,
+            journey,
+        } = activity;
+        let documents = borrower
+            .iter()
+            .filter(|it| it.is_document())
+            .flat_map(|it| &it.all);
         Draft {
-            ids: self.ids(member, *kind, case_ref.as_deref().unwrap_or(unique), tags(borrower)),
+            ids: self.ids(
+                member,
+                *kind,
+                case_ref.as_deref().unwrap_or(unique),
+                tags(borrower),
+            ),
             subject: self.pseudonym(*subject),
             id_type: v1::IdType::from(*id_type).into(),
             kind: v1::ActivityKind::from(*kind).into(),
@@ -106,7 +138,10 @@ impl CounterKey {
                 .map(|it| self.hash("journey", &[it.as_bytes()])[..16].to_vec())
                 .unwrap_or_default(),
             sealed: self.seal(member, *subject, case_ref.as_deref().unwrap_or_default()),
-            documents: documents.take(MAX_IDENTIFIERS).map(|tag| self.pseudonym(*tag)).collect(),
+            documents: documents
+                .take(MAX_IDENTIFIERS)
+                .map(|tag| self.pseudonym(*tag))
+                .collect(),
             ..Draft::default()
         }
     }
@@ -134,7 +169,10 @@ impl CounterKey {
     pub(crate) fn moved_draft(&self, member: MemberId, moved: &FeedActivity) -> Draft {
         let (activity, unique) = (&moved.activity, Self::unnumbered_case(moved.id));
         let case = activity.case_ref.as_deref().unwrap_or(&unique);
-        let borrower = [IdentifierTags::of_tag(activity.subject, Some(activity.id_type))];
+        let borrower = [IdentifierTags::of_tag(
+            activity.subject,
+            Some(activity.id_type),
+        )];
         Draft {
             ids: self.ids(member, activity.kind, case, moved.tags.iter().copied()),
             ..self.draft(member, activity, &borrower, &unique)
@@ -150,10 +188,14 @@ impl CounterKey {
     pub(crate) fn open(&self, member: MemberId, entry: &Entry) -> Option<UnsealedEntry> {
         let (nonce, sealed) = entry.sealed.split_first_chunk::<NONCE_BYTES>()?;
         let text = self.cipher(member).decrypt(nonce.into(), sealed).ok()?;
-        let (subject, [length, case @ ..]) = text.split_first_chunk()? else { return None };
+        let (subject, [length, case @ ..]) = text.split_first_chunk()? else {
+            return None;
+        };
         Some(UnsealedEntry {
             subject: SubjectTag(*subject),
-            case_ref: str::from_utf8(case.get(..usize::from(*length))?).ok()?.to_owned(),
+            case_ref: str::from_utf8(case.get(..usize::from(*length))?)
+                .ok()?
+                .to_owned(),
         })
     }
 
@@ -163,10 +205,15 @@ impl CounterKey {
         let mut text = [&subject.0[..], &[length], case.as_bytes()].concat();
         text.resize(text.len().next_multiple_of(PADDING), 0);
         let hash = self.hash("nonce", &[member.as_str().as_bytes(), &[0], &text]);
-        let nonce = hash.first_chunk::<NONCE_BYTES>().expect("a hash has 32 bytes");
+        let nonce = hash
+            .first_chunk::<NONCE_BYTES>()
+            .expect("a hash has 32 bytes");
         [
             &nonce[..],
-            &self.cipher(member).encrypt(nonce.into(), &text[..]).expect("the text is short"),
+            &self
+                .cipher(member)
+                .encrypt(nonce.into(), &text[..])
+                .expect("the text is short"),
         ]
         .concat()
     }
@@ -182,13 +229,20 @@ impl CounterKey {
             .chain_update("interlock/counter-")
             .chain_update(domain)
             .chain_update("/v1\0");
-        parts.iter().fold(mac, Hmac::chain_update).finalize().into_bytes().into()
+        parts
+            .iter()
+            .fold(mac, Hmac::chain_update)
+            .finalize()
+            .into_bytes()
+            .into()
     }
 }
 
 impl std::fmt::Debug for CounterKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("CounterKey").field("check", &self.check).finish_non_exhaustive()
+        f.debug_struct("CounterKey")
+            .field("check", &self.check)
+            .finish_non_exhaustive()
     }
 }
 
@@ -198,18 +252,32 @@ pub(crate) fn sender_of(import: &ImportRow) -> u64 {
         .chain_update(&import.file.items_digest)
         .chain_update(import.id.to_be_bytes())
         .chain_update(import.started_at.to_be_bytes());
-    hash.finalize().first_chunk().copied().map_or(0, u64::from_be_bytes) | 1
+    hash.finalize()
+        .first_chunk()
+        .copied()
+        .map_or(0, u64::from_be_bytes)
+        | 1
 }
 
 /// The request that undoes an import at the counter.
 pub(crate) fn undo_of(import: &ImportRow, ledger: &dyn Ledger) -> Result<Undo, LedgerError> {
-    let repeats = import.repeats(ledger)?.iter().take(MAX_IDS).map(sender_of).collect();
-    Ok(Undo { sender: sender_of(import), repeats })
+    let repeats = import
+        .repeats(ledger)?
+        .iter()
+        .take(MAX_IDS)
+        .map(sender_of)
+        .collect();
+    Ok(Undo {
+        sender: sender_of(import),
+        repeats,
+    })
 }
 
 /// All tags, each identifier's current one first.
 pub(super) fn tags(identifiers: &[IdentifierTags]) -> impl Iterator<Item = SubjectTag> {
     identifiers.iter().flat_map(|it| {
-        [it.current].into_iter().chain(it.all.iter().copied().filter(|tag| *tag != it.current))
+        [it.current]
+            .into_iter()
+            .chain(it.all.iter().copied().filter(|tag| *tag != it.current))
     })
 }

@@ -107,9 +107,16 @@ impl CounterContext {
     pub(crate) fn counter_status(&self) -> Option<v1::CounterStatus> {
         let health = match self.counter() {
             Ok(Some(counter)) => {
-                let sent =
-                    if self.writer.is_mirror() { Ok(0) } else { counter.sent.borrow().clone() };
-                counter.health.borrow().clone().and_then(|usage| sent.and(Ok(usage)))
+                let sent = if self.writer.is_mirror() {
+                    Ok(0)
+                } else {
+                    counter.sent.borrow().clone()
+                };
+                counter
+                    .health
+                    .borrow()
+                    .clone()
+                    .and_then(|usage| sent.and(Ok(usage)))
             }
             Ok(None) if self.awaits_counter_start() => return None,
             Ok(None) => Err(self.configured.as_ref().map(|_| {
@@ -121,9 +128,18 @@ impl CounterContext {
         };
         let unsent = OutboxRow::read(&self.store).map_or(0, |it| it.last - it.sent);
         Some(match health {
-            Ok(Usage { used, budget, groups, .. }) => {
-                v1::CounterStatus { unsent, used, budget, groups, ..self.recovery_status() }
-            }
+            Ok(Usage {
+                used,
+                budget,
+                groups,
+                ..
+            }) => v1::CounterStatus {
+                unsent,
+                used,
+                budget,
+                groups,
+                ..self.recovery_status()
+            },
             Err(error) => v1::CounterStatus {
                 unsent,
                 problem: error.message().to_owned(),
@@ -162,7 +178,9 @@ impl Counter {
         credentials: &Arc<Credentials>,
         clock: &Clock,
     ) {
-        let Self { config, channels, .. } = self;
+        let Self {
+            config, channels, ..
+        } = self;
         let roster = Arc::new(OnlyCounter(consortium, config.public_key));
         let transport = Transport {
             network: network.clone(),
@@ -195,8 +213,15 @@ impl Counter {
         }
         let is_urgent = operation.is_check() || matches!(operation, Operation::Read(_));
         let deadline = Instant::now()
-            + self.config.timeout().max(if is_urgent { Duration::ZERO } else { SLOW_TIMEOUT });
-        let channels = self.channels.get().expect("the node connects before it serves");
+            + self.config.timeout().max(if is_urgent {
+                Duration::ZERO
+            } else {
+                SLOW_TIMEOUT
+            });
+        let channels = self
+            .channels
+            .get()
+            .expect("the node connects before it serves");
         let (first, mut why) = (self.preferred.load(Relaxed), String::new());
         // The first is tried twice, because its connection may have been closed since the last call.
         for index in (first..=first + channels.len()).map(|it| it % channels.len()) {
@@ -207,8 +232,10 @@ impl Counter {
                 Ok(answer) => return answer,
                 Err(_) => "no answer in time".to_owned(),
             };
-            why =
-                format!("the counter at {} is unavailable: {cause}", self.config.addresses[index]);
+            why = format!(
+                "the counter at {} is unavailable: {cause}",
+                self.config.addresses[index]
+            );
             let _ = self.preferred.compare_exchange(
                 index,
                 (index + 1) % channels.len(),
@@ -248,8 +275,15 @@ impl Counter {
                 return Ok(response);
             }
             let key_check = self.key.check();
-            Box::pin(CharterOffer { client: client.clone(), node: node.clone(), key_check }.run())
-                .await?;
+            Box::pin(
+                CharterOffer {
+                    client: client.clone(),
+                    node: node.clone(),
+                    key_check,
+                }
+                .run(),
+            )
+            .await?;
         }
         Err(unavailable("it lacks this node's charter version"))
     }
@@ -275,13 +309,21 @@ impl Counter {
 
     /// Whether the counter takes copies back. One that did not at the last poll is asked again.
     async fn keeps_history(&self, node: &CounterContext) -> Result<bool, Status> {
-        let is_known = self.health.borrow().as_ref().is_ok_and(|it| it.keeps_history);
+        let is_known = self
+            .health
+            .borrow()
+            .as_ref()
+            .is_ok_and(|it| it.keeps_history);
         Ok(is_known || self.usage(node).await?.keeps_history)
     }
 
     async fn usage(&self, node: &CounterContext) -> Result<Usage, Status> {
         let past_the_end = vec![u8::MAX];
-        Ok(self.list(node, Of::Disputed(true), past_the_end, 1).await?.usage.unwrap_or_default())
+        Ok(self
+            .list(node, Of::Disputed(true), past_the_end, 1)
+            .await?
+            .usage
+            .unwrap_or_default())
     }
 
     /// Joins at most `pages` pages of a list.
@@ -292,10 +334,19 @@ impl Counter {
         from: Vec<u8>,
         pages: usize,
     ) -> Result<CallResponse, Status> {
-        let mut all = CallResponse { next: from, ..CallResponse::default() };
+        let mut all = CallResponse {
+            next: from,
+            ..CallResponse::default()
+        };
         for _ in 0..pages {
             let page = self
-                .call(node, Operation::List(List { of: Some(of.clone()), from: all.next }))
+                .call(
+                    node,
+                    Operation::List(List {
+                        of: Some(of.clone()),
+                        from: all.next,
+                    }),
+                )
                 .await?;
             all.entries.extend(page.entries);
             all.disputes.extend(page.disputes);
@@ -325,5 +376,7 @@ fn describe(error: &Status) -> String {
         return "it does not support this call, and needs an upgrade".to_owned();
     }
     let causes = std::iter::successors(std::error::Error::source(error), |it| it.source());
-    causes.last().map_or_else(|| error.message().to_owned(), ToString::to_string)
+    causes
+        .last()
+        .map_or_else(|| error.message().to_owned(), ToString::to_string)
 }

@@ -55,7 +55,10 @@ impl CounterContext {
 
     /// The charter's terms, once their starting time has come.
     pub(super) fn started_counter(&self) -> Option<CounterTerms> {
-        self.charters.now().counter().filter(|it| it.from <= self.now())
+        self.charters
+            .now()
+            .counter()
+            .filter(|it| it.from <= self.now())
     }
 
     /// Whether this node's own settings leave the time of the switch to the charter.
@@ -72,7 +75,10 @@ impl CounterContext {
     /// cannot tell until it has its own records back.
     pub(super) fn has_moved_activity(&self) -> bool {
         self.started_counter().is_some()
-            && self.writer.latest_report().is_some_and(|it| it.has_own_records)
+            && self
+                .writer
+                .latest_report()
+                .is_some_and(|it| it.has_own_records)
             && !self.has_uncounted_activity()
     }
 

@@ -57,10 +57,12 @@ impl CounterContext {
     }
 
     pub(crate) fn configured_counter_status(&self) -> Option<v1::ConfiguredCounter> {
-        self.configured.as_ref().map(|counter| v1::ConfiguredCounter {
-            key_check: counter.key.check().0.to_vec(),
-            instances: self.monitor.instances.borrow().clone(),
-        })
+        self.configured
+            .as_ref()
+            .map(|counter| v1::ConfiguredCounter {
+                key_check: counter.key.check().0.to_vec(),
+                instances: self.monitor.instances.borrow().clone(),
+            })
     }
 
     /// What this member tells its peers about itself.
@@ -79,17 +81,29 @@ impl CounterContext {
 
 /// Starts the tasks of every node with a `[counter]`. `marker` is created when the member switches.
 pub(crate) fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut JoinSet<()>) {
-    let Some(counter) = &node.configured else { return };
-    let unheard = counter.config.addresses.iter().map(|address| v1::CounterInstance {
-        address: address.clone(),
-        newest_rules: 0,
-        problem: "it has not answered yet".to_owned(),
-    });
+    let Some(counter) = &node.configured else {
+        return;
+    };
+    let unheard = counter
+        .config
+        .addresses
+        .iter()
+        .map(|address| v1::CounterInstance {
+            address: address.clone(),
+            newest_rules: 0,
+            problem: "it has not answered yet".to_owned(),
+        });
     node.monitor.instances.send_replace(unheard.collect());
     for index in 0..counter.config.addresses.len() {
-        tasks.spawn(until_shutdown(node.clone(), probe(node.clone(), counter.clone(), index)));
+        tasks.spawn(until_shutdown(
+            node.clone(),
+            probe(node.clone(), counter.clone(), index),
+        ));
     }
-    tasks.spawn(until_shutdown(node.clone(), mark_switch(counter.clone(), marker)));
+    tasks.spawn(until_shutdown(
+        node.clone(),
+        mark_switch(counter.clone(), marker),
+    ));
 }
 
 async fn until_shutdown(node: CounterContext, task: impl Future<Output = ()>) {
@@ -113,7 +127,11 @@ async fn mark_switch(counter: Arc<Counter>, marker: PathBuf) {
 async fn probe(node: CounterContext, counter: Arc<Counter>, index: usize) {
     loop {
         let answer = Box::pin(counter.rules_of_instance(&node, index)).await;
-        let pause = if answer.is_ok() { PROBE_EVERY } else { CHECK_EVERY };
+        let pause = if answer.is_ok() {
+            PROBE_EVERY
+        } else {
+            CHECK_EVERY
+        };
         node.monitor.instances.send_modify(|instances| {
             let instance = &mut instances[index];
             match answer {
@@ -131,15 +149,24 @@ impl Counter {
         if node.settings.mode == Mode::Simulated {
             return Err("it is not called in simulated mode".to_owned());
         }
-        let channel = &self.channels.get().expect("the node connects before it serves")[index];
-        let empty_page =
-            Operation::List(List { of: Some(Of::Disputed(true)), from: vec![u8::MAX] });
+        let channel = &self
+            .channels
+            .get()
+            .expect("the node connects before it serves")[index];
+        let empty_page = Operation::List(List {
+            of: Some(Of::Disputed(true)),
+            from: vec![u8::MAX],
+        });
         let response = timeout(SLOW_TIMEOUT, self.call_at(channel, node, &empty_page))
             .await
             .map_err(|_| "no answer in time".to_owned())?
             .map_err(|error| describe(&error))?;
         // Release 0.3.0 does not report its rules.
-        Ok(response.usage.unwrap_or_default().newest_rules.max(COUNTER_RULES - 1))
+        Ok(response
+            .usage
+            .unwrap_or_default()
+            .newest_rules
+            .max(COUNTER_RULES - 1))
     }
 }
 
@@ -152,9 +179,10 @@ pub(crate) async fn compare_members(node: CounterContext, links: Arc<Links>) {
             links.announce(node.capabilities());
             // A store that cannot be read is reported by the writer.
             if let Ok(is_partial) = is_activity_split(&node, &links, &mut searched).await {
-                node.monitor
-                    .comparison
-                    .send_replace(MemberComparison { is_partial, is_after_switch });
+                node.monitor.comparison.send_replace(MemberComparison {
+                    is_partial,
+                    is_after_switch,
+                });
             }
             let _ = timeout(CHECK_EVERY, links.greeting.notified()).await;
         }
@@ -195,8 +223,10 @@ async fn is_activity_split(
     }
     let since = node.now().minus(RECENT_ACTIVITY);
     for feed in unreported {
-        let (store, before) =
-            (node.store.clone(), searched.get(&feed).copied().unwrap_or_default());
+        let (store, before) = (
+            node.store.clone(),
+            searched.get(&feed).copied().unwrap_or_default(),
+        );
         let after = read_for_stream(move || before.continued(&store, feed)).await?;
         searched.insert(feed, after);
         if after.last_activity >= Some(since) {
@@ -220,12 +250,19 @@ impl SearchedFeed {
         let head = head_of(store, feed)?.map_or(0, |it| it.sequence);
         let mut read = 0;
         for sequence in (self.head + 1..=head).rev() {
-            let Some(row) = record_at(store, feed, sequence)? else { break };
+            let Some(row) = record_at(store, feed, sequence)? else {
+                break;
+            };
             let record = row.verified()?;
             let body = &record.signed().body;
-            let mut statements = body.iter().filter_map(|it| Statement::reread(it.statement()?));
+            let mut statements = body
+                .iter()
+                .filter_map(|it| Statement::reread(it.statement()?));
             if statements.any(|it| matches!(it, Statement::Activity(_))) {
-                return Ok(Self { head, last_activity: Some(record.header().time) });
+                return Ok(Self {
+                    head,
+                    last_activity: Some(record.header().time),
+                });
             }
             read += body.len().max(1);
             if read >= MAX_SEARCHED_STATEMENTS {

@@ -62,9 +62,12 @@ impl CharterOffer {
             let store = self.node.store.clone();
             let first = charters.chain()[0].text.clone();
             let read = move || Ok((next_batch(first, &mut reader, &store)?, reader));
-            let (Some(file), rest) = read_for_stream(read).await? else { return Ok(()) };
+            let (Some(file), rest) = read_for_stream(read).await? else {
+                return Ok(());
+            };
             reader = rest;
-            self.call(charters.newest().id(), Operation::Offer(file)).await?;
+            self.call(charters.newest().id(), Operation::Offer(file))
+                .await?;
         }
     }
 
@@ -115,7 +118,10 @@ fn next_batch(
     reader: &mut CharterReader,
     store: &Store,
 ) -> Result<Option<String>, LedgerError> {
-    let mut versions = vec![SignedCharter { document: first, signatures: Vec::new() }];
+    let mut versions = vec![SignedCharter {
+        document: first,
+        signatures: Vec::new(),
+    }];
     let mut bytes = 0;
     while bytes < BATCH_BYTES
         && let Some(signed) = reader.next(store)?

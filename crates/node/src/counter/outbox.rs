@@ -29,7 +29,9 @@ const STILL_SENDING: &str = "earlier writes are still being sent to the counter"
 
 /// Runs on every node: finds a working instance before a check needs it, and offers new charter versions.
 pub(crate) async fn keep_connected(node: CounterContext) {
-    let Some(counter) = &node.configured else { return };
+    let Some(counter) = &node.configured else {
+        return;
+    };
     let poll = async {
         loop {
             // The router learns from this that the cluster has switched.
@@ -38,7 +40,9 @@ pub(crate) async fn keep_connected(node: CounterContext) {
             match (counter.health.send_replace(health.clone()), health) {
                 (Err(_), Ok(_)) => tracing::info!("connected to the counter"),
                 (before, Err(error))
-                    if !before.as_ref().is_err_and(|it| it.message() == error.message()) =>
+                    if !before
+                        .as_ref()
+                        .is_err_and(|it| it.message() == error.message()) =>
                 {
                     tracing::warn!(why = error.message(), "cannot use the counter");
                 }
@@ -55,11 +59,19 @@ pub(crate) async fn keep_connected(node: CounterContext) {
 
 /// Runs beside the writer.
 pub(crate) async fn keep_in_step(node: CounterContext, writer: WriterHandle) {
-    let Some(counter) = &node.configured else { return };
-    let copies = CopyWriter { counter, node: &node, writer: &writer };
+    let Some(counter) = &node.configured else {
+        return;
+    };
+    let copies = CopyWriter {
+        counter,
+        node: &node,
+        writer: &writer,
+    };
     counter.has_searched_audit_log.store(false, Relaxed);
     let send = async {
-        let mut inherited = OutboxRow::read(&node.store).ok().filter(|it| it.sent < it.last);
+        let mut inherited = OutboxRow::read(&node.store)
+            .ok()
+            .filter(|it| it.sent < it.last);
         loop {
             let step = async {
                 if let Some(outbox) = inherited {
@@ -90,7 +102,10 @@ pub(crate) async fn keep_in_step(node: CounterContext, writer: WriterHandle) {
                 let error = Box::pin(copies.erase_returned_loans()).await.err();
                 has_erased = error.is_none();
                 if counter.is_new_problem(error, &mut problem) {
-                    tracing::warn!(why = problem.as_deref(), "cannot repeat the erasures of 0.3.0");
+                    tracing::warn!(
+                        why = problem.as_deref(),
+                        "cannot repeat the erasures of 0.3.0"
+                    );
                 }
             }
             sleep(POLL_EVERY).await;
@@ -108,7 +123,9 @@ pub(crate) async fn keep_in_step(node: CounterContext, writer: WriterHandle) {
 impl Counter {
     /// Remembers why a repeated task has failed, and returns whether to log it. [`keep_connected`] logs outages.
     pub(super) fn is_new_problem(&self, error: Option<Status>, last: &mut Option<String>) -> bool {
-        let why = error.filter(|_| self.health.borrow().is_ok()).map(|it| it.message().to_owned());
+        let why = error
+            .filter(|_| self.health.borrow().is_ok())
+            .map(|it| it.message().to_owned());
         let is_new = why.is_some() && why != *last;
         *last = why;
         is_new
@@ -139,14 +156,17 @@ impl Counter {
         number: &str,
         ids: &[Vec<u8>],
     ) -> Result<(), Status> {
-        self.await_item(|| outbox_barrier(&node.store, number, ids)).await
+        self.await_item(|| outbox_barrier(&node.store, number, ids))
+            .await
     }
 
     /// The same for all writes that are queued now.
     pub(crate) async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
-        let last =
-            OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?.last;
-        self.await_item(|| Ok((OutboxRow::read(&node.store)?.sent < last).then_some(last))).await
+        let last = OutboxRow::read(&node.store)
+            .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
+            .last;
+        self.await_item(|| Ok((OutboxRow::read(&node.store)?.sent < last).then_some(last)))
+            .await
     }
 
     /// `queued` returns the awaited item's number for as long as the store has that item.
@@ -157,7 +177,10 @@ impl Counter {
         let deadline = Instant::now() + self.config.timeout();
         // The leader knows what it has sent before the store does.
         let is_unsent = |number| !self.sent.borrow().as_ref().is_ok_and(|it| *it >= number);
-        while queued().map_err(|it| refusal(ErrorReason::StoreFailed, it))?.is_some_and(is_unsent) {
+        while queued()
+            .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
+            .is_some_and(is_unsent)
+        {
             if Instant::now() >= deadline {
                 return Err(unavailable(STILL_SENDING));
             }
@@ -180,8 +203,12 @@ impl Counter {
         outbox: OutboxRow,
         copies: CopyWriter<'_>,
     ) -> Result<(), Status> {
-        let answer = self.call(copies.node, Operation::Put(Put::default())).await?;
-        let Some(position) = answer.position else { return Ok(()) };
+        let answer = self
+            .call(copies.node, Operation::Put(Put::default()))
+            .await?;
+        let Some(position) = answer.position else {
+            return Ok(());
+        };
         let store = copies.node.store.clone();
         let last = read_for_stream(move || last_delivered(outbox, position, &store)).await?;
         if last > outbox.sent {
@@ -202,7 +229,13 @@ impl Counter {
     async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
         let node = copies.node;
         let (last, batch) = self.clone().next_batch(node.clone()).await?;
-        let Some(Batch { puts, undo, unreadable, expected }) = batch else {
+        let Some(Batch {
+            puts,
+            undo,
+            unreadable,
+            expected,
+        }) = batch
+        else {
             self.sent.send_modify(|it| *it = Ok(last));
             return Ok(false);
         };
@@ -232,7 +265,12 @@ impl Counter {
         if let Some(undo) = undo {
             // An undo names no entries, so the counter must have all of them.
             copies.reconcile(ReconcileStage::Copy).await?;
-            while !self.call(node, Operation::Undo(undo.clone())).await?.next.is_empty() {}
+            while !self
+                .call(node, Operation::Undo(undo.clone()))
+                .await?
+                .next
+                .is_empty()
+            {}
             // Unlike other writes, a repeated undo does not return the tombstones of the first attempt.
             copies.reconcile(ReconcileStage::Copy).await?;
         }
@@ -255,9 +293,18 @@ impl Counter {
     ) -> Result<(u64, Option<Batch>), Status> {
         read_for_stream(move || {
             let charters = &node.charters.now();
-            let evidence =
-                EvidenceReader { ledger: &node.store, charters, member: node.me, now: node.now() };
-            OutboxReader { evidence, key: &self.key, buffer: &self.buffer }.next_batch()
+            let evidence = EvidenceReader {
+                ledger: &node.store,
+                charters,
+                member: node.me,
+                now: node.now(),
+            };
+            OutboxReader {
+                evidence,
+                key: &self.key,
+                buffer: &self.buffer,
+            }
+            .next_batch()
         })
         .await
     }
@@ -295,9 +342,18 @@ mod tests {
         let empty = MemoryLedger::default();
         let mut ledger = ledger::Draft::new(&empty);
         for (number, queued_at) in (1..).zip([10, 10, 30, 30]) {
-            ledger.put(OutboxItem::key(number), &OutboxItem { queued_at, ..OutboxItem::default() });
+            ledger.put(
+                OutboxItem::key(number),
+                &OutboxItem {
+                    queued_at,
+                    ..OutboxItem::default()
+                },
+            );
         }
-        let outbox = OutboxRow { last: 3, ..OutboxRow::default() };
+        let outbox = OutboxRow {
+            last: 3,
+            ..OutboxRow::default()
+        };
         for (number, queued_at, expected) in [(9, 5, 0), (1, 10, 1), (9, 20, 2), (9, 40, 3)] {
             let last = last_delivered(outbox, OutboxPosition { number, queued_at }, &ledger);
             assert_eq!(last.ok(), Some(expected));

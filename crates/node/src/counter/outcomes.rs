@@ -22,11 +22,21 @@ pub(crate) struct EndingReports(BTreeSet<usize>);
 impl EndingReports {
     /// Lists the end of each loan that was recorded by another call, as it is listed for one in the feeds.
     pub(crate) fn add_withdrawals(&self, outcomes: &mut [LoanOutcome]) {
-        for (_, outcome) in outcomes.iter_mut().enumerate().filter(|it| self.0.contains(&it.0)) {
-            let withdrawal = |cause| Withdraw { statement: StatementId([0; 32]), cause };
-            outcome
-                .statements
-                .extend(outcome.unshared_end.map(withdrawal).map(Statement::Withdraw));
+        for (_, outcome) in outcomes
+            .iter_mut()
+            .enumerate()
+            .filter(|it| self.0.contains(&it.0))
+        {
+            let withdrawal = |cause| Withdraw {
+                statement: StatementId([0; 32]),
+                cause,
+            };
+            outcome.statements.extend(
+                outcome
+                    .unshared_end
+                    .map(withdrawal)
+                    .map(Statement::Withdraw),
+            );
         }
     }
 }
@@ -49,26 +59,42 @@ impl Counter {
         let ids_of = move |(at, mut loan): (usize, NamedLoan)| -> Result<_, LedgerError> {
             // Earlier reports may have named further documents.
             let stored = row::<LoanRow>(&reader.store, &loan_key(&loan.0))?.unwrap_or_default();
-            loan.1.extend(stored.counted().borrower.into_iter().flat_map(|it| it.all));
+            loan.1
+                .extend(stored.counted().borrower.into_iter().flat_map(|it| it.all));
             Ok((at, this.ids_of(&reader, &loan)))
         };
         let ids: Vec<_> = read_for_stream(move || ended.into_iter().map(ids_of).collect()).await?;
         let all: Vec<_> = ids.iter().flat_map(|(_, ids)| ids).cloned().collect();
-        let entries = if self.health.borrow().as_ref().is_ok_and(|it| !it.keeps_history) {
+        let entries = if self
+            .health
+            .borrow()
+            .as_ref()
+            .is_ok_and(|it| !it.keeps_history)
+        {
             // An outage must not fail the reports.
             let asked = timeout(self.config.timeout(), self.get_sent(node, &all)).await;
             asked.ok().and_then(Result::ok).unwrap_or_default()
         } else {
-            self.held(node, &all).await?.entries.iter().filter_map(EntryCopy::read).collect()
+            self.held(node, &all)
+                .await?
+                .entries
+                .iter()
+                .filter_map(EntryCopy::read)
+                .collect()
         };
-        let running = entries.into_iter().filter(|it| it.is_running(node.now().micros()));
+        let running = entries
+            .into_iter()
+            .filter(|it| it.is_running(node.now().micros()));
         let running: BTreeSet<_> = running.map(|it| it.id).collect();
-        let found = ids.iter().filter(|(_, ids)| ids.iter().any(|id| running.contains(id)));
+        let found = ids
+            .iter()
+            .filter(|(_, ids)| ids.iter().any(|id| running.contains(id)));
         Ok(EndingReports(found.map(|(at, _)| *at).collect()))
     }
 
     fn ids_of(&self, node: &CounterContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {
-        self.key.ids(node.me, ActivityKind::Granted, number, tags.iter().copied())
+        self.key
+            .ids(node.me, ActivityKind::Granted, number, tags.iter().copied())
     }
 
     /// Warns of the reports that the counter ignores, because they precede a close that this node has
@@ -79,9 +105,14 @@ impl Counter {
         loans: Vec<NamedLoan>,
         outcomes: &mut [LoanOutcome],
     ) {
-        let states = outcomes.iter().map(|it| it.running.as_deref().map(state_of));
-        let running: Vec<_> =
-            loans.into_iter().zip(states).filter_map(|(loan, it)| Some((loan, it?))).collect();
+        let states = outcomes
+            .iter()
+            .map(|it| it.running.as_deref().map(state_of));
+        let running: Vec<_> = loans
+            .into_iter()
+            .zip(states)
+            .filter_map(|(loan, it)| Some((loan, it?)))
+            .collect();
         if running.is_empty() {
             return;
         }
@@ -97,7 +128,9 @@ impl Counter {
                     .chain(&outcome.caveat)
                     .any(|it| *it == LoanCaveat::Erased);
             if is_refused && !has_reason {
-                outcome.statements.retain(|it| !matches!(it, Statement::Activity(_)));
+                outcome
+                    .statements
+                    .retain(|it| !matches!(it, Statement::Activity(_)));
                 outcome.caveat.get_or_insert(LoanCaveat::NotCounted);
                 outcome.warnings.push(LoanCaveat::NotCounted);
             }
@@ -110,15 +143,28 @@ impl Counter {
         node: &CounterContext,
         loans: &[(NamedLoan, Loan)],
     ) -> Result<Vec<bool>, LedgerError> {
-        let ids: Vec<_> = loans.iter().map(|(loan, _)| self.ids_of(node, loan)).collect();
-        let held = self.buffer.held(&node.store, &ids.iter().flatten().cloned().collect())?;
-        let entries: BTreeMap<_, _> =
-            held.entries.iter().filter_map(EntryCopy::read).map(|it| (it.id.clone(), it)).collect();
+        let ids: Vec<_> = loans
+            .iter()
+            .map(|(loan, _)| self.ids_of(node, loan))
+            .collect();
+        let held = self
+            .buffer
+            .held(&node.store, &ids.iter().flatten().cloned().collect())?;
+        let entries: BTreeMap<_, _> = held
+            .entries
+            .iter()
+            .filter_map(EntryCopy::read)
+            .map(|it| (it.id.clone(), it))
+            .collect();
         let tombstones: BTreeMap<_, _> = held.tombstones.iter().map(|it| (&it.id, it)).collect();
         let refused = ids.iter().zip(loans).map(|(ids, (_, loan))| {
             let own = ids.iter().filter_map(|id| entries.get(id));
             own.min_by_key(|it| it.closed_at).map_or_else(
-                || ids.iter().filter_map(|id| tombstones.get(id)).any(|it| it.refuses(loan)),
+                || {
+                    ids.iter()
+                        .filter_map(|id| tombstones.get(id))
+                        .any(|it| it.refuses(loan))
+                },
                 |it| it.refuses(loan, node.now().micros()),
             )
         });

@@ -20,7 +20,10 @@ pub(crate) enum ReconcileStage {
 
 /// Backups omit this row together with the copies, so a restored node starts again.
 #[derive(Clone, PartialEq, prost::Message)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent findings")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent findings"
+)]
 pub(super) struct ReconcileProgress {
     #[prost(enumeration = "ReconcileStage", tag = "1")]
     pub stage: i32,
@@ -52,7 +55,9 @@ pub(super) struct ReconcileProgress {
 
 impl ReconcileProgress {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
-        Ok(CopyDraft::new(ledger).get::<Self>(CopyKey::Progress.prefix())?.unwrap_or_default())
+        Ok(CopyDraft::new(ledger)
+            .get::<Self>(CopyKey::Progress.prefix())?
+            .unwrap_or_default())
     }
 
     pub(super) fn begin(&mut self, stage: ReconcileStage) {
@@ -109,14 +114,28 @@ impl ReconcileProgress {
     /// The `as_of` up to which the counter needs no report of the loan with these ids.
     pub(super) fn loan_known_until(&self, ids: &[Vec<u8>], held: &Copies) -> Option<i64> {
         // Without a loss, an earlier state is the result of an undo that a restored node has forgotten.
-        let until =
-            |it: Entry| if self.is_after_loss { it.as_of } else { it.as_of.max(it.changed_at) };
-        let entries =
-            held.entries.iter().filter_map(EntryCopy::read).filter(|it| ids.contains(&it.id));
+        let until = |it: Entry| {
+            if self.is_after_loss {
+                it.as_of
+            } else {
+                it.as_of.max(it.changed_at)
+            }
+        };
+        let entries = held
+            .entries
+            .iter()
+            .filter_map(EntryCopy::read)
+            .filter(|it| ids.contains(&it.id));
         // A tombstone of another id only shows that the loan has moved.
-        let deleted = held.tombstones.iter().filter(|it| ids.first() == Some(&it.id));
+        let deleted = held
+            .tombstones
+            .iter()
+            .filter(|it| ids.first() == Some(&it.id));
         // With a version, the counter decides.
-        entries.map(until).chain(deleted.filter(|it| it.loan.is_none()).map(|it| it.at)).max()
+        entries
+            .map(until)
+            .chain(deleted.filter(|it| it.loan.is_none()).map(|it| it.at))
+            .max()
     }
 }
 
@@ -128,25 +147,48 @@ mod tests {
     use super::*;
 
     fn synced() -> Synced {
-        let cursor = Mark { at: 7, ..Default::default() };
-        Synced { cursor: Some(cursor), ..Synced::default() }
+        let cursor = Mark {
+            at: 7,
+            ..Default::default()
+        };
+        Synced {
+            cursor: Some(cursor),
+            ..Synced::default()
+        }
     }
 
     #[test]
     fn a_node_is_copying_until_a_poll_confirms_its_copy_and_again_after_a_key_change() {
-        let mut progress =
-            ReconcileProgress { public_key: "old".into(), ..ReconcileProgress::default() };
+        let mut progress = ReconcileProgress {
+            public_key: "old".into(),
+            ..ReconcileProgress::default()
+        };
         progress.follow(&synced(), "old".into());
         progress.begin(ReconcileStage::Done);
-        progress.follow(&Synced { has_more: true, ..synced() }, "old".into());
+        progress.follow(
+            &Synced {
+                has_more: true,
+                ..synced()
+            },
+            "old".into(),
+        );
         assert!(progress.is_copying("old"));
         progress.follow(&synced(), "old".into());
         assert!(!progress.is_copying("old") && progress.is_copying("new"));
 
         progress.follow(&synced(), "new".into());
         assert!(progress.is_copying("new"));
-        assert_eq!((progress.stage(), progress.copied_at), (ReconcileStage::Copy, Some(7)));
-        progress.follow(&Synced { is_lost: true, ..synced() }, "new".into());
+        assert_eq!(
+            (progress.stage(), progress.copied_at),
+            (ReconcileStage::Copy, Some(7))
+        );
+        progress.follow(
+            &Synced {
+                is_lost: true,
+                ..synced()
+            },
+            "new".into(),
+        );
         assert_eq!(progress.copied_at, Some(0));
     }
 
@@ -154,9 +196,19 @@ mod tests {
     fn a_node_marks_a_resend_that_the_counter_does_not_wait_for() {
         for is_awaited in [false, true] {
             let mut progress = ReconcileProgress::default();
-            progress.follow(&Synced { is_lost: true, is_awaited, ..synced() }, String::new());
+            progress.follow(
+                &Synced {
+                    is_lost: true,
+                    is_awaited,
+                    ..synced()
+                },
+                String::new(),
+            );
             progress.follow(&synced(), String::new());
-            assert_eq!((progress.is_unawaited, progress.copied_at), (!is_awaited, None));
+            assert_eq!(
+                (progress.is_unawaited, progress.copied_at),
+                (!is_awaited, None)
+            );
             progress.begin(ReconcileStage::Copy);
             progress.follow(&synced(), String::new());
             assert!(!progress.is_unawaited);
@@ -177,7 +229,11 @@ mod tests {
                 ..ReconcileProgress::default()
             };
             assert_eq!(
-                progress.is_settled(OutboxRow { sent: 5, last: 9, ..OutboxRow::default() }),
+                progress.is_settled(OutboxRow {
+                    sent: 5,
+                    last: 9,
+                    ..OutboxRow::default()
+                }),
                 expected
             );
         }
@@ -185,11 +241,23 @@ mod tests {
 
     #[test]
     fn a_later_change_or_deletion_of_a_loan_outranks_its_report() {
-        let entry = Entry { id: vec![1], as_of: 10, changed_at: 20, ..Entry::default() };
+        let entry = Entry {
+            id: vec![1],
+            as_of: 10,
+            changed_at: 20,
+            ..Entry::default()
+        };
         let held = Copies {
-            entries: vec![EntryCopy { entry: entry.encode_to_vec(), ..EntryCopy::default() }],
+            entries: vec![EntryCopy {
+                entry: entry.encode_to_vec(),
+                ..EntryCopy::default()
+            }],
             tombstones: vec![
-                Tombstone { id: vec![2], at: 30, ..Tombstone::default() },
+                Tombstone {
+                    id: vec![2],
+                    at: 30,
+                    ..Tombstone::default()
+                },
                 Tombstone {
                     id: vec![4],
                     loan: Some(LoanVersion::default()),
@@ -204,8 +272,14 @@ mod tests {
             ([3, 2], true, None),
             ([4, 3], true, None),
         ] {
-            let progress = ReconcileProgress { is_after_loss, ..ReconcileProgress::default() };
-            assert_eq!(progress.loan_known_until(&ids.map(|it| vec![it]), &held), expected);
+            let progress = ReconcileProgress {
+                is_after_loss,
+                ..ReconcileProgress::default()
+            };
+            assert_eq!(
+                progress.loan_known_until(&ids.map(|it| vec![it]), &held),
+                expected
+            );
         }
     }
 }

@@ -41,14 +41,17 @@ impl StandbyMarksTimer {
 
     /// Whether the standbys have had time to pass on their marks from before the loss.
     fn have_standbys_forwarded(&self, now: Instant) -> bool {
-        self.0.is_some_and(|since| since + STORE_EVERY + STORE_TIMEOUT <= now)
+        self.0
+            .is_some_and(|since| since + STORE_EVERY + STORE_TIMEOUT <= now)
     }
 }
 
 impl CounterContext {
     /// The part of the status that describes the copies.
     pub(super) fn recovery_status(&self) -> v1::CounterStatus {
-        let Some(counter) = &self.configured else { return v1::CounterStatus::default() };
+        let Some(counter) = &self.configured else {
+            return v1::CounterStatus::default();
+        };
         let usage = counter.health.borrow().clone().unwrap_or_default();
         let progress = ReconcileProgress::read(&self.store).unwrap_or_default();
         let public_key = counter.config.public_key.to_string();
@@ -138,7 +141,12 @@ impl CopyWriter<'_> {
         let (before, cursor, stored, outbox) = read_for_stream(move || {
             let draft = CopyDraft::new(&store);
             let cursor = draft.get::<Mark>(CopyKey::Cursor.prefix())?;
-            Ok((ReconcileProgress::read(&store)?, cursor, draft.marks()?, OutboxRow::read(&store)?))
+            Ok((
+                ReconcileProgress::read(&store)?,
+                cursor,
+                draft.marks()?,
+                OutboxRow::read(&store)?,
+            ))
         })
         .await?;
         let request = counter::Sync {
@@ -149,7 +157,10 @@ impl CopyWriter<'_> {
             copied_at: before.copied_at.filter(|_| !before.has_gap),
             has_moved: self.node.has_moved_activity(),
         };
-        let response = self.counter.call(self.node, Operation::Sync(request)).await?;
+        let response = self
+            .counter
+            .call(self.node, Operation::Sync(request))
+            .await?;
         let mut synced = response.synced.unwrap_or_default();
         let Some(next) = synced.cursor.clone() else {
             return Err(unavailable("the counter has answered without its changes"));
@@ -162,7 +173,14 @@ impl CopyWriter<'_> {
             progress.begin_resend();
         }
         progress.follow(&synced, self.counter.config.public_key.to_string());
-        let Synced { is_lost, is_stale, changes, has_more, moved, .. } = synced;
+        let Synced {
+            is_lost,
+            is_stale,
+            changes,
+            has_more,
+            moved,
+            ..
+        } = synced;
         if is_lost {
             tracing::warn!("the counter has lost entries of this member: sending them again");
         }
@@ -173,7 +191,10 @@ impl CopyWriter<'_> {
         }
         self.counter.moved_members.send_replace(moved);
         self.copy_changes(changes.unwrap_or_default()).await?;
-        let (changed, batches) = ((progress != before).then(|| progress.clone()), stored.batches);
+        let (changed, batches) = (
+            (progress != before).then(|| progress.clone()),
+            stored.batches,
+        );
         let is_first_sync = before == ReconcileProgress::default();
         self.update(move |draft| {
             draft.changes.doubts_all_loans = is_lost || is_stale || is_first_sync;
@@ -196,9 +217,15 @@ impl CopyWriter<'_> {
     }
 
     async fn copy_changes(self, changes: counter::Changes) -> Result<(), Status> {
-        let counter::Changes { entries, tombstones } = changes;
+        let counter::Changes {
+            entries,
+            tombstones,
+        } = changes;
         let uncopied = self.update(move |draft| {
-            draft.add(&Copies { entries: Vec::new(), tombstones })?;
+            draft.add(&Copies {
+                entries: Vec::new(),
+                tombstones,
+            })?;
             draft.uncopied(&entries)
         });
         let mut uncopied = uncopied.await?;
@@ -235,20 +262,26 @@ impl CopyWriter<'_> {
                 self.resend(CopyKey::Tombstone, &mut progress).await?,
                 ReconcileStage::ResendEntries,
             ),
-            ReconcileStage::ResendEntries => {
-                (self.resend(CopyKey::Entries, &mut progress).await?, ReconcileStage::Copy)
-            }
+            ReconcileStage::ResendEntries => (
+                self.resend(CopyKey::Entries, &mut progress).await?,
+                ReconcileStage::Copy,
+            ),
             ReconcileStage::Copy => {
                 let next = if progress.loans_queued.is_some() {
                     ReconcileStage::Done
                 } else {
                     ReconcileStage::CompareLoans
                 };
-                (self.fetch(Operation::CopyFrom(progress.position.clone())).await?, next)
+                (
+                    self.fetch(Operation::CopyFrom(progress.position.clone()))
+                        .await?,
+                    next,
+                )
             }
-            ReconcileStage::CompareLoans => {
-                (self.compare_loans(progress.clone()).await?, ReconcileStage::Done)
-            }
+            ReconcileStage::CompareLoans => (
+                self.compare_loans(progress.clone()).await?,
+                ReconcileStage::Done,
+            ),
             ReconcileStage::Done => return Ok(progress),
         };
         progress.position = position;
@@ -271,10 +304,16 @@ impl CopyWriter<'_> {
         progress: &mut ReconcileProgress,
     ) -> Result<Vec<u8>, Status> {
         let after = progress.position.clone();
-        let (page, last) = self.update(move |draft| draft.resend_page(kind, &after)).await?;
+        let (page, last) = self
+            .update(move |draft| draft.resend_page(kind, &after))
+            .await?;
         if page != Copies::default() {
             let count = page.entries.len() as u64;
-            let rejected = self.counter.call(self.node, Operation::Resend(page)).await?.rejected;
+            let rejected = self
+                .counter
+                .call(self.node, Operation::Resend(page))
+                .await?
+                .rejected;
             if rejected > 0 && progress.is_after_loss && !progress.is_rejected {
                 progress.is_rejected = true;
                 tracing::error!(
@@ -295,14 +334,23 @@ impl CopyWriter<'_> {
             for name in &names {
                 let loan_key = [LOANS, name.as_slice()].concat();
                 let loan = row::<LoanRow>(draft.ledger, &loan_key)?;
-                let Some(loan) = loan.filter(|it| it.counted.is_some()) else { continue };
+                let Some(loan) = loan.filter(|it| it.counted.is_some()) else {
+                    continue;
+                };
                 let counted = loan.counted();
-                let ids =
-                    key.ids(member, ActivityKind::Granted, loan.number(), tags(&counted.borrower));
+                let ids = key.ids(
+                    member,
+                    ActivityKind::Granted,
+                    loan.number(),
+                    tags(&counted.borrower),
+                );
                 let held = draft.held(&ids)?;
                 let known = progress.loan_known_until(&ids, &held);
-                let has_entry =
-                    held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id));
+                let has_entry = held
+                    .entries
+                    .iter()
+                    .filter_map(EntryCopy::read)
+                    .any(|it| ids.contains(&it.id));
                 let barred_since = Tombstone::barred_since(held.tombstones);
                 if !has_entry && barred_since.is_some() {
                     if corrections.is_none() {
@@ -323,11 +371,19 @@ impl CopyWriter<'_> {
     }
 
     async fn expire(self) -> Result<(), Status> {
-        let now = self.writer.report().await.map_err(|_| shutting_down())?.horizon.micros();
+        let now = self
+            .writer
+            .report()
+            .await
+            .map_err(|_| shutting_down())?
+            .horizon
+            .micros();
         for kind in [CopyKey::Entries, CopyKey::Tombstone] {
             let mut next = Some(Vec::new());
             while let Some(after) = next {
-                next = self.update(move |draft| draft.expire(kind, &after, now)).await?;
+                next = self
+                    .update(move |draft| draft.expire(kind, &after, now))
+                    .await?;
             }
         }
         Ok(())

@@ -67,7 +67,10 @@ impl OutboxReader<'_> {
                 Err(LedgerError::Corrupt { .. }) => batch.unreadable.push(last),
                 read => updates.extend(read?),
             }
-            position = Some(OutboxPosition { number: last, queued_at: item.queued_at });
+            position = Some(OutboxPosition {
+                number: last,
+                queued_at: item.queued_at,
+            });
         }
         batch.puts = self.buffer.puts(ledger, &updates)?;
         if let Some(put) = batch.puts.last_mut() {
@@ -116,7 +119,9 @@ impl OutboxReader<'_> {
         state: &Loan,
     ) -> Result<bool, LedgerError> {
         let ledger = self.evidence.ledger;
-        let Some(Draft { ids, subject, .. }) = &state.draft else { return Ok(false) };
+        let Some(Draft { ids, subject, .. }) = &state.draft else {
+            return Ok(false);
+        };
         if state.has_run || state.last_run.is_none() || subject.is_empty() {
             return Ok(false);
         }
@@ -127,7 +132,9 @@ impl OutboxReader<'_> {
             pending.extend(QueuedItem::read(ledger, &OutboxItem::key(released))?);
         }
         let is_close = |item: &QueuedItem| {
-            let QueuedWrite::Update(queued) = &item.write else { return false };
+            let QueuedWrite::Update(queued) = &item.write else {
+                return false;
+            };
             let action = decode_update(queued).ok().and_then(|it| it.action);
             matches!(action, Some(Action::Close(cause)) if !closes_as_mistake(cause))
         };
@@ -136,40 +143,62 @@ impl OutboxReader<'_> {
             return Ok(false);
         }
         let held = self.buffer.held(ledger, &ids.iter().cloned().collect())?;
-        Ok(!held.entries.iter().filter_map(EntryCopy::read).any(|it| ids.contains(&it.id)))
+        Ok(!held
+            .entries
+            .iter()
+            .filter_map(EntryCopy::read)
+            .any(|it| ids.contains(&it.id)))
     }
 
     fn disown(&self, number: &str, tags: &[Vec<u8>]) -> Vec<Update> {
-        let ids = |kind| self.key.ids(self.evidence.member, kind, number, stored(tags));
+        let ids = |kind| {
+            self.key
+                .ids(self.evidence.member, kind, number, stored(tags))
+        };
         let mut updates = Vec::new();
         for id in ActivityKind::ALL.iter().copied().flat_map(ids) {
-            updates.push(update(id, Action::Close(v1::WithdrawCause::DisputeUpheld.into())));
+            updates.push(update(
+                id,
+                Action::Close(v1::WithdrawCause::DisputeUpheld.into()),
+            ));
         }
         // The ground of that close lets a thief's device keep its use.
         for id in ids(ActivityKind::Applied) {
-            updates.push(update(id, Action::Dispute(v1::DisputeGround::NotMine.into())));
+            updates.push(update(
+                id,
+                Action::Dispute(v1::DisputeGround::NotMine.into()),
+            ));
         }
         updates
     }
 
     /// The updates that give an entry the dispute and the end of its activity in the feeds.
     fn follow(&self, named: &FeedActivityRef, queued_at: i64) -> Result<Vec<Update>, LedgerError> {
-        let Some(state) = self.evidence.feed_activity(named)? else { return Ok(Vec::new()) };
-        let dispute = state.dispute.map(|(dispute, opener, ground)| match dispute.answer {
-            Some((_, outcome)) => Action::Resolve(outcome.number().into()),
-            None => Action::Carry(EntryDispute {
-                member: opener.to_string(),
-                ground: ground.map_or(0, |it| it.number().into()),
-                since: dispute.since.micros(),
-                deadline: dispute.deadline.micros(),
-                ..EntryDispute::default()
-            }),
-        });
-        let close = state.end.map(|it| Action::Close(v1::WithdrawCause::from(it).into()));
+        let Some(state) = self.evidence.feed_activity(named)? else {
+            return Ok(Vec::new());
+        };
+        let dispute = state
+            .dispute
+            .map(|(dispute, opener, ground)| match dispute.answer {
+                Some((_, outcome)) => Action::Resolve(outcome.number().into()),
+                None => Action::Carry(EntryDispute {
+                    member: opener.to_string(),
+                    ground: ground.map_or(0, |it| it.number().into()),
+                    since: dispute.since.micros(),
+                    deadline: dispute.deadline.micros(),
+                    ..EntryDispute::default()
+                }),
+            });
+        let close = state
+            .end
+            .map(|it| Action::Close(v1::WithdrawCause::from(it).into()));
         let mut updates = Vec::new();
         for id in self.key.moved_draft(self.evidence.member, &state).ids {
             let actions = dispute.iter().chain(&close).cloned();
-            updates.extend(actions.map(|it| Update { queued_at, ..update(id.clone(), it) }));
+            updates.extend(actions.map(|it| Update {
+                queued_at,
+                ..update(id.clone(), it)
+            }));
         }
         Ok(updates)
     }
@@ -180,7 +209,12 @@ impl OutboxReader<'_> {
         let state = state_of(&counted);
         let shared = self.key.loan_draft(member, row, &counted);
         let ids = |tags: Vec<SubjectTag>| {
-            self.key.ids(member, ActivityKind::Granted, row.number(), tags.into_iter())
+            self.key.ids(
+                member,
+                ActivityKind::Granted,
+                row.number(),
+                tags.into_iter(),
+            )
         };
         let mut current: Vec<_> = tags(&counted.borrower).collect();
         let mut former: Vec<_> = stored(&item.former).collect();
@@ -191,11 +225,17 @@ impl OutboxReader<'_> {
             former.extend(stored(&item.tags).filter(|tag| !current.contains(tag)));
         }
         Loan {
-            draft: Some(shared.unwrap_or_else(|| Draft { ids: ids(current), ..Draft::default() })),
+            draft: Some(shared.unwrap_or_else(|| Draft {
+                ids: ids(current),
+                ..Draft::default()
+            })),
             former_ids: ids(former),
             overrules: item.overrules,
             is_correction: item.is_correction,
-            lost: item.loss.map(lost_period).filter(|it| state.as_of <= it.until),
+            lost: item
+                .loss
+                .map(lost_period)
+                .filter(|it| state.as_of <= it.until),
             ..state
         }
     }
@@ -215,30 +255,46 @@ pub(super) fn update_to_send(
         if draft.lost_senders.is_empty() {
             return Ok(None);
         }
-        let Some(undone) = ImportRow::find(ledger, undone)? else { return Ok(None) };
+        let Some(undone) = ImportRow::find(ledger, undone)? else {
+            return Ok(None);
+        };
         draft.update_only = true;
         draft.sender = sender_of(&undone);
     }
-    Ok(Some(Update { queued_at, ..update }))
+    Ok(Some(Update {
+        queued_at,
+        ..update
+    }))
 }
 
 /// Also validates the update, because the counter would refuse a whole batch for it.
 pub(crate) fn decode_update(queued: &QueuedUpdate) -> Result<Update, LedgerError> {
-    let corrupt = |what| LedgerError::Corrupt { column: Column::Meta.name(), what };
+    let corrupt = |what| LedgerError::Corrupt {
+        column: Column::Meta.name(),
+        what,
+    };
     let update = Update::decode(&queued.update[..]).map_err(|it| corrupt(it.to_string()))?;
     validate::update(&update).map_err(|it| corrupt(it.to_string()))?;
     Ok(update)
 }
 
 pub(super) const fn update(id: Vec<u8>, action: Action) -> Update {
-    Update { id, action: Some(action), queued_at: 0 }
+    Update {
+        id,
+        action: Some(action),
+        queued_at: 0,
+    }
 }
 
 /// A loan's state in the counter's protocol, without its ids.
 pub(super) fn state_of(counted: &CountedLoan) -> Loan {
     Loan {
         as_of: counted.as_of,
-        end: counted.end.map(v1::WithdrawCause::from).unwrap_or_default().into(),
+        end: counted
+            .end
+            .map(v1::WithdrawCause::from)
+            .unwrap_or_default()
+            .into(),
         has_run: counted.has_run,
         last_run: counted.last_run,
         ended_until: counted.ended_until,
@@ -253,7 +309,10 @@ pub(super) fn state_of(counted: &CountedLoan) -> Loan {
 }
 
 pub(super) fn lost_period(loss: LossRow) -> LostPeriod {
-    LostPeriod { since: loss.since.unwrap_or(0), until: loss.found_at }
+    LostPeriod {
+        since: loss.since.unwrap_or(0),
+        until: loss.found_at,
+    }
 }
 
 pub(super) fn closes_as_mistake(cause: i32) -> bool {

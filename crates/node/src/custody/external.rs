@@ -105,15 +105,26 @@ impl ExternalSigner {
     /// # Errors
     /// When it cannot be reached, or its key is none.
     pub fn connect_unnamed(way: SignerAddress) -> Result<Self, SigningFailed> {
-        let client = SignerClient { way, state: Mutex::default() };
+        let client = SignerClient {
+            way,
+            state: Mutex::default(),
+        };
         let key = client.public_key(&mut client.lock())?;
-        Ok(Self { client, key, pending: None, health: SignerHealth::default() })
+        Ok(Self {
+            client,
+            key,
+            pending: None,
+            health: SignerHealth::default(),
+        })
     }
 
     /// Saves each request in this file until its record is on disk.
     #[must_use]
     pub fn saving_requests(self, file: PendingRequestFile) -> Self {
-        Self { pending: Some(file), ..self }
+        Self {
+            pending: Some(file),
+            ..self
+        }
     }
 
     /// Why the signer cannot be used, according to the latest requests. Never waits for the signer.
@@ -134,8 +145,16 @@ impl ExternalSigner {
     }
 
     fn new(way: SignerAddress, key: PublicKey) -> Self {
-        let client = SignerClient { way, state: Mutex::default() };
-        Self { client, key, pending: None, health: SignerHealth::default() }
+        let client = SignerClient {
+            way,
+            state: Mutex::default(),
+        };
+        Self {
+            client,
+            key,
+            pending: None,
+            health: SignerHealth::default(),
+        }
     }
 
     fn check_key(&self, state: &mut SignerState) -> Result<(), SigningFailed> {
@@ -145,7 +164,9 @@ impl ExternalSigner {
         }
         // The next request must reach the signer that replaces this one.
         state.connection = None;
-        Err(SigningFailed::Refused(format!("{way} has key {has}, the charter names {key}")))
+        Err(SigningFailed::Refused(format!(
+            "{way} has key {has}, the charter names {key}"
+        )))
     }
 
     fn request_signature(
@@ -157,9 +178,13 @@ impl ExternalSigner {
         if self.has_outage() {
             // Another signer may be listening now. That must not count as a refusal, after which
             // the replica would abandon a record that the right signer may have signed.
-            self.check_key(state).map_err(|error| SigningFailed::Unavailable(cause_of(&error)))?;
+            self.check_key(state)
+                .map_err(|error| SigningFailed::Unavailable(cause_of(&error)))?;
         }
-        let request = SignerRequest::Sign { domain, payload: payload.to_vec() };
+        let request = SignerRequest::Sign {
+            domain,
+            payload: payload.to_vec(),
+        };
         let signature =
             Signature::from_slice(&self.client.ask(state, &request)?).ok_or_else(|| {
                 let way = &self.client.way;
@@ -167,7 +192,9 @@ impl ExternalSigner {
             })?;
         match self.key.verify(domain, payload, &signature) {
             Ok(()) => Ok(signature),
-            Err(_) => Err(SigningFailed::WrongSignature { expected: Box::new(self.key) }),
+            Err(_) => Err(SigningFailed::WrongSignature {
+                expected: Box::new(self.key),
+            }),
         }
     }
 }
@@ -213,8 +240,11 @@ impl SignerClient {
                 let why = format!("{}: {error}", self.way);
                 state.connection = None;
                 state.back_off = sent.then(|| (Instant::now() + SIGNER_BACK_OFF, why.clone()));
-                let failed =
-                    if sent { SigningFailed::Unanswered } else { SigningFailed::Unavailable };
+                let failed = if sent {
+                    SigningFailed::Unanswered
+                } else {
+                    SigningFailed::Unavailable
+                };
                 Err(failed(why))
             }
         }
@@ -265,7 +295,9 @@ impl Signer for ExternalSigner {
     }
 
     fn pending_request(&self) -> Option<&dyn PendingRequest> {
-        self.pending.as_ref().map(|file| -> &dyn PendingRequest { file })
+        self.pending
+            .as_ref()
+            .map(|file| -> &dyn PendingRequest { file })
     }
 }
 
@@ -309,7 +341,9 @@ impl Connection {
                     .process_group(0)
                     .spawn()?;
                 let (Some(stdin), Some(stdout)) = (child.stdin.take(), child.stdout.take()) else {
-                    return Err(io::Error::other("the command has no standard input or output"));
+                    return Err(io::Error::other(
+                        "the command has no standard input or output",
+                    ));
                 };
                 Self::new(Box::new(stdin), stdout, SignerPeer::Process(child))
             }
@@ -328,23 +362,32 @@ impl Connection {
         peer: SignerPeer,
     ) -> io::Result<Self> {
         let (sender, receiver) = sync_channel(1);
-        std::thread::Builder::new().name("signer".into()).spawn(move || {
-            let mut reader = BufReader::new(responses);
-            loop {
-                let line = read_line(&mut reader);
-                let goes_on = matches!(line, Ok(Some(_)));
-                if sender.send(line).is_err() || !goes_on {
-                    return;
+        std::thread::Builder::new()
+            .name("signer".into())
+            .spawn(move || {
+                let mut reader = BufReader::new(responses);
+                loop {
+                    let line = read_line(&mut reader);
+                    let goes_on = matches!(line, Ok(Some(_)));
+                    if sender.send(line).is_err() || !goes_on {
+                        return;
+                    }
                 }
-            }
-        })?;
-        Ok(Self { requests, responses: receiver, peer })
+            })?;
+        Ok(Self {
+            requests,
+            responses: receiver,
+            peer,
+        })
     }
 
     fn exchange(&mut self, request: &str) -> io::Result<String> {
         // A response without a request: the next one might be out of step too.
         if let Ok(Ok(Some(_))) = self.responses.try_recv() {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "it spoke unasked"));
+            return Err(io::Error::new(
+                io::ErrorKind::InvalidData,
+                "it spoke unasked",
+            ));
         }
         self.requests.write_all(format!("{request}\n").as_bytes())?;
         self.requests.flush()?;

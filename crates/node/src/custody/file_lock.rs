@@ -60,8 +60,10 @@ impl KeyLock {
     /// # Errors
     /// [`LockError`].
     pub fn acquire(path: &Path) -> Result<Self, LockError> {
-        let file =
-            File::open(path).map_err(|error| LockError::Io { path: path.to_owned(), error })?;
+        let file = File::open(path).map_err(|error| LockError::Io {
+            path: path.to_owned(),
+            error,
+        })?;
         lock(&file, path)?;
         Ok(Self { _file: file })
     }
@@ -84,7 +86,10 @@ fn lock_within(wait: Duration, file: &File, path: &Path) -> Result<(), LockError
             Err(Errno::INTR) => {}
             Err(Errno::WOULDBLOCK) if begun.elapsed() < wait => std::thread::sleep(TRY_EVERY),
             Err(Errno::WOULDBLOCK) => {
-                return Err(LockError::Held { path: path.to_owned(), holder: holder_of(file) });
+                return Err(LockError::Held {
+                    path: path.to_owned(),
+                    holder: holder_of(file),
+                });
             }
             // Network file systems without a lock service, and those that lock only what may be
             // written.
@@ -97,7 +102,10 @@ fn lock_within(wait: Duration, file: &File, path: &Path) -> Result<(), LockError
                 return Ok(());
             }
             Err(error) => {
-                return Err(LockError::Io { path: path.to_owned(), error: error.into() });
+                return Err(LockError::Io {
+                    path: path.to_owned(),
+                    error: error.into(),
+                });
             }
         }
     }
@@ -143,7 +151,9 @@ fn process_in(locks: &str, (major, minor): (u32, u32), inode: u64) -> Option<u32
     // Some file systems show another device here than a file's own.
     let any = format!(":{inode}");
     let of = |is_it: &dyn Fn(&str) -> bool| {
-        held.iter().find(|(file, _)| is_it(file)).map(|(_, process)| *process)
+        held.iter()
+            .find(|(file, _)| is_it(file))
+            .map(|(_, process)| *process)
     };
     of(&|file| file == exact).or_else(|| of(&|file| file.ends_with(&any)))
 }
@@ -151,9 +161,16 @@ fn process_in(locks: &str, (major, minor): (u32, u32), inode: u64) -> Option<u32
 /// The program and its subcommand, without the arguments.
 fn shown(command: &[u8]) -> String {
     let command = String::from_utf8_lossy(command);
-    let mut words = command.split('\0').take_while(|word| !word.starts_with('-'));
-    let program = words.next().map(|word| word.rsplit('/').next().unwrap_or(word));
-    let words = program.into_iter().chain(words).filter(|word| !word.is_empty());
+    let mut words = command
+        .split('\0')
+        .take_while(|word| !word.starts_with('-'));
+    let program = words
+        .next()
+        .map(|word| word.rsplit('/').next().unwrap_or(word));
+    let words = program
+        .into_iter()
+        .chain(words)
+        .filter(|word| !word.is_empty());
     words.take(MAX_SHOWN_WORDS).collect::<Vec<_>>().join(" ")
 }
 
@@ -169,7 +186,11 @@ mod tests {
                      3: FLOCK  ADVISORY  WRITE 77 00:1f:12 0 EOF\n";
         assert_eq!(process_in(locks, (0xfe, 0), 5_375_747), Some(20_636));
         assert_eq!(process_in(locks, (0xfe, 1), 5_375_747), Some(8_062));
-        assert_eq!(process_in(locks, (0, 0x2a), 12), Some(77), "another device is shown");
+        assert_eq!(
+            process_in(locks, (0, 0x2a), 12),
+            Some(77),
+            "another device is shown"
+        );
         assert_eq!(process_in(locks, (0xfe, 0), 47), None);
         assert_eq!(process_in("", (0, 0), 1), None);
     }
@@ -178,7 +199,10 @@ mod tests {
     fn a_holder_is_shown_without_its_arguments() {
         let signer = b"/usr/bin/interlock\0key\0signer\0--key\0feed.key\0";
         assert_eq!(shown(signer), "interlock key signer");
-        assert_eq!(shown(b"interlock\0node\0run\0secret\0"), "interlock node run");
+        assert_eq!(
+            shown(b"interlock\0node\0run\0secret\0"),
+            "interlock node run"
+        );
         assert_eq!(shown(b"cat\0"), "cat");
     }
 
@@ -189,8 +213,9 @@ mod tests {
         std::fs::write(&path, "key").expect("it is ours");
         let first = KeyLock::acquire(&path).expect("nobody has it");
         let second = File::open(&path).expect("it is there");
-        let error =
-            lock_within(Duration::ZERO, &second, &path).expect_err("it is held").to_string();
+        let error = lock_within(Duration::ZERO, &second, &path)
+            .expect_err("it is held")
+            .to_string();
         let expected = format!("feed.key is in use by process {}", std::process::id());
         assert!(error.contains(&expected), "{error}");
         drop(first);
@@ -203,14 +228,21 @@ mod tests {
         flock(&held, FlockOperation::LockExclusive)?;
         let expected = format!("process {} ", std::process::id());
         std::thread::scope(|scope| {
-            let searches = scope
-                .spawn(|| (0..500).filter(|_| !holder_of(&held).starts_with(&expected)).count());
+            let searches = scope.spawn(|| {
+                (0..500)
+                    .filter(|_| !holder_of(&held).starts_with(&expected))
+                    .count()
+            });
             let other = tempfile::tempfile()?;
             while !searches.is_finished() {
                 flock(&other, FlockOperation::LockExclusive)?;
                 flock(&other, FlockOperation::Unlock)?;
             }
-            assert_eq!(searches.join().ok(), Some(0), "searches that missed the holder");
+            assert_eq!(
+                searches.join().ok(),
+                Some(0),
+                "searches that missed the holder"
+            );
             Ok(())
         })
     }

@@ -33,20 +33,31 @@ impl Guard {
         feed: FeedId,
         last: LastSigned,
     ) -> Self {
-        Self { key, consortium, feed, last, again: None }
+        Self {
+            key,
+            consortium,
+            feed,
+            last,
+            again: None,
+        }
     }
 
     /// Allows another record with this sequence number, once: for an operator who has made sure
     /// that the signature of the first never left the node.
     #[must_use]
     pub fn signing_again(self, sequence: Option<u64>) -> Self {
-        Self { again: sequence, ..self }
+        Self {
+            again: sequence,
+            ..self
+        }
     }
 
     /// The response to a request line.
     pub fn answer(&mut self, line: &str) -> SignerResponse {
-        let refused =
-            |(code, text): Refusal| SignerResponse::Refused { code: code.to_owned(), text };
+        let refused = |(code, text): Refusal| SignerResponse::Refused {
+            code: code.to_owned(),
+            text,
+        };
         match SignerRequest::parse(line) {
             Err(error) => refused(("NOT_UNDERSTOOD", error.to_string())),
             Ok(SignerRequest::Public) => SignerResponse::Ok(self.key.public().as_bytes().to_vec()),
@@ -90,7 +101,10 @@ impl Guard {
             Domain::Transport => self.check_binding(payload).map(|()| None),
             _ => Err((
                 "WRONG_DOMAIN",
-                format!("expected a record or a transport key, got {}", domain.text()),
+                format!(
+                    "expected a record or a transport key, got {}",
+                    domain.text()
+                ),
             )),
         }
     }
@@ -108,25 +122,40 @@ impl Guard {
     fn check_header(&self, payload: &[u8]) -> Result<SignedHead, Refusal> {
         let header = Header::decode(payload).map_err(|error| ("BAD_HEADER", error.to_string()))?;
         self.check_feed(header.consortium, header.feed)?;
-        let head = SignedHead { sequence: header.sequence, id: record_id(payload) };
-        let Some(last) = self.last.head() else { return Ok(head) };
+        let head = SignedHead {
+            sequence: header.sequence,
+            id: record_id(payload),
+        };
+        let Some(last) = self.last.head() else {
+            return Ok(head);
+        };
         let sequence = last.sequence;
         if head.sequence < sequence {
             return Err(("OLDER", format!("record {sequence} is signed already")));
         }
         if head.sequence == sequence && head.id != last.id && self.again != Some(sequence) {
-            return Err(("ALREADY_SIGNED", format!("another record {sequence} is signed already")));
+            return Err((
+                "ALREADY_SIGNED",
+                format!("another record {sequence} is signed already"),
+            ));
         }
         let follows = header.previous == Some(last.id);
         if head.sequence == sequence.saturating_add(1) && !follows {
-            return Err(("FORK", format!("it does not follow the record {sequence} signed here")));
+            return Err((
+                "FORK",
+                format!("it does not follow the record {sequence} signed here"),
+            ));
         }
         Ok(head)
     }
 
     fn check_binding(&self, payload: &[u8]) -> Result<(), Refusal> {
-        let binding = Binding::of_message(payload)
-            .ok_or_else(|| ("BAD_BINDING", "expected a binding and a key's digest".to_owned()))?;
+        let binding = Binding::of_message(payload).ok_or_else(|| {
+            (
+                "BAD_BINDING",
+                "expected a binding and a key's digest".to_owned(),
+            )
+        })?;
         self.check_feed(binding.consortium, binding.feed)?;
         let lasts = binding.not_after.since(binding.not_before);
         if lasts > MAX_BINDING {

@@ -51,7 +51,11 @@ pub struct KdfCost {
 
 impl KdfCost {
     /// RFC 9106, section 4, the second recommended option: 64 MiB, 3 passes, 4 lanes.
-    pub const RECOMMENDED: Self = Self { memory_kib: 64 * 1_024, passes: 3, lanes: 4 };
+    pub const RECOMMENDED: Self = Self {
+        memory_kib: 64 * 1_024,
+        passes: 3,
+        lanes: 4,
+    };
 
     fn check(self) -> Result<Self, KeyFileError> {
         for (what, got, (least, most)) in [
@@ -60,7 +64,12 @@ impl KdfCost {
             ("lanes", self.lanes, KDF_LANES),
         ] {
             if !(least..=most).contains(&got) {
-                return Err(KeyFileError::Cost { what, got, least, most });
+                return Err(KeyFileError::Cost {
+                    what,
+                    got,
+                    least,
+                    most,
+                });
             }
         }
         Ok(self)
@@ -142,9 +151,18 @@ impl EncryptedKey {
         nonce.copy_from_slice(&randomness[SALT_BYTES..]);
         let public = SigningKey::from_seed(**seed).public();
         let sealed = [0; SEALED_BYTES];
-        let mut this = Self { cost: cost.check()?, salt, nonce, public, sealed };
+        let mut this = Self {
+            cost: cost.check()?,
+            salt,
+            nonce,
+            public,
+            sealed,
+        };
         let head = this.head();
-        let payload = Payload { msg: seed.as_ref(), aad: head.as_bytes() };
+        let payload = Payload {
+            msg: seed.as_ref(),
+            aad: head.as_bytes(),
+        };
         let sealed = this
             .cipher(passphrase)?
             .encrypt(&XNonce::from(nonce), payload)
@@ -159,7 +177,10 @@ impl EncryptedKey {
     /// When the passphrase is wrong, or the file has been changed.
     pub fn open(&self, passphrase: &str) -> Result<Seed, KeyFileError> {
         let head = self.head();
-        let payload = Payload { msg: &self.sealed, aad: head.as_bytes() };
+        let payload = Payload {
+            msg: &self.sealed,
+            aad: head.as_bytes(),
+        };
         let mut opened = self
             .cipher(passphrase)?
             .decrypt(&XNonce::from(self.nonce), payload)
@@ -191,7 +212,11 @@ impl EncryptedKey {
 
     /// The lines before the sealed seed.
     fn head(&self) -> String {
-        let KdfCost { memory_kib, passes, lanes } = self.cost;
+        let KdfCost {
+            memory_kib,
+            passes,
+            lanes,
+        } = self.cost;
         format!(
             "{TITLE}\nargon2id.memory_kib = {memory_kib}\nargon2id.passes = {passes}\n\
              argon2id.lanes = {lanes}\nargon2id.salt = {}\nxchacha20poly1305.nonce = {}\n\
@@ -216,7 +241,10 @@ impl EncryptedKey {
     /// # Errors
     /// When it is not exactly of this form.
     pub fn parse(text: &str) -> Result<Self, KeyFileError> {
-        let mut lines = Lines { lines: text.lines(), line: 0 };
+        let mut lines = Lines {
+            lines: text.lines(),
+            line: 0,
+        };
         lines.title()?;
         let cost = KdfCost {
             memory_kib: lines.number("argon2id.memory_kib = ", "argon2id.memory_kib = NUMBER")?,
@@ -230,8 +258,9 @@ impl EncryptedKey {
                 "xchacha20poly1305.nonce = ",
                 "xchacha20poly1305.nonce = 48 hexadecimal digits",
             )?,
-            public: lines
-                .value("public_key = ", "public_key = a public key", |text| text.parse().ok())?,
+            public: lines.value("public_key = ", "public_key = a public key", |text| {
+                text.parse().ok()
+            })?,
             sealed: lines.bytes("sealed = ", "sealed = 96 hexadecimal digits")?,
         };
         let check = lines.value("check = ", "check = 64 hexadecimal digits", |text| {
@@ -267,7 +296,11 @@ impl<'a> Lines<'a> {
     }
 
     fn title(&mut self) -> Result<(), KeyFileError> {
-        if self.next() == TITLE { Ok(()) } else { Err(KeyFileError::NoKey) }
+        if self.next() == TITLE {
+            Ok(())
+        } else {
+            Err(KeyFileError::NoKey)
+        }
     }
 
     fn value<T>(
@@ -277,7 +310,10 @@ impl<'a> Lines<'a> {
         read: impl Fn(&str) -> Option<T>,
     ) -> Result<T, KeyFileError> {
         let value = self.next().strip_prefix(name).and_then(read);
-        value.ok_or(KeyFileError::Line { line: self.line, expected })
+        value.ok_or(KeyFileError::Line {
+            line: self.line,
+            expected,
+        })
     }
 
     fn number(&mut self, name: &str, expected: &'static str) -> Result<u32, KeyFileError> {

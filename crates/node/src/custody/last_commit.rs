@@ -132,7 +132,9 @@ impl LastCommitFile {
     /// Notes a commit of these changes, after which the last row has the number `row`.
     pub fn note(&mut self, row: u64, changes: &Changes) {
         let Some(mut last) = self.last else { return };
-        let counters = changes.get(Column::Meta, MetaKey::Counters.bytes()).flatten();
+        let counters = changes
+            .get(Column::Meta, MetaKey::Counters.bytes())
+            .flatten();
         if let Some(Ok(counters)) = counters.map(<CountersRow as StoredRow>::decode) {
             (last.entries, last.records) = (counters.journal, counters.arrivals);
         }
@@ -146,7 +148,11 @@ impl LastCommitFile {
         let Some(file) = &self.file else { return };
         self.count += 1;
         let offset = (self.count % SLOTS as u64) * SLOT_BYTES as u64;
-        let slot = Slot { last, salts: self.salts.clone(), count: self.count };
+        let slot = Slot {
+            last,
+            salts: self.salts.clone(),
+            count: self.count,
+        };
         let written = file.write_all_at(&slot.encode(), offset);
         if let Err(error) = &written
             && !self.is_failing
@@ -194,7 +200,12 @@ struct Slot {
 /// Opens the file, or makes an empty one, and reads the place that was written last.
 fn open_and_read(path: &Path) -> io::Result<(File, Option<Slot>)> {
     let mut options = OpenOptions::new();
-    options.read(true).write(true).create(true).truncate(false).mode(MODE);
+    options
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(MODE);
     let file = options.open(path)?;
     file.set_permissions(std::fs::Permissions::from_mode(MODE))?;
     let slot = read(&file)?;
@@ -212,13 +223,28 @@ fn open_and_read(path: &Path) -> io::Result<(File, Option<Slot>)> {
 /// The place that was written last.
 fn read(file: &File) -> io::Result<Option<Slot>> {
     let mut bytes = Vec::new();
-    file.take((SLOTS * SLOT_BYTES) as u64).read_to_end(&mut bytes)?;
-    Ok(bytes.chunks(SLOT_BYTES).filter_map(Slot::decode).max_by_key(|slot| slot.count))
+    file.take((SLOTS * SLOT_BYTES) as u64)
+        .read_to_end(&mut bytes)?;
+    Ok(bytes
+        .chunks(SLOT_BYTES)
+        .filter_map(Slot::decode)
+        .max_by_key(|slot| slot.count))
 }
 
 impl Slot {
     fn encode(&self) -> Vec<u8> {
-        let Self { last: LastCommit { store, row, entries, records, at }, salts, count } = self;
+        let Self {
+            last:
+                LastCommit {
+                    store,
+                    row,
+                    entries,
+                    records,
+                    at,
+                },
+            salts,
+            count,
+        } = self;
         let text = format!(
             "{TITLE}\nstore = {}\nrow = {row}\nentries = {entries}\nrecords = {records}\n\
              at = {}\nsecret = {}\ncount = {count}\n",
@@ -247,7 +273,11 @@ impl Slot {
             at: Time::from_micros(value("at = ")?.parse().ok()?)?,
         };
         let salts = Salts::new(unhex(value("secret = ")?)?.try_into().ok()?);
-        let slot = Self { last, salts, count: value("count = ")?.parse().ok()? };
+        let slot = Self {
+            last,
+            salts,
+            count: value("count = ")?.parse().ok()?,
+        };
         // There is one spelling, so this checks the checksum too.
         (slot.encode() == bytes).then_some(slot)
     }
@@ -259,7 +289,13 @@ mod tests {
 
     fn last(row: u64) -> LastCommit {
         let at = Time::from_micros(i64::try_from(row).expect("small")).expect("a time");
-        LastCommit { store: *b"a store!", row, entries: row / 2, records: row / 3, at }
+        LastCommit {
+            store: *b"a store!",
+            row,
+            entries: row / 2,
+            records: row / 3,
+            at,
+        }
     }
 
     #[test]
@@ -273,12 +309,20 @@ mod tests {
             let mut file = open();
             let before = std::fs::read(&path).expect("it is there");
             file.remember(last(row));
-            assert_eq!(LastCommitFile::look(&path).expect("it is ours"), Some(last(row)));
+            assert_eq!(
+                LastCommitFile::look(&path).expect("it is ours"),
+                Some(last(row))
+            );
             let after = std::fs::read(&path).expect("it is there");
             for cut in (0..before.len()).step_by(50) {
                 std::fs::write(&path, [&after[..cut], &before[cut..]].concat()).expect("ours");
-                let known = LastCommitFile::look(&path).expect("it is ours").expect("one of them");
-                assert!([row - 1, row].contains(&known.row), "cut at {cut}: {known:?}");
+                let known = LastCommitFile::look(&path)
+                    .expect("it is ours")
+                    .expect("one of them");
+                assert!(
+                    [row - 1, row].contains(&known.row),
+                    "cut at {cut}: {known:?}"
+                );
             }
             std::fs::write(&path, after).expect("ours");
         }

@@ -77,26 +77,45 @@ impl LastSigned {
     /// # Errors
     /// [`LastSignedError`].
     pub fn open(path: &Path, feed: FeedId) -> Result<Self, LastSignedError> {
-        let failed = |error| LastSignedError::Io { path: path.to_owned(), error };
+        let failed = |error| LastSignedError::Io {
+            path: path.to_owned(),
+            error,
+        };
         if !path.try_exists().map_err(failed)? {
             make(path)?;
         }
-        let file = OpenOptions::new().read(true).write(true).open(path).map_err(failed)?;
+        let file = OpenOptions::new()
+            .read(true)
+            .write(true)
+            .open(path)
+            .map_err(failed)?;
         lock(&file, path)?;
         let mut bytes = Vec::new();
         let most = (SLOTS * SLOT_BYTES + 1) as u64;
         (&file).take(most).read_to_end(&mut bytes).map_err(failed)?;
-        let damaged = || LastSignedError::Damaged { path: path.to_owned() };
+        let damaged = || LastSignedError::Damaged {
+            path: path.to_owned(),
+        };
         if bytes.len() != SLOTS * SLOT_BYTES {
             return Err(damaged());
         }
         let slots: Vec<Slot> = bytes.chunks(SLOT_BYTES).filter_map(Slot::read).collect();
-        let mut this =
-            Self { path: path.to_owned(), file, feed, count: 0, head: None, signer: None };
+        let mut this = Self {
+            path: path.to_owned(),
+            file,
+            feed,
+            count: 0,
+            head: None,
+            signer: None,
+        };
         match slots.into_iter().max_by_key(|slot| slot.count) {
             Some(slot) if slot.feed != feed.to_string() => {
                 let (path, expected, found) = (this.path, feed, slot.feed);
-                return Err(LastSignedError::OtherFeed { path, expected, found });
+                return Err(LastSignedError::OtherFeed {
+                    path,
+                    expected,
+                    found,
+                });
             }
             Some(slot) => (this.count, this.head) = (slot.count, Some(slot.head)),
             None if bytes.iter().all(|byte| *byte == b'\n') => {}
@@ -129,12 +148,17 @@ impl LastSigned {
     /// Clears this signer's pending request whenever a record is remembered here.
     #[must_use]
     pub fn signed_by(self, signer: Arc<dyn Signer>) -> Self {
-        Self { signer: Some(signer), ..self }
+        Self {
+            signer: Some(signer),
+            ..self
+        }
     }
 
     /// Whether the signer remembers what it signed, so that no signed record may get lost.
     pub fn signer_remembers(&self) -> bool {
-        self.signer.as_ref().is_some_and(|signer| signer.pending_request().is_some())
+        self.signer
+            .as_ref()
+            .is_some_and(|signer| signer.pending_request().is_some())
     }
 
     pub(super) fn path(&self) -> &Path {
@@ -153,15 +177,26 @@ impl LastSigned {
     pub fn remember(&mut self, head: SignedHead) -> Result<(), LastSignedError> {
         self.open_replacement()?;
         let count = self.count + 1;
-        let slot = Slot { feed: self.feed.to_string(), head, count };
+        let slot = Slot {
+            feed: self.feed.to_string(),
+            head,
+            count,
+        };
         // The slot that does not have the latest count.
         let offset = (count % SLOTS as u64) * SLOT_BYTES as u64;
         self.file
             .write_all_at(&slot.write(), offset)
             .and_then(|()| self.file.sync_data())
-            .map_err(|error| LastSignedError::Io { path: self.path.clone(), error })?;
+            .map_err(|error| LastSignedError::Io {
+                path: self.path.clone(),
+                error,
+            })?;
         (self.count, self.head) = (count, Some(head));
-        if let Some(pending) = self.signer.as_ref().and_then(|signer| signer.pending_request()) {
+        if let Some(pending) = self
+            .signer
+            .as_ref()
+            .and_then(|signer| signer.pending_request())
+        {
             pending.clear();
         }
         Ok(())
@@ -170,13 +205,17 @@ impl LastSigned {
     /// Remembers a record that another holder of the key has signed, unless a later one is known.
     pub(crate) fn catch_up(&mut self, head: Option<SignedHead>) -> Result<(), LastSignedError> {
         let known = self.head.map_or(0, |head| head.sequence);
-        head.filter(|head| head.sequence > known).map_or(Ok(()), |head| self.remember(head))
+        head.filter(|head| head.sequence > known)
+            .map_or(Ok(()), |head| self.remember(head))
     }
 
     /// If somebody has replaced or removed the file since it was opened, opens and locks what is there
     /// now: that is what a second process locks, and what the next start reads.
     fn open_replacement(&mut self) -> Result<(), LastSignedError> {
-        let failed = |error| LastSignedError::Io { path: self.path.clone(), error };
+        let failed = |error| LastSignedError::Io {
+            path: self.path.clone(),
+            error,
+        };
         if names(&self.path, &self.file).map_err(failed)? {
             return Ok(());
         }
@@ -194,8 +233,18 @@ impl LastSigned {
 impl LastSigned {
     /// A file that cannot be written.
     pub(super) fn broken(path: &Path, feed: FeedId) -> Self {
-        let file = OpenOptions::new().write(true).open(path).expect("it is there");
-        Self { path: path.to_owned(), file, feed, count: 0, head: None, signer: None }
+        let file = OpenOptions::new()
+            .write(true)
+            .open(path)
+            .expect("it is there");
+        Self {
+            path: path.to_owned(),
+            file,
+            feed,
+            count: 0,
+            head: None,
+            signer: None,
+        }
     }
 }
 
@@ -212,10 +261,18 @@ fn names(path: &Path, file: &File) -> io::Result<bool> {
 /// An empty file, on disk with its name. Of two processes that make it at the same time, the second
 /// takes that of the first.
 fn make(path: &Path) -> Result<(), LastSignedError> {
-    let failed = |error| LastSignedError::Io { path: path.to_owned(), error };
+    let failed = |error| LastSignedError::Io {
+        path: path.to_owned(),
+        error,
+    };
     super::make_parent(path).map_err(failed)?;
     let new = path.with_extension("new");
-    let file = OpenOptions::new().write(true).create(true).truncate(false).mode(0o600).open(&new);
+    let file = OpenOptions::new()
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(&new);
     let file = file.map_err(failed)?;
     lock(&file, &new)?;
     if path.try_exists().map_err(failed)? {
@@ -287,11 +344,17 @@ mod tests {
     use super::*;
 
     fn feed(number: u32) -> FeedId {
-        FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(number) }
+        FeedId {
+            member: "acme".parse().expect("valid"),
+            number: FeedNumber(number),
+        }
     }
 
     fn head(sequence: u64) -> SignedHead {
-        SignedHead { sequence, id: RecordId([u8::try_from(sequence % 251).unwrap_or(0); 32]) }
+        SignedHead {
+            sequence,
+            id: RecordId([u8::try_from(sequence % 251).unwrap_or(0); 32]),
+        }
     }
 
     fn kept(path: &Path) -> Option<SignedHead> {
@@ -316,8 +379,13 @@ mod tests {
         file.remember(head(2)).expect("it is ours");
         drop(file);
         assert_eq!(kept(&path), Some(head(2)));
-        let other = LastSigned::open(&path, feed(2)).expect_err("of another feed").to_string();
-        assert!(other.contains("acme/2") && other.contains("acme/1"), "{other}");
+        let other = LastSigned::open(&path, feed(2))
+            .expect_err("of another feed")
+            .to_string();
+        assert!(
+            other.contains("acme/2") && other.contains("acme/1"),
+            "{other}"
+        );
     }
 
     #[test]
@@ -333,8 +401,13 @@ mod tests {
         // An operator puts an old copy in its place.
         std::fs::rename(&copy, &path).expect("both are ours");
         file.remember(head(5)).expect("it is ours");
-        let error = LastSigned::open(&path, feed(1)).expect_err("it is locked").to_string();
-        assert!(error.contains("last-signed is in use by process"), "{error}");
+        let error = LastSigned::open(&path, feed(1))
+            .expect_err("it is locked")
+            .to_string();
+        assert!(
+            error.contains("last-signed is in use by process"),
+            "{error}"
+        );
         std::fs::remove_file(&path).expect("it is ours");
         file.remember(head(6)).expect("it is ours");
         drop(file);
@@ -363,7 +436,10 @@ mod tests {
             let torn = [&after[..cut], &before[cut..]].concat();
             std::fs::write(&path, &torn).expect("it is ours");
             let known = kept(&path).expect("one of the two");
-            assert!([head(1), head(2)].contains(&known), "cut at {cut}: {known:?}");
+            assert!(
+                [head(1), head(2)].contains(&known),
+                "cut at {cut}: {known:?}"
+            );
         }
     }
 
@@ -371,7 +447,10 @@ mod tests {
     fn damage_is_told() {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let path = dir.path().join("last-signed");
-        LastSigned::open(&path, feed(1)).expect("it opens").remember(head(1)).expect("it is ours");
+        LastSigned::open(&path, feed(1))
+            .expect("it opens")
+            .remember(head(1))
+            .expect("it is ours");
         let good = std::fs::read(&path).expect("it is there");
         let text = String::from_utf8_lossy(&good).into_owned();
         let at = text.find("sequence").expect("it is there");

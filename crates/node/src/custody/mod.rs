@@ -33,8 +33,15 @@ pub use transport_keys::TransportKeys;
 /// # Errors
 /// When it cannot be made.
 pub(crate) fn make_parent(path: &Path) -> io::Result<()> {
-    let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
-    let Some(directory) = directory.filter(|directory| !directory.exists()) else { return Ok(()) };
-    DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
+    let directory = path
+        .parent()
+        .filter(|parent| !parent.as_os_str().is_empty());
+    let Some(directory) = directory.filter(|directory| !directory.exists()) else {
+        return Ok(());
+    };
+    DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(directory)?;
     sync_parent(directory)
 }

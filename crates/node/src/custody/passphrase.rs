@@ -62,7 +62,11 @@ impl PassphraseSource {
                 access.check(path).with_context(what)?;
                 let bytes = std::fs::metadata(path).with_context(what)?.len();
                 let most = MAX_PASSPHRASE_BYTES as u64 + 2;
-                ensure!(bytes <= most, "{}: the passphrase is too long", path.display());
+                ensure!(
+                    bytes <= most,
+                    "{}: the passphrase is too long",
+                    path.display()
+                );
                 let text =
                     Zeroizing::new(interlock_files::read_to_string(path).with_context(what)?);
                 let line = text.strip_suffix('\n').unwrap_or(&text);
@@ -97,7 +101,10 @@ impl PassphraseSource {
         );
         if *self == Self::Terminal {
             let again = ask("The same once more: ")?;
-            ensure!(*again == *passphrase, "the two passphrases are not the same");
+            ensure!(
+                *again == *passphrase,
+                "the two passphrases are not the same"
+            );
         }
         Ok(passphrase)
     }
@@ -133,20 +140,34 @@ mod tests {
 
     fn error(text: &str, mode: u32) -> String {
         let (_dir, source) = file(text, mode);
-        format!("{:#}", source.get(SecretAccess::Owner).expect_err("it is wrong"))
+        format!(
+            "{:#}",
+            source.get(SecretAccess::Owner).expect_err("it is wrong")
+        )
     }
 
     #[test]
     fn a_file_s_passphrase_is_its_line() {
-        for (text, expected) in
-            [("a b \n", "a b "), ("a b ", "a b "), ("a\r\n", "a"), ("a\n\n", "a\n")]
-        {
+        for (text, expected) in [
+            ("a b \n", "a b "),
+            ("a b ", "a b "),
+            ("a\r\n", "a"),
+            ("a\n\n", "a\n"),
+        ] {
             let (_dir, source) = file(text, 0o600);
-            assert_eq!(*source.get(SecretAccess::Owner).expect("it is there"), expected);
+            assert_eq!(
+                *source.get(SecretAccess::Owner).expect("it is there"),
+                expected
+            );
         }
         let longest = "x".repeat(MAX_PASSPHRASE_BYTES);
         let (_dir, source) = file(&longest, 0o600);
-        assert_eq!(*source.get_new(SecretAccess::Owner).expect("long, and not too long"), longest);
+        assert_eq!(
+            *source
+                .get_new(SecretAccess::Owner)
+                .expect("long, and not too long"),
+            longest
+        );
         assert!(error(&"x".repeat(MAX_PASSPHRASE_BYTES + 1), 0o600).contains("too long"));
         assert!(error(&"x".repeat(1 << 20), 0o600).contains("too long"));
         assert!(error("\n", 0o600).contains("empty"));
@@ -165,11 +186,20 @@ mod tests {
     #[test]
     fn a_configuration_names_one_source() {
         let source = |file: Option<&str>, env: Option<&str>| {
-            let config = PassphraseConfig { file: file.map(Into::into), env: env.map(Into::into) };
+            let config = PassphraseConfig {
+                file: file.map(Into::into),
+                env: env.map(Into::into),
+            };
             PassphraseSource::try_from(config).ok()
         };
-        assert_eq!(source(Some("f"), None), Some(PassphraseSource::File("f".into())));
-        assert_eq!(source(None, Some("E")), Some(PassphraseSource::Environment("E".into())));
+        assert_eq!(
+            source(Some("f"), None),
+            Some(PassphraseSource::File("f".into()))
+        );
+        assert_eq!(
+            source(None, Some("E")),
+            Some(PassphraseSource::Environment("E".into()))
+        );
         assert_eq!(source(None, None), Some(PassphraseSource::Terminal));
         assert_eq!(source(Some("f"), Some("E")), None);
         let missing = PassphraseSource::Environment("INTERLOCK_NO_SUCH_VARIABLE".into());

@@ -46,14 +46,24 @@ impl PendingRequestFile {
             super::make_parent(path)?;
         }
         let mut options = OpenOptions::new();
-        let mut file =
-            options.read(true).write(true).create(true).truncate(false).mode(0o600).open(path)?;
+        let mut file = options
+            .read(true)
+            .write(true)
+            .create(true)
+            .truncate(false)
+            .mode(0o600)
+            .open(path)?;
         if is_new {
             super::sync_parent(path)?;
         }
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
-        let mut state = FileState { file, count: 0, last: Vec::new(), end: 0 };
+        let mut state = FileState {
+            file,
+            count: 0,
+            last: Vec::new(),
+            end: 0,
+        };
         let mut rest = bytes.as_slice();
         while let Some((count, what, left)) = read(rest).filter(|(count, ..)| *count > state.count)
         {
@@ -61,7 +71,10 @@ impl PendingRequestFile {
             state.end += (rest.len() - left.len()) as u64;
             rest = left;
         }
-        Ok(Self { path: path.to_owned(), state: Mutex::new(state) })
+        Ok(Self {
+            path: path.to_owned(),
+            state: Mutex::new(state),
+        })
     }
 
     fn state(&self) -> std::sync::MutexGuard<'_, FileState> {
@@ -78,7 +91,10 @@ impl PendingRequest for PendingRequestFile {
         // Nothing that is still needed is overwritten.
         let offset = if state.last.is_empty() { 0 } else { state.end };
         let entry = write(state.count + 1, request);
-        let written = state.file.write_all_at(&entry, offset).and_then(|()| state.file.sync_data());
+        let written = state
+            .file
+            .write_all_at(&entry, offset)
+            .and_then(|()| state.file.sync_data());
         written.map_err(|error| {
             let path = self.path.display();
             SigningFailed::Unavailable(format!("it is not asked, since {path} says: {error}"))
@@ -123,7 +139,11 @@ fn read(bytes: &[u8]) -> Option<(u64, &[u8], &[u8])> {
 }
 
 fn checksum(counted: &[u8]) -> [u8; 32] {
-    Sha256::new().chain_update(CHECK_DOMAIN).chain_update(counted).finalize().into()
+    Sha256::new()
+        .chain_update(CHECK_DOMAIN)
+        .chain_update(counted)
+        .finalize()
+        .into()
 }
 
 #[cfg(test)]
@@ -163,7 +183,8 @@ mod tests {
         let file = PendingRequestFile::open(&path).expect("it opens");
         file.save(b"the first record").expect("it is ours");
         let before = std::fs::read(&path).expect("it is there");
-        file.save(b"the first record and the second").expect("it is ours");
+        file.save(b"the first record and the second")
+            .expect("it is ours");
         let after = std::fs::read(&path).expect("it is there");
         for cut in before.len()..after.len() {
             std::fs::write(&path, &after[..cut]).expect("it is ours");

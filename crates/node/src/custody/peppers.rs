@@ -51,19 +51,26 @@ enum Kind {
 impl PepperKey {
     /// The key of the pepper that makes an epoch's new tags.
     pub const fn scheduled(epoch: u32) -> Self {
-        Self { epoch, kind: Kind::Scheduled }
+        Self {
+            epoch,
+            kind: Kind::Scheduled,
+        }
     }
 
     /// The key of a discarded version's pepper.
     pub fn discarded(charter: &Charter) -> Self {
-        Self { epoch: charter.pepper_epoch, kind: Kind::Discarded(id_of(charter).check) }
+        Self {
+            epoch: charter.pepper_epoch,
+            kind: Kind::Discarded(id_of(charter).check),
+        }
     }
 
     /// The keys and check values of the peppers that may be used at some time.
     pub fn needed(charters: &Charters, unused_epochs: &[u32]) -> BTreeMap<Self, Digest> {
         let scheduled = charters.scheduled().iter();
-        let mut needed: BTreeMap<Self, Digest> =
-            scheduled.map(|it| (Self::scheduled(it.pepper_epoch), it.pepper_check)).collect();
+        let mut needed: BTreeMap<Self, Digest> = scheduled
+            .map(|it| (Self::scheduled(it.pepper_epoch), it.pepper_check))
+            .collect();
         for charter in charters.discarded() {
             if !unused_epochs.contains(&charter.pepper_epoch)
                 && needed.values().all(|it| *it != charter.pepper_check)
@@ -82,7 +89,10 @@ impl FromStr for PepperKey {
         let Some((epoch, prefix)) = text.split_once('-') else {
             return text.parse().map(Self::scheduled);
         };
-        Ok(Self { epoch: epoch.parse()?, kind: Kind::Discarded(u32::from_str_radix(prefix, 16)?) })
+        Ok(Self {
+            epoch: epoch.parse()?,
+            kind: Kind::Discarded(u32::from_str_radix(prefix, 16)?),
+        })
     }
 }
 
@@ -110,7 +120,9 @@ pub struct MissingPepper {
 impl Peppers {
     /// Peppers by epoch.
     pub fn new(peppers: BTreeMap<u32, Pepper>) -> Self {
-        let keyed = peppers.into_iter().map(|(epoch, it)| (PepperKey::scheduled(epoch), it));
+        let keyed = peppers
+            .into_iter()
+            .map(|(epoch, it)| (PepperKey::scheduled(epoch), it));
         Self::configured(keyed.collect(), Vec::new())
     }
 
@@ -123,14 +135,20 @@ impl Peppers {
             let check = pepper.check();
             (key, (pepper, check))
         });
-        Self { held: checked.collect(), unused_epochs, hashed_placeholders: OnceLock::new() }
+        Self {
+            held: checked.collect(),
+            unused_epochs,
+            hashed_placeholders: OnceLock::new(),
+        }
     }
 
     /// Whether it is the tag of one of [`Placeholders::hashed`]. Registered customers have only tags.
     pub(crate) fn is_hashed_placeholder(&self, subject: SubjectTag) -> bool {
         let tags = self.hashed_placeholders.get_or_init(|| {
             let peppers = self.all().map(|(_, pepper)| pepper);
-            peppers.flat_map(|it| Placeholders::hashed().map(move |id| tag(it, &id))).collect()
+            peppers
+                .flat_map(|it| Placeholders::hashed().map(move |id| tag(it, &id)))
+                .collect()
         });
         tags.contains(&subject)
     }
@@ -149,7 +167,9 @@ impl Peppers {
             );
         }
         let version = charters.newest().version;
-        let missing = self.missing(charters).filter(|_| !self.has(charters.at(now)));
+        let missing = self
+            .missing(charters)
+            .filter(|_| !self.has(charters.at(now)));
         missing.map_or(Ok(()), |epoch| Err(MissingPepper { epoch, version }.into()))
     }
 
@@ -164,13 +184,19 @@ impl Peppers {
     /// The ids to store with a customer who is registered under this version. Without its pepper, a
     /// node accepts only tags, which are taken to be current.
     pub(crate) fn ids(&self, in_force: &Charter) -> Vec<PepperId> {
-        let held = self.held.iter().map(|(key, (_, check))| PepperId::new(key.epoch, *check));
-        held.chain((!self.has(in_force)).then(|| id_of(in_force))).collect()
+        let held = self
+            .held
+            .iter()
+            .map(|(key, (_, check))| PepperId::new(key.epoch, *check));
+        held.chain((!self.has(in_force)).then(|| id_of(in_force)))
+            .collect()
     }
 
     /// Whether the node has a version's pepper under any key.
     fn holds(&self, charter: &Charter) -> bool {
-        self.held.values().any(|(_, check)| *check == charter.pepper_check)
+        self.held
+            .values()
+            .any(|(_, check)| *check == charter.pepper_check)
     }
 
     /// The epoch of the newest version's pepper, if the node does not have it.
@@ -207,12 +233,16 @@ impl Peppers {
 
     /// The pepper of an epoch, if the node has it.
     pub fn of(&self, epoch: u32) -> Option<&Pepper> {
-        self.held.get(&PepperKey::scheduled(epoch)).map(|(pepper, _)| pepper)
+        self.held
+            .get(&PepperKey::scheduled(epoch))
+            .map(|(pepper, _)| pepper)
     }
 
     /// All of them, by epoch.
     pub fn all(&self) -> impl Iterator<Item = (u32, &Pepper)> {
-        self.held.iter().map(|(key, (pepper, _))| (key.epoch, pepper))
+        self.held
+            .iter()
+            .map(|(key, (pepper, _))| (key.epoch, pepper))
     }
 
     /// The newest epoch of which the node has the pepper; 0: it has none.

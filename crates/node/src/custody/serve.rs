@@ -23,7 +23,10 @@ pub fn answer_all(
     answers: &mut impl Write,
 ) -> io::Result<()> {
     while let Some(line) = read_line(questions)? {
-        let answer = guard.lock().unwrap_or_else(PoisonError::into_inner).answer(&line);
+        let answer = guard
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .answer(&line);
         writeln!(answers, "{answer}")?;
         answers.flush()?;
     }
@@ -45,12 +48,14 @@ pub fn serve(guard: Guard, listener: &UnixListener) -> io::Result<()> {
             continue;
         }
         let (guard, open) = (guard.clone(), open.clone());
-        std::thread::Builder::new().name("connection".into()).spawn(move || {
-            if let Err(error) = serve_connection(&guard, stream) {
-                tracing::warn!(%error, "a connection broke");
-            }
-            open.fetch_sub(1, Ordering::Relaxed);
-        })?;
+        std::thread::Builder::new()
+            .name("connection".into())
+            .spawn(move || {
+                if let Err(error) = serve_connection(&guard, stream) {
+                    tracing::warn!(%error, "a connection broke");
+                }
+                open.fetch_sub(1, Ordering::Relaxed);
+            })?;
     }
     Ok(())
 }

@@ -91,7 +91,9 @@ impl TransportKeys {
             if now.since(last).max(last.since(now)) >= MIN_JUMP {
                 let this = self.clone();
                 // If the signer is unavailable, the next round sees the same jump.
-                let Ok(Ok(identity)) = run_blocking(move || this.fresh()).await else { continue };
+                let Ok(Ok(identity)) = run_blocking(move || this.fresh()).await else {
+                    continue;
+                };
                 credentials.renew(identity);
             }
             last = now;
@@ -169,7 +171,10 @@ mod tests {
     }
 
     fn move_by(clock: &Clock, span: Span) {
-        clock.stepped().expect("it is stepped").move_to(clock.now().plus(span));
+        clock
+            .stepped()
+            .expect("it is stepped")
+            .move_to(clock.now().plus(span));
     }
 
     #[tokio::test(start_paused = true)]
@@ -178,7 +183,10 @@ mod tests {
         let (count, mut signatures) = tokio::sync::watch::channel(0);
         let keys = TransportKeys {
             consortium: ConsortiumId([1; 32]),
-            feed: FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(1) },
+            feed: FeedId {
+                member: "acme".parse().expect("valid"),
+                number: FeedNumber(1),
+            },
             signer: Arc::new(Slow(SigningKey::from_seed([3; 32]), clock.clone(), count)),
             clock: clock.clone(),
         };
@@ -188,20 +196,36 @@ mod tests {
         tokio::task::yield_now().await;
         move_by(&clock, Span::from_days(30));
         let renewed = signatures.wait_for(|count| *count == 3);
-        assert!(tokio::time::timeout(TRANSPORT_KEY_RETRY, renewed).await.is_ok());
+        assert!(
+            tokio::time::timeout(TRANSPORT_KEY_RETRY, renewed)
+                .await
+                .is_ok()
+        );
     }
 
     #[tokio::test(start_paused = true)]
     async fn transport_keys_are_renewed_with_the_same_feed_key() {
-        let signer = Arc::new(Switchable(SigningKey::from_seed([3; 32]), AtomicBool::new(false)));
+        let signer = Arc::new(Switchable(
+            SigningKey::from_seed([3; 32]),
+            AtomicBool::new(false),
+        ));
         let keys = TransportKeys {
             consortium: ConsortiumId([1; 32]),
-            feed: FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(1) },
+            feed: FeedId {
+                member: "acme".parse().expect("valid"),
+                number: FeedNumber(1),
+            },
             signer: signer.clone(),
             clock: Clock::system(),
         };
         let credentials = Arc::new(Credentials::new(keys.fresh().expect("it signs")));
-        let shown = || credentials.current().expect("it has a key").certificate_der().to_vec();
+        let shown = || {
+            credentials
+                .current()
+                .expect("it has a key")
+                .certificate_der()
+                .to_vec()
+        };
         let first = shown();
         let (trigger, shutdown) = Shutdown::channel();
         let renewing = tokio::spawn(keys.renew_forever(credentials.clone(), shutdown));
@@ -221,7 +245,11 @@ mod tests {
         signer.1.store(false, Ordering::Relaxed);
         let before = tokio::time::Instant::now();
         changed(&second).await;
-        assert!(before.elapsed() <= TRANSPORT_KEY_RETRY * 2, "{:?}", before.elapsed());
+        assert!(
+            before.elapsed() <= TRANSPORT_KEY_RETRY * 2,
+            "{:?}",
+            before.elapsed()
+        );
         trigger.shut_down();
         renewing.await.expect("it ends");
     }

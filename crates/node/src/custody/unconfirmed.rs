@@ -64,6 +64,11 @@ fn path_beside(last_signed: &LastSigned) -> PathBuf {
 }
 
 fn create(path: &Path) -> io::Result<()> {
-    OpenOptions::new().append(true).create(true).mode(0o600).open(path)?.sync_all()?;
+    OpenOptions::new()
+        .append(true)
+        .create(true)
+        .mode(0o600)
+        .open(path)?
+        .sync_all()?;
     sync_parent(path)
 }

@@ -36,7 +36,10 @@ pub fn certificate_hosts(file: &Path) -> anyhow::Result<Vec<String>> {
         ServerName::try_from(host.replace('*', "any"))
             .is_ok_and(|name| verify_server_name(&parsed, &name).is_ok())
     });
-    ensure!(!hosts.is_empty(), "it has no subjectAltName with a valid host name or IP address");
+    ensure!(
+        !hosts.is_empty(),
+        "it has no subjectAltName with a valid host name or IP address"
+    );
     Ok(hosts)
 }
 
@@ -45,7 +48,9 @@ fn host_of(name: &GeneralName<'_>) -> Option<String> {
         GeneralName::DNSName(host) => Some(host.to_owned()),
         GeneralName::IPAddress(bytes) => {
             let v4 = <[u8; 4]>::try_from(bytes).map(IpAddr::from);
-            let address = v4.or_else(|_| <[u8; 16]>::try_from(bytes).map(IpAddr::from)).ok()?;
+            let address = v4
+                .or_else(|_| <[u8; 16]>::try_from(bytes).map(IpAddr::from))
+                .ok()?;
             Some(address.to_string())
         }
         _ => None,

@@ -70,7 +70,11 @@ pub(super) struct Connection {
 impl Connection {
     fn new() -> Arc<Self> {
         let idle_since = Mutex::new(Instant::now());
-        Arc::new(Self { running: AtomicUsize::new(0), idle_since, close: Notify::new() })
+        Arc::new(Self {
+            running: AtomicUsize::new(0),
+            idle_since,
+            close: Notify::new(),
+        })
     }
 
     /// A call begins; it runs until the returned value is dropped.
@@ -90,7 +94,10 @@ impl Connection {
         if self.running.load(Ordering::Relaxed) > 0 {
             return Duration::ZERO;
         }
-        self.idle_since.lock().unwrap_or_else(PoisonError::into_inner).elapsed()
+        self.idle_since
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .elapsed()
     }
 }
 
@@ -100,7 +107,11 @@ pub(super) struct RunningCall(Arc<Connection>);
 
 impl Drop for RunningCall {
     fn drop(&mut self) {
-        *self.0.idle_since.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+        *self
+            .0
+            .idle_since
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner) = Instant::now();
         self.0.running.fetch_sub(1, Ordering::Relaxed);
     }
 }
@@ -127,7 +138,10 @@ impl OpenConnections {
         if self.leaving.len() >= MAX_LEAVING {
             return false;
         }
-        let idle = self.open.iter().map(|(task, connection)| (connection.idle_for(), *task));
+        let idle = self
+            .open
+            .iter()
+            .map(|(task, connection)| (connection.idle_for(), *task));
         let Some((idle_for, task)) = idle.max_by_key(|(idle_for, _)| *idle_for) else {
             return false;
         };
@@ -184,8 +198,9 @@ impl ApiListener {
                 let calls =
                     CountedCalls::new(self.routes.clone(), self.gate.clone(), connection.clone());
                 let close = self.close_signal(connection.clone(), None);
-                let task =
-                    tasks.spawn(serve_one(builder(), stream, self.with_json(calls), close)).id();
+                let task = tasks
+                    .spawn(serve_one(builder(), stream, self.with_json(calls), close))
+                    .id();
                 connections.open.insert(task, connection);
                 continue;
             }
@@ -217,7 +232,11 @@ impl ApiListener {
     }
 
     fn with_json(&self, calls: CountedCalls) -> JsonGateway {
-        JsonGateway::new(calls, self.gate.access.tokens().is_none(), self.verdict.clone())
+        JsonGateway::new(
+            calls,
+            self.gate.access.tokens().is_none(),
+            self.verdict.clone(),
+        )
     }
 
     fn refused(&self) -> Status {

@@ -47,12 +47,18 @@ enum Answers {
 impl CountedCalls {
     /// Serves calls by `routes`, if `gate` lets them in.
     pub(super) const fn new(routes: Routes, gate: Gate, connection: Arc<Connection>) -> Self {
-        Self { answers: Answers::Served(routes, gate), connection }
+        Self {
+            answers: Answers::Served(routes, gate),
+            connection,
+        }
     }
 
     /// Answers every call with `status`.
     pub(super) const fn refusing(status: Status, connection: Arc<Connection>) -> Self {
-        Self { answers: Answers::Refused(status), connection }
+        Self {
+            answers: Answers::Refused(status),
+            connection,
+        }
     }
 }
 
@@ -76,7 +82,14 @@ impl Service<Request<Body>> for CountedCalls {
             });
         }
         // Another node of the cluster may have made the token a moment ago.
-        if let Answers::Served(_, Gate { cluster: Some(cluster), access, .. }) = &self.answers
+        if let Answers::Served(
+            _,
+            Gate {
+                cluster: Some(cluster),
+                access,
+                ..
+            },
+        ) = &self.answers
             && access.has_unknown_token(request.headers())
         {
             let (cluster, mut this) = (cluster.clone(), self.clone());
@@ -102,7 +115,10 @@ impl CountedCalls {
             }
         };
         let caller = (gate.at_socket, gate.clock.now());
-        let admitted = match gate.access.admit(request.uri().path(), request.headers(), caller) {
+        let admitted = match gate
+            .access
+            .admit(request.uri().path(), request.headers(), caller)
+        {
             Ok(admitted) => admitted,
             Err(status) => return Box::pin(std::future::ready(Ok(status.into_http()))),
         };

@@ -59,7 +59,11 @@ pub(super) fn acceptor(files: &ApiTlsFiles) -> anyhow::Result<(TlsAcceptor, Arc<
             {
                 roots.add(certificate)?;
             }
-            ensure!(!roots.is_empty(), "{}: expected certificates, got none", file.display());
+            ensure!(
+                !roots.is_empty(),
+                "{}: expected certificates, got none",
+                file.display()
+            );
             let verifier =
                 WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone());
             builder.with_client_cert_verifier(verifier.build()?)
@@ -105,8 +109,17 @@ impl ApiCertificate {
         let (certificate, key) = (files.certificate.clone(), files.key.clone());
         let versions = versions(&certificate, &key);
         let certified = Arc::new(certified(&certificate, &key, &provider)?);
-        let loaded = Mutex::new(Loaded { certified, versions, failed: false });
-        Ok(Self { certificate, key, provider, loaded })
+        let loaded = Mutex::new(Loaded {
+            certified,
+            versions,
+            failed: false,
+        });
+        Ok(Self {
+            certificate,
+            key,
+            provider,
+            loaded,
+        })
     }
 
     /// What clients are shown now.
@@ -162,8 +175,11 @@ fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, pem::E
 }
 
 fn versions(certificate: &Path, key: &Path) -> Versions {
-    [certificate, key]
-        .map(|file| file.metadata().ok().map(|it| (it.ino(), it.ctime(), it.ctime_nsec())))
+    [certificate, key].map(|file| {
+        file.metadata()
+            .ok()
+            .map(|it| (it.ino(), it.ctime(), it.ctime_nsec()))
+    })
 }
 
 fn certified(
@@ -173,13 +189,21 @@ fn certified(
 ) -> anyhow::Result<CertifiedKey> {
     let chain = read_certificates(certificate)
         .with_context(|| format!("api.certificate: {}", certificate.display()))?;
-    ensure!(!chain.is_empty(), "{}: expected a certificate, got none", certificate.display());
+    ensure!(
+        !chain.is_empty(),
+        "{}: expected a certificate, got none",
+        certificate.display()
+    );
     let secret = interlock_files::read(key)
         .map_err(pem::Error::Io)
         .and_then(|text| PrivateKeyDer::from_pem_slice(&text))
         .with_context(|| format!("api.key: {}", key.display()))?;
     CertifiedKey::from_der(chain, secret, provider).with_context(|| {
-        format!("{} and {} do not fit together", certificate.display(), key.display())
+        format!(
+            "{} and {} do not fit together",
+            certificate.display(),
+            key.display()
+        )
     })
 }
 
@@ -212,7 +236,9 @@ impl<I, S: 'static> TlsIncoming<I, S> {
 
     /// Warns of a rejected certificate, since the client is told little. Other failures are mostly probes.
     fn log_failure(&mut self, error: &io::Error) {
-        let cause = error.get_ref().and_then(|cause| cause.downcast_ref::<rustls::Error>());
+        let cause = error
+            .get_ref()
+            .and_then(|cause| cause.downcast_ref::<rustls::Error>());
         let is_rejected = matches!(
             cause,
             Some(rustls::Error::InvalidCertificate(_) | rustls::Error::NoCertificatesPresented)
@@ -257,7 +283,8 @@ where
                 None => return Poll::Ready(None),
             };
             let handshake = this.acceptor.accept(stream);
-            this.handshakes.spawn(async move { timeout(HANDSHAKE_TIMEOUT, handshake).await? });
+            this.handshakes
+                .spawn(async move { timeout(HANDSHAKE_TIMEOUT, handshake).await? });
         }
     }
 }

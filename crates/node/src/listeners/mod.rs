@@ -57,8 +57,13 @@ pub(crate) async fn open_peers<N: Network>(
     handles: &NodeHandles,
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<String> {
-    peers::serve(config.listen.as_deref(), transport, (context, &handles.read.peppers), listeners)
-        .await
+    peers::serve(
+        config.listen.as_deref(),
+        transport,
+        (context, &handles.read.peppers),
+        listeners,
+    )
+    .await
 }
 
 /// Serves the metrics.

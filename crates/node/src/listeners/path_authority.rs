@@ -16,7 +16,10 @@ pub(super) struct PathAuthority<S> {
 
 impl<S> PathAuthority<S> {
     pub(super) fn new(stream: S) -> Self {
-        Self { stream, rewriter: AuthorityRewriter::default() }
+        Self {
+            stream,
+            rewriter: AuthorityRewriter::default(),
+        }
     }
 }
 

@@ -115,12 +115,17 @@ impl<N: Network> PeerListeners<N> {
         let shutdown = self.context.shutdown.clone();
         let close = || either(shutdown.begun(), closing.begun());
         let (refused, refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
-        let (bound, incoming) =
-            self.transport.listen(address, Refusals::new(refused), close()).await?;
-        self.tasks.spawn(log_refusals(self.context.links.clone(), refusals));
+        let (bound, incoming) = self
+            .transport
+            .listen(address, Refusals::new(refused), close())
+            .await?;
+        self.tasks
+            .spawn(log_refusals(self.context.links.clone(), refusals));
         let (context, most) = (self.context.clone(), self.max_connections());
         let incoming = incoming.filter_map(move |accepted| {
-            let Ok(mut connection) = accepted else { return Some(accepted) };
+            let Ok(mut connection) = accepted else {
+                return Some(accepted);
+            };
             if connection.is_callback() {
                 // Retired keys pass the handshake too.
                 if context.roster.key(connection.peer().feed()).is_some() {
@@ -134,7 +139,11 @@ impl<N: Network> PeerListeners<N> {
             Some(Ok(connection))
         });
         self.spawn_server(incoming, close());
-        self.open.push(PeerListener { bound, closes_at: None, _trigger: trigger });
+        self.open.push(PeerListener {
+            bound,
+            closes_at: None,
+            _trigger: trigger,
+        });
         Ok(())
     }
 
@@ -148,27 +157,35 @@ impl<N: Network> PeerListeners<N> {
     /// member.
     fn serve_callbacks(&mut self) {
         let (opened, connections) = mpsc::channel(1);
-        self.spawn_server(ReceiverStream::new(connections), self.context.shutdown.begun());
+        self.spawn_server(
+            ReceiverStream::new(connections),
+            self.context.shutdown.begun(),
+        );
         let (links, most) = (self.context.links.clone(), self.max_connections());
         let transport = self.transport.clone();
-        self.tasks.spawn(either(self.context.shutdown.begun(), async move {
-            let mut dialling = JoinSet::new();
-            loop {
-                let (member, address) = links.callbacks.next_request().await;
-                while dialling.try_join_next().is_some() {}
-                let Some(permit) = links.admission.admit_connection(member, most) else { continue };
-                let (transport, opened) = (transport.clone(), opened.clone());
-                dialling.spawn(async move {
-                    match transport.call_back(&address, member).await {
-                        Ok(mut connection) => {
-                            connection.hold_until_closed(permit);
-                            let _ = opened.send(Ok(connection)).await;
+        self.tasks
+            .spawn(either(self.context.shutdown.begun(), async move {
+                let mut dialling = JoinSet::new();
+                loop {
+                    let (member, address) = links.callbacks.next_request().await;
+                    while dialling.try_join_next().is_some() {}
+                    let Some(permit) = links.admission.admit_connection(member, most) else {
+                        continue;
+                    };
+                    let (transport, opened) = (transport.clone(), opened.clone());
+                    dialling.spawn(async move {
+                        match transport.call_back(&address, member).await {
+                            Ok(mut connection) => {
+                                connection.hold_until_closed(permit);
+                                let _ = opened.send(Ok(connection)).await;
+                            }
+                            Err(error) => {
+                                tracing::debug!(peer = %member, %error, "a callback failed")
+                            }
                         }
-                        Err(error) => tracing::debug!(peer = %member, %error, "a callback failed"),
-                    }
-                });
-            }
-        }));
+                    });
+                }
+            }));
     }
 
     fn spawn_server(
@@ -180,7 +197,10 @@ impl<N: Network> PeerListeners<N> {
             .add_service(PeerService::server(self.context.clone()))
             .add_service(PeerService::offers_server(self.context.clone()))
             .add_service(PeerService::drafts_server(self.context.clone()))
-            .add_service(PepperService::server(self.context.clone(), self.peppers.clone()))
+            .add_service(PepperService::server(
+                self.context.clone(),
+                self.peppers.clone(),
+            ))
             .serve_with_incoming_shutdown(incoming, close);
         self.tasks.spawn(async move {
             if let Err(error) = server.await {
@@ -225,7 +245,11 @@ impl<N: Network> PeerListeners<N> {
                 None => self.move_to(&named).await.err(),
             };
             self.report(&named, failed.as_ref());
-            let closes_at = self.open.iter().filter_map(|listener| listener.closes_at).min();
+            let closes_at = self
+                .open
+                .iter()
+                .filter_map(|listener| listener.closes_at)
+                .min();
             let try_again = failed.map(|_| Instant::now() + TRY_AGAIN_EVERY);
             let wake = closes_at.into_iter().chain(try_again).min();
             tokio::select! {
@@ -254,15 +278,18 @@ impl<N: Network> PeerListeners<N> {
             let closes_at = listener.closes_at.unwrap_or(now + EARLIER_ADDRESS_KEPT);
             listener.closes_at = (!is_wanted).then_some(closes_at);
         }
-        self.open.retain(|listener| listener.closes_at.is_none_or(|at| now < at));
+        self.open
+            .retain(|listener| listener.closes_at.is_none_or(|at| now < at));
         Ok(())
     }
 
     /// Tells operators whether members that know the newest charter can reach this node.
     fn report(&self, address: &str, failed: Option<&io::Error>) {
         let links = &self.context.links;
-        let why = failed
-            .map(|error| NotListening { address: address.to_owned(), error: error.to_string() });
+        let why = failed.map(|error| NotListening {
+            address: address.to_owned(),
+            error: error.to_string(),
+        });
         let before = links.not_listening();
         if why == before {
             return;

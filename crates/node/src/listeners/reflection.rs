@@ -22,8 +22,12 @@ fn builder() -> Builder<'static> {
         .register_encoded_file_descriptor_set(interlock_wire::DESCRIPTORS)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET);
     // The descriptors also have the protocol between nodes, which is not served here.
-    let served = probes::BORROWER_SERVICES.into_iter().chain(probes::OPERATOR_SERVICES);
-    served.chain(["grpc.health.v1.Health"]).fold(builder, Builder::with_service_name)
+    let served = probes::BORROWER_SERVICES
+        .into_iter()
+        .chain(probes::OPERATOR_SERVICES);
+    served
+        .chain(["grpc.health.v1.Health"])
+        .fold(builder, Builder::with_service_name)
 }
 
 /// Builds a service at its first call, so that a node starts without decoding the descriptors.

@@ -53,9 +53,13 @@ pub(super) async fn serve_one<S, C>(
         let limit = grpc_timeout(request.headers()).filter(|_| is_grpc(&request));
         let response = calls.clone().oneshot(request);
         async move {
-            let Some(limit) = limit else { return response.await };
+            let Some(limit) = limit else {
+                return response.await;
+            };
             let expired = |_| Ok(Status::cancelled(TimeoutExpired(()).to_string()).into_http());
-            tokio::time::timeout(limit, response).await.unwrap_or_else(expired)
+            tokio::time::timeout(limit, response)
+                .await
+                .unwrap_or_else(expired)
         }
     });
     let mut connection =
@@ -74,7 +78,10 @@ pub(super) async fn serve_one<S, C>(
 
 pub(super) fn builder() -> Builder<TokioExecutor> {
     let mut builder = Builder::new(TokioExecutor::new());
-    builder.http1().timer(HeaderTimer::default()).header_read_timeout(IDLE_TIMEOUT);
+    builder
+        .http1()
+        .timer(HeaderTimer::default())
+        .header_read_timeout(IDLE_TIMEOUT);
     builder
         .http2()
         .timer(TokioTimer::new())

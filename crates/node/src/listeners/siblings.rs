@@ -37,13 +37,22 @@ pub(crate) async fn open<N: Network>(
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<()> {
     let (refused, mut refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
-    let listening =
-        transport.listen(address, Refusals::new(refused), handles.read.shutdown.begun());
-    let (_, mut incoming) =
-        listening.await.with_context(|| format!("cannot listen at {address} for the cluster"))?;
-    let sibling = SiblingService { cluster: cluster.clone(), read: handles.read.clone() };
+    let listening = transport.listen(
+        address,
+        Refusals::new(refused),
+        handles.read.shutdown.begun(),
+    );
+    let (_, mut incoming) = listening
+        .await
+        .with_context(|| format!("cannot listen at {address} for the cluster"))?;
+    let sibling = SiblingService {
+        cluster: cluster.clone(),
+        read: handles.read.clone(),
+    };
     let own = Routes::new(SiblingServer::new(sibling));
-    let own = own.add_service(ClusterServer::new(ClusterService(Some(cluster.clone())))).prepare();
+    let own = own
+        .add_service(ClusterServer::new(ClusterService(Some(cluster.clone()))))
+        .prepare();
     let (shutdown, handles) = (handles.read.shutdown.clone(), Arc::new(handles.clone()));
     let calls = tower::service_fn(move |request| {
         let (handles, own) = (handles.clone(), own.clone());
@@ -84,7 +93,9 @@ async fn answer(
     mut request: Request<Body>,
 ) -> Result<Response<Body>, Status> {
     let is_own = ["/interlock.cluster.v1.Sibling/", "/interlock.v1.Cluster/"];
-    let is_own = is_own.iter().any(|service| request.uri().path().starts_with(service));
+    let is_own = is_own
+        .iter()
+        .any(|service| request.uri().path().starts_with(service));
     let Some(cluster) = handles.cluster.as_ref().filter(|_| !is_own) else {
         let Ok(response) = Caller::Owner.scope(own.oneshot(request)).await;
         return Ok(response);

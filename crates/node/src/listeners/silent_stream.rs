@@ -29,7 +29,11 @@ pub(super) struct RefusesSilence<S> {
 impl<S> RefusesSilence<S> {
     pub(super) fn new(stream: S) -> Self {
         let preface = Some((PREFACE_BYTES, Box::pin(sleep(PREFACE_TIMEOUT))));
-        Self { stream, preface, write_deadline: None }
+        Self {
+            stream,
+            preface,
+            write_deadline: None,
+        }
     }
 
     /// What became of a write, unless it has waited for too long.
@@ -42,8 +46,13 @@ impl<S> RefusesSilence<S> {
             self.write_deadline = None;
             return written;
         }
-        let deadline = self.write_deadline.get_or_insert_with(|| Box::pin(sleep(WRITE_TIMEOUT)));
-        deadline.as_mut().poll(cx).map(|()| Err(io::ErrorKind::TimedOut.into()))
+        let deadline = self
+            .write_deadline
+            .get_or_insert_with(|| Box::pin(sleep(WRITE_TIMEOUT)));
+        deadline
+            .as_mut()
+            .poll(cx)
+            .map(|()| Err(io::ErrorKind::TimedOut.into()))
     }
 }
 
@@ -56,7 +65,9 @@ impl<S: AsyncRead + Unpin> AsyncRead for RefusesSilence<S> {
         let before = buf.filled().len();
         let read = Pin::new(&mut self.stream).poll_read(cx, buf);
         let came = buf.filled().len() - before;
-        let Some((missing, deadline)) = &mut self.preface else { return read };
+        let Some((missing, deadline)) = &mut self.preface else {
+            return read;
+        };
         *missing = missing.saturating_sub(came);
         if *missing == 0 {
             self.preface = None;

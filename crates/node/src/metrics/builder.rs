@@ -22,7 +22,9 @@ pub struct MetricsBuilder {
 
 impl Default for MetricsBuilder {
     fn default() -> Self {
-        Self { registry: Registry::with_prefix("interlock") }
+        Self {
+            registry: Registry::with_prefix("interlock"),
+        }
     }
 }
 
@@ -83,14 +85,17 @@ impl MetricsBuilder {
         for (labels, value) in values {
             family.get_or_create(&labels).set(value);
         }
-        self.registry.register_with_unit(name, help, Unit::Seconds, family);
+        self.registry
+            .register_with_unit(name, help, Unit::Seconds, family);
     }
 
     /// A gauge for each set of labels.
     pub fn gauges(&mut self, name: &str, help: &str, values: impl Iterator<Item = (Labels, u64)>) {
         let family = Family::<Labels, Gauge>::default();
         for (labels, value) in values {
-            family.get_or_create(&labels).set(i64::try_from(value).unwrap_or(i64::MAX));
+            family
+                .get_or_create(&labels)
+                .set(i64::try_from(value).unwrap_or(i64::MAX));
         }
         self.registry.register(name, help, family);
     }

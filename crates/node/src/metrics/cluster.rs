@@ -12,29 +12,59 @@ use super::builder::{Labels, MetricsBuilder};
 const ABSENT_AFTER: Duration = Duration::from_secs(10);
 
 fn duration(duration: Option<prost_types::Duration>) -> Duration {
-    duration.and_then(|duration| duration.try_into().ok()).unwrap_or_default()
+    duration
+        .and_then(|duration| duration.try_into().ok())
+        .unwrap_or_default()
 }
 
 pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
     let labels = vec![("cluster", hex(&status.id)), ("node", status.node.clone())];
-    to.gauges("cluster_info", "Always 1; names the cluster and this node", once((labels, 1)));
-    to.gauge("cluster_is_leader", "1 while this node leads", status.is_leader.into());
+    to.gauges(
+        "cluster_info",
+        "Always 1; names the cluster and this node",
+        once((labels, 1)),
+    );
+    to.gauge(
+        "cluster_is_leader",
+        "1 while this node leads",
+        status.is_leader.into(),
+    );
     let has_leader = !status.leader.is_empty();
-    to.gauge("cluster_has_leader", "1 while this node knows of a leader", has_leader.into());
+    to.gauge(
+        "cluster_has_leader",
+        "1 while this node knows of a leader",
+        has_leader.into(),
+    );
     // A node that has not read the term yet must not make the counter jump.
     if status.term > 0 {
-        to.counter("cluster_elections", "Elections since the cluster was created", status.term);
+        to.counter(
+            "cluster_elections",
+            "Elections since the cluster was created",
+            status.term,
+        );
     }
     let help = "The last step of the log that this node has applied";
     to.gauge("cluster_applied_step", help, status.applied_step);
     let help = "The last step of the log that this node has seen in the database";
     to.gauge("cluster_committed_step", help, status.committed_step);
     let lag = (Labels::new(), duration(status.lag).as_secs_f64());
-    to.seconds("cluster_lag", "Time since this node last had all committed steps", once(lag));
+    to.seconds(
+        "cluster_lag",
+        "Time since this node last had all committed steps",
+        once(lag),
+    );
     let diverged = !status.diverged.is_empty();
-    to.gauge("cluster_diverged", "1 while this node cannot follow the log", diverged.into());
+    to.gauge(
+        "cluster_diverged",
+        "1 while this node cannot follow the log",
+        diverged.into(),
+    );
     let is_up = status.database_error.is_empty();
-    to.gauge("cluster_database_up", "1 while this node can use the database", is_up.into());
+    to.gauge(
+        "cluster_database_up",
+        "1 while this node can use the database",
+        is_up.into(),
+    );
     if let Some(is_synchronous) = status.synchronous_replication {
         let help = "1 while the database has a synchronous standby; absent if unknown";
         to.gauge("cluster_database_synchronous", help, is_synchronous.into());
@@ -43,5 +73,9 @@ pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
         node.eligible && node.name != status.leader && duration(node.last_seen) < ABSENT_AFTER
     };
     let standbys = status.nodes.iter().filter(can_take_over).map(|_| 1).sum();
-    to.gauge("cluster_eligible_standbys", "Running nodes that could take over", standbys);
+    to.gauge(
+        "cluster_eligible_standbys",
+        "Running nodes that could take over",
+        standbys,
+    );
 }

@@ -6,8 +6,16 @@ use super::builder::MetricsBuilder;
 
 pub(super) fn register(status: &CounterStatus, to: &mut MetricsBuilder) {
     let is_up = status.problem.is_empty();
-    to.gauge("counter_up", "1 while this node can use the counter", is_up.into());
-    to.gauge("counter_unsent_writes", "Writes waiting to be sent to the counter", status.unsent);
+    to.gauge(
+        "counter_up",
+        "1 while this node can use the counter",
+        is_up.into(),
+    );
+    to.gauge(
+        "counter_unsent_writes",
+        "Writes waiting to be sent to the counter",
+        status.unsent,
+    );
     let help = "Responses of the counter that could not be stored, and are fetched again";
     to.counter("counter_dropped_copies", help, status.dropped_copies);
     let help = "1 while this member resends entries that the counter has lost";

@@ -71,9 +71,13 @@ impl Source {
             let report = self.handles.writer.report().await?;
             return LeaderScrape::read(&self.handles, report).await.map(Some);
         };
-        let Some(term) = cluster.leading() else { return Ok(None) };
+        let Some(term) = cluster.leading() else {
+            return Ok(None);
+        };
         // The term may have ended meanwhile, and its writer with it.
-        let Ok(report) = term.writer.report().await else { return Ok(None) };
+        let Ok(report) = term.writer.report().await else {
+            return Ok(None);
+        };
         LeaderScrape::read(&term, report).await.map(Some)
     }
 }
@@ -84,7 +88,14 @@ impl Endpoint for Source {
     }
 
     async fn text(&self) -> anyhow::Result<String> {
-        let NodeHandles { read, writer, access, disk, cluster, .. } = &self.handles;
+        let NodeHandles {
+            read,
+            writer,
+            access,
+            disk,
+            cluster,
+            ..
+        } = &self.handles;
         let leader = self.leader().await?;
         let (data, certificate) = (self.data.clone(), self.certificate.clone());
         let (store_bytes, certificate_ends) = run_blocking(move || {
@@ -94,7 +105,9 @@ impl Endpoint for Source {
         .await??;
         let last_backup = access.counts().last_success(Method::MakeBackup.name());
         let scrape = Scrape {
-            report: leader.as_ref().map_or_else(|| writer.last_report(), |it| it.report.clone()),
+            report: leader
+                .as_ref()
+                .map_or_else(|| writer.last_report(), |it| it.report.clone()),
             verdict: read.readiness.verdict(),
             calls: access.counts().all(),
             lookup_log: read.lookup_log.state(),
@@ -136,7 +149,11 @@ impl Scrape {
             counter::register(status, &mut builder);
         }
         let registry = &mut builder.registry;
-        registry.register("writer_step_seconds", "Time to process a batch", meters.step.clone());
+        registry.register(
+            "writer_step_seconds",
+            "Time to process a batch",
+            meters.step.clone(),
+        );
         let help = "Time to commit a batch, including fsync";
         registry.register("writer_commit_seconds", help, meters.commit.clone());
         builder.text()
@@ -144,42 +161,100 @@ impl Scrape {
 
     fn readiness(&self, to: &mut MetricsBuilder) {
         let reasons = &self.verdict.reasons;
-        to.gauge("ready", "1 while the node's answers can be relied on", reasons.is_empty().into());
-        let all = (1..).map_while(|number| DegradedReason::try_from(number).ok()).map(|reason| {
-            (vec![("reason", reason_name(reason).to_owned())], reasons.contains(&reason).into())
-        });
-        to.gauges("degraded", "1 while the node is degraded for this reason", all);
+        to.gauge(
+            "ready",
+            "1 while the node's answers can be relied on",
+            reasons.is_empty().into(),
+        );
+        let all = (1..)
+            .map_while(|number| DegradedReason::try_from(number).ok())
+            .map(|reason| {
+                (
+                    vec![("reason", reason_name(reason).to_owned())],
+                    reasons.contains(&reason).into(),
+                )
+            });
+        to.gauges(
+            "degraded",
+            "1 while the node is degraded for this reason",
+            all,
+        );
     }
 
     /// What is true of every node, also of a standby.
     fn node(&self, to: &mut MetricsBuilder) {
         let counters = self.report.counters;
         to.counter("records", "Records accepted", counters.arrivals);
-        to.counter("statements", "Statements in accepted records", counters.statements);
-        to.counter("journal_entries", "Entries in the journal", counters.journal);
+        to.counter(
+            "statements",
+            "Statements in accepted records",
+            counters.statements,
+        );
+        to.counter(
+            "journal_entries",
+            "Entries in the journal",
+            counters.journal,
+        );
         let customers = self.report.customers.total();
         to.gauge("customers", "Registered customers", customers);
         let LookupLogState { waiting, missing } = self.lookup_log;
-        to.gauge("lookup_log_waiting", "Look-ups waiting to be logged, at most 200,000", waiting);
-        to.counter("lookup_log_missing", "Answered look-ups that could not be logged", missing);
+        to.gauge(
+            "lookup_log_waiting",
+            "Look-ups waiting to be logged, at most 200,000",
+            waiting,
+        );
+        to.counter(
+            "lookup_log_missing",
+            "Answered look-ups that could not be logged",
+            missing,
+        );
         let CheckCounts { stored, dropped } = self.checks;
-        to.counter("checks_stored", "Application checks stored with their answers", stored);
-        to.counter("checks_dropped", "Answered checks that could not be stored", dropped);
+        to.counter(
+            "checks_stored",
+            "Application checks stored with their answers",
+            stored,
+        );
+        to.counter(
+            "checks_dropped",
+            "Answered checks that could not be stored",
+            dropped,
+        );
         to.gauge("store_bytes", "Size of the store on disk", self.store_bytes);
-        to.gauge("disk_free_bytes", "Free space on the store's disk", self.disk.free);
+        to.gauge(
+            "disk_free_bytes",
+            "Free space on the store's disk",
+            self.disk.free,
+        );
         to.gauge("disk_bytes", "Size of the store's disk", self.disk.total);
         let is_full = u64::from(self.disk.state == DiskState::Full);
-        to.gauge("disk_full", "1 while the disk is too full to accept records", is_full);
+        to.gauge(
+            "disk_full",
+            "1 while the disk is too full to accept records",
+            is_full,
+        );
         let calls = self.calls.iter().map(|((method, token, code), count)| {
             let labels = [("method", *method), ("token", token), ("code", *code)];
-            (labels.map(|(name, value)| (name, value.to_owned())).to_vec(), *count)
+            (
+                labels
+                    .map(|(name, value)| (name, value.to_owned()))
+                    .to_vec(),
+                *count,
+            )
         });
         let help = "Completed API calls, by token name (empty if none) and gRPC code";
         to.counters("api_calls", help, calls);
         let help = "Earliest expiry in the API's certificate chain; absent without TLS";
-        to.moment("api_certificate_end_timestamp_seconds", help, self.certificate_ends);
+        to.moment(
+            "api_certificate_end_timestamp_seconds",
+            help,
+            self.certificate_ends,
+        );
         let help = "Time of the last backup; 0 if none since a week before the node started";
-        to.moment("last_backup_timestamp_seconds", help, self.last_backup.or(Time::from_micros(0)));
+        to.moment(
+            "last_backup_timestamp_seconds",
+            help,
+            self.last_backup.or(Time::from_micros(0)),
+        );
     }
 }
 

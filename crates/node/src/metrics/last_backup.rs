@@ -76,9 +76,21 @@ fn look(store: &Store, through: u64, now: Time) -> Result<Found, LedgerError> {
     let most = usize::try_from(through - first + 1).unwrap_or(usize::MAX);
     let page = read_retained_journal(store, first, most, EntryFilter::Changes)?;
     let is_backup = |event: &JournalEvent| matches!(event, JournalEvent::BackupMade { .. });
-    if let Some(entry) = page.entries.iter().rev().find(|entry| is_backup(&entry.event)) {
+    if let Some(entry) = page
+        .entries
+        .iter()
+        .rev()
+        .find(|entry| is_backup(&entry.event))
+    {
         return Ok(Found::Backup(entry.recorded_at));
     }
-    let is_old = page.entries.first().is_some_and(|entry| entry.recorded_at < now.minus(MAX_AGE));
-    Ok(if is_old || first == 1 { Found::Nothing } else { Found::Before(first) })
+    let is_old = page
+        .entries
+        .first()
+        .is_some_and(|entry| entry.recorded_at < now.minus(MAX_AGE));
+    Ok(if is_old || first == 1 {
+        Found::Nothing
+    } else {
+        Found::Before(first)
+    })
 }

@@ -75,16 +75,24 @@ impl LeaderScrape {
         let next = timer_key(report.due.unwrap_or(at), SubjectTag([0; 32]));
         let (timers_due, backlog) = run_blocking(move || {
             let due =
-                read.store.range(Column::Timers, &next, &timers_through(at), MAX_DUE_COUNTED)?;
-            let due = due.iter().flat_map(|(key, value)| timer_subjects(key, value));
-            anyhow::Ok((due.take(MAX_DUE_COUNTED).count(), ReviewBacklog::read(&read, at)?))
+                read.store
+                    .range(Column::Timers, &next, &timers_through(at), MAX_DUE_COUNTED)?;
+            let due = due
+                .iter()
+                .flat_map(|(key, value)| timer_subjects(key, value));
+            anyhow::Ok((
+                due.take(MAX_DUE_COUNTED).count(),
+                ReviewBacklog::read(&read, at)?,
+            ))
         })
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);
         let (charters, mailbox) = (handles.read.charters.now(), links.mailbox());
         Ok(Self {
             unavailable_statements: writer.freshness().sync.unavailable_statements,
-            accounts: members.map(|member| (member, links.admission.view(member))).collect(),
+            accounts: members
+                .map(|member| (member, links.admission.view(member)))
+                .collect(),
             open_drafts: mailbox.open_drafts(handles.read.me, &charters, at).len()
                 + mailbox.members_with_unreadable_drafts(&charters).len(),
             absence: absence(charters.newest(), handles.read.feed, &report),
@@ -116,7 +124,11 @@ impl LeaderScrape {
 
     fn writer(&self, to: &mut MetricsBuilder) {
         let counters = self.report.counters;
-        to.counter("held_records", "Records that the breaker has held", counters.held);
+        to.counter(
+            "held_records",
+            "Records that the breaker has held",
+            counters.held,
+        );
         let quota = self.report.quota;
         if let Some(QuotaUse { flags, used, .. }) = quota {
             let help = "Flags allowed per quota window; absent without a quota";
@@ -126,23 +138,40 @@ impl LeaderScrape {
         }
         let help = "Known feed positions with two conflicting records";
         to.counter("equivocations", help, counters.equivocations);
-        to.counter("late_records", "Records that arrived late", counters.late_records);
+        to.counter(
+            "late_records",
+            "Records that arrived late",
+            counters.late_records,
+        );
         to.counter("late_bursts", "Bursts of late flags", counters.late_bursts);
         let alarms = whole(self.report.late_feeds.len());
-        to.gauge("late_alarms", "Feeds with an active alarm for late flags", alarms);
+        to.gauge(
+            "late_alarms",
+            "Feeds with an active alarm for late flags",
+            alarms,
+        );
         let not_signing = u64::from(!self.can_sign);
         to.gauge("not_signing", "1 while the node cannot sign", not_signing);
         let clock = self.report.clock;
         let wrong = u64::from(clock.state.is_wrong());
-        to.gauge("clock_wrong", "1 while the node's clock is known to be wrong", wrong);
+        to.gauge(
+            "clock_wrong",
+            "1 while the node's clock is known to be wrong",
+            wrong,
+        );
         let help = "1 while the clock awaits confirmation after a jump or downtime";
         to.gauge("clock_unconfirmed", help, u64::from(clock.jump.is_some()));
         let ahead = clock.ahead.map(|ahead| (Labels::new(), seconds(ahead)));
         let help = "How far the clock is ahead of the other groups' median; absent if unknown";
         to.seconds("clock_offset", help, ahead.into_iter());
-        let subjects = (0u32..).zip(&self.report.subjects).filter_map(|(number, subjects)| {
-            Some((vec![("measure", Measure::from_number(number)?.to_string())], *subjects))
-        });
+        let subjects = (0u32..)
+            .zip(&self.report.subjects)
+            .filter_map(|(number, subjects)| {
+                Some((
+                    vec![("measure", Measure::from_number(number)?.to_string())],
+                    *subjects,
+                ))
+            });
         to.gauges("subjects", "Subjects at each announced measure", subjects);
         let help = "People whose measure the brake is holding for approval";
         to.gauge("brake_waiting", help, self.report.brake.waiting);
@@ -153,29 +182,53 @@ impl LeaderScrape {
         to.seconds("writer_wait", help, std::iter::once(wait));
         let help = "Writes rejected because the node was overloaded";
         to.counter("writer_refused_writes", help, self.refused_writes);
-        to.gauge("timers_due", "Overdue timers, counted up to 10,000", whole(self.timers_due));
+        to.gauge(
+            "timers_due",
+            "Overdue timers, counted up to 10,000",
+            whole(self.timers_due),
+        );
         self.loss(to);
         let outdated = u64::from(self.report.unreadable_charter.is_some());
-        to.gauge("program_outdated", "1 while the charter needs a newer program", outdated);
+        to.gauge(
+            "program_outdated",
+            "1 while the charter needs a newer program",
+            outdated,
+        );
         let missing = self.report.missing_statements;
-        to.gauge("missing_statements", "Statements whose content is being fetched", missing);
+        to.gauge(
+            "missing_statements",
+            "Statements whose content is being fetched",
+            missing,
+        );
         let help = "Missing statements whose content no reachable member has";
         to.gauge("unavailable_statements", help, self.unavailable_statements);
         let refusals = self.refusals.iter();
         let refusals =
             refusals.map(|(reason, count)| (vec![("reason", (*reason).to_owned())], *count));
-        to.counters("refusals", "Rejected connections, calls and messages", refusals);
+        to.counters(
+            "refusals",
+            "Rejected connections, calls and messages",
+            refusals,
+        );
     }
 
     fn charter(&self, to: &mut MetricsBuilder) {
         let charters = &self.charters;
         let help = "Signed charter versions in a conflict that the members have not resolved";
-        to.gauge("charter_unresolved_versions", help, whole(charters.unresolved().len()));
+        to.gauge(
+            "charter_unresolved_versions",
+            help,
+            whole(charters.unresolved().len()),
+        );
         let help = "Signed charter versions that a conflict has displaced, resolved or not";
         let displaced = charters.known().count() - charters.chain().len();
         to.gauge("charter_displaced_versions", help, whole(displaced));
         let help = "Adopted charter versions that take effect in the future";
-        to.gauge("charter_pending_versions", help, whole(charters.pending(self.at).len()));
+        to.gauge(
+            "charter_pending_versions",
+            help,
+            whole(charters.pending(self.at).len()),
+        );
         to.gauge(
             "charter_drafts",
             "Known open charter drafts, plus members with an unreadable one",
@@ -185,7 +238,11 @@ impl LeaderScrape {
 
     fn loss(&self, to: &mut MetricsBuilder) {
         let lost = u64::from(self.report.loss.is_some());
-        to.gauge("store_lost_commits", "1 while a loss of commits is unacknowledged", lost);
+        to.gauge(
+            "store_lost_commits",
+            "1 while a loss of commits is unacknowledged",
+            lost,
+        );
         let Some(loss) = self.report.loss else { return };
         let help = "Start of the period whose commits are lost; absent if none or unknown";
         let since = loss.since.and_then(Time::from_micros);
@@ -193,14 +250,27 @@ impl LeaderScrape {
         let help = "End of the period whose commits are lost; absent if none";
         let until = Time::from_micros(loss.committed_at.unwrap_or(loss.found_at));
         to.moment("store_loss_end_timestamp_seconds", help, until);
-        let kinds = loss.kinds().into_iter().map(|kind| (vec![("kind", kind)], 1));
-        to.gauges("store_lost_data", "1 for each kind of data that the loss may affect", kinds);
+        let kinds = loss
+            .kinds()
+            .into_iter()
+            .map(|kind| (vec![("kind", kind)], 1));
+        to.gauges(
+            "store_lost_data",
+            "1 for each kind of data that the loss may affect",
+            kinds,
+        );
     }
 
     /// What somebody has to do by hand.
     fn people(&self, to: &mut MetricsBuilder) {
-        let ReviewBacklog { waiting, oldest, disputes, deadline, approvals, dispute_timeout } =
-            self.backlog;
+        let ReviewBacklog {
+            waiting,
+            oldest,
+            disputes,
+            deadline,
+            approvals,
+            dispute_timeout,
+        } = self.backlog;
         let help = "People whose measure awaits approval, including braked ones, up to 10,000";
         to.gauge("review_waiting", help, whole(waiting));
         let help = "When the oldest pending approval was queued; absent if none";
@@ -219,7 +289,9 @@ impl LeaderScrape {
     }
 
     fn arrears(&self, to: &mut MetricsBuilder) {
-        let Some(status) = &self.reporting else { return };
+        let Some(status) = &self.reporting else {
+            return;
+        };
         let help = "Unpaid loans that need a new report, up to 100,000; absent until first counted";
         to.gauge("stale_loans", help, status.stale_loans);
         let silent = status.silent_members.iter();
@@ -235,16 +307,35 @@ impl LeaderScrape {
         let help = "How far the peer's clock is ahead of this node's";
         to.seconds("peer_clock_offset", help, offsets);
         let reached = peers().map(|view| (peer(view.member), u64::from(view.dialled)));
-        to.gauges("peer_reached", "1 while this node is connected to the peer", reached);
+        to.gauges(
+            "peer_reached",
+            "1 while this node is connected to the peer",
+            reached,
+        );
         let heard = peers().map(|view| (peer(view.member), u64::from(view.heard)));
-        to.gauges("peer_heard", "1 while the peer is connected to this node", heard);
+        to.gauges(
+            "peer_heard",
+            "1 while the peer is connected to this node",
+            heard,
+        );
         let behind = peers().map(|view| (peer(view.member), view.behind));
-        to.gauges("peer_behind_records", "Records that the peer has and this node lacks", behind);
+        to.gauges(
+            "peer_behind_records",
+            "Records that the peer has and this node lacks",
+            behind,
+        );
         let waits = |member| self.waiting.iter().find(|(of, _)| *of == member);
         let waiting = peers().map(|view| {
-            (peer(view.member), waits(view.member).map_or(0, |(_, frames)| whole(*frames)))
+            (
+                peer(view.member),
+                waits(view.member).map_or(0, |(_, frames)| whole(*frames)),
+            )
         });
-        to.gauges("peer_waiting_frames", "Messages queued for the peer, at most 1,024", waiting);
+        to.gauges(
+            "peer_waiting_frames",
+            "Messages queued for the peer, at most 1,024",
+            waiting,
+        );
     }
 
     fn absent_members(&self, to: &mut MetricsBuilder) {
@@ -253,7 +344,10 @@ impl LeaderScrape {
         to.gauge("absent_members", help, whole(absence.members.len()));
         let kinds = [
             ("ERASURES", absence.blocks_erasures),
-            ("SIGNING_AFTER_RESTART", absence.blocks_signing_after_restart),
+            (
+                "SIGNING_AFTER_RESTART",
+                absence.blocks_signing_after_restart,
+            ),
             ("VOTES", absence.blocks_votes),
         ];
         let blocked = kinds
@@ -289,7 +383,11 @@ impl LeaderScrape {
     fn withholding(&self, to: &mut MetricsBuilder) {
         let views = || self.report.withholding.iter();
         let lag = views().map(|view| (peer(view.member), view.lag_records));
-        to.gauges("peer_lag_records", "Local records that the peer has not reported", lag);
+        to.gauges(
+            "peer_lag_records",
+            "Local records that the peer has not reported",
+            lag,
+        );
         let lag = views().map(|view| (peer(view.member), lag_seconds(view, self.at)));
         let help = "How long the oldest record has gone unreported by the peer";
         to.gauges("peer_lag_seconds", help, lag);
@@ -305,6 +403,10 @@ impl LeaderScrape {
                 (peer_and(view.member, "sign", sign.name()), is)
             })
         });
-        to.gauges("peer_withholds", "1 for each sign that the peer withholds records", signs);
+        to.gauges(
+            "peer_withholds",
+            "1 for each sign that the peer withholds records",
+            signs,
+        );
     }
 }

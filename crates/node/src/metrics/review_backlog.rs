@@ -32,7 +32,10 @@ impl ReviewBacklog {
         let measures = context.waiting_measures(MAX_BACKLOG_COUNTED)?;
         let disputes = context.waiting_disputes(DisputeOf::Own, MAX_BACKLOG_COUNTED)?;
         let changes = PendingChangeRow::pending(&context.store, now)?;
-        let timeouts = changes.iter().filter(|it| it.is_dispute).map(|it| it.due_at);
+        let timeouts = changes
+            .iter()
+            .filter(|it| it.is_dispute)
+            .map(|it| it.due_at);
         Ok(Self {
             waiting: measures.count,
             oldest: measures.first,

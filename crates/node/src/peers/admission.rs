@@ -121,7 +121,10 @@ pub struct AccountView {
 
 impl Default for Admission {
     fn default() -> Self {
-        Self { started: Instant::now(), accounts: Mutex::default() }
+        Self {
+            started: Instant::now(),
+            accounts: Mutex::default(),
+        }
     }
 }
 
@@ -141,7 +144,9 @@ impl Admission {
             shut_out: watch::channel(false).0,
         });
         if !matches!(account.budget.state(now), AccountState::Shut { .. }) {
-            account.shut_out.send_if_modified(|shut_out| std::mem::replace(shut_out, false));
+            account
+                .shut_out
+                .send_if_modified(|shut_out| std::mem::replace(shut_out, false));
         }
         work(account, now)
     }
@@ -179,13 +184,18 @@ impl Admission {
     fn reject_if_shut_out(&self, member: MemberId) -> Result<(), Rejected> {
         self.check_shut_out(member).map_err(|shut| {
             self.charge_refusal(member, SHUT_OUT_CODE, Cost::Nothing);
-            Rejected { code: SHUT_OUT_CODE, status: shut.into() }
+            Rejected {
+                code: SHUT_OUT_CODE,
+                status: shut.into(),
+            }
         })
     }
 
     fn check_shut_out(&self, member: MemberId) -> Result<(), ShutOut> {
         self.with_account(member, |account, now| match account.budget.state(now) {
-            AccountState::Shut { until } => Err(ShutOut { left: until.saturating_sub(now) }),
+            AccountState::Shut { until } => Err(ShutOut {
+                left: until.saturating_sub(now),
+            }),
             AccountState::Open | AccountState::Paused { .. } => Ok(()),
         })
     }
@@ -197,26 +207,37 @@ impl Admission {
             *open += usize::from(granted);
             granted
         });
-        granted.then(|| Permit { admission: self.clone(), member, kind })
+        granted.then(|| Permit {
+            admission: self.clone(),
+            member,
+            kind,
+        })
     }
 
     fn too_many(&self, member: MemberId, code: &'static str, most: usize) -> Rejected {
         self.charge_refusal(member, code, refusal_cost(code));
         let detail = format!("expected at most {most} at once, and fewer a second");
-        Rejected { code, status: peer_refusal(Code::ResourceExhausted, code, detail) }
+        Rejected {
+            code,
+            status: peer_refusal(Code::ResourceExhausted, code, detail),
+        }
     }
 
     /// Charges a member for the size of a frame, in bytes and in records.
     pub(super) fn charge_frame(&self, member: MemberId, bytes: usize, records: usize) {
         let whole = |number: usize| u64::try_from(number).unwrap_or(u64::MAX);
         self.with_account(member, |account, now| {
-            account.budget.charge_volume(whole(bytes), whole(records), now);
+            account
+                .budget
+                .charge_volume(whole(bytes), whole(records), now);
         });
     }
 
     /// Counts a refusal of something that a member sent, and charges the member for it.
     pub(super) fn charge_refusal(&self, member: MemberId, code: &'static str, cost: Cost) {
-        self.with_account(member, |account, _| *account.refused.entry(code).or_default() += 1);
+        self.with_account(member, |account, _| {
+            *account.refused.entry(code).or_default() += 1
+        });
         self.charge(member, cost);
     }
 
@@ -297,7 +318,9 @@ impl Admission {
         let mut shut_out = self.with_account(member, |account, _| account.shut_out.subscribe());
         // The sender is in the account, which lives as long as `self`.
         let _ = shut_out.wait_for(|shut_out| *shut_out).await;
-        self.check_shut_out(member).err().unwrap_or(ShutOut { left: Duration::ZERO })
+        self.check_shut_out(member).err().unwrap_or(ShutOut {
+            left: Duration::ZERO,
+        })
     }
 
     /// A member's account.
@@ -314,7 +337,11 @@ impl Admission {
                 overdrawn: account.budget.overdrawn_by().map(ViolationKind::name),
                 pauses: account.budget.pauses(),
                 shut_outs: account.budget.shut_outs(),
-                refused: account.refused.iter().map(|(code, count)| (*code, *count)).collect(),
+                refused: account
+                    .refused
+                    .iter()
+                    .map(|(code, count)| (*code, *count))
+                    .collect(),
             }
         })
     }
@@ -337,16 +364,29 @@ mod tests {
             open.push(admission.admit_stream(mallory()).expect("there is room"));
         }
         assert!(admission.admit_stream(mallory()).is_err());
-        assert!(admission.admit_stream("acme".parse().expect("a member id")).is_ok());
+        assert!(
+            admission
+                .admit_stream("acme".parse().expect("a member id"))
+                .is_ok()
+        );
         open.pop();
-        open.push(admission.admit_stream(mallory()).expect("there is room again"));
-        let pulls: Vec<_> =
-            (0..MAX_PULLS_A_MEMBER).map(|_| admission.admit_pull(mallory())).collect();
+        open.push(
+            admission
+                .admit_stream(mallory())
+                .expect("there is room again"),
+        );
+        let pulls: Vec<_> = (0..MAX_PULLS_A_MEMBER)
+            .map(|_| admission.admit_pull(mallory()))
+            .collect();
         assert!(pulls.iter().all(Result::is_ok) && admission.admit_pull(mallory()).is_err());
         let most = MAX_CONNECTIONS_A_MEMBER;
-        let connections: Vec<_> =
-            (0..=most).map(|_| admission.admit_connection(mallory(), most)).collect();
-        assert_eq!(connections.iter().flatten().count(), MAX_CONNECTIONS_A_MEMBER);
+        let connections: Vec<_> = (0..=most)
+            .map(|_| admission.admit_connection(mallory(), most))
+            .collect();
+        assert_eq!(
+            connections.iter().flatten().count(),
+            MAX_CONNECTIONS_A_MEMBER
+        );
         let refused = admission.view(mallory()).refused;
         let once = |code| (code, 1);
         assert_eq!(
@@ -358,8 +398,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn pulls_one_after_another_are_bounded_too() {
         let admission = Arc::new(Admission::default());
-        let granted =
-            (0..2 * PULLS_BURST).filter(|_| admission.admit_pull(mallory()).is_ok()).count();
+        let granted = (0..2 * PULLS_BURST)
+            .filter(|_| admission.admit_pull(mallory()).is_ok())
+            .count();
         assert_eq!(u64::try_from(granted), Ok(PULLS_BURST));
     }
 
@@ -370,16 +411,29 @@ mod tests {
         let notified = tokio::spawn(async move { waiting.shut_out(mallory()).await });
         let mut pauses = 0;
         let shut = loop {
-            admission.charge_refusal(mallory(), "BAD_SIGNATURE", Cost::Refused(2 * REFUSALS_BURST));
+            admission.charge_refusal(
+                mallory(),
+                "BAD_SIGNATURE",
+                Cost::Refused(2 * REFUSALS_BURST),
+            );
             let view = admission.view(mallory());
             if view.standing == "SHUT" {
-                break admission.wait_for_turn(mallory()).await.expect_err("it is shut out");
+                break admission
+                    .wait_for_turn(mallory())
+                    .await
+                    .expect_err("it is shut out");
             }
             assert_eq!(view.standing, "PAUSED");
             assert_eq!(view.overdrawn, Some("REFUSED_FRAMES"));
             let before = Instant::now();
-            admission.wait_for_turn(mallory()).await.expect("it is not shut out");
-            assert_eq!(Some(before.elapsed().as_millis()), view.left.map(|left| left.as_millis()));
+            admission
+                .wait_for_turn(mallory())
+                .await
+                .expect("it is not shut out");
+            assert_eq!(
+                Some(before.elapsed().as_millis()),
+                view.left.map(|left| left.as_millis())
+            );
             pauses += 1;
         };
         assert_eq!(pauses, super::super::budget::MAX_PAUSES);

@@ -96,7 +96,12 @@ const MILLION: i64 = 1_000_000;
 
 impl Bucket {
     fn full(burst: u64, a_second: u64, now: Duration) -> Self {
-        Self { burst, a_second, level: millionths(burst), filled_at: now }
+        Self {
+            burst,
+            a_second,
+            level: millionths(burst),
+            filled_at: now,
+        }
     }
 
     fn fill(&mut self, now: Duration) {
@@ -104,7 +109,9 @@ impl Bucket {
         let passed = i64::try_from(passed).unwrap_or(i64::MAX);
         // So many tokens a second are as many millionths a microsecond.
         let a_microsecond = i64::try_from(self.a_second).unwrap_or(i64::MAX);
-        let filled = self.level.saturating_add(passed.saturating_mul(a_microsecond));
+        let filled = self
+            .level
+            .saturating_add(passed.saturating_mul(a_microsecond));
         self.level = filled.min(millionths(self.burst));
         self.filled_at = self.filled_at.max(now);
     }
@@ -121,7 +128,10 @@ impl Bucket {
 
     fn give_back(&mut self, tokens: u64, now: Duration) {
         self.fill(now);
-        self.level = self.level.saturating_add(millionths(tokens)).min(millionths(self.burst));
+        self.level = self
+            .level
+            .saturating_add(millionths(tokens))
+            .min(millionths(self.burst));
     }
 
     /// How long the bucket stays overdrawn.
@@ -134,7 +144,9 @@ impl Bucket {
 }
 
 fn millionths(tokens: u64) -> i64 {
-    i64::try_from(tokens).unwrap_or(i64::MAX).saturating_mul(MILLION)
+    i64::try_from(tokens)
+        .unwrap_or(i64::MAX)
+        .saturating_mul(MILLION)
 }
 
 /// A bucket whose overdraft has a penalty.
@@ -265,14 +277,20 @@ impl Budget {
             self.in_a_row = 0;
             self.shut_outs += 1;
             self.last_pause = now.saturating_add(SHUT_OUT);
-            self.state = AccountState::Shut { until: self.last_pause };
+            self.state = AccountState::Shut {
+                until: self.last_pause,
+            };
             return Penalty::ShutOut;
         }
-        let pause = FIRST_PAUSE.saturating_mul(1 << self.in_a_row.min(16)).min(MAX_PAUSE);
+        let pause = FIRST_PAUSE
+            .saturating_mul(1 << self.in_a_row.min(16))
+            .min(MAX_PAUSE);
         self.in_a_row += 1;
         self.pauses += 1;
         self.last_pause = now.saturating_add(pause);
-        self.state = AccountState::Paused { until: self.last_pause };
+        self.state = AccountState::Paused {
+            until: self.last_pause,
+        };
         Penalty::Paused(pause)
     }
 

@@ -34,7 +34,11 @@ pub(crate) struct Callbacks {
 impl Default for Callbacks {
     fn default() -> Self {
         let (requests, queued) = mpsc::channel(MAX_WAITING_REQUESTS);
-        Self { expected: Mutex::default(), requests, queued: queued.into() }
+        Self {
+            expected: Mutex::default(),
+            requests,
+            queued: queued.into(),
+        }
     }
 }
 
@@ -71,7 +75,12 @@ impl Callbacks {
 
     /// Waits for the next member to call back, and returns it with its address.
     pub(crate) async fn next_request(&self) -> (MemberId, String) {
-        self.queued.lock().await.recv().await.expect("the sender lives as long as the receiver")
+        self.queued
+            .lock()
+            .await
+            .recv()
+            .await
+            .expect("the sender lives as long as the receiver")
     }
 }
 
@@ -94,6 +103,9 @@ impl Links {
 
     /// Whether any node of a member reaches this node by callback.
     pub(crate) fn is_heard_by_callback(&self, member: MemberId) -> bool {
-        self.inbound.of(member).values().any(|stream| stream.callback == Callback::InUse)
+        self.inbound
+            .of(member)
+            .values()
+            .any(|stream| stream.callback == Callback::InUse)
     }
 }

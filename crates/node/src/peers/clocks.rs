@@ -21,7 +21,10 @@ pub struct FrameClock {
 impl FrameClock {
     /// By this node's clock.
     pub fn new(clock: Clock) -> Self {
-        Self { clock, last: Mutex::default() }
+        Self {
+            clock,
+            last: Mutex::default(),
+        }
     }
 
     fn last(&self) -> MutexGuard<'_, BTreeMap<FeedNumber, LastFrames>> {
@@ -30,7 +33,11 @@ impl FrameClock {
 
     /// The times in a frame that is sent to a peer now.
     pub(super) fn times(&self, to: FeedId) -> peer::FrameTimes {
-        self.last().entry(to.number).or_default().times(to.member, self.clock.now()).into()
+        self.last()
+            .entry(to.number)
+            .or_default()
+            .times(to.member, self.clock.now())
+            .into()
     }
 
     /// Puts the times into a frame that leaves its queue for a peer. Frames without heads have none.
@@ -45,14 +52,19 @@ impl FrameClock {
 
     /// Compares the clocks by the times in a frame that a peer has just sent.
     pub(super) fn compare(&self, with: FeedId, times: Option<&peer::FrameTimes>) -> Option<Input> {
-        let Some(times) = times else { return Some(Input::ClockUntimed(with.member)) };
+        let Some(times) = times else {
+            return Some(Input::ClockUntimed(with.member));
+        };
         let times = interlock_wire::frame_times(times)?;
         let sample: ClockSample = self.last().entry(with.number).or_default().note(
             with.member,
             times,
             self.clock.now(),
         )?;
-        Some(Input::ClockCompared { with: with.member, sample })
+        Some(Input::ClockCompared {
+            with: with.member,
+            sample,
+        })
     }
 
     /// The same for a frame on a stream that the peer has opened.

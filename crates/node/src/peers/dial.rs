@@ -53,8 +53,11 @@ pub async fn dial_members(context: PeerContext) {
             .filter(|member| **member != context.me && newest.has_active_feed(**member))
             .copied()
             .collect();
-        let outdated: Vec<MemberId> =
-            tasks.keys().filter(|member| !wanted.contains(member)).copied().collect();
+        let outdated: Vec<MemberId> = tasks
+            .keys()
+            .filter(|member| !wanted.contains(member))
+            .copied()
+            .collect();
         for member in outdated {
             tasks.remove(&member);
             close_stream(&context, member, LinkKind::Direct).await;
@@ -137,7 +140,10 @@ pub(super) async fn keep_callback(
         tokio::time::sleep(wait).await;
         match links.request_callback(node).await {
             Ok(dialled) => push_until_closed(context, dialled, kind, None).await,
-            Err(error) => StreamEnd { was_open: false, why: error.into() },
+            Err(error) => StreamEnd {
+                was_open: false,
+                why: error.into(),
+            },
         }
     };
     let mut wait = CALLBACK_AFTER;
@@ -186,7 +192,12 @@ struct StreamEnd {
 async fn dial_and_push(context: &PeerContext, member: MemberId) -> StreamEnd {
     let (dialled, address) = match context.dial(member).await {
         Ok(dialled) => dialled,
-        Err(error) => return StreamEnd { was_open: false, why: error.into() },
+        Err(error) => {
+            return StreamEnd {
+                was_open: false,
+                why: error.into(),
+            };
+        }
     };
     tokio::select! {
         end = push_until_closed(context, dialled, LinkKind::Direct, Some(&address)) => end,
@@ -203,9 +214,19 @@ async fn push_until_closed(
     kind: LinkKind,
     address: Option<&str>,
 ) -> StreamEnd {
-    let not_opened = |why: LinkError| StreamEnd { was_open: false, why };
-    let closed = |why: LinkError| StreamEnd { was_open: true, why };
-    let Dialled { channel, peer, connection: _open } = dialled;
+    let not_opened = |why: LinkError| StreamEnd {
+        was_open: false,
+        why,
+    };
+    let closed = |why: LinkError| StreamEnd {
+        was_open: true,
+        why,
+    };
+    let Dialled {
+        channel,
+        peer,
+        connection: _open,
+    } = dialled;
     let (member, node) = (peer.member(), peer.feed());
     let mut hello = context.hello();
     hello.set_callback(address.map_or(peer::Callback::InUse, |_| peer::Callback::Offered));
@@ -221,7 +242,10 @@ async fn push_until_closed(
         let _ = context.writer.submit(compared).await;
     }
     let changing = context.links.changing.lock().await;
-    if !context.links.opened(node, kind, address.map(str::to_owned), frames) {
+    if !context
+        .links
+        .opened(node, kind, address.map(str::to_owned), frames)
+    {
         return not_opened(LinkError::Closed);
     }
     for input in [Input::Dialled(member), charter_named(member, &hello)] {
@@ -230,7 +254,12 @@ async fn push_until_closed(
         }
     }
     drop(changing);
-    let _offering = AbortOnDrop(tokio::spawn(keep_offering(context.clone(), channel, node, hello)));
+    let _offering = AbortOnDrop(tokio::spawn(keep_offering(
+        context.clone(),
+        channel,
+        node,
+        hello,
+    )));
     tracing::info!(peer = %member, address = address.unwrap_or("callback"), "reached a peer");
     let mut next_log = Instant::now();
     let mut charters = context.charters.clone();
@@ -247,7 +276,10 @@ async fn push_until_closed(
         match reply {
             Ok(Some(frame)) => {
                 // A peer that sends without end is read slowly, and logged once in a while.
-                context.links.admission.charge_frame(member, frame.encoded_len(), 1);
+                context
+                    .links
+                    .admission
+                    .charge_frame(member, frame.encoded_len(), 1);
                 context.links.admission.pace(member).await;
                 match frame.kind {
                     Some(reply_frame::Kind::Hello(hello)) => {
@@ -289,7 +321,11 @@ async fn answers_elsewhere(context: &PeerContext, member: MemberId, address: &st
 /// Which charter versions a peer's hello names.
 fn charter_named(from: MemberId, hello: &peer::Hello) -> Input {
     let known = Digest::from_slice(&hello.charters);
-    Input::CharterNamed { from, version: hello.charter_version, known }
+    Input::CharterNamed {
+        from,
+        version: hello.charter_version,
+        known,
+    }
 }
 
 /// Opens a stream over a connection and exchanges hellos; returns the peer's. Frames that are sent
@@ -299,9 +335,18 @@ async fn open_stream(
     hello: peer::Hello,
     queued_frames: usize,
     stamp: impl Fn(peer::PushFrame) -> peer::PushFrame + Send + 'static,
-) -> Result<(mpsc::Sender<peer::PushFrame>, Streaming<peer::ReplyFrame>, peer::Hello), LinkError> {
+) -> Result<
+    (
+        mpsc::Sender<peer::PushFrame>,
+        Streaming<peer::ReplyFrame>,
+        peer::Hello,
+    ),
+    LinkError,
+> {
     let (frames, outgoing) = mpsc::channel(queued_frames);
-    let _ = frames.try_send(peer::PushFrame { kind: Some(push_frame::Kind::Hello(hello)) });
+    let _ = frames.try_send(peer::PushFrame {
+        kind: Some(push_frame::Kind::Hello(hello)),
+    });
     let mut client = GossipClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES);
     let exchange = async {
         let outgoing = ReceiverStream::new(outgoing).map(stamp);
@@ -312,7 +357,9 @@ async fn open_stream(
     match timeout(HELLO_TIMEOUT, exchange).await {
         Ok(Ok((
             replies,
-            Some(peer::ReplyFrame { kind: Some(reply_frame::Kind::Hello(hello)) }),
+            Some(peer::ReplyFrame {
+                kind: Some(reply_frame::Kind::Hello(hello)),
+            }),
         ))) => Ok((frames, replies, hello)),
         Ok(Ok(_)) => Err(LinkError::NoHello),
         Ok(Err(status)) => Err(describe(&status)),
@@ -326,7 +373,10 @@ fn describe(status: &Status) -> LinkError {
     let reason = status
         .get_details_error_info()
         .map_or_else(|| code_name(status.code()).to_owned(), |info| info.reason);
-    LinkError::Failed { reason, error: status.message().to_owned() }
+    LinkError::Failed {
+        reason,
+        error: status.message().to_owned(),
+    }
 }
 
 /// How the operator's API writes a code of gRPC.

@@ -52,8 +52,13 @@ impl InboundStreams {
     ) -> Arc<InboundStream> {
         let mut streams = lock(&self.streams);
         let number = self.count.fetch_add(1, Ordering::Relaxed);
-        let stream =
-            Arc::new(InboundStream { number, node, callback, replies, heads: Mutex::default() });
+        let stream = Arc::new(InboundStream {
+            number,
+            node,
+            callback,
+            replies,
+            heads: Mutex::default(),
+        });
         let streams = streams.entry(node.member).or_default();
         streams.retain(|stream| stream.strong_count() > 0);
         streams.push(Arc::downgrade(&stream));
@@ -63,7 +68,11 @@ impl InboundStreams {
     /// The latest stream of each of a member's nodes. Earlier ones are probably broken.
     pub(super) fn of(&self, member: MemberId) -> BTreeMap<FeedId, Arc<InboundStream>> {
         let streams = lock(&self.streams);
-        let open = streams.get(&member).into_iter().flatten().filter_map(Weak::upgrade);
+        let open = streams
+            .get(&member)
+            .into_iter()
+            .flatten()
+            .filter_map(Weak::upgrade);
         open.map(|stream| (stream.node, stream)).collect()
     }
 
@@ -79,7 +88,10 @@ impl InboundStreams {
         for claim in claims {
             lock(&stream.heads).insert(claim.feed, (claim.sequence, claim.id));
             let heads = others.values().filter_map(|other| other.head(claim.feed));
-            if let Some(highest) = heads.max().filter(|(sequence, _)| *sequence > claim.sequence) {
+            if let Some(highest) = heads
+                .max()
+                .filter(|(sequence, _)| *sequence > claim.sequence)
+            {
                 (claim.sequence, claim.id) = highest;
             }
         }
@@ -102,7 +114,11 @@ mod tests {
         let [first, second] = [1, 2]
             .map(|number| streams.register(feed(1, number), Callback::Offered, mpsc::channel(1).0));
         let announce = |stream: &InboundStream, sequence| {
-            let mut claim = HeadClaim { feed: feed(2, 1), sequence, id: RecordId([7; 32]) };
+            let mut claim = HeadClaim {
+                feed: feed(2, 1),
+                sequence,
+                id: RecordId([7; 32]),
+            };
             streams.merge_heads(stream, [&mut claim]);
             claim.sequence
         };

@@ -52,7 +52,10 @@ impl Roster for KnownMembers {
     }
 
     fn key(&self, feed: FeedId) -> Option<PublicKey> {
-        self.0.feed(feed).filter(|feed| feed.last.is_none()).map(|feed| feed.key)
+        self.0
+            .feed(feed)
+            .filter(|feed| feed.last.is_none())
+            .map(|feed| feed.key)
     }
 }
 
@@ -69,13 +72,27 @@ pub async fn ask_members(
     mut is_enough: impl FnMut(&JoinResponse) -> bool,
 ) -> Result<(Vec<JoinResponse>, Vec<NoAnswer>), IdentityError> {
     let (clock, consortium) = (Clock::system(), known.consortium());
-    let keys = TransportKeys { consortium, feed, signer, clock: clock.clone() };
+    let keys = TransportKeys {
+        consortium,
+        feed,
+        signer,
+        clock: clock.clone(),
+    };
     let credentials = Arc::new(Credentials::new(keys.fresh()?));
-    let members = known.newest().active().filter(|(member, _)| *member != feed.member);
-    let members: Vec<(MemberId, String)> =
-        members.map(|(member, it)| (member, it.address.clone())).collect();
+    let members = known
+        .newest()
+        .active()
+        .filter(|(member, _)| *member != feed.member);
+    let members: Vec<(MemberId, String)> = members
+        .map(|(member, it)| (member, it.address.clone()))
+        .collect();
     let roster = Arc::new(KnownMembers(known));
-    let transport = Transport { network, credentials, roster, clock };
+    let transport = Transport {
+        network,
+        credentials,
+        roster,
+        clock,
+    };
     let (mut responses, mut failed) = (Vec::new(), Vec::new());
     for (member, address) in members {
         match transport.dial(&address, member).await {
@@ -111,29 +128,43 @@ async fn welcome(
     let consortium = consortium.0.to_vec();
     let mut gossip = GossipClient::new(dialled.channel.clone())
         .max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);
-    let request = FetchChartersRequest { consortium: consortium.clone(), from_version: 2 };
+    let request = FetchChartersRequest {
+        consortium: consortium.clone(),
+        from_version: 2,
+    };
     let mut versions = gossip.fetch_charters(request).await?.into_inner();
     let mut charters = Vec::new();
     while let Some(version) = versions.message().await? {
         charters.push(SignedCharter::try_from(version).map_err(bad_answer)?);
     }
     let mut client = PeppersClient::new(dialled.channel.clone());
-    let (peppers, counter_key) =
-        match client.fetch_peppers(FetchPeppersRequest { consortium }).await {
-            Ok(answer) => {
-                let answer = answer.into_inner();
-                let counter_key =
-                    <&[u8; 32]>::try_from(answer.counter_key.as_slice()).ok().map(CounterKey::new);
-                let peppers = answer.peppers.into_iter().map(|it| {
-                    let secret = <[u8; 32]>::try_from(it.pepper.as_slice()).map_err(bad_answer)?;
-                    Ok((it.epoch, Pepper::from_bytes(secret)))
-                });
-                (Some(peppers.collect::<Result<_, tonic::Status>>()?), counter_key)
-            }
-            Err(status) if status.code() == Code::Unimplemented => (None, None),
-            Err(status) => return Err(status),
-        };
-    Ok(JoinResponse { from, charters, peppers, counter_key })
+    let (peppers, counter_key) = match client
+        .fetch_peppers(FetchPeppersRequest { consortium })
+        .await
+    {
+        Ok(answer) => {
+            let answer = answer.into_inner();
+            let counter_key = <&[u8; 32]>::try_from(answer.counter_key.as_slice())
+                .ok()
+                .map(CounterKey::new);
+            let peppers = answer.peppers.into_iter().map(|it| {
+                let secret = <[u8; 32]>::try_from(it.pepper.as_slice()).map_err(bad_answer)?;
+                Ok((it.epoch, Pepper::from_bytes(secret)))
+            });
+            (
+                Some(peppers.collect::<Result<_, tonic::Status>>()?),
+                counter_key,
+            )
+        }
+        Err(status) if status.code() == Code::Unimplemented => (None, None),
+        Err(status) => return Err(status),
+    };
+    Ok(JoinResponse {
+        from,
+        charters,
+        peppers,
+        counter_key,
+    })
 }
 
 fn bad_answer(error: impl std::fmt::Display) -> tonic::Status {

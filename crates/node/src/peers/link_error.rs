@@ -35,7 +35,10 @@ impl From<DialError> for LinkError {
             DialError::BadAddress(_) | DialError::Unreachable { .. } => {
                 Self::Unreachable { reason, error }
             }
-            _ => Self::Failed { reason: reason.to_owned(), error },
+            _ => Self::Failed {
+                reason: reason.to_owned(),
+                error,
+            },
         }
     }
 }
@@ -43,9 +46,9 @@ impl From<DialError> for LinkError {
 impl Diagnose for LinkError {
     fn diagnostic(&self) -> Diagnostic {
         match self {
-            Self::Unreachable { reason, error } => {
-                Code::PeerUnreachable.with("reason", reason).with("error", error)
-            }
+            Self::Unreachable { reason, error } => Code::PeerUnreachable
+                .with("reason", reason)
+                .with("error", error),
             Self::Failed { reason, error } => {
                 Code::PeerError.with("reason", reason).with("error", error)
             }
@@ -73,6 +76,8 @@ pub(crate) struct NotListening {
 
 impl Diagnose for NotListening {
     fn diagnostic(&self) -> Diagnostic {
-        Code::CannotListen.with("address", &self.address).with("error", &self.error)
+        Code::CannotListen
+            .with("address", &self.address)
+            .with("error", &self.error)
     }
 }

@@ -106,8 +106,11 @@ impl PeerContext {
     /// The first frame on a stream, in both directions.
     fn hello(&self) -> Hello {
         let charters = self.charters.now();
-        let PeerCapabilities { newest_rules, uses_counter, has_uncounted_activity } =
-            *self.links.announced.borrow();
+        let PeerCapabilities {
+            newest_rules,
+            uses_counter,
+            has_uncounted_activity,
+        } = *self.links.announced.borrow();
         Hello {
             protocol: PROTOCOL,
             consortium: self.consortium.0.to_vec(),

@@ -33,7 +33,11 @@ pub(super) async fn offer_charters(
     let offers = run_blocking(move || versions_from(&store, version)).await??;
     let (dialled, _) = context.dial(to).await?;
     let mut client = CharterOffersClient::new(dialled.channel);
-    timeout(OFFER_TIMEOUT, client.offer_charters(tokio_stream::iter(offers))).await??;
+    timeout(
+        OFFER_TIMEOUT,
+        client.offer_charters(tokio_stream::iter(offers)),
+    )
+    .await??;
     Ok(())
 }
 
@@ -43,7 +47,9 @@ fn versions_from(store: &Store, version: u32) -> anyhow::Result<Vec<OfferCharter
     while offers.len() < MAX_OFFERED
         && let Some(charter) = reader.next(store)?
     {
-        offers.push(OfferChartersRequest { charter: Some((&charter).into()) });
+        offers.push(OfferChartersRequest {
+            charter: Some((&charter).into()),
+        });
     }
     Ok(offers)
 }
@@ -64,7 +70,9 @@ impl CharterOffers for PeerService {
     ) -> Result<Response<OfferChartersResponse>, Status> {
         let member = self.authorize(&request)?.member();
         let admission = &self.context.links.admission;
-        let _permit = admission.admit_pull(member).map_err(|error| self.rejected(error))?;
+        let _permit = admission
+            .admit_pull(member)
+            .map_err(|error| self.rejected(error))?;
         let mut offers = request.into_inner();
         let mut transfer = TransferTimeout::default();
         let slow = |_| Status::deadline_exceeded("the offer is too slow");
@@ -86,20 +94,34 @@ impl PeerService {
         let charter = SignedCharter::try_from(charter)
             .map_err(|error| self.refuse(from, "BAD_FRAME", error))?;
         let charters = self.context.charters.now();
-        let check =
-            move || (charters.with("charter", &charter).map(|more| more.is_some()), charter);
+        let check = move || {
+            (
+                charters
+                    .with("charter", &charter)
+                    .map(|more| more.is_some()),
+                charter,
+            )
+        };
         let checked = run_blocking(check).await;
         let (is_new, charter) =
             checked.map_err(|_| Status::internal("the check was interrupted"))?;
         let commit = async |charter| {
             let charters = vec![charter];
-            let committed = self.context.writer.commit(Input::Charters { from, charters });
-            committed.await.map_err(|_| Status::unavailable("the node is shutting down"))
+            let committed = self
+                .context
+                .writer
+                .commit(Input::Charters { from, charters });
+            committed
+                .await
+                .map_err(|_| Status::unavailable("the node is shutting down"))
         };
         match is_new {
             Ok(true) => commit(charter).await,
             Ok(false) => {
-                self.context.links.admission.charge(from, Cost::Stale(KNOWN_COST));
+                self.context
+                    .links
+                    .admission
+                    .charge(from, Cost::Stale(KNOWN_COST));
                 Ok(())
             }
             Err(error) => {

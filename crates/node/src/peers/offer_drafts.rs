@@ -37,11 +37,20 @@ pub(super) async fn keep_offering(
     hello: Hello,
 ) {
     if !hello.takes_drafts {
-        let _ = context.writer.submit(Input::Drafts { from: node, offer: None }).await;
+        let _ = context
+            .writer
+            .submit(Input::Drafts {
+                from: node,
+                offer: None,
+            })
+            .await;
         return;
     }
     let offer_of = |mailbox: &Mailbox| mailbox.offer_for(node, &context.charters.now());
-    deliver_changes(&context.links, node, offer_of, |offer| send(channel.clone(), offer)).await;
+    deliver_changes(&context.links, node, offer_of, |offer| {
+        send(channel.clone(), offer)
+    })
+    .await;
 }
 
 async fn deliver_changes<F: Future<Output = anyhow::Result<()>>>(
@@ -59,7 +68,12 @@ async fn deliver_changes<F: Future<Output = anyhow::Result<()>>>(
             links.note_offer(node, &result);
             // After a failure, the peer may have either this offer or the previous one.
             delivered = result.is_ok().then_some(offer);
-            sleep(if result.is_ok() { OFFER_INTERVAL } else { RETRY_AFTER }).await;
+            sleep(if result.is_ok() {
+                OFFER_INTERVAL
+            } else {
+                RETRY_AFTER
+            })
+            .await;
         } else if mailbox.changed().await.is_err() {
             return;
         }
@@ -88,7 +102,9 @@ impl DraftOffers for PeerService {
     ) -> Result<Response<OfferDraftsResponse>, Status> {
         let from = self.authorize(&request)?.feed();
         let (member, admission) = (from.member, &self.context.links.admission);
-        let _permit = admission.admit_pull(member).map_err(|error| self.rejected(error))?;
+        let _permit = admission
+            .admit_pull(member)
+            .map_err(|error| self.rejected(error))?;
         let mut messages = request.into_inner();
         let read =
             async { Ok::<_, Status>((messages.message().await?, messages.message().await?)) };
@@ -103,8 +119,9 @@ impl DraftOffers for PeerService {
         admission.charge_frame(member, offer.encoded_len(), 1 + offer.votes.len());
         admission.wait_for_turn(member).await?;
         let shutting_down = || Status::unavailable("the node is shutting down");
-        let offer =
-            run_blocking(move || DraftOffer::try_from(offer)).await.map_err(|_| shutting_down())?;
+        let offer = run_blocking(move || DraftOffer::try_from(offer))
+            .await
+            .map_err(|_| shutting_down())?;
         let offer = Some(offer.map_err(|error| self.refuse(member, "BAD_FRAME", error))?);
         self.context
             .writer
@@ -127,7 +144,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_failed_offer_is_reported_and_repeated_until_it_arrives() {
         let (links, node) = (Links::default(), feed(1, 1));
-        let _stream = links.inbound.register(node, Callback::Offered, mpsc::channel(1).0);
+        let _stream = links
+            .inbound
+            .register(node, Callback::Offered, mpsc::channel(1).0);
         assert!(links.opened(node, LinkKind::Direct, None, mpsc::channel(1).0));
         let mut was_reachable = Vec::new();
         let fail_twice = |_| {
@@ -139,7 +158,9 @@ mod tests {
             })
         };
         let delivery = deliver_changes(&links, node, |_| DraftOffer::default(), fail_twice);
-        timeout(10 * RETRY_AFTER, delivery).await.expect_err("it waits for the next change");
+        timeout(10 * RETRY_AFTER, delivery)
+            .await
+            .expect_err("it waits for the next change");
         assert_eq!(was_reachable, [true, false, false]);
         assert!(links.exchanges_drafts(node));
     }

@@ -61,12 +61,22 @@ async fn run_pull(context: PeerContext, task: PullTask) {
         PullTask::Records(from, ranges) => {
             let (ended, _) =
                 pull(&context, from, ranges.into_iter().map(Into::into).collect()).await;
-            let _ = context.writer.submit(Input::PullEnded { from, ended }).await;
+            let _ = context
+                .writer
+                .submit(Input::PullEnded { from, ended })
+                .await;
         }
         PullTask::Content(from, ticket, ranges) => {
             let (ended, confirmed) = pull(&context, from, ranges).await;
-            let answer = ContentAnswer { ticket, ended, confirmed };
-            let _ = context.writer.submit(Input::ContentPulled { from, answer }).await;
+            let answer = ContentAnswer {
+                ticket,
+                ended,
+                confirmed,
+            };
+            let _ = context
+                .writer
+                .submit(Input::ContentPulled { from, answer })
+                .await;
         }
         PullTask::Charters(from, version) => {
             // Any of the member's nodes may be the one that has them.
@@ -95,14 +105,22 @@ pub(super) async fn fetch_charters(
     let dialled = route.connect(context).await?;
     let mut client =
         GossipClient::new(dialled.channel).max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);
-    let request =
-        FetchChartersRequest { consortium: context.consortium.0.to_vec(), from_version: version };
+    let request = FetchChartersRequest {
+        consortium: context.consortium.0.to_vec(),
+        from_version: version,
+    };
     let mut transfer = TransferTimeout::default();
-    let mut versions = transfer.wait(client.fetch_charters(request)).await??.into_inner();
+    let mut versions = transfer
+        .wait(client.fetch_charters(request))
+        .await??
+        .into_inner();
     while let Some(version) = transfer.wait(versions.message()).await?? {
         transfer.transferred(version.encoded_len());
         let charters = vec![SignedCharter::try_from(version)?];
-        context.writer.commit(Input::Charters { from, charters }).await?;
+        context
+            .writer
+            .commit(Input::Charters { from, charters })
+            .await?;
     }
     Ok(())
 }
@@ -117,8 +135,10 @@ async fn pull(
     for (route, ranges) in context.links.route_ranges(from, ranges) {
         match pull_records(context, route, &ranges).await {
             Ok(indexes) => {
-                let named =
-                    indexes.iter().take(ranges.len()).filter_map(|it| ranges.get(*it as usize));
+                let named = indexes
+                    .iter()
+                    .take(ranges.len())
+                    .filter_map(|it| ranges.get(*it as usize));
                 confirmed.extend(named.map(|it| (it.range.feed, it.range.last)));
             }
             Err(error) => {
@@ -149,8 +169,12 @@ async fn pull_records(
     };
     let mut transfer = TransferTimeout::default();
     let chunks = transfer.wait(client.pull(request)).await??.into_inner();
-    let mut commits =
-        ChunkCommits { writer: &context.writer, admission, from, chunks: VecDeque::new() };
+    let mut commits = ChunkCommits {
+        writer: &context.writer,
+        admission,
+        from,
+        chunks: VecDeque::new(),
+    };
     let ranges: Vec<PullRange> = ranges.iter().map(|it| it.range).collect();
     let received = receive_chunks(context, chunks, transfer, &ranges, &mut commits).await;
     commits.finish().await?;
@@ -165,7 +189,9 @@ async fn receive_chunks(
     ranges: &[PullRange],
     commits: &mut ChunkCommits<'_>,
 ) -> anyhow::Result<Vec<u32>> {
-    let ChunkCommits { admission, from, .. } = *commits;
+    let ChunkCommits {
+        admission, from, ..
+    } = *commits;
     let mut expected = ExpectedRecords::new(ranges);
     while let Some(chunk) = transfer.wait(chunks.message()).await?? {
         transfer.transferred(chunk.encoded_len());
@@ -208,8 +234,12 @@ impl ChunkCommits<'_> {
         }
         let count = records.len();
         self.expect_records(count);
-        let input = Input::Records { from: self.from, records };
-        self.chunks.push_back((count, self.writer.begin_commit(input).await?));
+        let input = Input::Records {
+            from: self.from,
+            records,
+        };
+        self.chunks
+            .push_back((count, self.writer.begin_commit(input).await?));
         Ok(())
     }
 
@@ -222,7 +252,9 @@ impl ChunkCommits<'_> {
     }
 
     async fn wait_for_earliest(&mut self) -> Result<(), WriterGone> {
-        let Some((_, chunk)) = self.chunks.pop_front() else { return Ok(()) };
+        let Some((_, chunk)) = self.chunks.pop_front() else {
+            return Ok(());
+        };
         let committed = chunk.committed().await;
         self.expect_records(0);
         committed
@@ -244,7 +276,10 @@ struct ExpectedRecords<'a> {
 
 impl<'a> ExpectedRecords<'a> {
     fn new(ranges: &'a [PullRange]) -> Self {
-        Self { ranges, next: ranges.first().map_or(0, |range| range.first) }
+        Self {
+            ranges,
+            next: ranges.first().map_or(0, |range| range.first),
+        }
     }
 
     /// Checks that records were asked for and are in order. No record may come twice, so a response

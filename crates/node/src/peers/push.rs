@@ -60,12 +60,17 @@ struct LinkState {
 
 impl LinkState {
     fn queues(&self, member: MemberId) -> impl Iterator<Item = (&FeedId, &PushQueue)> {
-        let [first, last] = [0, u32::MAX].map(|it| FeedId { member, number: FeedNumber(it) });
+        let [first, last] = [0, u32::MAX].map(|it| FeedId {
+            member,
+            number: FeedNumber(it),
+        });
         self.push.range(first..=last)
     }
 
     fn node(&self, member: MemberId, kind: LinkKind) -> Option<FeedId> {
-        self.queues(member).find(|(_, queue)| queue.kind == kind).map(|(node, _)| *node)
+        self.queues(member)
+            .find(|(_, queue)| queue.kind == kind)
+            .map(|(node, _)| *node)
     }
 
     fn has_better(&self, node: FeedId, than: LinkKind) -> bool {
@@ -130,7 +135,9 @@ impl Links {
     /// Removes a stream, if it is in use. Returns whether it was the last one to that member.
     pub(super) fn closed(&self, peer: MemberId, kind: LinkKind) -> bool {
         let mut state = self.state();
-        let Some(node) = state.node(peer, kind) else { return false };
+        let Some(node) = state.node(peer, kind) else {
+            return false;
+        };
         state.push.remove(&node);
         self.changed.notify_waiters();
         state.queues(peer).next().is_none()
@@ -160,7 +167,11 @@ impl Links {
     /// Whether streams to and from a node are open, and the last offer of drafts to it did not fail.
     pub(crate) fn exchanges_drafts(&self, node: FeedId) -> bool {
         self.inbound.of(node.member).contains_key(&node)
-            && self.state().push.get(&node).is_some_and(|it| !it.has_failed_offer)
+            && self
+                .state()
+                .push
+                .get(&node)
+                .is_some_and(|it| !it.has_failed_offer)
     }
 
     /// Records the result of an offer of drafts, and logs the first of a series of failures.
@@ -188,7 +199,9 @@ impl Links {
     /// The numbers of a member's feeds whose nodes are reached by callback.
     pub(crate) fn callback_feeds(&self, peer: MemberId) -> Vec<u32> {
         let state = self.state();
-        let callbacks = state.queues(peer).filter(|(_, queue)| queue.kind != LinkKind::Direct);
+        let callbacks = state
+            .queues(peer)
+            .filter(|(_, queue)| queue.kind != LinkKind::Direct);
         callbacks.map(|(node, _)| node.number.0).collect()
     }
 
@@ -215,7 +228,9 @@ impl Links {
 
     /// Where this node reaches a peer, if there is a stream to it.
     pub fn address(&self, peer: MemberId) -> Option<String> {
-        self.state().queues(peer).find_map(|(_, queue)| queue.address.clone())
+        self.state()
+            .queues(peer)
+            .find_map(|(_, queue)| queue.address.clone())
     }
 
     /// A peer has said hello, on a stream in either direction.
@@ -234,7 +249,8 @@ impl Links {
 
     /// Sets what this member's hellos say.
     pub(crate) fn announce(&self, own: PeerCapabilities) {
-        self.announced.send_if_modified(|it| std::mem::replace(it, own) != own);
+        self.announced
+            .send_if_modified(|it| std::mem::replace(it, own) != own);
     }
 
     /// A peer's capabilities, if it has said hello since this node's start.
@@ -245,7 +261,10 @@ impl Links {
     /// The newest version of the charter's rules that a peer's program knows, as it last said; none: it
     /// has said nothing since this node's start.
     pub fn newest_rules(&self, peer: MemberId) -> Option<u32> {
-        self.state().capabilities.get(&peer).map(|it| it.newest_rules)
+        self.state()
+            .capabilities
+            .get(&peer)
+            .map(|it| it.newest_rules)
     }
 
     /// Why this node does not listen where the charter says it is; none: it does.
@@ -269,7 +288,11 @@ impl Links {
 
     /// How often something was refused, by reason.
     pub fn refusals(&self) -> Vec<(&'static str, u64)> {
-        self.state().refusals.iter().map(|(reason, count)| (*reason, *count)).collect()
+        self.state()
+            .refusals
+            .iter()
+            .map(|(reason, count)| (*reason, *count))
+            .collect()
     }
 
     /// Charges a peer for something that is refused, and sends it the reason if it has a stream
@@ -277,7 +300,10 @@ impl Links {
     pub(super) fn refuse(&self, peer: MemberId, code: &'static str, detail: String, cost: Cost) {
         self.admission.charge_refusal(peer, code, cost);
         self.count_refusal(code);
-        let refused = peer::Refused { reason: code.to_owned(), detail };
+        let refused = peer::Refused {
+            reason: code.to_owned(),
+            detail,
+        };
         for stream in self.inbound.of(peer).values() {
             stream.reply(reply_frame::Kind::Refused(refused.clone()));
         }
@@ -300,17 +326,30 @@ impl PeerEffects {
         pulls: mpsc::Sender<PullTask>,
         charters: watch::Sender<Arc<Charters>>,
     ) -> Self {
-        Self { links, writer, pulls, charters }
+        Self {
+            links,
+            writer,
+            pulls,
+            charters,
+        }
     }
 
     /// Runs an effect, without waiting for anybody.
     pub(crate) fn run(&mut self, effect: Effect) {
         match effect {
             Effect::Push(record) => {
-                let records = peer::Records { records: vec![record.to_vec()] };
+                let records = peer::Records {
+                    records: vec![record.to_vec()],
+                };
                 self.push(None, &push_frame::Kind::Records(records));
             }
-            Effect::Announce { to, heads, extent, signed, charters } => {
+            Effect::Announce {
+                to,
+                heads,
+                extent,
+                signed,
+                charters,
+            } => {
                 let frontier = peer::Frontier {
                     heads: interlock_wire::frontier_heads(&heads, &signed),
                     complete: extent == FrontierCompleteness::Complete,
@@ -328,15 +367,34 @@ impl PeerEffects {
                 }
             }
             Effect::Pull { from, ranges } => {
-                if self.pulls.try_send(PullTask::Records(from, ranges)).is_err() {
-                    self.writer.try_submit(Input::PullEnded { from, ended: PullEnd::Failed });
+                if self
+                    .pulls
+                    .try_send(PullTask::Records(from, ranges))
+                    .is_err()
+                {
+                    self.writer.try_submit(Input::PullEnded {
+                        from,
+                        ended: PullEnd::Failed,
+                    });
                 }
             }
-            Effect::PullContent { from, ticket, ranges } => {
-                if self.pulls.try_send(PullTask::Content(from, ticket, ranges)).is_err() {
-                    let answer =
-                        ContentAnswer { ticket, ended: PullEnd::Failed, confirmed: Vec::new() };
-                    self.writer.try_submit(Input::ContentPulled { from, answer });
+            Effect::PullContent {
+                from,
+                ticket,
+                ranges,
+            } => {
+                if self
+                    .pulls
+                    .try_send(PullTask::Content(from, ticket, ranges))
+                    .is_err()
+                {
+                    let answer = ContentAnswer {
+                        ticket,
+                        ended: PullEnd::Failed,
+                        confirmed: Vec::new(),
+                    };
+                    self.writer
+                        .try_submit(Input::ContentPulled { from, answer });
                 }
             }
             Effect::FetchCharters { from, version } => {
@@ -347,11 +405,20 @@ impl PeerEffects {
                 // If the queue is full, the replica offers them again.
                 let _ = self.pulls.try_send(PullTask::OfferCharters(to, version));
             }
-            Effect::Refuse { peer, feed, code, detail } => {
+            Effect::Refuse {
+                peer,
+                feed,
+                code,
+                detail,
+            } => {
                 tracing::debug!(%peer, code, detail, "refused what a peer sent");
                 // A peer that relays another member's record did not forge it.
                 let is_own = feed.member == peer;
-                let cost = if is_own { refusal_cost(code) } else { Cost::Nothing };
+                let cost = if is_own {
+                    refusal_cost(code)
+                } else {
+                    Cost::Nothing
+                };
                 self.links.refuse(peer, code, detail, cost);
             }
             Effect::MailboxChanged(mailbox) => drop(self.links.mailbox.send_replace(mailbox)),
@@ -380,7 +447,9 @@ impl PeerEffects {
         let state = self.links.state();
         for (FeedId { member: peer, .. }, queue) in &state.push {
             if to.is_none_or(|to| to == *peer) {
-                let frame = peer::PushFrame { kind: Some(kind.clone()) };
+                let frame = peer::PushFrame {
+                    kind: Some(kind.clone()),
+                };
                 if queue.frames.try_send(frame).is_err() {
                     queue.has_dropped.store(true, Ordering::Relaxed);
                 } else if queue.has_dropped.swap(false, Ordering::Relaxed) {
@@ -401,7 +470,10 @@ fn log_charter_change(charters: &Charters) {
             "the charter forked: two versions have a quorum, and neither applies until a version that names both is signed"
         );
     } else if !charters.unresolved().is_empty() {
-        tracing::error!(version, "a conflicting charter version has displaced a signed one");
+        tracing::error!(
+            version,
+            "a conflicting charter version has displaced a signed one"
+        );
     }
 }
 
@@ -418,7 +490,14 @@ mod tests {
         assert!(open(1, LinkKind::Callback(0)) && open(2, LinkKind::Callback(1)));
         assert!(open(1, LinkKind::Direct) && !open(1, LinkKind::Callback(2)));
         assert_eq!(links.callback_feeds(member(1)), [2]);
-        let kinds = [LinkKind::Callback(0), LinkKind::Callback(1), LinkKind::Direct];
-        assert_eq!(kinds.map(|kind| links.closed(member(1), kind)), [false, false, true]);
+        let kinds = [
+            LinkKind::Callback(0),
+            LinkKind::Callback(1),
+            LinkKind::Direct,
+        ];
+        assert_eq!(
+            kinds.map(|kind| links.closed(member(1), kind)),
+            [false, false, true]
+        );
     }
 }

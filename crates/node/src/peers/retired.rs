@@ -36,7 +36,10 @@ impl Roster for IncludingRetired {
 
     fn key(&self, feed: FeedId) -> Option<PublicKey> {
         let charters = self.0.now();
-        charters.feed(feed).or_else(|| charters.displaced(feed)?.feed(feed)).map(|feed| feed.key)
+        charters
+            .feed(feed)
+            .or_else(|| charters.displaced(feed)?.feed(feed))
+            .map(|feed| feed.key)
     }
 }
 
@@ -54,7 +57,10 @@ impl PeerContext {
     pub(crate) fn retired_address(&self) -> Option<String> {
         let charters = self.charters.now();
         let previous = charters.retired_by(self.feed)?.previous?;
-        let previous = charters.chain().iter().find(|charter| charter.id() == previous)?;
+        let previous = charters
+            .chain()
+            .iter()
+            .find(|charter| charter.id() == previous)?;
         Some(previous.members.get(&self.me)?.address.clone())
     }
 }
@@ -79,7 +85,11 @@ impl PeerService {
     /// Refuses a retired key without charging its member, from whom it may have been stolen.
     pub(super) fn refuse_retired(&self) -> Status {
         self.context.links.count_refusal(FEED_ENDED);
-        peer_refusal(Code::FailedPrecondition, FEED_ENDED, "the charter has ended this feed")
+        peer_refusal(
+            Code::FailedPrecondition,
+            FEED_ENDED,
+            "the charter has ended this feed",
+        )
     }
 
     /// Answers a fetch if the caller's feed is retired.
@@ -87,10 +97,14 @@ impl PeerService {
         &self,
         request: &Request<FetchChartersRequest>,
     ) -> Result<Option<ChunkStream<FetchChartersResponse>>, Status> {
-        let Some(caller) = request.extensions().get::<PeerIdentity>() else { return Ok(None) };
+        let Some(caller) = request.extensions().get::<PeerIdentity>() else {
+            return Ok(None);
+        };
         let charters = self.context.charters.now();
         let displaced = charters.displaced(caller.feed());
-        let Some(last) = charters.last_version_for(caller.feed()) else { return Ok(None) };
+        let Some(last) = charters.last_version_for(caller.feed()) else {
+            return Ok(None);
+        };
         let permit = self.context.retired_admission.admit_pull(caller.member());
         let permit = permit.map_err(|error| self.rejected(error))?;
         let reader = CharterReader::new(request.get_ref().from_version);
@@ -98,7 +112,12 @@ impl PeerService {
             Some(_) => charters.known().cloned().collect(),
             None => charters.chain().to_vec(),
         };
-        let chain = ChainUpTo { store: self.context.store.clone(), reader, served, last };
+        let chain = ChainUpTo {
+            store: self.context.store.clone(),
+            reader,
+            served,
+            last,
+        };
         Ok(Some(stream_chunks(chain, permit)))
     }
 }
@@ -116,8 +135,10 @@ impl Chunks for ChainUpTo {
 
     fn next(&mut self) -> anyhow::Result<Option<FetchChartersResponse>> {
         while let Some(signed) = self.reader.next(&self.store)? {
-            if let Some(charter) =
-                self.served.iter().find(|charter| charter.text == signed.document)
+            if let Some(charter) = self
+                .served
+                .iter()
+                .find(|charter| charter.text == signed.document)
             {
                 return Ok((charter.version <= self.last).then(|| (&signed).into()));
             }

@@ -38,9 +38,13 @@ impl Links {
     pub(super) fn routes(&self, member: MemberId) -> BTreeMap<FeedId, Route> {
         let streams = self.inbound.of(member).into_values();
         let offers = streams.filter(|stream| stream.callback == Callback::Offered);
-        let mut routes: BTreeMap<_, _> =
-            offers.map(|stream| (stream.node, Route::Callback(stream.node))).collect();
-        routes.extend(self.dialled_node(member).map(|node| (node, Route::Direct(member))));
+        let mut routes: BTreeMap<_, _> = offers
+            .map(|stream| (stream.node, Route::Callback(stream.node)))
+            .collect();
+        routes.extend(
+            self.dialled_node(member)
+                .map(|node| (node, Route::Direct(member))),
+        );
         routes
     }
 
@@ -61,7 +65,10 @@ impl Links {
                 let last = head.map_or(0, |(sequence, _)| sequence.min(range.last));
                 (last, *node == range.feed, *route == direct)
             });
-            assigned.entry(best.map_or(direct, |(_, route)| *route)).or_default().push(requested);
+            assigned
+                .entry(best.map_or(direct, |(_, route)| *route))
+                .or_default()
+                .push(requested);
         }
         assigned
     }

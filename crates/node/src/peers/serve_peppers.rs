@@ -20,7 +20,10 @@ pub struct PepperService {
 impl PepperService {
     /// The service, for a tonic server.
     pub fn server(context: PeerContext, peppers: Arc<Peppers>) -> PeppersServer<Self> {
-        PeppersServer::new(Self { peers: PeerService { context }, peppers })
+        PeppersServer::new(Self {
+            peers: PeerService { context },
+            peppers,
+        })
     }
 }
 
@@ -33,8 +36,11 @@ impl PeppersService for PepperService {
         let feed = self.peers.authorize(&request)?.feed();
         let member = feed.member;
         let admission = &self.peers.context.links.admission;
-        let _permit = admission.admit_pull(member).map_err(|error| self.peers.rejected(error))?;
-        self.peers.check_consortium(member, &request.into_inner().consortium)?;
+        let _permit = admission
+            .admit_pull(member)
+            .map_err(|error| self.peers.rejected(error))?;
+        self.peers
+            .check_consortium(member, &request.into_inner().consortium)?;
         tracing::info!(peer = %member, "gives the consortium's peppers to a member");
         // A pepper is distributed before the version that names it, which may remove the caller.
         let charters = self.peers.context.charters.now();
@@ -44,14 +50,26 @@ impl PeppersService for PepperService {
             .filter(|it| it.feed(feed).is_none_or(|named| named.last.is_none()))
             .collect();
         let counter_key = self.peers.context.counter_key.as_ref().filter(|key| {
-            versions.iter().filter_map(|it| it.counter).any(|it| it.key_check == key.check())
+            versions
+                .iter()
+                .filter_map(|it| it.counter)
+                .any(|it| it.key_check == key.check())
         });
-        let counter_key = counter_key.map(|it| it.reveal().to_vec()).unwrap_or_default();
+        let counter_key = counter_key
+            .map(|it| it.reveal().to_vec())
+            .unwrap_or_default();
         let peppers = self.peppers.all().filter(|(epoch, pepper)| {
-            versions.iter().any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
+            versions
+                .iter()
+                .any(|it| it.pepper_epoch == *epoch && it.pepper_check == pepper.check())
         });
-        let peppers =
-            peppers.map(|(epoch, pepper)| EpochPepper { epoch, pepper: pepper.reveal().to_vec() });
-        Ok(Response::new(FetchPeppersResponse { peppers: peppers.collect(), counter_key }))
+        let peppers = peppers.map(|(epoch, pepper)| EpochPepper {
+            epoch,
+            pepper: pepper.reveal().to_vec(),
+        });
+        Ok(Response::new(FetchPeppersResponse {
+            peppers: peppers.collect(),
+            counter_key,
+        }))
     }
 }

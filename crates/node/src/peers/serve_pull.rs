@@ -59,7 +59,10 @@ pub(super) fn stream_chunks<C: Chunks>(chunks: C, permit: Permit) -> ChunkStream
             let _ = sender.try_send(Err(Status::internal("cannot read what was asked for")));
         }
     });
-    ChunkStream { chunks: ReceiverStream::new(receiver), _permit: permit }
+    ChunkStream {
+        chunks: ReceiverStream::new(receiver),
+        _permit: permit,
+    }
 }
 
 async fn send_chunks<C: Chunks>(
@@ -69,7 +72,9 @@ async fn send_chunks<C: Chunks>(
     let mut transfer = TransferTimeout::default();
     loop {
         // Reserve first: a chunk is only read when there is room for it.
-        let Ok(Ok(room)) = transfer.wait(sender.reserve()).await else { return Ok(()) };
+        let Ok(Ok(room)) = transfer.wait(sender.reserve()).await else {
+            return Ok(());
+        };
         let next;
         (chunks, next) = run_blocking(move || {
             let next = chunks.next();
@@ -93,7 +98,12 @@ pub(super) struct RecordChunks {
 
 impl RecordChunks {
     pub(super) const fn new(store: Store, reader: PullReader, chunk_bytes: usize) -> Self {
-        Self { store, reader, chunk_bytes, left: None }
+        Self {
+            store,
+            reader,
+            chunk_bytes,
+            left: None,
+        }
     }
 
     fn next_record(&mut self) -> anyhow::Result<Option<Vec<u8>>> {
@@ -117,7 +127,11 @@ impl Chunks for RecordChunks {
             bytes += record.len();
             records.push(record);
         }
-        let confirmed = if self.left.is_none() { self.reader.take_confirmed() } else { Vec::new() };
+        let confirmed = if self.left.is_none() {
+            self.reader.take_confirmed()
+        } else {
+            Vec::new()
+        };
         Ok(Some(PullResponse { records, confirmed }).filter(|it| *it != PullResponse::default()))
     }
 }
@@ -130,7 +144,10 @@ pub(super) struct CharterChunks {
 
 impl CharterChunks {
     pub(super) fn new(store: Store, from: u32) -> Self {
-        Self { store, reader: CharterReader::new(from) }
+        Self {
+            store,
+            reader: CharterReader::new(from),
+        }
     }
 }
 
@@ -160,9 +177,14 @@ mod tests {
         type Chunk = PullResponse;
 
         fn next(&mut self) -> anyhow::Result<Option<PullResponse>> {
-            let Some(left) = self.0.checked_sub(1) else { return Ok(None) };
+            let Some(left) = self.0.checked_sub(1) else {
+                return Ok(None);
+            };
             self.0 = left;
-            Ok(Some(PullResponse { records: vec![vec![7; 100 * 1_024]], confirmed: Vec::new() }))
+            Ok(Some(PullResponse {
+                records: vec![vec![7; 100 * 1_024]],
+                confirmed: Vec::new(),
+            }))
         }
     }
 
@@ -174,7 +196,10 @@ mod tests {
         let begun = Instant::now();
         let unread: Vec<_> = (0..MAX_PULLS_A_MEMBER)
             .map(|_| {
-                stream_chunks(Many(1_000), admission.admit_pull(mallory).expect("there is room"))
+                stream_chunks(
+                    Many(1_000),
+                    admission.admit_pull(mallory).expect("there is room"),
+                )
             })
             .collect();
         let acme = "acme".parse().expect("a member id");
@@ -192,14 +217,19 @@ mod tests {
         // The unread chunks are still in memory, so the member may not start another pull.
         assert!(admission.admit_pull(mallory).is_err());
         drop(unread);
-        admission.admit_pull(mallory).expect("its connection has ended");
+        admission
+            .admit_pull(mallory)
+            .expect("its connection has ended");
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_peer_that_reads_slowly_but_steadily_gets_everything() {
         let admission = Arc::new(Admission::default());
         let acme = "acme".parse().expect("a member id");
-        let mut read = stream_chunks(Many(100), admission.admit_pull(acme).expect("there is room"));
+        let mut read = stream_chunks(
+            Many(100),
+            admission.admit_pull(acme).expect("there is room"),
+        );
         for _ in 0..100 {
             read.next().await.expect("a chunk").expect("it is read");
             tokio::time::sleep(CHUNK_TIMEOUT / 2).await;

@@ -56,29 +56,49 @@ impl Gossip for PeerService {
         let identity = self.authorize(&request)?;
         let member = identity.member();
         let admission = &self.context.links.admission;
-        let permit = admission.admit_stream(member).map_err(|error| self.rejected(error))?;
+        let permit = admission
+            .admit_stream(member)
+            .map_err(|error| self.rejected(error))?;
         let mut frames = request.into_inner();
         let hello = match tokio::time::timeout(HELLO_TIMEOUT, frames.next()).await {
-            Ok(Some(Ok(peer::PushFrame { kind: Some(push_frame::Kind::Hello(hello)) }))) => hello,
+            Ok(Some(Ok(peer::PushFrame {
+                kind: Some(push_frame::Kind::Hello(hello)),
+            }))) => hello,
             Ok(Some(Err(status))) => return Err(stream_error(&self.context, member, status)),
             _ => return Err(self.refuse(member, "NO_HELLO", "expected a hello first")),
         };
         self.check_hello(member, &hello)?;
         self.context.links.greeted(member, &hello);
         let (replies, outgoing) = mpsc::channel(MAX_WAITING_REPLIES);
-        if let Some(compared) = self.context.clock.compare(identity.feed(), hello.times.as_ref()) {
+        if let Some(compared) = self
+            .context
+            .clock
+            .compare(identity.feed(), hello.times.as_ref())
+        {
             self.context.writer.try_submit(compared);
         }
         let times = Some(self.context.clock.times(identity.feed()));
         let callback = hello.callback();
         let announced = self.context.links.announced.subscribe();
-        let hello = reply_frame::Kind::Hello(peer::Hello { times, ..self.context.hello() });
+        let hello = reply_frame::Kind::Hello(peer::Hello {
+            times,
+            ..self.context.hello()
+        });
         let _ = replies.try_send(peer::ReplyFrame { kind: Some(hello) });
-        let stream = self.context.links.inbound.register(identity.feed(), callback, replies);
+        let stream = self
+            .context
+            .links
+            .inbound
+            .register(identity.feed(), callback, replies);
         self.context.links.accepted();
         let (open, closed) = Shutdown::channel();
         if callback == peer::Callback::Offered {
-            tokio::spawn(keep_callback(self.context.clone(), stream.node, stream.number, closed));
+            tokio::spawn(keep_callback(
+                self.context.clone(),
+                stream.node,
+                stream.number,
+                closed,
+            ));
         }
         let context = self.context.clone();
         let (ended, end) = mpsc::channel(1);
@@ -100,7 +120,9 @@ impl Gossip for PeerService {
     ) -> Result<Response<Self::PullStream>, Status> {
         let member = self.authorize(&request)?.member();
         let admission = &self.context.links.admission;
-        let permit = admission.admit_pull(member).map_err(|error| self.rejected(error))?;
+        let permit = admission
+            .admit_pull(member)
+            .map_err(|error| self.rejected(error))?;
         let request = request.into_inner();
         self.check_consortium(member, &request.consortium)?;
         let ranges = request
@@ -127,7 +149,9 @@ impl Gossip for PeerService {
         }
         let member = self.authorize(&request)?.member();
         let admission = &self.context.links.admission;
-        let permit = admission.admit_pull(member).map_err(|error| self.rejected(error))?;
+        let permit = admission
+            .admit_pull(member)
+            .map_err(|error| self.rejected(error))?;
         let request = request.into_inner();
         self.check_consortium(member, &request.consortium)?;
         let charters = CharterChunks::new(self.context.store.clone(), request.from_version);
@@ -139,7 +163,11 @@ impl PeerService {
     /// The caller, unless its feed is retired. The handshake does not check that.
     pub(super) fn authorize<T>(&self, request: &Request<T>) -> Result<PeerIdentity, Status> {
         let identity = *request.extensions().get::<PeerIdentity>().ok_or_else(|| {
-            peer_refusal(Code::Unauthenticated, "NO_CERTIFICATE", "expected a certificate")
+            peer_refusal(
+                Code::Unauthenticated,
+                "NO_CERTIFICATE",
+                "expected a certificate",
+            )
         })?;
         if self.context.roster.key(identity.feed()).is_some() {
             return Ok(identity);
@@ -163,7 +191,10 @@ impl PeerService {
             return Err(self.refuse(member, "WRONG_PROTOCOL", detail));
         }
         if hello.member != member.as_str() {
-            let detail = format!("the certificate is {member}'s, the hello {:?}'s", hello.member);
+            let detail = format!(
+                "the certificate is {member}'s, the hello {:?}'s",
+                hello.member
+            );
             return Err(self.refuse(member, "WRONG_MEMBER", detail));
         }
         Ok(())
@@ -197,7 +228,10 @@ fn stream_error(context: &PeerContext, member: MemberId, status: Status) -> Stat
         return status;
     }
     context.links.count_refusal(CODE);
-    context.links.admission.charge_refusal(member, CODE, refusal_cost(CODE));
+    context
+        .links
+        .admission
+        .charge_refusal(member, CODE, refusal_cost(CODE));
     peer_refusal(
         Code::OutOfRange,
         CODE,
@@ -227,7 +261,10 @@ async fn receive_frames(
     let status = loop {
         let next = async {
             // Frames that the peer sends while it has to wait stay in its own buffers.
-            admission.wait_for_turn(member).await.map_err(Status::from)?;
+            admission
+                .wait_for_turn(member)
+                .await
+                .map_err(Status::from)?;
             frames.next().await.transpose()
         };
         let frame = tokio::select! {
@@ -262,7 +299,9 @@ async fn receive_frames(
             Ok(Input::Records { .. }) if context.disk.is_full() => {}
             Ok(mut input) => {
                 if let Input::Frontier { heads, .. } = &mut input {
-                    let known = heads.iter_mut().filter(|head| current.feed(head.feed).is_some());
+                    let known = heads
+                        .iter_mut()
+                        .filter(|head| current.feed(head.feed).is_some());
                     context.links.inbound.merge_heads(stream, known);
                 }
                 if let Some(compared) = compared {
@@ -275,7 +314,9 @@ async fn receive_frames(
             }
             Err(FrameRefused { code, detail }) => {
                 tracing::warn!(peer = %member, code, detail, "refused a frame");
-                context.links.refuse(member, code, detail, refusal_cost(code));
+                context
+                    .links
+                    .refuse(member, code, detail, refusal_cost(code));
             }
         }
     };

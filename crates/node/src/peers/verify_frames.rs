@@ -27,7 +27,10 @@ pub(super) struct FrameRefused {
 
 impl FrameRefused {
     pub(super) fn new(code: &'static str, detail: &dyn std::fmt::Display) -> Self {
-        Self { code, detail: detail.to_string() }
+        Self {
+            code,
+            detail: detail.to_string(),
+        }
     }
 }
 
@@ -44,17 +47,23 @@ pub(super) fn verify_frame(
         return Err(FrameRefused::new("FRAME_TOO_LARGE", &detail));
     }
     match frame.kind {
-        Some(push_frame::Kind::Records(records)) => {
-            Ok(Input::Records { from, records: verify_records(charters, &records.records)? })
-        }
+        Some(push_frame::Kind::Records(records)) => Ok(Input::Records {
+            from,
+            records: verify_records(charters, &records.records)?,
+        }),
         Some(push_frame::Kind::Frontier(frontier)) => read_frontier(charters, me, from, &frontier),
-        Some(push_frame::Kind::Forks(forks)) => {
-            Ok(Input::Forks { from, forks: verify_forks(charters, &forks.proofs)? })
-        }
-        Some(push_frame::Kind::Hello(_)) => {
-            Err(FrameRefused::new("BAD_FRAME", &"expected one hello, and that first"))
-        }
-        None => Err(FrameRefused::new("BAD_FRAME", &"expected a kind of frame that is known")),
+        Some(push_frame::Kind::Forks(forks)) => Ok(Input::Forks {
+            from,
+            forks: verify_forks(charters, &forks.proofs)?,
+        }),
+        Some(push_frame::Kind::Hello(_)) => Err(FrameRefused::new(
+            "BAD_FRAME",
+            &"expected one hello, and that first",
+        )),
+        None => Err(FrameRefused::new(
+            "BAD_FRAME",
+            &"expected a kind of frame that is known",
+        )),
     }
 }
 
@@ -65,7 +74,11 @@ pub(super) fn frame_weight(frame: &peer::PushFrame) -> usize {
         // Each has two signatures.
         Some(push_frame::Kind::Forks(forks)) => forks.proofs.len().saturating_mul(2),
         Some(push_frame::Kind::Frontier(frontier)) => {
-            let signed = frontier.heads.iter().filter(|head| !head.header.is_empty()).count();
+            let signed = frontier
+                .heads
+                .iter()
+                .filter(|head| !head.header.is_empty())
+                .count();
             signed + frontier.heads.len() / HEADS_A_RECORD
         }
         Some(push_frame::Kind::Hello(_)) | None => 0,
@@ -106,7 +119,12 @@ fn unknown_feed(feed: FeedId) -> FrameRefused {
 }
 
 fn unknown_charter(header: &Header) -> FrameRefused {
-    let Header { feed, sequence, charter_version, .. } = header;
+    let Header {
+        feed,
+        sequence,
+        charter_version,
+        ..
+    } = header;
     let detail = format!("{feed} #{sequence} was signed under charter version {charter_version}");
     FrameRefused::new("UNKNOWN_CHARTER", &detail)
 }
@@ -123,7 +141,9 @@ fn verify_forks(
             let proof = ForkProof::decode(bytes).map_err(refused)?;
             let feed = proof.feed().map_err(refused)?;
             let feed = charters.feed(feed).ok_or_else(|| unknown_feed(feed))?;
-            proof.verify(&charters.consortium(), &feed.key).map_err(refused)
+            proof
+                .verify(&charters.consortium(), &feed.key)
+                .map_err(refused)
         })
         .collect()
 }
@@ -150,7 +170,13 @@ fn read_frontier(
     } else {
         FrontierCompleteness::Changes
     };
-    Ok(Input::Frontier { from, heads, charters, extent, signed })
+    Ok(Input::Frontier {
+        from,
+        heads,
+        charters,
+        extent,
+        signed,
+    })
 }
 
 /// Verifies the header that came with the head of a feed of this node's member: the feed's own key
@@ -162,13 +188,18 @@ fn verify_signed_head(
 ) -> Result<Option<VerifiedHeader>, FrameRefused> {
     let signed = interlock_wire::signed_header(head);
     let signed = signed.map_err(|error| FrameRefused::new("BAD_FRAME", &error))?;
-    let (Some(signed), Some(feed)) = (signed, charters.feed(claim.feed)) else { return Ok(None) };
+    let (Some(signed), Some(feed)) = (signed, charters.feed(claim.feed)) else {
+        return Ok(None);
+    };
     let header = signed
         .verify(&charters.consortium(), &feed.key)
         .map_err(|error| FrameRefused::new(error.code(), &error))?;
     let shown = (header.header().feed, header.header().sequence, header.id());
     if shown != (claim.feed, claim.sequence, claim.id) {
-        return Err(FrameRefused::new("BAD_FRAME", &"expected the header of the head"));
+        return Err(FrameRefused::new(
+            "BAD_FRAME",
+            &"expected the header of the head",
+        ));
     }
     Ok(Some(header))
 }

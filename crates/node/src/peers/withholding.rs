@@ -10,7 +10,9 @@ const CHECK_INTERVAL: Span = Span::from_secs(2);
 
 /// For how many seconds a peer could have announced the oldest record that it has not announced.
 pub(crate) fn lag_seconds(view: &Withholding, now: Time) -> u64 {
-    let lag = view.lag_since.map_or(0, |since| now.since(since).micros() / 1_000_000);
+    let lag = view
+        .lag_since
+        .map_or(0, |since| now.since(since).micros() / 1_000_000);
     lag.unsigned_abs()
 }
 
@@ -25,13 +27,18 @@ impl WithholdingLog {
     /// Checks all peers if that is due when the node's clock shows `clock`, and logs what has changed.
     pub(crate) fn update(&mut self, replica: &Replica, clock: Time) {
         let now = replica.time(clock);
-        let due = self.checked_at.is_none_or(|last| now >= last.plus(CHECK_INTERVAL) || now < last);
+        let due = self
+            .checked_at
+            .is_none_or(|last| now >= last.plus(CHECK_INTERVAL) || now < last);
         if !due {
             return;
         }
         self.checked_at = Some(now);
         for view in replica.withholding(clock) {
-            let before = self.signs.insert(view.member, view.signs.clone()).unwrap_or_default();
+            let before = self
+                .signs
+                .insert(view.member, view.signs.clone())
+                .unwrap_or_default();
             for sign in view.signs.iter().filter(|sign| !before.contains(sign)) {
                 let hidden: Vec<String> = view.hidden.iter().map(ToString::to_string).collect();
                 tracing::warn!(

@@ -24,11 +24,16 @@ fn of_peers(charter: &Charter, own: FeedId, peers: &[PeerView]) -> v1::Absence {
         return v1::Absence::default();
     }
     let expected = || peers.iter().filter(|peer| !peer.has_left);
-    let absent: BTreeSet<_> =
-        expected().filter(|peer| !peer.dialled && !peer.heard).map(|peer| peer.member).collect();
+    let absent: BTreeSet<_> = expected()
+        .filter(|peer| !peer.dialled && !peer.heard)
+        .map(|peer| peer.member)
+        .collect();
     let is_present = |member| charter.has_active_feed(member) && !absent.contains(&member);
-    let voting_groups: BTreeSet<_> =
-        charter.active().filter(|(id, _)| is_present(*id)).map(|(_, it)| &it.group).collect();
+    let voting_groups: BTreeSet<_> = charter
+        .active()
+        .filter(|(id, _)| is_present(*id))
+        .map(|(_, it)| &it.group)
+        .collect();
     let witness_groups: BTreeSet<_> = finality::witnesses(charter, own)
         .filter(|(id, _)| is_present(*id))
         .map(|(_, it)| &it.group)
@@ -70,7 +75,12 @@ mod tests {
             (100, 1, 66, [true, false, false]),
             (100, 1, 50, [true, true, true]),
         ] {
-            let charter = Consortium::new(&Shape { members, group, ..Shape::default() }).charter;
+            let charter = Consortium::new(&Shape {
+                members,
+                group,
+                ..Shape::default()
+            })
+            .charter;
             let peer = |number| PeerView {
                 member: member(number),
                 dialled: number < running,
@@ -83,11 +93,18 @@ mod tests {
                 known_charters: None,
             };
             let peers: Vec<_> = (1..members).map(peer).collect();
-            let own = FeedId { member: member(0), number: FeedNumber(1) };
+            let own = FeedId {
+                member: member(0),
+                number: FeedNumber(1),
+            };
             let found = of_peers(&charter, own, &peers);
             assert_eq!(found.members.len(), (members - running) as usize);
             assert_eq!(
-                [found.blocks_votes, found.blocks_erasures, found.blocks_signing_after_restart],
+                [
+                    found.blocks_votes,
+                    found.blocks_erasures,
+                    found.blocks_signing_after_restart
+                ],
                 expected,
                 "{running} of {members} in groups of {group}"
             );

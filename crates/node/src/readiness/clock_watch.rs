@@ -36,7 +36,10 @@ fn log_once(clock: &ClockStatus, logged: &mut Alarm) {
         ClockState::Uncertain | ClockState::Unconfirmed | ClockState::Jumped => Alarm::Doubt,
         ClockState::Apart | ClockState::BehindRecords => Alarm::Certain,
     };
-    let problem = clock.problem().map(|problem| problem.to_string()).unwrap_or_default();
+    let problem = clock
+        .problem()
+        .map(|problem| problem.to_string())
+        .unwrap_or_default();
     match alarm {
         Alarm::None if *logged > alarm => tracing::info!("this node's clock is good again"),
         Alarm::Doubt if *logged < alarm => {

@@ -57,33 +57,56 @@ impl ContentTracker {
         progress: &ContentProgress,
         is_behind: bool,
     ) {
-        let &ContentProgress { missing, generation, .. } = progress;
+        let &ContentProgress {
+            missing,
+            generation,
+            ..
+        } = progress;
         if missing == 0 {
             *self = Self::new(now, progress);
             return;
         }
         let elapsed = now - std::mem::replace(&mut self.updated_at, now);
-        let elapsed = if is_behind { Duration::ZERO } else { elapsed.min(MAX_UPDATE_INTERVAL) };
+        let elapsed = if is_behind {
+            Duration::ZERO
+        } else {
+            elapsed.min(MAX_UPDATE_INTERVAL)
+        };
         // Once all have answered, losing them changes nothing.
         let is_alone = progress.peers.is_empty() && members > 0 && self.unavailable == 0;
-        let peers = progress.peers.iter().map(|it| (Some(it.member), it.answered, it.is_stalled));
+        let peers = progress
+            .peers
+            .iter()
+            .map(|it| (Some(it.member), it.answered, it.is_stalled));
         let peers = peers.chain(is_alone.then_some((None, 0, true)));
-        self.stalled.retain(|_, (_, last)| now - *last < FORGET_AFTER);
+        self.stalled
+            .retain(|_, (_, last)| now - *last < FORGET_AFTER);
         for (peer, ..) in peers.clone().filter(|(.., is_stalled)| *is_stalled) {
             let (total, last) = self.stalled.entry(peer).or_insert((Duration::ZERO, now));
             (*total, *last) = (*total + elapsed, now);
         }
         let awaited =
             peers.filter(|(peer, ..)| self.stalled.get(peer).is_none_or(|it| it.0 < PATIENCE));
-        let answered = awaited.map(|(_, answered, _)| answered).min().unwrap_or(u64::MAX);
+        let answered = awaited
+            .map(|(_, answered, _)| answered)
+            .min()
+            .unwrap_or(u64::MAX);
         self.is_degraded = self.recovery.is_some_and(|recovery| answered < recovery);
 
         let (checked, statements) = *self.check.get_or_insert((generation, missing));
         let is_checked = answered >= checked && !is_behind;
-        let statements = if is_checked { statements } else { self.unavailable }.min(missing);
+        let statements = if is_checked {
+            statements
+        } else {
+            self.unavailable
+        }
+        .min(missing);
         self.check.take_if(|_| is_checked);
         if std::mem::replace(&mut self.unavailable, statements) == 0 && statements > 0 {
-            tracing::warn!(statements, "no reachable member has the content of some statements");
+            tracing::warn!(
+                statements,
+                "no reachable member has the content of some statements"
+            );
         }
     }
 
@@ -121,8 +144,17 @@ mod tests {
     impl Node {
         fn start(members: usize) -> Self {
             let now = Instant::now();
-            let progress = ContentProgress { missing: 5, generation: 1, peers: Vec::new() };
-            Self { tracker: ContentTracker::new(now, &progress), now, members, generation: 1 }
+            let progress = ContentProgress {
+                missing: 5,
+                generation: 1,
+                peers: Vec::new(),
+            };
+            Self {
+                tracker: ContentTracker::new(now, &progress),
+                now,
+                members,
+                generation: 1,
+            }
         }
 
         /// Runs for five minutes. Returns the seconds for which it was degraded, and the final alarm.
@@ -132,11 +164,15 @@ mod tests {
                 answered: u64::from(matches!(peer, Peer::Answered)),
                 is_stalled: matches!(peer, Peer::Failing),
             });
-            let progress =
-                ContentProgress { missing, generation: self.generation, peers: peers.collect() };
+            let progress = ContentProgress {
+                missing,
+                generation: self.generation,
+                peers: peers.collect(),
+            };
             let degraded = (0..300).filter(|_| {
                 self.now += Duration::from_secs(1);
-                self.tracker.update(self.now, self.members, &progress, false);
+                self.tracker
+                    .update(self.now, self.members, &progress, false);
                 self.tracker.is_degraded()
             });
             (degraded.count(), self.tracker.unavailable())
@@ -170,7 +206,11 @@ mod tests {
         let mut node = Node::start(2);
         assert_eq!(node.run(5, &[Peer::Answered, Peer::Failing]), (59, 5));
         assert_eq!(node.run(5, &[Peer::Answered]), (0, 5));
-        assert_eq!(node.run(5, &[Peer::Answered, Peer::Working]), (0, 5), "after reconnecting");
+        assert_eq!(
+            node.run(5, &[Peer::Answered, Peer::Working]),
+            (0, 5),
+            "after reconnecting"
+        );
     }
 
     #[test]

@@ -70,7 +70,11 @@ impl DiskSpace {
     pub fn read(path: &Path, before: DiskState) -> io::Result<Self> {
         let found = rustix::fs::statvfs(path)?;
         let bytes = |blocks: u64| blocks.saturating_mul(found.f_frsize);
-        Ok(Self::new(bytes(found.f_bavail), bytes(found.f_blocks), before))
+        Ok(Self::new(
+            bytes(found.f_bavail),
+            bytes(found.f_blocks),
+            before,
+        ))
     }
 
     /// How many bytes the node keeps free on a disk of this size.
@@ -80,8 +84,11 @@ impl DiskSpace {
 
     fn new(free: u64, total: u64, before: DiskState) -> Self {
         let reserved = Self::reserve(total);
-        let more =
-            if before == DiskState::Full { reserved / 100 * MORE_THAN_RESERVED_PERCENT } else { 0 };
+        let more = if before == DiskState::Full {
+            reserved / 100 * MORE_THAN_RESERVED_PERCENT
+        } else {
+            0
+        };
         let state = if free < reserved + more {
             DiskState::Full
         } else if free < total / 100 * (100 - WARN_FROM_PERCENT) {
@@ -112,7 +119,10 @@ impl DiskWatch {
             log(space);
         }
         let (sender, receiver) = watch::channel(space);
-        Ok((Self(receiver), look_forever(path.to_owned(), sender, shutdown.begun())))
+        Ok((
+            Self(receiver),
+            look_forever(path.to_owned(), sender, shutdown.begun()),
+        ))
     }
 
     /// How much room there was when the node last looked.
@@ -128,7 +138,11 @@ impl DiskWatch {
     /// Waits while the disk is full.
     pub async fn has_room(&self) {
         // An error means that nobody looks any more: the node shuts down.
-        let _ = self.0.clone().wait_for(|space| space.state != DiskState::Full).await;
+        let _ = self
+            .0
+            .clone()
+            .wait_for(|space| space.state != DiskState::Full)
+            .await;
     }
 
     /// Refuses a write of the platform while the disk is full.
@@ -191,11 +205,23 @@ mod tests {
         let state = |free, total, before| DiskSpace::new(free, total, before).state;
         assert_eq!(state(200 * GIB, 1_000 * GIB, Enough), Enough);
         assert_eq!(state(99 * GIB, 1_000 * GIB, Enough), Low);
-        assert_eq!(state(GIB, 1_000 * GIB, Low), Low, "a large disk has a fixed reserve");
+        assert_eq!(
+            state(GIB, 1_000 * GIB, Low),
+            Low,
+            "a large disk has a fixed reserve"
+        );
         assert_eq!(state(GIB - 1, 1_000 * GIB, Low), Full);
-        assert_eq!(state(GIB, 1_000 * GIB, Full), Full, "it does not go back and forth");
+        assert_eq!(
+            state(GIB, 1_000 * GIB, Full),
+            Full,
+            "it does not go back and forth"
+        );
         assert_eq!(state(GIB + GIB / 4, 1_000 * GIB, Full), Low);
-        assert_eq!(state(GIB / 2, 8 * GIB, Enough), Low, "a small disk has a smaller one");
+        assert_eq!(
+            state(GIB / 2, 8 * GIB, Enough),
+            Low,
+            "a small disk has a smaller one"
+        );
         assert_eq!(state(GIB / 4, 8 * GIB, Enough), Full);
     }
 }

@@ -54,8 +54,9 @@ impl Verdict {
         let is_local =
             |reason: &_| matches!(reason, DegradedReason::Behind | DegradedReason::Clock);
         // In a cluster those two are the leader's, and so every node's.
-        let has_fault =
-            self.cluster.map_or_else(|| self.reasons.iter().any(is_local), |it| it.is_outpaced);
+        let has_fault = self
+            .cluster
+            .map_or_else(|| self.reasons.iter().any(is_local), |it| it.is_outpaced);
         !self.is_draining && !has_fault
     }
 
@@ -80,7 +81,10 @@ impl Verdict {
 
 impl From<Verdict> for v1::Readiness {
     fn from(Verdict { reasons, .. }: Verdict) -> Self {
-        Self { ready: reasons.is_empty(), reasons: reasons.into_iter().map(Into::into).collect() }
+        Self {
+            ready: reasons.is_empty(),
+            reasons: reasons.into_iter().map(Into::into).collect(),
+        }
     }
 }
 
@@ -115,7 +119,11 @@ impl Readiness {
         clock: &Clock,
         cluster: Option<Arc<dyn ClusterNode>>,
     ) -> Arc<Self> {
-        let WriterSide { writer, links, charters } = side;
+        let WriterSide {
+            writer,
+            links,
+            charters,
+        } = side;
         let (disk, peppers, clock) = (disk.clone(), peppers.clone(), clock.clone());
         let published = watch::Sender::default();
         Arc::new(Self {
@@ -155,7 +163,9 @@ impl Readiness {
         let in_force = charters.at(now);
         let lacks_pepper =
             !self.peppers.has(in_force) || !self.peppers.missing_old(&charters, now).is_empty();
-        let is_removed = charters.feed(self.feed).is_none_or(|feed| feed.last.is_some());
+        let is_removed = charters
+            .feed(self.feed)
+            .is_none_or(|feed| feed.last.is_some());
         let is_outdated = fresh.unreadable_charter.is_some();
         let lacks_records = fresh.sync.is_behind
             || fresh.lacks_own_records
@@ -166,7 +176,10 @@ impl Readiness {
         // The writer notices a jump only at its next step.
         let moved = Duration::from_micros(now.micros().abs_diff(fresh.at.micros()));
         // Without a leader, a cluster's last step may be of any age.
-        let is_running = self.cluster.as_ref().is_none_or(|cluster| cluster.has_leader());
+        let is_running = self
+            .cluster
+            .as_ref()
+            .is_none_or(|cluster| cluster.has_leader());
         let is_timed = self.clock.stepped().is_none() && is_running;
         let has_jumped = moved > sync::MAX_LAG && !is_stalled && is_timed;
         // In a consortium of two, this would let one member degrade the other.
@@ -178,11 +191,20 @@ impl Readiness {
             && charters.newest().groups().len() > 2;
         let is_mistimed = has_jumped || is_disputed || (fresh.has_future_record && !is_removed);
         let cannot_connect = !fresh.unheard.is_empty()
-            && self.credentials.get().is_some_and(|it| it.current().is_none());
+            && self
+                .credentials
+                .get()
+                .is_some_and(|it| it.current().is_none());
         let checks = [
             (DegradedReason::Behind, is_behind || is_stalled),
-            (DegradedReason::Isolated, (fresh.sync.is_isolated || cannot_connect) && !is_removed),
-            (DegradedReason::Clock, fresh.clock.state.is_wrong() || is_mistimed),
+            (
+                DegradedReason::Isolated,
+                (fresh.sync.is_isolated || cannot_connect) && !is_removed,
+            ),
+            (
+                DegradedReason::Clock,
+                fresh.clock.state.is_wrong() || is_mistimed,
+            ),
             (DegradedReason::Disk, self.disk.is_full()),
             (DegradedReason::MissingPepper, lacks_pepper),
             (DegradedReason::MissingContent, fresh.sync.lacks_content),
@@ -190,16 +212,26 @@ impl Readiness {
             (DegradedReason::Removed, is_removed),
             (DegradedReason::DataLoss, fresh.has_lost_commits),
         ];
-        let failed = checks.into_iter().filter_map(|(reason, fails)| fails.then_some(reason));
+        let failed = checks
+            .into_iter()
+            .filter_map(|(reason, fails)| fails.then_some(reason));
         let mut reasons: Vec<_> = failed.collect();
-        let cluster = self.cluster.as_ref().map(|cluster| cluster.health(&mut reasons));
-        Verdict { reasons, is_draining: self.published.borrow().is_draining, cluster }
+        let cluster = self
+            .cluster
+            .as_ref()
+            .map(|cluster| cluster.health(&mut reasons));
+        Verdict {
+            reasons,
+            is_draining: self.published.borrow().is_draining,
+            cluster,
+        }
     }
 
     /// After `stop`, fails the probes for `delay` while the node still answers.
     pub(crate) async fn drain_after(&self, stop: impl Future<Output = ()>, delay: Option<Span>) {
         stop.await;
-        self.published.send_modify(|verdict| verdict.is_draining = true);
+        self.published
+            .send_modify(|verdict| verdict.is_draining = true);
         if let Some(delay) = delay {
             tokio::time::sleep(Duration::from_micros(delay.micros().unsigned_abs())).await;
         }
@@ -213,7 +245,10 @@ impl Readiness {
                 tracing::info!(degraded = ?verdict.names(), "readiness changed");
             }
             self.published.send_if_modified(|last| {
-                let verdict = Verdict { is_draining: last.is_draining, ..verdict };
+                let verdict = Verdict {
+                    is_draining: last.is_draining,
+                    ..verdict
+                };
                 std::mem::replace(last, verdict) != *last
             });
             tokio::select! {
@@ -229,7 +264,10 @@ impl Readiness {
 fn suspects_old_charter(fresh: &Freshness, links: &Links) -> bool {
     fresh.is_empty
         && fresh.sync.is_unconfirmed
-        && links.refusals().iter().any(|(reason, _)| *reason == "STRANGER")
+        && links
+            .refusals()
+            .iter()
+            .any(|(reason, _)| *reason == "STRANGER")
 }
 
 /// Refuses a write that could fork the feed of such a node.

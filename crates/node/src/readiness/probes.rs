@@ -80,23 +80,40 @@ pub(crate) fn respond(
         (&Method::GET | &Method::HEAD, path) => probe(path)?,
         _ => return None,
     };
-    let body = if method == Method::HEAD { String::new() } else { format!("{body}\n") };
+    let body = if method == Method::HEAD {
+        String::new()
+    } else {
+        format!("{body}\n")
+    };
     let mut response = Response::new(Full::from(body));
-    *response.status_mut() = if passes { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    *response.status_mut() = if passes {
+        StatusCode::OK
+    } else {
+        StatusCode::SERVICE_UNAVAILABLE
+    };
+    response
+        .headers_mut()
+        .insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+    response
+        .headers_mut()
+        .insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     Some(response)
 }
 
 /// Sets the gRPC health of every service, and of the whole node, whose name is empty.
 pub(crate) async fn set_health(health: &HealthReporter, verdict: &Verdict) {
-    let status =
-        if verdict.accepts_traffic() { ServingStatus::Serving } else { ServingStatus::NotServing };
+    let status = if verdict.accepts_traffic() {
+        ServingStatus::Serving
+    } else {
+        ServingStatus::NotServing
+    };
     for service in BORROWER_SERVICES.into_iter().chain([""]) {
         health.set_service_status(service, status).await;
     }
     for service in OPERATOR_SERVICES {
-        health.set_service_status(service, ServingStatus::Serving).await;
+        health
+            .set_service_status(service, ServingStatus::Serving)
+            .await;
     }
 }
 

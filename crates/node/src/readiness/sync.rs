@@ -36,7 +36,10 @@ pub(crate) struct Observation {
 
 /// What the tracker has found.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "the findings are independent")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the findings are independent"
+)]
 pub struct SyncStatus {
     /// Whether no peer has announced its heads since a start that was not forced.
     pub(super) is_unconfirmed: bool,
@@ -113,7 +116,11 @@ impl SyncTracker {
     /// Assumes that the peers are down. The catch-up begins when one connects.
     pub(crate) fn without_waiting(self) -> Self {
         Self {
-            status: SyncStatus { is_behind: false, is_unconfirmed: false, ..self.status },
+            status: SyncStatus {
+                is_behind: false,
+                is_unconfirmed: false,
+                ..self.status
+            },
             phase: Phase::Disconnected,
             ..self
         }
@@ -137,7 +144,8 @@ impl SyncTracker {
         if was_behind || self.status.is_behind {
             self.content.catch_up(&seen.content);
         }
-        self.content.update(now, seen.peers, &seen.content, self.status.is_behind);
+        self.content
+            .update(now, seen.peers, &seen.content, self.status.is_behind);
         self.status.lacks_content = self.content.is_degraded();
         self.status.unavailable_statements = self.content.unavailable();
     }
@@ -148,14 +156,23 @@ impl SyncTracker {
         seen: &Observation,
         gaps: impl FnOnce() -> Vec<FeedGap>,
     ) {
-        let SyncStatus { is_behind, is_isolated, checked_at, .. } = self.status;
+        let SyncStatus {
+            is_behind,
+            is_isolated,
+            checked_at,
+            ..
+        } = self.status;
         let was_paused = now - checked_at > MAX_LAG;
         self.status.is_isolated =
             seen.peers >= 2 && (seen.heard == 0 || (is_isolated && seen.announced == 0));
         self.status.is_unconfirmed &= seen.announced == 0;
         match self.phase {
             _ if seen.peers == 0 => self.phase = Phase::Done,
-            _ if was_paused => self.phase = Phase::AwaitingHeads { from: now + RESUME_DELAY },
+            _ if was_paused => {
+                self.phase = Phase::AwaitingHeads {
+                    from: now + RESUME_DELAY,
+                }
+            }
             Phase::Done if seen.announced == 0 => self.phase = Phase::Disconnected,
             Phase::Disconnected if seen.announced > 0 => {
                 self.phase = Phase::AwaitingHeads { from: now };
@@ -169,7 +186,8 @@ impl SyncTracker {
         let gaps = gaps();
         if is_due {
             self.status.checked_at = now;
-            self.samples.push_back((now, gaps.iter().map(|it| (it.feed, it.verified)).collect()));
+            self.samples
+                .push_back((now, gaps.iter().map(|it| (it.feed, it.verified)).collect()));
         }
         self.catch_up(now, seen, &gaps);
         self.status.is_behind = self.lags(now, &gaps) || self.is_catching_up();
@@ -196,20 +214,31 @@ impl SyncTracker {
         if let Phase::Fetching(catch_up) = &mut self.phase
             && catch_up.is_done(now, gaps)
         {
-            self.phase = if seen.announced == 0 { Phase::Disconnected } else { Phase::Done };
+            self.phase = if seen.announced == 0 {
+                Phase::Disconnected
+            } else {
+                Phase::Done
+            };
         }
     }
 
     /// Whether a head that was verified [`MAX_LAG`] ago is still missing.
     fn lags(&mut self, now: Instant, gaps: &[FeedGap]) -> bool {
-        while self.samples.get(1).is_some_and(|(at, _)| now - *at >= MAX_LAG) {
+        while self
+            .samples
+            .get(1)
+            .is_some_and(|(at, _)| now - *at >= MAX_LAG)
+        {
             self.samples.pop_front();
         }
         let Some((_, heads)) = self.samples.front().filter(|(at, _)| now - *at >= MAX_LAG) else {
             return false;
         };
-        gaps.iter()
-            .any(|gap| heads.get(&gap.feed).is_some_and(|it| gap.stored < gap.verified.min(*it)))
+        gaps.iter().any(|gap| {
+            heads
+                .get(&gap.feed)
+                .is_some_and(|it| gap.stored < gap.verified.min(*it))
+        })
     }
 }
 
@@ -218,7 +247,9 @@ impl CatchUp {
     fn is_done(&mut self, now: Instant, gaps: &[FeedGap]) -> bool {
         let (mut lacks_verified, mut lacks_claimed) = (false, false);
         for gap in gaps {
-            let Some(target) = self.targets.get_mut(&gap.feed) else { continue };
+            let Some(target) = self.targets.get_mut(&gap.feed) else {
+                continue;
+            };
             if gap.stored > target.stored && gap.stored_at < Some(self.began_at) {
                 (target.stored, self.progressed) = (gap.stored, now);
             }

@@ -59,7 +59,11 @@ pub struct NodeHandles {
 impl NodeHandles {
     /// The handles for one term as the leader of a cluster, which has a writer of its own.
     pub(crate) fn for_term(&self, side: WriterSide, shutdown: Shutdown) -> Self {
-        let WriterSide { writer, links, charters } = side;
+        let WriterSide {
+            writer,
+            links,
+            charters,
+        } = side;
         let counter = CounterState {
             writer: WriterView::clone(&writer),
             charters: charters.clone(),
@@ -75,18 +79,35 @@ impl NodeHandles {
             shutdown,
             ..ReadState::clone(&self.read)
         };
-        Self { read: read.into(), writer, links, ..self.clone() }
+        Self {
+            read: read.into(),
+            writer,
+            links,
+            ..self.clone()
+        }
     }
 
     /// The services that work on the member's data.
     pub(crate) fn member_routes(&self) -> RoutesBuilder {
         let (read, write) = (|| self.read.clone(), || self.write_context());
-        let Self { needs_notice, restrict_lender_names, .. } = *self;
+        let Self {
+            needs_notice,
+            restrict_lender_names,
+            ..
+        } = *self;
         let (summaries, content_keys) = (Arc::default(), self.content_keys.clone());
         let min_overdue_amount = self.loans.min_overdue_amount;
-        let loans = LoansService { read: read(), write: write(), needs_notice, min_overdue_amount };
-        let reports =
-            ReportsService { read: read(), write: write(), summaries: Arc::clone(&summaries) };
+        let loans = LoansService {
+            read: read(),
+            write: write(),
+            needs_notice,
+            min_overdue_amount,
+        };
+        let reports = ReportsService {
+            read: read(),
+            write: write(),
+            summaries: Arc::clone(&summaries),
+        };
         let mut routes = Routes::builder();
         if let Some(clock) = self.read.clock.stepped() {
             let (writer, has_standbys) = (self.read.writer.clone(), self.cluster.is_some());
@@ -99,8 +120,14 @@ impl NodeHandles {
         routes
             .add_service(PlatformServer::new(self.platform_service()))
             .add_service(OperatorServer::new(self.operator_service()))
-            .add_service(ActivitiesServer::new(ActivitiesService { read: read(), write: write() }))
-            .add_service(ApprovalsServer::new(ApprovalsService { read: read(), write: write() }))
+            .add_service(ActivitiesServer::new(ActivitiesService {
+                read: read(),
+                write: write(),
+            }))
+            .add_service(ApprovalsServer::new(ApprovalsService {
+                read: read(),
+                write: write(),
+            }))
             .add_service(BackupServer::new(BackupService {
                 read: read(),
                 write: write(),
@@ -112,13 +139,19 @@ impl NodeHandles {
                 summaries,
                 needs_notice,
             }))
-            .add_service(CustomersServer::new(CustomersService { read: read(), write: write() }))
+            .add_service(CustomersServer::new(CustomersService {
+                read: read(),
+                write: write(),
+            }))
             .add_service(GovernanceServer::new(GovernanceService {
                 read: read(),
                 write: write(),
                 links: self.links.clone(),
             }))
-            .add_service(ImportsServer::new(ImportsService(loans.clone(), self.imports)))
+            .add_service(ImportsServer::new(ImportsService(
+                loans.clone(),
+                self.imports,
+            )))
             .add_service(LoansServer::new(loans))
             .add_service(ProofServer::new(ProofService {
                 read: read(),
@@ -126,7 +159,10 @@ impl NodeHandles {
                 restrict_lender_names,
             }))
             .add_service(ReportsServer::new(reports))
-            .add_service(ReviewServer::new(ReviewService { read: read(), write: write() }))
+            .add_service(ReviewServer::new(ReviewService {
+                read: read(),
+                write: write(),
+            }))
             .add_service(AccessServer::new(AccessService {
                 access: self.access.clone(),
                 write: write(),
@@ -136,11 +172,23 @@ impl NodeHandles {
 
     pub(crate) fn platform_service(&self) -> PlatformService {
         let (read, write) = (self.read.clone(), self.write_context());
-        PlatformService { read, write, needs_notice: self.needs_notice }
+        PlatformService {
+            read,
+            write,
+            needs_notice: self.needs_notice,
+        }
     }
 
     pub(crate) fn operator_service(&self) -> OperatorService {
-        let Self { read, access, disk, links, arrears, started_at, .. } = self.clone();
+        let Self {
+            read,
+            access,
+            disk,
+            links,
+            arrears,
+            started_at,
+            ..
+        } = self.clone();
         OperatorService {
             read,
             write: self.write_context(),
@@ -153,7 +201,14 @@ impl NodeHandles {
     }
 
     pub(crate) fn write_context(&self) -> WriteContext {
-        let Self { read, writer, links, disk, salts, .. } = self.clone();
+        let Self {
+            read,
+            writer,
+            links,
+            disk,
+            salts,
+            ..
+        } = self.clone();
         WriteContext::new(read, writer, links, disk, salts)
     }
 }

@@ -88,17 +88,34 @@ pub async fn run(
     let writer_ended = writing.spawn(&node, &context.1, disk, parts, &mut peers)?;
     if let Some(signer) = node.external_signer.clone() {
         let keys = node.transport_keys();
-        peers.spawn(monitor_signer(signer, keys, credentials.clone(), shutdown.clone()));
+        peers.spawn(monitor_signer(
+            signer,
+            keys,
+            credentials.clone(),
+            shutdown.clone(),
+        ));
     }
     peers.spawn(node.transport_keys().keep_valid(credentials, shutdown));
-    peers.spawn(compare_members(handles.read.counter_context.clone(), handles.links.clone()));
-    peers.spawn(keep_in_step(handles.read.counter_context.clone(), handles.writer.clone()));
+    peers.spawn(compare_members(
+        handles.read.counter_context.clone(),
+        handles.links.clone(),
+    ));
+    peers.spawn(keep_in_step(
+        handles.read.counter_context.clone(),
+        handles.writer.clone(),
+    ));
     peers.spawn(earlier_backup.find(&handles));
     tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
     ready(&handles);
 
     let stop = handles.read.readiness.drain_after(stop, config.api.drain);
-    let tasks = Tasks { listeners, read: handles.read.clone(), peers, writer, writer_ended };
+    let tasks = Tasks {
+        listeners,
+        read: handles.read.clone(),
+        peers,
+        writer,
+        writer_ended,
+    };
     let ended = tasks.run_until(stop, &shutdown_trigger).await;
     // Aborting the destroyer does not end its thread, for which the process would wait.
     handles.read.store.cancel_purges(&handles.content_keys);
@@ -121,7 +138,13 @@ impl Tasks {
         stop: impl Future<Output = ()>,
         shutdown: &ShutdownTrigger,
     ) -> anyhow::Result<()> {
-        let Self { listeners, read, peers, writer, mut writer_ended } = self;
+        let Self {
+            listeners,
+            read,
+            peers,
+            writer,
+            mut writer_ended,
+        } = self;
         // The writer ends by itself only when the disk fails; nothing can go on then.
         let failed = tokio::select! {
             () = stop => None,
@@ -138,7 +161,9 @@ impl Tasks {
             Some(ended) => ended,
             None => writer_ended.await,
         };
-        ended.context("the writer panicked")?.context("the writer failed")
+        ended
+            .context("the writer panicked")?
+            .context("the writer failed")
     }
 }
 

@@ -34,7 +34,14 @@ const KEEP_ALIVES: u32 = 4;
 /// Tells the service manager that the node is ready, and then how it does, until it has ended.
 pub fn report(handles: &NodeHandles) -> impl Future<Output = ()> + Send + use<> {
     // This task outlives the node, and must not keep its store open.
-    let NodeHandles { read, writer, links, disk, cluster, .. } = handles.clone();
+    let NodeHandles {
+        read,
+        writer,
+        links,
+        disk,
+        cluster,
+        ..
+    } = handles.clone();
     report_on(writer, links, read.external_signer.clone(), disk, cluster)
 }
 
@@ -80,12 +87,17 @@ async fn report_on(
         return;
     }
     let mut watchdog = sd_notify::watchdog_enabled().and_then(Watchdog::new);
-    let every = watchdog.as_ref().map_or(LOOK_EVERY, |watchdog| watchdog.every.min(LOOK_EVERY));
+    let every = watchdog
+        .as_ref()
+        .map_or(LOOK_EVERY, |watchdog| watchdog.every.min(LOOK_EVERY));
     let mut looks = tokio::time::interval(every);
     let mut last_status = String::new();
     let mut messages = vec![Message::Ready];
     while let Some(report) = writer.latest_report() {
-        let status = match cluster.as_ref().map(|cluster| (cluster.leading(), cluster.status())) {
+        let status = match cluster
+            .as_ref()
+            .map(|cluster| (cluster.leading(), cluster.status()))
+        {
             None => {
                 let problem =
                     SigningProblem::find(signer.as_deref(), &report, &writer.freshness(), &links);
@@ -125,7 +137,10 @@ fn status_of(report: &Report, problem: Option<SigningProblem>, disk: DiskState) 
         parts.insert(0, "the disk is full: takes no new flags".to_owned());
     }
     let others = report.peers.iter().filter(|peer| !peer.has_left);
-    let (reached, others) = (others.clone().filter(|peer| peer.dialled).count(), others.count());
+    let (reached, others) = (
+        others.clone().filter(|peer| peer.dialled).count(),
+        others.count(),
+    );
     if others > 0 {
         parts.push(format!("connected to {reached} of {others} other members"));
     }
@@ -146,13 +161,19 @@ impl Watchdog {
     /// `None` where there is no limit.
     fn new(limit: Duration) -> Option<Self> {
         let every = limit / KEEP_ALIVES;
-        (!every.is_zero()).then_some(Self { every, told_at: None, told_of: 0 })
+        (!every.is_zero()).then_some(Self {
+            every,
+            told_at: None,
+            told_of: 0,
+        })
     }
 
     /// Whether to tell now, when the writer has made so many commits: only if there was another one
     /// since the last time.
     fn is_due(&mut self, commits: u64, now: Instant) -> bool {
-        let waits = self.told_at.is_some_and(|told| now.duration_since(told) < self.every);
+        let waits = self
+            .told_at
+            .is_some_and(|told| now.duration_since(told) < self.every);
         if waits || commits == self.told_of {
             return false;
         }
@@ -171,7 +192,11 @@ async fn tell(messages: Vec<Message>) {
             Message::KeepAlive => NotifyState::Watchdog,
             Message::Stopping => NotifyState::Stopping,
         });
-        notify(&states.map(|state| state.to_string() + "\n").collect::<String>())
+        notify(
+            &states
+                .map(|state| state.to_string() + "\n")
+                .collect::<String>(),
+        )
     };
     if let Ok(Err(error)) = run_blocking(send).await {
         tracing::warn!(%error, "cannot reach the service manager at NOTIFY_SOCKET");
@@ -180,13 +205,17 @@ async fn tell(messages: Vec<Message>) {
 
 /// Sends one datagram. `sd_notify::notify` would take an abstract address (`@name`) for a path.
 fn notify(text: &str) -> io::Result<()> {
-    let Some(socket) = std::env::var_os(SOCKET) else { return Ok(()) };
+    let Some(socket) = std::env::var_os(SOCKET) else {
+        return Ok(());
+    };
     let address = match socket.as_encoded_bytes() {
         #[cfg(target_os = "linux")]
         [b'@', name @ ..] => SocketAddr::from_abstract_name(name)?,
         _ => SocketAddr::from_pathname(&socket)?,
     };
-    UnixDatagram::unbound()?.send_to_addr(text.as_bytes(), &address).map(drop)
+    UnixDatagram::unbound()?
+        .send_to_addr(text.as_bytes(), &address)
+        .map(drop)
 }
 
 #[cfg(test)]

@@ -41,8 +41,15 @@ fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFailureKind> {
         });
     }
     if let Some(error) = cause.downcast_ref::<SigningFailed>() {
-        let is_away = matches!(error, SigningFailed::Unavailable(_) | SigningFailed::Unanswered(_));
-        return Some(if is_away { StartFailureKind::Passing } else { StartFailureKind::Lasting });
+        let is_away = matches!(
+            error,
+            SigningFailed::Unavailable(_) | SigningFailed::Unanswered(_)
+        );
+        return Some(if is_away {
+            StartFailureKind::Passing
+        } else {
+            StartFailureKind::Lasting
+        });
     }
     if let Some(error) = cause.downcast_ref::<LastSignedError>() {
         return match error {
@@ -58,7 +65,10 @@ fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFailureKind> {
 
 /// Whether the cluster's database rejected the configured password.
 pub(crate) fn is_wrong_password(cause: &(dyn Error + 'static)) -> bool {
-    matches!(cause.downcast_ref(), Some(interlock_cluster::Error::WrongPassword(_)))
+    matches!(
+        cause.downcast_ref(),
+        Some(interlock_cluster::Error::WrongPassword(_))
+    )
 }
 
 fn of_lock(error: &LockError) -> Option<StartFailureKind> {
@@ -89,7 +99,10 @@ mod tests {
     use super::*;
 
     fn signed(kind: ErrorKind) -> anyhow::Error {
-        let error = LastSignedError::Io { path: PathBuf::from("last-signed"), error: kind.into() };
+        let error = LastSignedError::Io {
+            path: PathBuf::from("last-signed"),
+            error: kind.into(),
+        };
         anyhow::Error::from(error).context("starting")
     }
 
@@ -105,7 +118,13 @@ mod tests {
         );
         let listening = Err::<(), _>(io::Error::from(ErrorKind::AddrInUse)).context("listening");
         let error = listening.expect_err("it is in use");
-        assert_eq!(StartFailureKind::of(&error), Some(StartFailureKind::Passing));
-        assert_eq!(StartFailureKind::of(&anyhow::anyhow!("something else")), None);
+        assert_eq!(
+            StartFailureKind::of(&error),
+            Some(StartFailureKind::Passing)
+        );
+        assert_eq!(
+            StartFailureKind::of(&anyhow::anyhow!("something else")),
+            None
+        );
     }
 }

@@ -72,7 +72,15 @@ pub(crate) struct Node {
 
 impl From<LoadedConfig> for Node {
     fn from(materials: LoadedConfig) -> Self {
-        let LoadedConfig { config, first, later, feed, signer, clock, .. } = materials;
+        let LoadedConfig {
+            config,
+            first,
+            later,
+            feed,
+            signer,
+            clock,
+            ..
+        } = materials;
         let (peppers, placeholders) = (materials.peppers.into(), materials.placeholders.into());
         let (settings, sandbox) = (materials.settings.into(), materials.sandbox.into());
         let counter = config.counter.clone().zip(materials.counter_key);
@@ -100,14 +108,25 @@ impl Node {
     }
 
     pub(crate) fn cluster_config(&self) -> anyhow::Result<&ClusterConfig> {
-        self.config.cluster.as_ref().context("the configuration has no [cluster]")
+        self.config
+            .cluster
+            .as_ref()
+            .context("the configuration has no [cluster]")
     }
 
     /// Locks the key and what it has signed. This comes first: a process with the same key may be
     /// ending, or must not be disturbed.
     pub(crate) fn lock(&self) -> anyhow::Result<(Option<KeyLock>, LastSigned)> {
-        let lock = self.config.feed_key.as_deref().map(KeyLock::acquire).transpose()?;
-        Ok((lock, LastSigned::open_for_node(&self.config.last_signed, self.feed)?))
+        let lock = self
+            .config
+            .feed_key
+            .as_deref()
+            .map(KeyLock::acquire)
+            .transpose()?;
+        Ok((
+            lock,
+            LastSigned::open_for_node(&self.config.last_signed, self.feed)?,
+        ))
     }
 
     pub(crate) fn open_stores(&self) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
@@ -116,7 +135,12 @@ impl Node {
 
     pub(crate) fn transport_keys(&self) -> TransportKeys {
         let (signer, clock) = (self.signer.clone(), self.clock.clone());
-        TransportKeys { consortium: self.consortium(), feed: self.feed, signer, clock }
+        TransportKeys {
+            consortium: self.consortium(),
+            feed: self.feed,
+            signer,
+            clock,
+        }
     }
 
     pub(crate) fn connect_counter(&self, network: &impl Network, credentials: &Arc<Credentials>) {
@@ -133,11 +157,19 @@ impl Node {
         last_run: Option<Time>,
     ) -> anyhow::Result<Replica> {
         let (first, later, signer) = (self.first.clone(), self.later.clone(), self.signer.clone());
-        let opening = ReplicaConfig { first, later, feed: self.feed, signer, start };
+        let opening = ReplicaConfig {
+            first,
+            later,
+            feed: self.feed,
+            signer,
+            start,
+        };
         let settings = LocalSettings::clone(&self.settings);
         let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
         replica = replica.with_limits(*self.sandbox.limits);
-        replica = replica.with_last_run(last_run).with_encoding(self.config.encoding());
+        replica = replica
+            .with_last_run(last_run)
+            .with_encoding(self.config.encoding());
         if !self.clock.is_compared() {
             replica = replica.without_clock_check();
         }
@@ -150,7 +182,11 @@ impl Node {
             tracing::info!("the restored ledger is whole again");
         }
         warn_of_given_up(&replica);
-        Ok(if self.sandbox.unlimited_flags { replica.without_flag_limit() } else { replica })
+        Ok(if self.sandbox.unlimited_flags {
+            replica.without_flag_limit()
+        } else {
+            replica
+        })
     }
 
     /// Makes the handles, and starts watching the disk.
@@ -162,7 +198,13 @@ impl Node {
         shutdown: &Shutdown,
         tasks: &mut JoinSet<()>,
     ) -> anyhow::Result<NodeHandles> {
-        let Self { config, feed, peppers, clock, .. } = self;
+        let Self {
+            config,
+            feed,
+            peppers,
+            clock,
+            ..
+        } = self;
         warn_of_simulation(&self.settings, clock);
         let (disk, disk_task) = DiskWatch::begin(&config.data, shutdown)?;
         tasks.spawn(disk_task);
@@ -248,8 +290,22 @@ impl Node {
         credentials: &Arc<Credentials>,
         handles: &NodeHandles,
     ) -> (Transport<N>, PeerContext) {
-        let NodeHandles { read, writer, disk, links, .. } = handles.clone();
-        let ReadState { me, feed, store, clock, charters, shutdown, .. } = ReadState::clone(&read);
+        let NodeHandles {
+            read,
+            writer,
+            disk,
+            links,
+            ..
+        } = handles.clone();
+        let ReadState {
+            me,
+            feed,
+            store,
+            clock,
+            charters,
+            shutdown,
+            ..
+        } = ReadState::clone(&read);
         let transport = Transport {
             network: network.clone(),
             credentials: credentials.clone(),
@@ -296,8 +352,21 @@ impl Writing {
         let (pull_sender, pulls) = mpsc::channel(MAX_WAITING_PULLS);
         let (charter_sender, charters) = watch::channel(replica.charters().clone());
         let effects = PeerEffects::new(links.clone(), writer.clone(), pull_sender, charter_sender);
-        let side = WriterSide { writer, links, charters: CharterWatch::new(charters) };
-        (Self { replica, queue, effects, pulls, dial_after: Duration::ZERO }, side)
+        let side = WriterSide {
+            writer,
+            links,
+            charters: CharterWatch::new(charters),
+        };
+        (
+            Self {
+                replica,
+                queue,
+                effects,
+                pulls,
+                dial_after: Duration::ZERO,
+            },
+            side,
+        )
     }
 
     /// Starts the writer and the tasks that feed it. The receiver gets the writer's end.
@@ -313,7 +382,13 @@ impl Writing {
         ),
         tasks: &mut JoinSet<()>,
     ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
-        let Self { replica, queue, effects, pulls, dial_after } = self;
+        let Self {
+            replica,
+            queue,
+            effects,
+            pulls,
+            dial_after,
+        } = self;
         let parts = WriterParts {
             peers: effects,
             destructions,
@@ -331,7 +406,10 @@ impl Writing {
             }
             dialling.await;
         });
-        let every = node.config.retention_every.map(|every| every.micros().unsigned_abs());
+        let every = node
+            .config
+            .retention_every
+            .map(|every| every.micros().unsigned_abs());
         let retention = Retention {
             feed: context.feed,
             charters: context.charters.clone(),
@@ -352,24 +430,56 @@ pub(crate) fn spawn_local_tasks(
     last_commit: &LastCommitFile,
     tasks: &mut JoinSet<()>,
 ) -> std::io::Result<()> {
-    let NodeHandles { read, content_keys, writer, cluster, .. } = handles.clone();
-    let ReadState { peppers, charters, lookup_log, store, shutdown, .. } = ReadState::clone(&read);
+    let NodeHandles {
+        read,
+        content_keys,
+        writer,
+        cluster,
+        ..
+    } = handles.clone();
+    let ReadState {
+        peppers,
+        charters,
+        lookup_log,
+        store,
+        shutdown,
+        ..
+    } = ReadState::clone(&read);
     tasks.spawn(keep_connected(read.counter_context.clone()));
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
     tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
     if let Some(cluster) = cluster {
-        tasks.spawn(forward_copies(read.counter_context.clone(), move || cluster.leader_channel()));
+        tasks.spawn(forward_copies(read.counter_context.clone(), move || {
+            cluster.leader_channel()
+        }));
     }
     tasks.spawn(maintain_tag_filter(store.clone(), shutdown.clone()));
-    tasks.spawn(destroy_forever(destructions, store, content_keys, writer, shutdown));
-    tasks.spawn(write_checks(read.checks.clone(), read.writer.clone(), read.shutdown.clone()));
+    tasks.spawn(destroy_forever(
+        destructions,
+        store,
+        content_keys,
+        writer,
+        shutdown,
+    ));
+    tasks.spawn(write_checks(
+        read.checks.clone(),
+        read.writer.clone(),
+        read.shutdown.clone(),
+    ));
     Ok(())
 }
 
 /// Says what is lost by a forced start.
 fn warn_of_given_up(replica: &Replica) {
-    let Some(MissingHead { head, shown_by, ledger_ends }) = replica.given_up() else { return };
+    let Some(MissingHead {
+        head,
+        shown_by,
+        ledger_ends,
+    }) = replica.given_up()
+    else {
+        return;
+    };
     let shown_by = shown_by.map_or_else(|| "last-signed".to_owned(), |member| member.to_string());
     tracing::warn!(
         first = ledger_ends + 1,
@@ -403,7 +513,10 @@ pub(crate) fn start_of(
     if let FirstSignature::Forced(reason) = first {
         tracing::warn!(reason, "signs without having asked the others first");
         return Ok((
-            SigningPrecondition::Forced { reason, last_signed: last_signed.head() },
+            SigningPrecondition::Forced {
+                reason,
+                last_signed: last_signed.head(),
+            },
             marker,
         ));
     }
@@ -464,7 +577,9 @@ fn open_store(
             ))
         );
         // What it has lost comes back from the log.
-        let secret = store.meta(MetaKey::SaltSecret)?.and_then(|row| row.try_into().ok());
+        let secret = store
+            .meta(MetaKey::SaltSecret)?
+            .and_then(|row| row.try_into().ok());
         last_commit.set_salts(secret.map_or_else(|| last_commit.salts(), Salts::new));
     } else if let Some(last) = last_commit.last() {
         store.compare(&last, random()?, clock.now())?;

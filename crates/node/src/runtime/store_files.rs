@@ -37,5 +37,10 @@ pub fn repair_store(config: &Config) -> anyhow::Result<Option<Repaired>> {
     let last = LastCommitFile::look(&path);
     let last = last.with_context(|| format!("cannot read {}", path.display()))?;
     let now = Clock::system().now();
-    Ok(interlock_store::repair(&config.data, last.as_ref(), random()?, now)?)
+    Ok(interlock_store::repair(
+        &config.data,
+        last.as_ref(),
+        random()?,
+        now,
+    )?)
 }

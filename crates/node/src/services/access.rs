@@ -32,7 +32,10 @@ impl AccessService {
     ) -> Result<T, Status> {
         let store = self.store()?;
         let change = TokenChange(origin.entry(act, detail), move || change(&store));
-        self.write.submit(origin, change).await?.map_err(|error| refused(&error))
+        self.write
+            .submit(origin, change)
+            .await?
+            .map_err(|error| refused(&error))
     }
 
     fn store(&self) -> Result<Arc<TokenStore>, Status> {
@@ -100,12 +103,17 @@ impl AccessApi for AccessService {
         }
         let is_role = |role: &i32| Role::try_from(*role).is_ok_and(|it| it != Role::Unspecified);
         if !request.roles.iter().all(is_role) {
-            violations.add("roles", "expected known roles: this node may be older than its caller");
+            violations.add(
+                "roles",
+                "expected known roles: this node may be older than its caller",
+            );
         }
         let holder = holder(request.backend, &request.person, &mut violations);
         if self.write.settings.strict_four_eyes && matches!(holder, Holder::Unmarked) {
-            violations
-                .add("person", "expected either backend or person, because strict_four_eyes is on");
+            violations.add(
+                "person",
+                "expected either backend or person, because strict_four_eyes is on",
+            );
         }
         let now = self.write.clock.now();
         let expires_at = match &request.expires_at {
@@ -113,7 +121,11 @@ impl AccessApi for AccessService {
             Some(at) => {
                 let at = time(at).map_err(|error| error.to_string());
                 let at = at.and_then(|at| {
-                    if at > now { Ok(at) } else { Err("expected a time in the future".to_owned()) }
+                    if at > now {
+                        Ok(at)
+                    } else {
+                        Err("expected a time in the future".to_owned())
+                    }
                 });
                 violations.check("expires_at", at).map(Some)
             }
@@ -122,9 +134,14 @@ impl AccessApi for AccessService {
         let roles: Vec<_> = request.roles().map(role_name).collect();
         let detail = format!("{name}, roles {}{}", roles.join(","), mark_detail(&holder));
         let create = move |store: &TokenStore| store.create(&request, (now, expires_at));
-        let (token, text) = self.change(&origin, "TOKEN_CREATED", detail, create).await?;
+        let (token, text) = self
+            .change(&origin, "TOKEN_CREATED", detail, create)
+            .await?;
         tracing::info!(name = token.name, "made a token of the API");
-        Ok(Response::new(v1::CreateTokenResponse { token: Some(token), text }))
+        Ok(Response::new(v1::CreateTokenResponse {
+            token: Some(token),
+            text,
+        }))
     }
 
     async fn list_tokens(
@@ -132,7 +149,9 @@ impl AccessApi for AccessService {
         _: Request<v1::ListTokensRequest>,
     ) -> Reply<v1::ListTokensResponse> {
         Caller::require()?;
-        Ok(Response::new(v1::ListTokensResponse { tokens: self.store()?.list() }))
+        Ok(Response::new(v1::ListTokensResponse {
+            tokens: self.store()?.list(),
+        }))
     }
 
     async fn mark_token(
@@ -140,7 +159,11 @@ impl AccessApi for AccessService {
         call: Request<v1::MarkTokenRequest>,
     ) -> Reply<v1::MarkTokenResponse> {
         let origin = person::origin(&call, self.write.country)?;
-        let v1::MarkTokenRequest { name, backend, person } = call.into_inner();
+        let v1::MarkTokenRequest {
+            name,
+            backend,
+            person,
+        } = call.into_inner();
         let mut violations = Violations::default();
         let holder = holder(backend, &person, &mut violations);
         if holder == Holder::Unmarked {
@@ -162,8 +185,12 @@ impl AccessApi for AccessService {
         let name = call.into_inner().name;
         let revoked = name.clone();
         let revoke = move |store: &TokenStore| store.revoke(&revoked);
-        let token = self.change(&origin, "TOKEN_REVOKED", name.clone(), revoke).await?;
+        let token = self
+            .change(&origin, "TOKEN_REVOKED", name.clone(), revoke)
+            .await?;
         tracing::info!(name, "revoked a token of the API");
-        Ok(Response::new(v1::RevokeTokenResponse { token: Some(token) }))
+        Ok(Response::new(v1::RevokeTokenResponse {
+            token: Some(token),
+        }))
     }
 }

@@ -59,7 +59,9 @@ impl Activities for ActivitiesService {
     ) -> Reply<v1::CheckApplicationResponse> {
         let origin = person::origin(&call, self.country)?;
         let request = drawdown::as_application(call.into_inner());
-        self.answer_check(request, ActivityKind::Granted, &origin).await.map(Response::new)
+        self.answer_check(request, ActivityKind::Granted, &origin)
+            .await
+            .map(Response::new)
     }
 
     async fn record_activity(
@@ -68,7 +70,11 @@ impl Activities for ActivitiesService {
     ) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call, self.country)?;
         let request = call.into_inner();
-        run_batch(request.activities.len(), pin!(self.publish_activities(request, &origin))).await
+        run_batch(
+            request.activities.len(),
+            pin!(self.publish_activities(request, &origin)),
+        )
+        .await
     }
 
     async fn close_activity(
@@ -77,8 +83,14 @@ impl Activities for ActivitiesService {
     ) -> Reply<v1::CloseActivityResponse> {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
-        let subjects = request.activities.iter().filter_map(|case| case.subject.as_ref());
-        let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
+        let subjects = request
+            .activities
+            .iter()
+            .filter_map(|case| case.subject.as_ref());
+        let borrowers = request
+            .activities
+            .iter()
+            .filter_map(|it| it.borrower.as_ref());
         let names = Names::default().subjects(subjects).borrowers(borrowers);
         let resolver = self.resolver(names).await?;
         let mut violations = Violations::default();
@@ -98,21 +110,32 @@ impl Activities for ActivitiesService {
             Ok(cases)
         })
         .await?;
-        self.write.sharing()?.close(&origin, asked, cases, cause).await.map(Response::new)
+        self.write
+            .sharing()?
+            .close(&origin, asked, cases, cause)
+            .await
+            .map(Response::new)
     }
 
     async fn preview_activity(
         &self,
         call: Call<v1::PreviewActivityRequest>,
     ) -> Reply<v1::PreviewActivityResponse> {
-        Ok(Response::new(self.preview_changes(call.into_inner()).await?))
+        Ok(Response::new(
+            self.preview_changes(call.into_inner()).await?,
+        ))
     }
 
     async fn list_activity(
         &self,
         call: Call<v1::ListActivityRequest>,
     ) -> Reply<v1::ListActivityResponse> {
-        Ok(Response::new(self.write.sharing()?.list(&call.into_inner().page_token).await?))
+        Ok(Response::new(
+            self.write
+                .sharing()?
+                .list(&call.into_inner().page_token)
+                .await?,
+        ))
     }
 
     async fn move_activity(
@@ -121,7 +144,9 @@ impl Activities for ActivitiesService {
     ) -> Reply<v1::MoveActivityResponse> {
         let origin = person::origin(&call, self.country)?;
         let page_token = call.into_inner().page_token;
-        Box::pin(self.write.move_activity(&origin, &page_token)).await.map(Response::new)
+        Box::pin(self.write.move_activity(&origin, &page_token))
+            .await
+            .map(Response::new)
     }
 
     async fn dispute_activity(
@@ -135,8 +160,15 @@ impl Activities for ActivitiesService {
         let person = person::or_account(&request.by, &request.why, &origin)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
-        let response = self.write.sharing()?.dispute(&origin, asked, dispute, person).await?;
-        Ok(Response::new(v1::DisputeActivityResponse { ground: request.ground, ..response }))
+        let response = self
+            .write
+            .sharing()?
+            .dispute(&origin, asked, dispute, person)
+            .await?;
+        Ok(Response::new(v1::DisputeActivityResponse {
+            ground: request.ground,
+            ..response
+        }))
     }
 }
 
@@ -166,8 +198,14 @@ impl ActivitiesService {
         mut request: v1::RecordActivityRequest,
         origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
-        let subjects = request.activities.iter().filter_map(|draft| draft.subject.as_ref());
-        let borrowers = request.activities.iter().filter_map(|it| it.borrower.as_ref());
+        let subjects = request
+            .activities
+            .iter()
+            .filter_map(|draft| draft.subject.as_ref());
+        let borrowers = request
+            .activities
+            .iter()
+            .filter_map(|it| it.borrower.as_ref());
         let names = Names::default().subjects(subjects).borrowers(borrowers);
         let resolver = self.resolver(names).await?;
         let latest = self.latest_observation();
@@ -183,7 +221,11 @@ impl ActivitiesService {
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let node = self.read.clone();
         let drafted = read_store(move || with_loan_identifiers(&node, drafted)).await?;
-        let answer = self.write.sharing()?.record(origin, request, drafted).await?;
+        let answer = self
+            .write
+            .sharing()?
+            .record(origin, request, drafted)
+            .await?;
         Ok(answer.map(|answer| super::publish::with_malformed(answer, malformed)))
     }
 }
@@ -191,7 +233,8 @@ impl ActivitiesService {
 impl ReadContext {
     /// When something was observed at the latest that is recorded now: other clocks may be a little ahead.
     pub(super) fn latest_observation(&self) -> Time {
-        self.now().plus(self.charters.now().newest().limits.max_clock_skew)
+        self.now()
+            .plus(self.charters.now().newest().limits.max_clock_skew)
     }
 }
 
@@ -201,15 +244,27 @@ pub(super) async fn read_dispute(
     request: &mut v1::DisputeActivityRequest,
 ) -> Result<(Resolver, ActivityDispute), Status> {
     const SHARED: &str = "identifiers_of";
-    let v1::DisputeActivityRequest { subject, borrower, identifiers_of, .. } = request;
+    let v1::DisputeActivityRequest {
+        subject,
+        borrower,
+        identifiers_of,
+        ..
+    } = request;
     let resolver = node
-        .resolver(Names::of(subject.as_ref(), identifiers_of.as_ref().or(borrower.as_ref())))
+        .resolver(Names::of(
+            subject.as_ref(),
+            identifiers_of.as_ref().or(borrower.as_ref()),
+        ))
         .await?;
     let (mut violations, mut shared) = (Violations::default(), Vec::new());
     resolver.check_key(&request.idempotency_key, &mut violations);
     let borrower = if identifiers_of.is_some() {
-        let named =
-            resolver.borrower(SHARED, identifiers_of.as_mut(), Usage::Write, &mut violations);
+        let named = resolver.borrower(
+            SHARED,
+            identifiers_of.as_mut(),
+            Usage::Write,
+            &mut violations,
+        );
         let identifiers = (0..).zip(named.iter().flat_map(|it| &it.identifiers));
         shared.extend(
             identifiers
@@ -221,7 +276,10 @@ pub(super) async fn read_dispute(
                 subject.is_some() || borrower.is_some() || request.kind != 0,
                 "expected no subject, borrower or kind beside it",
             ),
-            (named.is_some() && shared.is_empty(), "expected a phone, card or device"),
+            (
+                named.is_some() && shared.is_empty(),
+                "expected a phone, card or device",
+            ),
             (
                 !node.uses_counter(),
                 "needs a counter: the feeds link nobody to a phone, card or device",
@@ -235,7 +293,12 @@ pub(super) async fn read_dispute(
         wipe_borrowers(borrower);
         named
     } else {
-        resolver.either("", (subject.as_mut(), borrower.as_mut()), Usage::Write, &mut violations)
+        resolver.either(
+            "",
+            (subject.as_mut(), borrower.as_mut()),
+            Usage::Write,
+            &mut violations,
+        )
     };
     let kind = optional_kind("kind", request.kind, &mut violations);
     let ground = super::disputes::ground(request.ground, &mut violations);
@@ -243,6 +306,11 @@ pub(super) async fn read_dispute(
     need_rules(resolver.rules)?;
     Ok((
         resolver,
-        ActivityDispute { borrower: node.with_customer(borrower).await?, kind, ground, shared },
+        ActivityDispute {
+            borrower: node.with_customer(borrower).await?,
+            kind,
+            ground,
+            shared,
+        },
     ))
 }

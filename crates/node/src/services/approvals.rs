@@ -75,12 +75,17 @@ impl Approvals for ApprovalsService {
         let mut violations = Violations::default();
         let borrower = match request.borrower.as_mut() {
             None => None,
-            named => self.resolve((None, named), Usage::Read, &mut violations).await?,
+            named => {
+                self.resolve((None, named), Usage::Read, &mut violations)
+                    .await?
+            }
         };
         let limit = requests::page_limit(request.limit, ANY_PAGE, &mut violations);
         let after = match request.page.as_str() {
             "" => Ok(0),
-            page => page.parse::<u64>().map_err(|_| "expected `next_page` of the previous page"),
+            page => page
+                .parse::<u64>()
+                .map_err(|_| "expected `next_page` of the previous page"),
         };
         let after = violations.check("page", after);
         let after = violations.finish(after)?;
@@ -94,7 +99,10 @@ impl Approvals for ApprovalsService {
             }
             let next_page = (rows.len() > limit).then(|| rows[limit - 1].id().to_string());
             let items = if id == 0 { ITEMS_LISTED } else { usize::MAX };
-            let approvals = rows.iter().take(limit).map(|row| this.request(row, &caller, items));
+            let approvals = rows
+                .iter()
+                .take(limit)
+                .map(|row| this.request(row, &caller, items));
             Ok(v1::ListApprovalsResponse {
                 approvals: approvals.collect::<Result<_, _>>()?,
                 next_page: next_page.unwrap_or_default(),
@@ -123,13 +131,25 @@ impl Approvals for ApprovalsService {
 
     async fn approve(&self, call: Call<v1::ApproveRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call, self.country)?;
-        self.answer_approval(Action::Approve, call.into_inner(), &origin).await
+        self.answer_approval(Action::Approve, call.into_inner(), &origin)
+            .await
     }
 
     async fn reject(&self, call: Call<v1::RejectRequest>) -> Reply<v1::ActResponse> {
         let origin = person::origin(&call, self.country)?;
-        let v1::RejectRequest { id, by, why, idempotency_key } = call.into_inner();
-        let request = v1::ApproveRequest { id, by, why, idempotency_key, approved_effect: None };
+        let v1::RejectRequest {
+            id,
+            by,
+            why,
+            idempotency_key,
+        } = call.into_inner();
+        let request = v1::ApproveRequest {
+            id,
+            by,
+            why,
+            idempotency_key,
+            approved_effect: None,
+        };
         self.answer_approval(Action::Reject, request, &origin).await
     }
 }
@@ -138,9 +158,15 @@ impl ApprovalsService {
     /// Sets what approving a request would do now, unless that would be refused.
     async fn add_current_effect(&self, approval: &mut v1::Approval) -> Result<(), Status> {
         // Without a token, so that the requester can see the effect too.
-        let write = Write::Action { action: Action::Approve(approval.id), token: None };
+        let write = Write::Action {
+            action: Action::Approve(approval.id),
+            token: None,
+        };
         let preview = self.write.preview(write, WriteMode::Preview).await?;
-        approval.effect = preview.result.is_ok().then(|| self.effect(&preview.effect, false));
+        approval.effect = preview
+            .result
+            .is_ok()
+            .then(|| self.effect(&preview.effect, false));
         Ok(())
     }
 
@@ -159,12 +185,24 @@ impl ApprovalsService {
         }
         let borrower = borrower_of_approval(self, request.id).await?;
         // A retry is the same call, even if its sender can no longer find the effect.
-        let approved = request.approved_effect.take().as_ref().map(super::effect::from_wire);
+        let approved = request
+            .approved_effect
+            .take()
+            .as_ref()
+            .map(super::effect::from_wire);
         let limit = approved.as_ref().map(EffectLimit::of);
-        let write = Write::Action { action: action(request.id), token: origin.token_name() };
+        let write = Write::Action {
+            action: action(request.id),
+            token: origin.token_name(),
+        };
         let key = std::mem::take(&mut request.idempotency_key);
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
-        let submission = Submission { write, person: Some(person), key, limit };
+        let submission = Submission {
+            write,
+            person: Some(person),
+            key,
+            limit,
+        };
         self.write.take_action(origin, borrower, submission).await
     }
 }
@@ -211,13 +249,20 @@ pub(super) async fn borrower_of_approval(
     if let Some(row) =
         read_store(move || ApprovalRow::find(&reader.store, id, reader.now())).await?
     {
-        return context.affected_by(&row.act(), borrower_of(&row)).await.map(Some);
+        return context
+            .affected_by(&row.act(), borrower_of(&row))
+            .await
+            .map(Some);
     }
     let reader = context.clone();
-    read_store(move || match PendingChangeRow::find(&reader.store, id, reader.now())? {
-        Some(row) => first_borrower(&reader, &row),
-        None => Ok(SubjectTag::from_slice(&reader.audit_entry(id)?.subject).map(Borrower::of_tag)),
-    })
+    read_store(
+        move || match PendingChangeRow::find(&reader.store, id, reader.now())? {
+            Some(row) => first_borrower(&reader, &row),
+            None => {
+                Ok(SubjectTag::from_slice(&reader.audit_entry(id)?.subject).map(Borrower::of_tag))
+            }
+        },
+    )
     .await
 }
 
@@ -239,8 +284,14 @@ pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Appr
     let borrower = SubjectTag::from_slice(&entry.subject).map(Borrower::of_tag);
     let approval = v1::Approval {
         own: true,
-        change: Some(v1::PendingChange { act: entry.requested.clone(), ..Default::default() }),
-        ..borrower.map(|it| approval_for(context, it)).transpose()?.unwrap_or_default()
+        change: Some(v1::PendingChange {
+            act: entry.requested.clone(),
+            ..Default::default()
+        }),
+        ..borrower
+            .map(|it| approval_for(context, it))
+            .transpose()?
+            .unwrap_or_default()
     };
     Ok(with_requester(approval, entry))
 }
@@ -254,10 +305,12 @@ async fn signs(context: &ReadContext, id: u64) -> Result<bool, Status> {
 
 /// All pending requests, the oldest first.
 fn requests(context: &ReadContext) -> Result<Vec<Request>, LedgerError> {
-    let actions =
-        ApprovalRow::pending(&context.store, context.now())?.into_iter().map(Request::Action);
-    let changes =
-        PendingChangeRow::pending(&context.store, context.now())?.into_iter().map(Request::Change);
+    let actions = ApprovalRow::pending(&context.store, context.now())?
+        .into_iter()
+        .map(Request::Action);
+    let changes = PendingChangeRow::pending(&context.store, context.now())?
+        .into_iter()
+        .map(Request::Change);
     let mut rows: Vec<_> = actions.chain(changes).collect();
     rows.sort_by_key(Request::id);
     Ok(rows)
@@ -284,8 +337,14 @@ fn approval_for(context: &ReadContext, borrower: Borrower) -> Result<v1::Approva
         customers.extend(profile.tags.iter().flat_map(TagRows::references));
     }
     // A customer who has been removed since can only be named by tags.
-    let named = match borrower.customer.filter(|it| profile.customers.contains_key(it)) {
-        Some(customer) => v1::Borrower { customer, identifiers: Vec::new() },
+    let named = match borrower
+        .customer
+        .filter(|it| profile.customers.contains_key(it))
+    {
+        Some(customer) => v1::Borrower {
+            customer,
+            identifiers: Vec::new(),
+        },
         None => v1::Borrower {
             identifiers: borrower
                 .identifiers
@@ -297,7 +356,11 @@ fn approval_for(context: &ReadContext, borrower: Borrower) -> Result<v1::Approva
         },
     };
     let customers = customers.into_iter().cloned().collect();
-    Ok(v1::Approval { borrower: Some(named), customers, ..Default::default() })
+    Ok(v1::Approval {
+        borrower: Some(named),
+        customers,
+        ..Default::default()
+    })
 }
 
 fn approval(
@@ -305,7 +368,11 @@ fn approval(
     row: &ApprovalRow,
     token: Option<&str>,
 ) -> Result<v1::Approval, LedgerError> {
-    let kind = if row.is_override { v1::ActKind::Override } else { v1::ActKind::Exemption };
+    let kind = if row.is_override {
+        v1::ActKind::Override
+    } else {
+        v1::ActKind::Exemption
+    };
     Ok(v1::Approval {
         kind: kind.into(),
         lift: row.is_lift,
@@ -332,7 +399,11 @@ async fn run_previews<F: Future>(mut previews: Vec<F>) {
 fn with_requester(approval: v1::Approval, entry: v1::AuditEntry) -> v1::Approval {
     v1::Approval {
         id: entry.number,
-        requested_by: if entry.person.is_empty() { entry.by } else { entry.person },
+        requested_by: if entry.person.is_empty() {
+            entry.by
+        } else {
+            entry.person
+        },
         why: entry.why,
         requested_at: entry.at,
         requested_effect: entry.effect,
@@ -341,15 +412,25 @@ fn with_requester(approval: v1::Approval, entry: v1::AuditEntry) -> v1::Approval
 }
 
 fn borrower_of(row: &ApprovalRow) -> Borrower {
-    let ActTarget { identifiers, customer } = row.target();
+    let ActTarget {
+        identifiers,
+        customer,
+    } = row.target();
     let by_tag = identifiers.iter().all(|it| it.id_type.is_none());
-    Borrower { identifiers, customer, gap: None, by_tag }
+    Borrower {
+        identifiers,
+        customer,
+        gap: None,
+        by_tag,
+    }
 }
 
 /// An identifier's tags under every pepper, since its evidence may be under any of them.
 fn by_tags(identifier: &IdentifierTags) -> impl Iterator<Item = v1::Identifier> {
     identifier.all.iter().map(|tag| v1::Identifier {
-        id_type: identifier.id_type.map_or(0, |it| v1::IdType::from(it).into()),
+        id_type: identifier
+            .id_type
+            .map_or(0, |it| v1::IdType::from(it).into()),
         by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
     })
 }
@@ -366,6 +447,9 @@ mod tests {
             *it = true;
         });
         run_previews(previews.collect::<Vec<_>>()).await;
-        assert_eq!(done.iter().position(|it| !*it), Some(2 * CONCURRENT_PREVIEWS));
+        assert_eq!(
+            done.iter().position(|it| !*it),
+            Some(2 * CONCURRENT_PREVIEWS)
+        );
     }
 }

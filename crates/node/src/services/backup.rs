@@ -60,20 +60,32 @@ impl Backup for BackupService {
 impl BackupService {
     /// Blocks: must run on a thread of its own.
     fn make_backup_now(&self, origin: &person::Origin, sender: &Sent, runtime: &Handle) {
-        let mut pieces = Pieces { sender, runtime: runtime.clone(), piece: Vec::new() };
-        let last = match self.store.back_up(&self.content_keys, self.now(), &mut pieces) {
+        let mut pieces = Pieces {
+            sender,
+            runtime: runtime.clone(),
+            piece: Vec::new(),
+        };
+        let last = match self
+            .store
+            .back_up(&self.content_keys, self.now(), &mut pieces)
+        {
             Ok(made) => {
-                let noted = BackupMade { backup: made.digest, records: made.records };
-                runtime.block_on(self.write.submit(origin, noted)).map(|()| {
-                    Kind::Summary(v1::BackupSummary {
-                        sha256: made.digest.0.to_vec(),
-                        bytes: made.bytes,
-                        records: made.records,
-                        statements: made.statements,
-                        erased: made.erased,
-                        rows: made.rows,
+                let noted = BackupMade {
+                    backup: made.digest,
+                    records: made.records,
+                };
+                runtime
+                    .block_on(self.write.submit(origin, noted))
+                    .map(|()| {
+                        Kind::Summary(v1::BackupSummary {
+                            sha256: made.digest.0.to_vec(),
+                            bytes: made.bytes,
+                            records: made.records,
+                            statements: made.statements,
+                            erased: made.erased,
+                            rows: made.rows,
+                        })
                     })
-                })
             }
             Err(error) => {
                 tracing::error!(%error, "no backup was made");
@@ -106,8 +118,12 @@ impl Write for Pieces<'_> {
 
     fn flush(&mut self) -> io::Result<()> {
         let piece = std::mem::take(&mut self.piece);
-        let message = v1::MakeBackupResponse { kind: Some(Kind::Piece(piece)) };
-        let sent = self.runtime.block_on(self.sender.send_timeout(Ok(message), MAX_STALL));
+        let message = v1::MakeBackupResponse {
+            kind: Some(Kind::Piece(piece)),
+        };
+        let sent = self
+            .runtime
+            .block_on(self.sender.send_timeout(Ok(message), MAX_STALL));
         sent.map_err(|_| io::Error::other("the client is not reading the backup"))
     }
 }

@@ -47,7 +47,8 @@ impl Ledger for Cached<'_> {
         let row = self.0.cached(column, key)?;
         let is_small =
             |bytes: &Vec<u8>| column != Column::Evidence || bytes.len() <= MAX_INLINE_BYTES;
-        row.filter(|row| row.as_ref().is_none_or(is_small)).ok_or_else(cache_miss)
+        row.filter(|row| row.as_ref().is_none_or(is_small))
+            .ok_or_else(cache_miss)
     }
 
     fn range(&self, _: Column, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Row>, LedgerError> {

@@ -54,8 +54,11 @@ impl Customers for CustomersService {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let count = request.customers.len();
-        let (customers, answer) =
-            run_batch(count, pin!(self.read_customers(&mut request, 0, Some(&origin)))).await?;
+        let (customers, answer) = run_batch(
+            count,
+            pin!(self.read_customers(&mut request, 0, Some(&origin))),
+        )
+        .await?;
         if request.correction && !Caller::require()?.has_any(&[v1::Role::Review]) {
             let why = "a correction can lift manual actions, so it also needs the role review";
             return Err(refusal(ErrorReason::MissingRole, why));
@@ -65,8 +68,15 @@ impl Customers for CustomersService {
             CustomersChanged::default()
         } else {
             let (kind, person) = (kind(request.correction), origin.account());
-            let write = Write::Customers(CustomersChange::Add { customers, kind, person });
-            self.write.commit(&origin.without(&answer.refused), write).await?.0
+            let write = Write::Customers(CustomersChange::Add {
+                customers,
+                kind,
+                person,
+            });
+            self.write
+                .commit(&origin.without(&answer.refused), write)
+                .await?
+                .0
         };
         Ok(Response::new(with_counts(answer, &changed, &indexes)))
     }
@@ -75,17 +85,37 @@ impl Customers for CustomersService {
         &self,
         call: Call<v1::PreviewCustomersRequest>,
     ) -> Reply<v1::PreviewCustomersResponse> {
-        let v1::PreviewCustomersRequest { add, remove, correction } = call.into_inner();
-        let mut request = v1::AddCustomersRequest { customers: add, partial: true, correction };
+        let v1::PreviewCustomersRequest {
+            add,
+            remove,
+            correction,
+        } = call.into_inner();
+        let mut request = v1::AddCustomersRequest {
+            customers: add,
+            partial: true,
+            correction,
+        };
         let count = request.customers.len();
-        let (customers, answer) =
-            run_batch(count, pin!(self.read_customers(&mut request, remove.len(), None))).await?;
+        let (customers, answer) = run_batch(
+            count,
+            pin!(self.read_customers(&mut request, remove.len(), None)),
+        )
+        .await?;
         let (indexes, customers): (Vec<_>, Vec<_>) = customers.into_iter().unzip();
         let (kind, mut preview) = (kind(correction), CustomersPreview::new());
         let added = preview
-            .add(self, CustomersChange::Add { customers, kind, person: Actor::node() })
+            .add(
+                self,
+                CustomersChange::Add {
+                    customers,
+                    kind,
+                    person: Actor::node(),
+                },
+            )
             .await?;
-        preview.add(self, CustomersChange::Remove(remove, Actor::node())).await?;
+        preview
+            .add(self, CustomersChange::Remove(remove, Actor::node()))
+            .await?;
         Ok(Response::new(v1::PreviewCustomersResponse {
             add: Some(with_counts(answer, &added, &indexes)),
             unchanged: added.unchanged.iter().map(|at| indexes[*at]).collect(),
@@ -108,9 +138,13 @@ impl Customers for CustomersService {
         }
         violations.finish(Some(()))?;
         let change = CustomersChange::Remove(references, origin.account());
-        let (changed, _) =
-            self.write.commit::<CustomersChanged>(&origin, Write::Customers(change)).await?;
-        Ok(Response::new(v1::RemoveCustomersResponse { removed: changed.removed }))
+        let (changed, _) = self
+            .write
+            .commit::<CustomersChanged>(&origin, Write::Customers(change))
+            .await?;
+        Ok(Response::new(v1::RemoveCustomersResponse {
+            removed: changed.removed,
+        }))
     }
 
     async fn list_customers(
@@ -149,13 +183,21 @@ fn with_counts(
         added: done.added,
         changed: done.changed,
         unchanged: u32::try_from(done.unchanged.len()).unwrap_or(u32::MAX),
-        warnings: done.warnings.iter().map(|(at, it)| warning(indexes[*at], *it)).collect(),
+        warnings: done
+            .warnings
+            .iter()
+            .map(|(at, it)| warning(indexes[*at], *it))
+            .collect(),
         ..answer
     }
 }
 
 const fn kind(correction: bool) -> RegistrationKind {
-    if correction { RegistrationKind::Correction } else { RegistrationKind::Update }
+    if correction {
+        RegistrationKind::Correction
+    } else {
+        RegistrationKind::Update
+    }
 }
 
 /// A customer with tags in the place of his identifiers, which are wiped.
@@ -183,15 +225,30 @@ fn customer_draft(
         violations.add(format!("{field}.group"), expected);
     }
     let (_, identifiers) = read?;
-    let epoch =
-        identifiers.iter().filter_map(|it| it.tags.last()).map(|(epoch, _)| *epoch).min()?;
-    let (reference, group) =
-        (std::mem::take(&mut customer.reference), std::mem::take(&mut customer.group));
-    Some(CustomerDraft { reference, group, identifiers, epoch, peppers: peppers.to_vec() })
+    let epoch = identifiers
+        .iter()
+        .filter_map(|it| it.tags.last())
+        .map(|(epoch, _)| *epoch)
+        .min()?;
+    let (reference, group) = (
+        std::mem::take(&mut customer.reference),
+        std::mem::take(&mut customer.group),
+    );
+    Some(CustomerDraft {
+        reference,
+        group,
+        identifiers,
+        epoch,
+        peppers: peppers.to_vec(),
+    })
 }
 
 fn known(reference: &str, row: CustomerRow) -> v1::KnownCustomer {
-    v1::KnownCustomer { reference: reference.to_owned(), group: row.group, tags: row.tags }
+    v1::KnownCustomer {
+        reference: reference.to_owned(),
+        group: row.group,
+        tags: row.tags,
+    }
 }
 
 impl CustomersService {
@@ -207,11 +264,17 @@ impl CustomersService {
         if count == 0 || count > MAX_CUSTOMERS {
             let message = format!("expected 1 to {MAX_CUSTOMERS} customers, got {count}");
             violations.add("customers", message);
-            let all = request.customers.iter_mut().flat_map(|customer| &mut customer.identifiers);
+            let all = request
+                .customers
+                .iter_mut()
+                .flat_map(|customer| &mut customer.identifiers);
             wipe_identifiers(all);
             return violations.finish(None);
         }
-        let identifiers = request.customers.iter().flat_map(|customer| &customer.identifiers);
+        let identifiers = request
+            .customers
+            .iter()
+            .flat_map(|customer| &customer.identifiers);
         let names = Names::default().subjects(identifiers);
         // Read first: a version that arrives in between must not vouch for tags of another pepper.
         let charters = self.charters.now();
@@ -226,7 +289,11 @@ impl CustomersService {
                 Ok(draft) => customers.push((index, draft)),
                 Err(status) if request.partial => {
                     let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
-                    refused.push(v1::RefusedCustomer { index, why, why_diagnostic });
+                    refused.push(v1::RefusedCustomer {
+                        index,
+                        why,
+                        why_diagnostic,
+                    });
                 }
                 Err(status) => {
                     let all = request.customers.iter_mut();
@@ -236,12 +303,23 @@ impl CustomersService {
             }
         }
         origin.map_or(Ok(()), |origin| resolver.check_audited(origin, &[]))?;
-        let groups = customers.iter().map(|(_, it)| &it.group).filter(|group| !group.is_empty());
+        let groups = customers
+            .iter()
+            .map(|(_, it)| &it.group)
+            .filter(|group| !group.is_empty());
         let unknown = groups.filter(|group| !self.settings.groups.contains_key(*group));
-        let groups_without_limit = unknown.cloned().collect::<BTreeSet<_>>().into_iter().collect();
+        let groups_without_limit = unknown
+            .cloned()
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .collect();
         Ok((
             customers,
-            v1::AddCustomersResponse { refused, groups_without_limit, ..Default::default() },
+            v1::AddCustomersResponse {
+                refused,
+                groups_without_limit,
+                ..Default::default()
+            },
         ))
     }
 
@@ -251,11 +329,17 @@ impl CustomersService {
         size: usize,
     ) -> Result<v1::ListCustomersResponse, LedgerError> {
         let from = [CUSTOMERS, after].concat();
-        let rows = self.store.range(Column::Local, &from, &end_of_prefix(CUSTOMERS), size)?;
+        let rows = self
+            .store
+            .range(Column::Local, &from, &end_of_prefix(CUSTOMERS), size)?;
         let mut listed = v1::ListCustomersResponse::default();
         for (key, value) in &rows {
-            let Some(reference) = reference_of_key(key) else { continue };
-            listed.customers.push(known(reference, CustomerRow::decode(value)?));
+            let Some(reference) = reference_of_key(key) else {
+                continue;
+            };
+            listed
+                .customers
+                .push(known(reference, CustomerRow::decode(value)?));
         }
         if let Some((last, _)) = rows.last().filter(|_| rows.len() == size) {
             // The least key that is greater than the last one.
@@ -271,7 +355,9 @@ impl CustomersService {
         let mut listed = v1::ListCustomersResponse::default();
         for reference in references {
             let row = self.customer(&reference)?;
-            listed.customers.extend(row.map(|row| known(&reference, row)));
+            listed
+                .customers
+                .extend(row.map(|row| known(&reference, row)));
         }
         Ok(listed)
     }
@@ -293,6 +379,9 @@ impl ReadContext {
         let profile = self.profile(&borrower)?;
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
         let customer = person.of_customer(reference, &self.required_peppers());
-        Ok((customer, person.tags.into_iter().map(|tag| tag.decision).collect()))
+        Ok((
+            customer,
+            person.tags.into_iter().map(|tag| tag.decision).collect(),
+        ))
     }
 }

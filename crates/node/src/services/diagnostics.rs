@@ -48,9 +48,9 @@ impl NotCounted {
 impl Diagnose for NotCounted {
     fn diagnostic(&self) -> Diagnostic {
         match self {
-            Self::Held { groups, sequence } => {
-                Code::OverQuotaHeld.with("groups", groups).with("sequence", sequence)
-            }
+            Self::Held { groups, sequence } => Code::OverQuotaHeld
+                .with("groups", groups)
+                .with("sequence", sequence),
             Self::OverQuota => Code::OverQuotaRefused.into(),
             Self::OverDailyLimit => Code::OverDailyLimit.into(),
             Self::NoEffect(NoEffect::Repeated) => Code::DuplicateInRequest.into(),
@@ -77,10 +77,16 @@ impl std::fmt::Display for NotAchieved {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match &self.0 {
             WriteWarning::NoCureRule => {
-                write!(f, "nothing was lifted: the policy gives this cure no effect")
+                write!(
+                    f,
+                    "nothing was lifted: the policy gives this cure no effect"
+                )
             }
             WriteWarning::NothingMatched(cases) if cases.is_empty() => {
-                write!(f, "nothing matched: this member has no open case on this borrower")
+                write!(
+                    f,
+                    "nothing matched: this member has no open case on this borrower"
+                )
             }
             WriteWarning::NothingMatched(cases) => {
                 let cases = quoted(cases).replace("\"\"", "a flag without a case number");
@@ -94,8 +100,11 @@ impl std::fmt::Display for NotAchieved {
                 "flags on an identifier that someone else also uses were not cured: name the case, or that identifier alone"
             ),
             WriteWarning::CuredOnShared(cases) => {
-                let cases =
-                    if cases.is_empty() { String::new() } else { format!(" ({})", quoted(cases)) };
+                let cases = if cases.is_empty() {
+                    String::new()
+                } else {
+                    format!(" ({})", quoted(cases))
+                };
                 write!(
                     f,
                     "without a case number, this lowered flags on a phone, card or device that may be another person's{cases}: if so, withdraw the cure and name the case"
@@ -131,7 +140,11 @@ impl Diagnose for NotAchieved {
 }
 
 fn quoted(cases: &[String]) -> String {
-    cases.iter().map(|case| format!("{case:?}")).collect::<Vec<_>>().join(", ")
+    cases
+        .iter()
+        .map(|case| format!("{case:?}"))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 fn groups_accept(groups: u32) -> String {
@@ -223,7 +236,11 @@ impl Diagnose for Gap {
 
 /// Decoding 64 hexadecimal digits as base64 yields 48 bytes.
 const fn encoding_hint(length: usize) -> &'static str {
-    if length == 48 { ": JSON has bytes in base64, not in hexadecimal digits" } else { "" }
+    if length == 48 {
+        ": JSON has bytes in base64, not in hexadecimal digits"
+    } else {
+        ""
+    }
 }
 
 /// Free text contains a borrower's identifier of this type.
@@ -268,10 +285,14 @@ impl Diagnose for Tolerated {
             Self::Identifier(id_type) => ContainsIdentifier(*id_type).diagnostic(),
             Self::UnsetTime => Code::TimeUnset.into(),
             Self::HashedPlaceholder => Code::DeviceNotCounted.into(),
-            Self::MisreadLabel => {
-                IdentifierError::Country { id_type: IdType::IdNumber }.diagnostic()
+            Self::MisreadLabel => IdentifierError::Country {
+                id_type: IdType::IdNumber,
             }
-            Self::LocalPhone => IdentifierError::Country { id_type: IdType::Phone }.diagnostic(),
+            .diagnostic(),
+            Self::LocalPhone => IdentifierError::Country {
+                id_type: IdType::Phone,
+            }
+            .diagnostic(),
         }
     }
 }

@@ -18,14 +18,17 @@ pub(super) fn flags_on_file(
     at: Time,
     is_live: impl Fn(usize) -> bool,
 ) -> Vec<usize> {
-    let history: BTreeSet<_> =
-        scored_arrears(setting, evidence, at).iter().map(|flag| flag.position).collect();
+    let history: BTreeSet<_> = scored_arrears(setting, evidence, at)
+        .iter()
+        .map(|flag| flag.position)
+        .collect();
     let mut latest = BTreeMap::new();
     for (index, flag) in evidence.flags.iter().enumerate() {
         if is_live(index) || history.contains(&flag.position) {
             let rank = (is_live(index), flag.observed_at, index);
-            let best =
-                latest.entry((flag.position.member, flag.reason, &flag.case)).or_insert(rank);
+            let best = latest
+                .entry((flag.position.member, flag.reason, &flag.case))
+                .or_insert(rank);
             *best = rank.max(*best);
         }
     }
@@ -40,8 +43,14 @@ impl ReadContext {
         at: Time,
     ) -> Vec<(StatementId, &'a Activity)> {
         let charters = self.charters.now();
-        let all = known.ids.activities.iter().copied().zip(&known.evidence.activities);
-        all.filter(|(_, it)| may_dispute_activity(charters.policies(), self.me, it, at)).collect()
+        let all = known
+            .ids
+            .activities
+            .iter()
+            .copied()
+            .zip(&known.evidence.activities);
+        all.filter(|(_, it)| may_dispute_activity(charters.policies(), self.me, it, at))
+            .collect()
     }
 }
 

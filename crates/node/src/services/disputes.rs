@@ -71,7 +71,9 @@ impl Diagnose for Caveat {
 
 /// Reads a request's optional `ground`.
 pub(super) fn ground(number: i32, violations: &mut Violations) -> Option<DisputeGround> {
-    let ground = u32::try_from(number).ok().and_then(DisputeGround::from_number);
+    let ground = u32::try_from(number)
+        .ok()
+        .and_then(DisputeGround::from_number);
     if ground.is_none() && number != 0 {
         violations.add("ground", format!("expected a dispute ground, got {number}"));
     }
@@ -84,7 +86,11 @@ pub(super) fn ground_number(ground: Option<DisputeGround>) -> i32 {
 
 /// The position of a statement, if it counts.
 fn position_of(known: &SubjectEvidence, id: &[u8]) -> Option<Position> {
-    known.statements.iter().find(|placed| placed.id.0 == id).map(|placed| placed.position)
+    known
+        .statements
+        .iter()
+        .find(|placed| placed.id.0 == id)
+        .map(|placed| placed.position)
 }
 
 /// Whether a flag or activity is evidently about someone else. A person can have several phones, cards
@@ -97,7 +103,11 @@ fn is_about_another(statement: &Statement, borrower: &Borrower) -> bool {
     };
     let mut types = borrower.identifiers.iter().map(|it| it.id_type);
     let is_same = |it| it == Some(id_type);
-    let is_comparable = if id_type.is_document() { types.any(is_same) } else { types.all(is_same) };
+    let is_comparable = if id_type.is_document() {
+        types.any(is_same)
+    } else {
+        types.all(is_same)
+    };
     let has_all_tags = borrower.gap.is_none() && !borrower.by_tag;
     is_comparable && has_all_tags && borrower.tags().all(|tag| tag != subject)
 }
@@ -113,7 +123,9 @@ impl ReadContext {
         borrower: Borrower,
     ) -> Result<Borrower, Status> {
         let borrower = self.with_customer(borrower).await?;
-        let Some(id) = dispute.target() else { return Ok(borrower) };
+        let Some(id) = dispute.target() else {
+            return Ok(borrower);
+        };
         let this = self.clone();
         let known = read_store(move || this.evidence_with(id)).await?;
         let mut violations = Violations::default();
@@ -137,7 +149,11 @@ impl ReadContext {
     ) -> Reply<v1::PublishResponse> {
         let this = self.clone();
         read_store(move || {
-            let v1::PublishResponse { statements, outcomes, .. } = response.get_mut();
+            let v1::PublishResponse {
+                statements,
+                outcomes,
+                ..
+            } = response.get_mut();
             for (id, outcome) in statements.iter().zip(outcomes) {
                 let caveat = match &statement {
                     Statement::Dispute(dispute) if dispute.flag.is_of_counter() => {
@@ -153,14 +169,17 @@ impl ReadContext {
                             !named.is_empty() && subject.is_some_and(|it| !named.contains(&it));
                         let moot = subject.map(|it| moot_caveat(&this, it, dispute.flag));
                         let moot = moot.transpose()?.flatten();
-                        caveat.or(is_unverified.then_some(Caveat::Unverified)).or(moot)
+                        caveat
+                            .or(is_unverified.then_some(Caveat::Unverified))
+                            .or(moot)
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Upheld => {
                         outcome.other_cases = also_ended(&this, answer.flag, id)?;
                         let cases: Vec<String> =
                             outcome.other_cases.iter().map(case_name).collect();
-                        (!cases.is_empty())
-                            .then(|| Caveat::OtherCasesEnded { cases: cases.join(", ") })
+                        (!cases.is_empty()).then(|| Caveat::OtherCasesEnded {
+                            cases: cases.join(", "),
+                        })
                     }
                     Statement::Resolve(answer) if answer.outcome == Outcome::Corrected => {
                         is_uncorrected(&this, answer.flag, id)?.then_some(Caveat::NothingCorrected)
@@ -182,8 +201,11 @@ impl ReadContext {
         all: &PersonEvidence,
         at: Option<Time>,
     ) -> Result<BTreeMap<Position, DisputeRole>, LedgerError> {
-        let disputed = all.iter().filter(|(_, known)| !known.evidence.disputes.is_empty());
-        self.evidence_reader(&self.charters.now()).dispute_roles(disputed.map(|(tag, _)| *tag), at)
+        let disputed = all
+            .iter()
+            .filter(|(_, known)| !known.evidence.disputes.is_empty());
+        self.evidence_reader(&self.charters.now())
+            .dispute_roles(disputed.map(|(tag, _)| *tag), at)
     }
 
     /// This member's case number of a flag; empty if there is none or the flag is another member's.
@@ -238,17 +260,25 @@ pub(super) fn listed_dispute(
         describe_entry(context, &row.entry, &mut listed);
         return Ok(listed);
     }
-    let Some(id) = StatementId::from_slice(&listed.flag) else { return Ok(listed) };
+    let Some(id) = StatementId::from_slice(&listed.flag) else {
+        return Ok(listed);
+    };
     let known = context.evidence_with(id)?;
     let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
         // The dispute is about this member's application or loan.
-        listed.case_ref =
-            own_case_number(&context.store, id)?.filter(|_| listed.own).unwrap_or_default();
+        listed.case_ref = own_case_number(&context.store, id)?
+            .filter(|_| listed.own)
+            .unwrap_or_default();
         listed.ground =
-            ground_number(known.statements.iter().find_map(|placed| match &placed.statement {
-                Statement::Dispute(dispute) if dispute.flag == id => dispute.ground,
-                _ => None,
-            }));
+            ground_number(
+                known
+                    .statements
+                    .iter()
+                    .find_map(|placed| match &placed.statement {
+                        Statement::Dispute(dispute) if dispute.flag == id => dispute.ground,
+                        _ => None,
+                    }),
+            );
         listed.disputed = id.0.to_vec();
         let mut activities = known.ids.activities.iter().zip(&known.evidence.activities);
         if let Some((_, activity)) = activities.find(|(it, _)| listed.own && **it == id) {
@@ -259,7 +289,10 @@ pub(super) fn listed_dispute(
         return Ok(listed);
     };
     // Another member's clock may be slightly ahead.
-    let at = known.statements.last().map_or(at, |placed| placed.position.time.max(at));
+    let at = known
+        .statements
+        .last()
+        .map_or(at, |placed| placed.position.time.max(at));
     let disputes = Disputes::new(context.charters.now().policies(), &known.evidence);
     if let Some(dispute) = disputes.open_for(&known.evidence.flags[index], at) {
         // A row that an older version wrote may name a flag of another case.
@@ -267,10 +300,16 @@ pub(super) fn listed_dispute(
         listed.flag = known.ids.flags[index].0.to_vec();
         listed.case_ref = context.own_case(&known, index)?;
         let case = |index: usize| &known.evidence.flags[index].case;
-        let mut of_case = dispute.statements().filter(|it| case(it.flag) == case(index));
+        let mut of_case = dispute
+            .statements()
+            .filter(|it| case(it.flag) == case(index));
         listed.ground = ground_number(of_case.find_map(|it| it.ground));
         listed.disputed = known.ids.flags[dispute.opened_by.flag].0.to_vec();
-        name_forwarder(context, &mut listed, (!role.is_copy).then_some(dispute.opened_by.position));
+        name_forwarder(
+            context,
+            &mut listed,
+            (!role.is_copy).then_some(dispute.opened_by.position),
+        );
         listed.other_cases = other_cases(context, &known, dispute, index, at)?;
     }
     Ok(listed)
@@ -299,18 +338,30 @@ fn why_not_opened(
             limit: charters.limits_at(context.now()).disputes_a_day,
         }));
     };
-    if let Some(index) = known.ids.activities.iter().position(|id| *id == dispute.flag) {
+    if let Some(index) = known
+        .ids
+        .activities
+        .iter()
+        .position(|id| *id == dispute.flag)
+    {
         let first = dispute_of(charters.policies(), &known.evidence.activities[index]);
         return Ok(first
             .is_none_or(|first| first.since != position.time)
             .then_some(Caveat::NotOpened));
     }
     let disputes = Disputes::new(charters.policies(), &known.evidence);
-    Ok(match disputes.all().find(|it| it.statements().any(|it| it.position == position)) {
-        Some(found) if found.opened_by.position == position => None,
-        Some(found) => Some(Caveat::AlreadyOpen { deadline: found.deadline }),
-        None => Some(Caveat::NotOpened),
-    })
+    Ok(
+        match disputes
+            .all()
+            .find(|it| it.statements().any(|it| it.position == position))
+        {
+            Some(found) if found.opened_by.position == position => None,
+            Some(found) => Some(Caveat::AlreadyOpen {
+                deadline: found.deadline,
+            }),
+            None => Some(Caveat::NotOpened),
+        },
+    )
 }
 
 /// The caveat for the open dispute of a flag, if nothing in its scope counts.
@@ -319,8 +370,12 @@ fn moot_caveat(
     subject: SubjectTag,
     flag: StatementId,
 ) -> Result<Option<Caveat>, LedgerError> {
-    let Some(row) = context.dispute_row_of(flag, context.now())? else { return Ok(None) };
-    let role = context.evidence_reader(&context.charters.now()).open_dispute_role(subject, flag)?;
+    let Some(row) = context.dispute_row_of(flag, context.now())? else {
+        return Ok(None);
+    };
+    let role = context
+        .evidence_reader(&context.charters.now())
+        .open_dispute_role(subject, flag)?;
     Ok(Time::from_micros(row.deadline)
         .filter(|_| role.is_moot)
         .map(|deadline| Caveat::Moot { deadline }))
@@ -339,10 +394,15 @@ fn is_uncorrected(
     let disputes = Disputes::new(charters.policies(), evidence);
     let is_answered =
         |it: &&FlagDispute<'_>| it.answer.is_some_and(|it| Some(it.position) == position);
-    let Some(dispute) = disputes.all().find(is_answered) else { return Ok(false) };
+    let Some(dispute) = disputes.all().find(is_answered) else {
+        return Ok(false);
+    };
     let at = dispute.closes_at();
     let index = dispute.latest_flag(evidence, at);
-    let (named, latest) = (&evidence.flags[dispute.opened_by.flag], &evidence.flags[index]);
+    let (named, latest) = (
+        &evidence.flags[dispute.opened_by.flag],
+        &evidence.flags[index],
+    );
     let setting = context.evidence_reader(&charters).setting();
     let facts = |it: &evidence::Flag| (it.severity, it.confidence, it.applied_measure);
     let is_replaced = !named.is_only_history()
@@ -353,7 +413,10 @@ fn is_uncorrected(
             && disputes.covering(flag).any(|it| it.closes_at() == at)
     };
     let has_any = |end: fn(&evidence::Flag) -> Option<Time>| {
-        evidence.flags.iter().any(|it| end(it) >= Some(dispute.since()) && is_in_scope(it))
+        evidence
+            .flags
+            .iter()
+            .any(|it| end(it) >= Some(dispute.since()) && is_in_scope(it))
     };
     if is_replaced || has_any(|it| it.retracted_at) {
         return Ok(false);
@@ -379,11 +442,17 @@ fn also_ended(
     let known = context.evidence_with(flag)?;
     let position = position_of(&known, id);
     let disputes = Disputes::new(context.charters.now().policies(), &known.evidence);
-    let mut answered = disputes.all().filter_map(|dispute| Some((dispute, dispute.answer?)));
+    let mut answered = disputes
+        .all()
+        .filter_map(|dispute| Some((dispute, dispute.answer?)));
     match answered.find(|(_, answer)| Some(answer.position) == position) {
-        Some((dispute, answer)) => {
-            other_cases(context, &known, dispute, answer.flag, answer.position.time.just_before())
-        }
+        Some((dispute, answer)) => other_cases(
+            context,
+            &known,
+            dispute,
+            answer.flag,
+            answer.position.time.just_before(),
+        ),
         None => Ok(Vec::new()),
     }
 }
@@ -403,17 +472,23 @@ fn other_cases(
     let setting = EvaluationContext::member(context.me, charters.policies(), &charters);
     let accounts = explain(&setting, &known.evidence, at).flags;
     let (flags, named) = (&known.evidence.flags, &known.evidence.flags[named]);
-    let others = flags.iter().zip(accounts).enumerate().filter(|(_, (flag, account))| {
-        (flag.position.member, flag.reason) == (named.position.member, named.reason)
-            && flag.case != named.case
-            && matches!(account.standing, FlagStatus::Counts | FlagStatus::Held)
-            && account.factors.cured > 0
-    });
+    let others = flags
+        .iter()
+        .zip(accounts)
+        .enumerate()
+        .filter(|(_, (flag, account))| {
+            (flag.position.member, flag.reason) == (named.position.member, named.reason)
+                && flag.case != named.case
+                && matches!(account.standing, FlagStatus::Counts | FlagStatus::Held)
+                && account.factors.cured > 0
+        });
     let cases = others.take(MAX_OTHER_CASES).map(|(index, (flag, _))| {
         Ok(v1::FlaggedCase {
             flag: known.ids.flags[index].0.to_vec(),
             case_ref: context.own_case(known, index)?,
-            disputed: dispute.statements().any(|it| flags[it.flag].case == flag.case),
+            disputed: dispute
+                .statements()
+                .any(|it| flags[it.flag].case == flag.case),
         })
     });
     cases.collect()
@@ -426,7 +501,9 @@ fn is_repaid_as_claimed(known: &SubjectEvidence, dispute: &FlagDispute<'_>) -> b
     let mut since = known.statements.iter().filter(|it| {
         it.position.member == named.position.member && it.position.time >= dispute.since()
     });
-    dispute.statements().any(|it| it.ground == Some(DisputeGround::Repaid))
+    dispute
+        .statements()
+        .any(|it| it.ground == Some(DisputeGround::Repaid))
         && since.any(|placed| match &placed.statement {
             Statement::Cure(it) => {
                 it.kind == CureKind::Repaid && (it.case_ref.is_none() || it.case_ref == named.case)
@@ -440,5 +517,9 @@ fn is_repaid_as_claimed(known: &SubjectEvidence, dispute: &FlagDispute<'_>) -> b
 }
 
 fn case_name(case: &v1::FlaggedCase) -> String {
-    if case.case_ref.is_empty() { hex(&case.flag) } else { format!("{:?}", case.case_ref) }
+    if case.case_ref.is_empty() {
+        hex(&case.flag)
+    } else {
+        format!("{:?}", case.case_ref)
+    }
 }

@@ -15,14 +15,19 @@ impl ReadContext {
         effect: &EffectSummary,
         measures_hidden: bool,
     ) -> v1::EffectSummary {
-        let mut summary = v1::EffectSummary { measures_hidden, ..to_wire(&effect.people) };
+        let mut summary = v1::EffectSummary {
+            measures_hidden,
+            ..to_wire(&effect.people)
+        };
         summary.measures.retain(|_| !measures_hidden);
         // The stored warnings lack case numbers. An import's plan has only those.
         if !effect.warnings.is_empty() {
             summary.warnings = warnings(&effect.warnings, self.charters.now().newest().release_k);
         }
         let interrupted = Some(v1::DiagnosticCode::MeasureInterrupted.into());
-        summary.warnings.retain(|it| !measures_hidden || it.why_diagnostic != interrupted);
+        summary
+            .warnings
+            .retain(|it| !measures_hidden || it.why_diagnostic != interrupted);
         summary
     }
 }
@@ -32,13 +37,21 @@ fn warnings(all: &[EffectWarning], groups: u32) -> Vec<v1::EffectWarning> {
     for equal in all.chunk_by(PartialEq::eq) {
         let (why, why_diagnostic) = describe(&equal[0], groups);
         let count = u32::try_from(equal.len()).unwrap_or(u32::MAX);
-        v1::EffectWarning { why, why_diagnostic, count }.add_to(&mut warnings);
+        v1::EffectWarning {
+            why,
+            why_diagnostic,
+            count,
+        }
+        .add_to(&mut warnings);
     }
     warnings
 }
 
 pub(super) fn encode_warnings(all: &[EffectWarning], groups: u32) -> Vec<Vec<u8>> {
-    warnings(all, groups).into_iter().map(encode_warning).collect()
+    warnings(all, groups)
+        .into_iter()
+        .map(encode_warning)
+        .collect()
 }
 
 /// The audit log is permanent, so it must not keep case numbers.
@@ -48,8 +61,11 @@ pub(super) fn encode_warning(mut warning: v1::EffectWarning) -> Vec<u8> {
 }
 
 pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
-    let moved =
-        |it: &MeasureChangeRow| v1::MeasureMove { from: it.from, to: it.to, people: it.subjects };
+    let moved = |it: &MeasureChangeRow| v1::MeasureMove {
+        from: it.from,
+        to: it.to,
+        people: it.subjects,
+    };
     v1::EffectSummary {
         measures: effect.measures.iter().map(moved).collect(),
         no_effect: effect.no_effect,
@@ -64,9 +80,15 @@ pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
 }
 
 pub(super) fn from_wire(effect: &v1::EffectSummary) -> EffectRow {
-    let row =
-        |it: &v1::MeasureMove| MeasureChangeRow { from: it.from, to: it.to, subjects: it.people };
-    EffectRow { is_partial: effect.partial, ..effect.measures.iter().map(row).collect() }
+    let row = |it: &v1::MeasureMove| MeasureChangeRow {
+        from: it.from,
+        to: it.to,
+        subjects: it.people,
+    };
+    EffectRow {
+        is_partial: effect.partial,
+        ..effect.measures.iter().map(row).collect()
+    }
 }
 
 fn describe(warning: &EffectWarning, groups: u32) -> (String, Option<v1::Diagnostic>) {
@@ -81,11 +103,17 @@ fn describe(warning: &EffectWarning, groups: u32) -> (String, Option<v1::Diagnos
         EffectWarning::Shortfall(it) => sentence_and_code(Some(&NotAchieved(it.clone()))),
         EffectWarning::Interrupted => {
             let why = "a measure ends and is announced again, so its notice delay restarts, and a manual measure must be confirmed again";
-            (why.to_owned(), Some(v1::DiagnosticCode::MeasureInterrupted.into()))
+            (
+                why.to_owned(),
+                Some(v1::DiagnosticCode::MeasureInterrupted.into()),
+            )
         }
         EffectWarning::NotRestored => {
             let why = "an earlier flag is not restored, because it has ended or a newer flag has superseded it";
-            (why.to_owned(), Some(v1::DiagnosticCode::FlagNotRestored.into()))
+            (
+                why.to_owned(),
+                Some(v1::DiagnosticCode::FlagNotRestored.into()),
+            )
         }
         EffectWarning::Loan(caveat) => loans::describe(*caveat, groups),
         EffectWarning::Registration(it) => sentence_and_code(Some(&customers::Described(*it))),

@@ -69,7 +69,9 @@ impl Governance for GovernanceService {
         let from = call.into_inner().from_version;
         let this = self.clone();
         let charters = read_store(move || this.charters_from(from)).await?;
-        Ok(Response::new(Box::pin(tokio_stream::iter(charters.into_iter().map(Ok)))))
+        Ok(Response::new(Box::pin(tokio_stream::iter(
+            charters.into_iter().map(Ok),
+        ))))
     }
 
     async fn publish_draft(
@@ -105,7 +107,15 @@ impl Governance for GovernanceService {
         let mut request = call.into_inner();
         let statement = requests::release(&request)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        self.write.publish(&origin, key, &request, vec![statement], Some(origin.account())).await
+        self.write
+            .publish(
+                &origin,
+                key,
+                &request,
+                vec![statement],
+                Some(origin.account()),
+            )
+            .await
     }
 
     async fn list_held(&self, call: Call<v1::ListHeldRequest>) -> Reply<v1::ListHeldResponse> {
@@ -113,7 +123,9 @@ impl Governance for GovernanceService {
         let mut violations = Violations::default();
         let member = match request.member.as_str() {
             "" => Some(None),
-            member => violations.check("member", member.parse::<MemberId>()).map(Some),
+            member => violations
+                .check("member", member.parse::<MemberId>())
+                .map(Some),
         };
         let limit = requests::page_limit(request.limit, HELD_LISTED, &mut violations);
         let after =
@@ -123,8 +135,10 @@ impl Governance for GovernanceService {
         let this = self.clone();
         let listed = read_store(move || {
             let mut listed = this.held(member, after, limit)?;
-            for record in
-                listed.records.iter_mut().filter(|it| it.sequence == request.describe_sequence)
+            for record in listed
+                .records
+                .iter_mut()
+                .filter(|it| it.sequence == request.describe_sequence)
             {
                 this.describe_held(record)?;
             }
@@ -140,22 +154,40 @@ impl Governance for GovernanceService {
         check_revives_nothing(self, &erase).await?;
         let statement = Statement::Erase(erase);
         let key = std::mem::take(&mut request.idempotency_key);
-        self.write.publish(&origin, key, &request, vec![statement], Some(origin.account())).await
+        self.write
+            .publish(
+                &origin,
+                key,
+                &request,
+                vec![statement],
+                Some(origin.account()),
+            )
+            .await
     }
 
     async fn list_voided_records(
         &self,
         call: Call<v1::ListVoidedRecordsRequest>,
     ) -> Reply<v1::ListVoidedRecordsResponse> {
-        let v1::ListVoidedRecordsRequest { member, feed, after_sequence, with_effect } =
-            call.into_inner();
+        let v1::ListVoidedRecordsRequest {
+            member,
+            feed,
+            after_sequence,
+            with_effect,
+        } = call.into_inner();
         let mut violations = Violations::default();
         let member = violations.check("member", member.parse::<MemberId>());
         if feed == 0 {
             violations.add("feed", "expected a feed number from 1");
         }
         let member = violations.finish(member)?;
-        let (feed, store) = (FeedId { member, number: FeedNumber(feed) }, self.store.clone());
+        let (feed, store) = (
+            FeedId {
+                member,
+                number: FeedNumber(feed),
+            },
+            self.store.clone(),
+        );
         let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
         let effect = if with_effect {
             Some(read_voided_effect(self, feed, after_sequence).await?)
@@ -166,7 +198,11 @@ impl Governance for GovernanceService {
         let records = records.into_iter().map(|it| v1::VoidedRecord {
             sequence: it.sequence,
             time: Some(timestamp(it.time)),
-            statements: it.statements.into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
+            statements: it
+                .statements
+                .into_iter()
+                .map(|(kind, n)| (kind.to_owned(), n))
+                .collect(),
         });
         Ok(Response::new(v1::ListVoidedRecordsResponse {
             records: records.collect(),
@@ -190,7 +226,9 @@ impl Governance for GovernanceService {
         &self,
         call: Call<v1::ReviewCharterRequest>,
     ) -> Reply<Self::ReviewCharterStream> {
-        charter_review(self, call.into_inner().document).await.map(Response::new)
+        charter_review(self, call.into_inner().document)
+            .await
+            .map(Response::new)
     }
 
     async fn list_forks(&self, _: Call<v1::ListForksRequest>) -> Reply<v1::ListForksResponse> {
@@ -211,13 +249,23 @@ fn held_place(token: &str) -> Option<Option<(FeedId, u64)>> {
     }
     let (feed, sequence) = token.rsplit_once('/')?;
     let (member, number) = feed.split_once('/')?;
-    let feed = FeedId { member: member.parse().ok()?, number: FeedNumber(number.parse().ok()?) };
-    Some(Some((feed, sequence.parse().ok().filter(|sequence| *sequence > 0)?)))
+    let feed = FeedId {
+        member: member.parse().ok()?,
+        number: FeedNumber(number.parse().ok()?),
+    };
+    Some(Some((
+        feed,
+        sequence.parse().ok().filter(|sequence| *sequence > 0)?,
+    )))
 }
 
 pub(super) fn charter_text(document: Vec<u8>) -> Result<String, Status> {
-    String::from_utf8(document)
-        .map_err(|_| refusal(ErrorReason::BadRequest, "document: expected a charter in UTF-8"))
+    String::from_utf8(document).map_err(|_| {
+        refusal(
+            ErrorReason::BadRequest,
+            "document: expected a charter in UTF-8",
+        )
+    })
 }
 
 /// The charter version of a request.
@@ -233,7 +281,10 @@ fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
                 .map_err(|error| bad(format!("signatures[{index}]: {error}")))
         })
         .collect::<Result<_, _>>()?;
-    Ok(SignedCharter { document, signatures })
+    Ok(SignedCharter {
+        document,
+        signatures,
+    })
 }
 
 pub(super) fn refused(error: &BadCharter) -> Status {
@@ -256,13 +307,23 @@ pub(super) async fn check_revives_nothing(
     let context = context.clone();
     let erase = erase.clone();
     let read = move || {
-        flags_revived_by(&context.store, &context.charters.now(), &erase, context.me, context.now())
+        flags_revived_by(
+            &context.store,
+            &context.charters.now(),
+            &erase,
+            context.me,
+            context.now(),
+        )
     };
     let revived = read_store(read).await?;
     if revived.is_empty() {
         return Ok(());
     }
-    let mut named: Vec<_> = revived.iter().take(REVIVED_LISTED).map(ToString::to_string).collect();
+    let mut named: Vec<_> = revived
+        .iter()
+        .take(REVIVED_LISTED)
+        .map(ToString::to_string)
+        .collect();
     if revived.len() > REVIVED_LISTED {
         named.push(format!("and {} more", revived.len() - REVIVED_LISTED));
     }
@@ -279,17 +340,25 @@ impl GovernanceService {
     fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerError> {
         let charters = self.charters.now();
         let first = charters.chain()[0].clone();
-        let first = SignedCharter { document: first.text.clone(), signatures: Vec::new() };
+        let first = SignedCharter {
+            document: first.text.clone(),
+            signatures: Vec::new(),
+        };
         let later = signed_charters(&self.store, version.max(2))?;
         let all = (version <= 1).then_some(first).into_iter().chain(later);
         let named = all.filter_map(|signed| {
-            let charter = charters.known().find(|charter| charter.text == signed.document)?;
+            let charter = charters
+                .known()
+                .find(|charter| charter.text == signed.document)?;
             Some(v1::SignedCharter {
                 signatures: signed.signatures.iter().map(Into::into).collect(),
                 document: signed.document.into_bytes(),
                 version: charter.version,
                 hash: charter.id().0.to_vec(),
-                holds: charters.chain().iter().any(|held| held.id() == charter.id()),
+                holds: charters
+                    .chain()
+                    .iter()
+                    .any(|held| held.id() == charter.id()),
             })
         });
         Ok(named.collect())
@@ -304,16 +373,25 @@ impl GovernanceService {
         let charters = self.charters.now();
         let mut listed = v1::ListHeldResponse::default();
         let members = &charters.newest().members;
-        let wanted = members.iter().filter(|(id, _)| member.is_none_or(|only| only == **id));
+        let wanted = members
+            .iter()
+            .filter(|(id, _)| member.is_none_or(|only| only == **id));
         let feeds = wanted.flat_map(|(member, state)| {
-            state.feeds.keys().map(|number| FeedId { member: *member, number: *number })
+            state.feeds.keys().map(|number| FeedId {
+                member: *member,
+                number: *number,
+            })
         });
         let feeds = feeds.filter(|feed| after.is_none_or(|(last, _)| *feed >= last));
         for feed in feeds.filter(|feed| charters.longest_reach(*feed).is_some()) {
-            let Some(head) = self.store.get(Column::Heads, &feed_key(feed))? else { continue };
+            let Some(head) = self.store.get(Column::Heads, &feed_key(feed))? else {
+                continue;
+            };
             let head = decode_row::<HeadRow>(&head)?.head;
             let head = FeedHead::from_bytes(&head).map_or(0, |head| head.sequence);
-            let next = after.filter(|(last, _)| *last == feed).map(|(_, sequence)| sequence - 1);
+            let next = after
+                .filter(|(last, _)| *last == feed)
+                .map(|(_, sequence)| sequence - 1);
             let mut last = next.unwrap_or(head).min(head);
             while let Some((sequence, row)) = latest_held(&self.store, feed, last)? {
                 last = sequence - 1;
@@ -359,9 +437,16 @@ impl GovernanceService {
 
     /// Counts a held record's flags by reason, and the customers that they are about.
     fn describe_held(&self, held: &mut v1::HeldRecord) -> Result<(), LedgerError> {
-        let Ok(member) = held.member.parse() else { return Ok(()) };
-        let feed = FeedId { member, number: FeedNumber(held.feed) };
-        let Some(row) = record_at(&self.store, feed, held.sequence)? else { return Ok(()) };
+        let Ok(member) = held.member.parse() else {
+            return Ok(());
+        };
+        let feed = FeedId {
+            member,
+            number: FeedNumber(held.feed),
+        };
+        let Some(row) = record_at(&self.store, feed, held.sequence)? else {
+            return Ok(());
+        };
         let (record, mut customers) = (row.verified()?, BTreeSet::new());
         for (_, _, statement) in
             record.statements(self.charters.now().rules_at(record.header().time))

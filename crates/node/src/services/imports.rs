@@ -60,16 +60,19 @@ impl Imports for ImportsService {
     ) -> Reply<v1::SendImportBatchResponse> {
         let (metadata, mut extensions, v1::SendImportBatchRequest { id, proofs, batch }) =
             call.into_parts();
-        let ImportRow { file, needs_proofs, .. } = self.permitted(id).await?;
+        let ImportRow {
+            file, needs_proofs, ..
+        } = self.permitted(id).await?;
         let batch = batch.filter(|it| i32::from(it.kind()) == file.kind);
         let batch = batch.ok_or_else(|| self.refusal(id, "does not take batches of this kind"))?;
         if needs_proofs
             && !proven_root(&batch, &proofs, file.items)
                 .is_some_and(|root| keyed(&self.0, &root).contains(&file.items_digest))
         {
-            return Err(
-                self.refusal(id, "admits only the items of the file with which it was started")
-            );
+            return Err(self.refusal(
+                id,
+                "admits only the items of the file with which it was started",
+            ));
         }
         extensions.insert(ImportId(id));
         let (read, write) = (self.0.read.clone(), self.0.write.clone());
@@ -87,12 +90,16 @@ impl Imports for ImportsService {
             AddCustomers => CustomersService { read, write }, add_customers;
             RemoveCustomers => CustomersService { read, write }, remove_customers;
         };
-        Ok(Response::new(v1::SendImportBatchResponse { outcome: Some(outcome) }))
+        Ok(Response::new(v1::SendImportBatchResponse {
+            outcome: Some(outcome),
+        }))
     }
 
     async fn finish_import(&self, call: Call<v1::FinishImportRequest>) -> Reply<v1::Import> {
-        let (origin, import) =
-            (person::origin(&call, self.0.read.country)?, self.permitted(call.get_ref().id).await?);
+        let (origin, import) = (
+            person::origin(&call, self.0.read.country)?,
+            self.permitted(call.get_ref().id).await?,
+        );
         self.submit(&origin, Write::FinishImport(import.id)).await
     }
 
@@ -100,12 +107,24 @@ impl Imports for ImportsService {
         &self,
         call: Call<v1::ListImportsRequest>,
     ) -> Reply<v1::ListImportsResponse> {
-        let v1::ListImportsRequest { limit, page, id, file_digest, items_root } = call.into_inner();
+        let v1::ListImportsRequest {
+            limit,
+            page,
+            id,
+            file_digest,
+            items_root,
+        } = call.into_inner();
         let (caller, mut violations) = (Caller::require()?, Violations::default());
         let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
-        let last = if page.is_empty() { Ok(u64::MAX) } else { page.parse() };
-        let last =
-            violations.check("page", last.map_err(|_| "expected `next_page` of the previous page"));
+        let last = if page.is_empty() {
+            Ok(u64::MAX)
+        } else {
+            page.parse()
+        };
+        let last = violations.check(
+            "page",
+            last.map_err(|_| "expected `next_page` of the previous page"),
+        );
         let (last, this) = (violations.finish(last)?, self.0.read.clone());
         let require_map = self.1.require_map;
         let listed = read_store(move || {
@@ -113,7 +132,10 @@ impl Imports for ImportsService {
                 0 => ImportRow::list(&this.store, last, limit + 1)?,
                 id => Vec::from_iter(ImportRow::find(&this.store, id)?),
             };
-            let next_page = rows.get(limit).map(|it| it.id.to_string()).unwrap_or_default();
+            let next_page = rows
+                .get(limit)
+                .map(|it| it.id.to_string())
+                .unwrap_or_default();
             rows.truncate(limit);
             let matches =
                 |given: &[u8], stored| given.is_empty() || keyed(&this, given).contains(&stored);
@@ -126,12 +148,20 @@ impl Imports for ImportsService {
                 .for_each(|it| it.file.measures.clear());
             let pending = PendingChangeRow::pending(&this.store, this.now())?;
             let imports = rows.into_iter().map(|row| {
-                let undo =
-                    pending.iter().find(|it| it.change.undo == Some(row.id) && row.can_undo());
-                Ok(v1::Import { pending_undo: undo.map_or(0, |it| it.id), ..this.import(row)? })
+                let undo = pending
+                    .iter()
+                    .find(|it| it.change.undo == Some(row.id) && row.can_undo());
+                Ok(v1::Import {
+                    pending_undo: undo.map_or(0, |it| it.id),
+                    ..this.import(row)?
+                })
             });
             let imports = imports.collect::<Result<_, LedgerError>>()?;
-            Ok(v1::ListImportsResponse { imports, next_page, require_map })
+            Ok(v1::ListImportsResponse {
+                imports,
+                next_page,
+                require_map,
+            })
         });
         Ok(Response::new(listed.await?))
     }
@@ -155,15 +185,18 @@ impl Imports for ImportsService {
         }
         let mut preview = undo::preview(&self.0.write, import, !caller.may_look_up()).await?;
         if let Some(quota) = self.0.write.quota().await? {
-            preview.over_quota =
-                preview.restored_flags.saturating_sub(quota.flags.saturating_sub(quota.used));
+            preview.over_quota = preview
+                .restored_flags
+                .saturating_sub(quota.flags.saturating_sub(quota.used));
         }
         Ok(Response::new(preview))
     }
 
     async fn undo_import(&self, call: Call<v1::UndoImportRequest>) -> Reply<v1::Import> {
-        let (origin, import) =
-            (person::origin(&call, self.0.read.country)?, self.permitted(call.get_ref().id).await?);
+        let (origin, import) = (
+            person::origin(&call, self.0.read.country)?,
+            self.permitted(call.get_ref().id).await?,
+        );
         require_reason(&origin)?;
         self.0.write.check_can_sign()?;
         self.submit(&origin, Write::UndoImport(import.id)).await
@@ -173,12 +206,18 @@ impl Imports for ImportsService {
 impl ImportsService {
     async fn submit(&self, origin: &Origin, write: Write) -> Reply<v1::Import> {
         let person = (!matches!(write, Write::FinishImport(_))).then(|| origin.account());
-        let (id, _) = self.0.write.commit(origin, Submission::new(write, person, None)).await?;
+        let (id, _) = self
+            .0
+            .write
+            .commit(origin, Submission::new(write, person, None))
+            .await?;
         let (mut row, this) = (self.find(id).await?, self.0.read.clone());
         if !Caller::require()?.may_look_up() {
             row.file.measures.clear();
         }
-        read_store(move || this.import(row)).await.map(Response::new)
+        read_store(move || this.import(row))
+            .await
+            .map(Response::new)
     }
 
     async fn find(&self, id: u64) -> Result<ImportRow, Status> {
@@ -203,8 +242,18 @@ impl ReadContext {
     /// An import with its history from the audit log. Blocks.
     pub(super) fn import(&self, row: ImportRow) -> Result<v1::Import, LedgerError> {
         let event = |number| {
-            let v1::AuditEntry { at, by, person, why, .. } = self.audit_entry(number)?;
-            let why = if why == Actor::node().why() { String::new() } else { why };
+            let v1::AuditEntry {
+                at,
+                by,
+                person,
+                why,
+                ..
+            } = self.audit_entry(number)?;
+            let why = if why == Actor::node().why() {
+                String::new()
+            } else {
+                why
+            };
             Ok::<_, LedgerError>(v1::ImportEvent {
                 at,
                 by: if person.is_empty() { by } else { person },
@@ -230,10 +279,22 @@ impl ReadContext {
 
 fn read_file(
     context: &ReadContext,
-    v1::StartImportRequest { file, items_root, warnings, .. }: v1::StartImportRequest,
+    v1::StartImportRequest {
+        file,
+        items_root,
+        warnings,
+        ..
+    }: v1::StartImportRequest,
 ) -> Result<ImportFile, Status> {
     let file = file.unwrap_or_default();
-    let v1::ImportFile { kind, name, digest, measures, as_of, .. } = file;
+    let v1::ImportFile {
+        kind,
+        name,
+        digest,
+        measures,
+        as_of,
+        ..
+    } = file;
     let mut violations = Violations::default();
     let as_of = requests::optional_time("file.as_of", as_of.as_ref(), &mut violations)
         .flatten()
@@ -273,7 +334,11 @@ fn read_file(
         [digest, items_root].map(|it| keyed(context, &it).into_iter().next().unwrap_or_default());
     let measures = measures
         .iter()
-        .map(|it| MeasureChangeRow { from: it.from, to: it.to, subjects: it.subjects })
+        .map(|it| MeasureChangeRow {
+            from: it.from,
+            to: it.to,
+            subjects: it.subjects,
+        })
         .collect();
     violations.finish(Some(ImportFile {
         kind,
@@ -296,14 +361,22 @@ fn read_file(
 /// A hash's keyed digest under each pepper. The plain hash of a short list would reveal its identifiers.
 fn keyed(context: &ReadContext, hash: &[u8]) -> Vec<Vec<u8>> {
     let text = format!("import/{}", hex(hash));
-    context.peppers.all().map(|(_, pepper)| pepper.key_digest(&text).0.to_vec()).collect()
+    context
+        .peppers
+        .all()
+        .map(|(_, pepper)| pepper.key_digest(&text).0.to_vec())
+        .collect()
 }
 
 fn file(row: ImportFile) -> v1::ImportFile {
     let measures = row
         .measures
         .iter()
-        .map(|it| v1::MeasureChange { from: it.from, to: it.to, subjects: it.subjects })
+        .map(|it| v1::MeasureChange {
+            from: it.from,
+            to: it.to,
+            subjects: it.subjects,
+        })
         .collect();
     v1::ImportFile {
         kind: row.kind,
@@ -332,7 +405,10 @@ fn require_role(kind: ImportKind) -> Result<(), Status> {
 fn require_reason(origin: &Origin) -> Result<(), Status> {
     let mut violations = Violations::default();
     if origin.person().is_some() && !origin.account().gave_reason() {
-        violations.add("why", "a person must give a reason for an import or its undo");
+        violations.add(
+            "why",
+            "a person must give a reason for an import or its undo",
+        );
     }
     violations.finish(Some(()))
 }

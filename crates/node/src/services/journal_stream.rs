@@ -47,7 +47,10 @@ pub(crate) struct RecentPages(Mutex<VecDeque<(u64, Arc<JournalPage>)>>);
 impl RecentPages {
     fn get(&self, from: u64) -> Option<Arc<JournalPage>> {
         let pages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        pages.iter().find(|(first, _)| *first == from).map(|(_, page)| page.clone())
+        pages
+            .iter()
+            .find(|(first, _)| *first == from)
+            .map(|(_, page)| page.clone())
     }
 
     pub(super) fn add(&self, from: u64, page: Arc<JournalPage>) {
@@ -96,7 +99,11 @@ pub(super) struct JournalRange {
 impl JournalRange {
     /// All entries after this one, also those to come.
     pub(super) const fn after(after: u64, entries: EntryFilter) -> Self {
-        Self { after, entries, through: None }
+        Self {
+            after,
+            entries,
+            through: None,
+        }
     }
 }
 
@@ -130,7 +137,11 @@ pub(super) async fn send_journal<M: Send + 'static>(
 /// As [`send_journal`], with all messages of a page made at once: that may take reading the store.
 pub(super) async fn send_journal_pages<M: Send + 'static, F>(
     context: &ReadContext,
-    JournalRange { after, entries, through: last }: JournalRange,
+    JournalRange {
+        after,
+        entries,
+        through: last,
+    }: JournalRange,
     sender: &MessageSender<M>,
     messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
     heartbeat: Heartbeat<impl Fn(u64, Verdict, bool) -> Option<M> + Send + Sync>,
@@ -225,7 +236,9 @@ pub(super) async fn verdict_after_read(context: &ReadContext) -> Result<Verdict,
     let stored = context.read_memory_first(1, read_end).await?;
     let mut journal = context.writer.watch_journal();
     let published = async { journal.wait_for(|end| *end >= stored).await.map(drop) };
-    let published = tokio::time::timeout(HEARTBEAT, published).await.map_err(|_| not_current())?;
+    let published = tokio::time::timeout(HEARTBEAT, published)
+        .await
+        .map_err(|_| not_current())?;
     published.map_err(|_| shutting_down())?;
     Ok(context.readiness.verdict())
 }
@@ -239,7 +252,11 @@ pub(super) async fn floor(context: &ReadContext) -> Result<JournalFloor, Status>
 /// Fails unless the journal still has every entry after this number.
 pub(super) fn check_resumable(floor: JournalFloor, number: u64) -> Result<(), BadCursor> {
     let first = floor.through + 1;
-    if number < floor.through { Err(BadCursor::Trimmed { number, first }) } else { Ok(()) }
+    if number < floor.through {
+        Err(BadCursor::Trimmed { number, first })
+    } else {
+        Ok(())
+    }
 }
 
 /// Fails unless the journal still has every entry that was written at `since` or later.
@@ -256,7 +273,10 @@ pub(super) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Sta
 /// The number of the last entry that was written before `since`; 0: there is none. Trimmed entries
 /// count as earlier, so the caller needs [`check_retained`] afterwards.
 pub(super) async fn last_before(context: &ReadContext, since: Time) -> Result<u64, Status> {
-    let (store, end) = (context.store.clone(), *context.writer.watch_journal().borrow());
+    let (store, end) = (
+        context.store.clone(),
+        *context.writer.watch_journal().borrow(),
+    );
     read_for_stream(move || last_recorded_before(&store, since, end)).await
 }
 
@@ -270,7 +290,11 @@ pub(super) fn last_recorded_before(
     while before < end {
         let middle = before + (end - before).div_ceil(2);
         let page = read_retained_journal(store, middle, 1, EntryFilter::All)?;
-        if page.entries.first().is_some_and(|entry| entry.recorded_at < since) {
+        if page
+            .entries
+            .first()
+            .is_some_and(|entry| entry.recorded_at < since)
+        {
             before = middle;
         } else {
             end = middle - 1;
@@ -300,7 +324,10 @@ async fn next_page(
     let read = read_store_in(turn, move || {
         let mut page = match read_journal(&store, from, ENTRIES_AT_ONCE, entries) {
             Err(LedgerError::JournalTrimmed { first }) => {
-                return Ok(Err(BadCursor::Trimmed { number: from - 1, first }));
+                return Ok(Err(BadCursor::Trimmed {
+                    number: from - 1,
+                    first,
+                }));
             }
             page => page?,
         };
@@ -364,7 +391,10 @@ pub enum BadCursor {
 impl Cursor {
     /// The cursor of an entry of `store`.
     pub(crate) fn new(store: &Store, number: u64) -> Self {
-        Self { store: store.id(), number }
+        Self {
+            store: store.id(),
+            number,
+        }
     }
 
     /// Reads a client's cursor; `end` is the last entry of the journal.
@@ -375,7 +405,9 @@ impl Cursor {
         // The text is not quoted in the error: it may be anything.
         let malformed = || BadCursor::Malformed;
         let (id, number) = text.split_once('.').ok_or_else(malformed)?;
-        let id = unhex(id).and_then(|id| id.try_into().ok()).ok_or_else(malformed)?;
+        let id = unhex(id)
+            .and_then(|id| id.try_into().ok())
+            .ok_or_else(malformed)?;
         let number = number.parse().map_err(|_| malformed())?;
         let cursor = Self { store: id, number };
         if cursor.store != store.id() {

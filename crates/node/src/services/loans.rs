@@ -64,9 +64,12 @@ impl Loans for LoansService {
         let origin = person::origin(&call, self.country)?;
         let request = call.into_inner();
         let count = request.loans.len() + request.backfill.len();
-        run_batch(count, pin!(self.submit_loans(request, Action::Report(&origin))))
-            .await
-            .map(Response::new)
+        run_batch(
+            count,
+            pin!(self.submit_loans(request, Action::Report(&origin))),
+        )
+        .await
+        .map(Response::new)
     }
 
     async fn preview_loans(
@@ -75,7 +78,9 @@ impl Loans for LoansService {
     ) -> Reply<v1::ReportLoansResponse> {
         let request = call.into_inner();
         let count = request.loans.len() + request.backfill.len();
-        run_batch(count, pin!(self.submit_loans(request, Action::Preview))).await.map(Response::new)
+        run_batch(count, pin!(self.submit_loans(request, Action::Preview)))
+            .await
+            .map(Response::new)
     }
 
     async fn get_loans(&self, call: Call<v1::GetLoansRequest>) -> Reply<v1::GetLoansResponse> {
@@ -83,7 +88,10 @@ impl Loans for LoansService {
         check_count("loans", numbers.len())?;
         let this = self.clone();
         let loans = read_store(move || {
-            numbers.into_iter().filter_map(|number| this.loan(number).transpose()).collect()
+            numbers
+                .into_iter()
+                .filter_map(|number| this.loan(number).transpose())
+                .collect()
         });
         let mut loans: Vec<_> = loans.await?;
         ask_if_running(self, &mut loans).await?;
@@ -147,7 +155,13 @@ impl LoansService {
         };
         let (is_single, write, mut needs_approval) =
             (batch.reports.len() == 1, Write::Loans(batch), None);
-        let (LoansReported { mut outcomes, sequence }, mut effect) = match action {
+        let (
+            LoansReported {
+                mut outcomes,
+                sequence,
+            },
+            mut effect,
+        ) = match action {
             Action::Report(origin) => self.write.commit(&origin.without(&invalid), write).await?,
             Action::Preview => {
                 let mode = if request.ignore_quota {
@@ -155,8 +169,11 @@ impl LoansService {
                 } else {
                     WriteMode::Preview
                 };
-                let WritePreview { result, effect, state } =
-                    self.write.preview(write, mode).await?;
+                let WritePreview {
+                    result,
+                    effect,
+                    state,
+                } = self.write.preview(write, mode).await?;
                 needs_approval = is_single.then_some(state.needs_approval);
                 (self.outcome(result)?, Some(effect))
             }
@@ -168,8 +185,9 @@ impl LoansService {
         }
         let groups = self.charters.now().newest().release_k;
         let outcomes = outcomes.into_iter().zip(gaps);
-        let mut outcomes: Vec<_> =
-            outcomes.map(|(it, gap)| outcome::of(it, gap.as_ref(), groups)).collect();
+        let mut outcomes: Vec<_> = outcomes
+            .map(|(it, gap)| outcome::of(it, gap.as_ref(), groups))
+            .collect();
         for (index, item) in invalid {
             outcomes.insert(index, outcome::invalid(&item));
         }
@@ -206,10 +224,16 @@ impl LoansService {
             violations.add(BACKFILL, "expected loans or backfill, got both");
         }
         request.loans.append(&mut request.backfill);
-        let checked =
-            violations.finish(Some(())).and_then(|()| check_count(list, request.loans.len()));
+        let checked = violations
+            .finish(Some(()))
+            .and_then(|()| check_count(list, request.loans.len()));
         if let Err(status) = checked.and_then(|()| self.check_may_report()) {
-            wipe_borrowers(request.loans.iter_mut().filter_map(|it| it.borrower.as_mut()));
+            wipe_borrowers(
+                request
+                    .loans
+                    .iter_mut()
+                    .filter_map(|it| it.borrower.as_mut()),
+            );
             return Err(status);
         }
         Ok(list)
@@ -233,13 +257,21 @@ impl ReadContext {
     pub(super) fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerError> {
         let charters = self.charters.now();
         let reader = self.evidence_reader(&charters);
-        let Some(StoredLoan { row, identifier, flag, is_running }) = reader.loan(&loan)? else {
+        let Some(StoredLoan {
+            row,
+            identifier,
+            flag,
+            is_running,
+        }) = reader.loan(&loan)?
+        else {
             return Ok(None);
         };
         let id_type = identifier.as_ref().and_then(|it| it.id_type);
         Ok(Some(v1::Loan {
             loan,
-            subject: identifier.map(|it| it.current.0.to_vec()).unwrap_or_default(),
+            subject: identifier
+                .map(|it| it.current.0.to_vec())
+                .unwrap_or_default(),
             id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
             running: is_running,
             flag: self.flags_by_id(flag.as_slice())?.pop(),
@@ -283,7 +315,10 @@ pub(super) fn loan_state(state: &LoanState) -> v1::LoanState {
 fn check_count(list: &str, count: usize) -> Result<(), Status> {
     let mut violations = Violations::default();
     if !(1..=MAX_LOANS).contains(&count) {
-        violations.add(list, format!("expected 1 to {MAX_LOANS} loans, got {count}"));
+        violations.add(
+            list,
+            format!("expected 1 to {MAX_LOANS} loans, got {count}"),
+        );
     }
     violations.finish(Some(()))
 }

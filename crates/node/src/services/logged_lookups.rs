@@ -35,7 +35,10 @@ impl ReadContext {
         people: &[Applicant],
     ) -> Result<PendingLookup, Status> {
         self.check_lookup_texts(resolver, &texts, self.lookup_log.required())?;
-        let subjects = people.iter().flat_map(|person| &person.entries).map(|entry| entry.tag);
+        let subjects = people
+            .iter()
+            .flat_map(|person| &person.entries)
+            .map(|entry| entry.tag);
         self.lookup_log.begin(&Caller::require()?, texts, subjects)
     }
 
@@ -51,14 +54,30 @@ impl ReadContext {
         }
         let mut violations = Violations::default();
         for (field, text, kind, most) in [
-            ("purpose", purpose, RequiredField::Purpose, MAX_PURPOSE_BYTES),
-            ("consent", consent, RequiredField::Consent, MAX_CONSENT_BYTES),
+            (
+                "purpose",
+                purpose,
+                RequiredField::Purpose,
+                MAX_PURPOSE_BYTES,
+            ),
+            (
+                "consent",
+                consent,
+                RequiredField::Consent,
+                MAX_CONSENT_BYTES,
+            ),
         ] {
             if text.is_empty() && required.contains(&kind) {
-                violations.add(field, "required, since this node logs who is looked up and why");
+                violations.add(
+                    field,
+                    "required, since this node logs who is looked up and why",
+                );
             }
             if text.len() > most {
-                violations.add(field, format!("expected at most {most} bytes, got {}", text.len()));
+                violations.add(
+                    field,
+                    format!("expected at most {most} bytes, got {}", text.len()),
+                );
             }
         }
         requests::free_text(resolver.country, "purpose", purpose, &mut violations);
@@ -82,8 +101,9 @@ impl ReadContext {
         let filtered_by_borrower = request.borrower.is_some();
         let mut borrower = None;
         if filtered_by_borrower || !request.subject.is_empty() {
-            let resolver =
-                self.resolver(Names::of_tag(&request.subject, request.borrower.as_ref())).await?;
+            let resolver = self
+                .resolver(Names::of_tag(&request.subject, request.borrower.as_ref()))
+                .await?;
             borrower = resolver.tag_or_borrower(
                 &request.subject,
                 request.borrower.as_mut(),
@@ -91,26 +111,48 @@ impl ReadContext {
             );
         }
         let filter = request.filter.take();
-        if filter.as_ref().is_some_and(|it| it.purposes.len() > MAX_PURPOSES) {
-            violations.add("filter.purposes", format!("expected at most {MAX_PURPOSES}"));
+        if filter
+            .as_ref()
+            .is_some_and(|it| it.purposes.len() > MAX_PURPOSES)
+        {
+            violations.add(
+                "filter.purposes",
+                format!("expected at most {MAX_PURPOSES}"),
+            );
         }
         let (from, to) = violations.finish(from.zip(to))?;
         let subjects = match borrower {
-            Some(borrower) => {
-                self.with_customer(borrower).await?.tags().map(|tag| tag.0.to_vec()).collect()
-            }
+            Some(borrower) => self
+                .with_customer(borrower)
+                .await?
+                .tags()
+                .map(|tag| tag.0.to_vec())
+                .collect(),
             None => Vec::new(),
         };
         let (from, to) = (from.map(Time::micros), to.map(Time::micros));
-        let request = ReadLookupsRequest { from, to, subjects, with_since: false };
-        let logs = self.merged_lookups(request).await?.ok_or_else(no_lookup_log)?;
+        let request = ReadLookupsRequest {
+            from,
+            to,
+            subjects,
+            with_since: false,
+        };
+        let logs = self
+            .merged_lookups(request)
+            .await?
+            .ok_or_else(no_lookup_log)?;
         let this = self.clone();
         Ok(stream(MAX_WAITING, async move |sender| {
             if filtered_by_borrower {
-                let first = v1::ListLookupsResponse { filtered_by_borrower, ..Default::default() };
+                let first = v1::ListLookupsResponse {
+                    filtered_by_borrower,
+                    ..Default::default()
+                };
                 sender.send(Ok(first)).await.ok()?;
             }
-            send(&this, logs, filter, filtered_by_borrower, &sender).await.err()
+            send(&this, logs, filter, filtered_by_borrower, &sender)
+                .await
+                .err()
         }))
     }
 }
@@ -126,7 +168,9 @@ pub(super) fn log_explanation(
     subject: SubjectTag,
 ) -> Result<PendingLookup, Status> {
     context.check_lookup_texts(resolver, &texts, &[])?;
-    context.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))
+    context
+        .lookup_log
+        .begin(&Caller::require()?, texts, once(Some(subject)))
 }
 
 /// The look-ups that match a filter, with their customers. Blocks.
@@ -170,12 +214,18 @@ async fn send(
             let context = context.clone();
             lookups = read_for_stream(move || select(&context, lookups, &filter)).await?;
         }
-        let part = v1::ListLookupsResponse { lookups, filtered_by_borrower, missing_nodes };
+        let part = v1::ListLookupsResponse {
+            lookups,
+            filtered_by_borrower,
+            missing_nodes,
+        };
         if sender.is_closed() || (has_news && sender.send(Ok(part)).await.is_err()) {
             return Ok(());
         }
     }
-    let Some(first) = logs.damaged else { return Ok(()) };
+    let Some(first) = logs.damaged else {
+        return Ok(());
+    };
     let why =
         format!("all look-ups were sent but those in damaged parts of the log, first in {first}");
     Err(refusal(ErrorReason::StoreFailed, why))

@@ -58,7 +58,12 @@ impl ReadContext {
         request: ReadLookupsRequest,
     ) -> Result<ReceiverStream<Result<ReadLookupsResponse, Status>>, Status> {
         let directory = self.lookup_log.directory().ok_or_else(no_lookup_log)?;
-        let ReadLookupsRequest { from, to, subjects, with_since } = request;
+        let ReadLookupsRequest {
+            from,
+            to,
+            subjects,
+            with_since,
+        } = request;
         let parse = || {
             let subjects = subjects.iter().map(|tag| SubjectTag::from_slice(tag));
             Some(LogQuery {
@@ -73,14 +78,26 @@ impl ReadContext {
             let send_all = async {
                 send(&sender, ReadLookupsResponse::default()).await?;
                 log.flush().await;
-                let since = if with_since { oldest_entry(directory.clone()).await? } else { None };
+                let since = if with_since {
+                    oldest_entry(directory.clone()).await?
+                } else {
+                    None
+                };
                 let damaged = send_entries(directory, query, &sender).await?;
                 let coverage = Some(v1::LookupCoverage {
                     since: since.map(timestamp),
                     incomplete: damaged.is_some() || log.state().missing > 0,
                     missing_nodes: Vec::new(),
                 });
-                send(&sender, ReadLookupsResponse { lookups: Vec::new(), coverage, damaged }).await
+                send(
+                    &sender,
+                    ReadLookupsResponse {
+                        lookups: Vec::new(),
+                        coverage,
+                        damaged,
+                    },
+                )
+                .await
             };
             send_all.await.err()
         }))
@@ -114,7 +131,11 @@ impl ReadContext {
 
 impl MergedLookups {
     fn new() -> Self {
-        Self { sources: Vec::new(), coverage: v1::LookupCoverage::default(), damaged: None }
+        Self {
+            sources: Vec::new(),
+            coverage: v1::LookupCoverage::default(),
+            damaged: None,
+        }
     }
 
     /// The next look-ups, or `None` at the end. A batch is empty if the search has found nothing
@@ -123,25 +144,40 @@ impl MergedLookups {
     /// # Errors
     /// If this node's log cannot be read. Other nodes are reported as missing instead.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<v1::LoggedLookup>>, Status> {
-        if let Some(index) = self.sources.iter().position(|source| source.lookups.is_empty()) {
+        if let Some(index) = self
+            .sources
+            .iter()
+            .position(|source| source.lookups.is_empty())
+        {
             let message = self.sources[index].messages.recv().await;
             self.receive(index, message)?;
         }
         if self.sources.is_empty() {
             return Ok(None);
         }
-        Ok(Some(std::iter::from_fn(|| self.pop()).take(MAX_LOOKUPS_PER_BATCH).collect()))
+        Ok(Some(
+            std::iter::from_fn(|| self.pop())
+                .take(MAX_LOOKUPS_PER_BATCH)
+                .collect(),
+        ))
     }
 
     /// The earliest entry, or `None` if a log whose next entry is unknown could have an earlier one.
     fn pop(&mut self) -> Option<v1::LoggedLookup> {
         let time = |it: &v1::LoggedLookup| it.at.map(|at| (at.seconds, at.nanos));
-        let earliest = self.sources.iter_mut().min_by_key(|it| it.lookups.front().map(time))?;
+        let earliest = self
+            .sources
+            .iter_mut()
+            .min_by_key(|it| it.lookups.front().map(time))?;
         earliest.lookups.pop_front()
     }
 
     fn add(&mut self, sibling: Option<String>, messages: Messages) {
-        self.sources.push(Source { sibling, messages, lookups: VecDeque::new() });
+        self.sources.push(Source {
+            sibling,
+            messages,
+            lookups: VecDeque::new(),
+        });
     }
 
     fn miss(&mut self, node: String) {
@@ -155,19 +191,31 @@ impl MergedLookups {
         message: Option<Result<ReadLookupsResponse, Status>>,
     ) -> Result<(), Status> {
         match message.unwrap_or_else(|| Err(Status::unavailable("the log's stream ended early"))) {
-            Ok(ReadLookupsResponse { lookups, coverage: None, .. }) => {
+            Ok(ReadLookupsResponse {
+                lookups,
+                coverage: None,
+                ..
+            }) => {
                 self.sources[index].lookups.extend(lookups);
             }
-            Ok(ReadLookupsResponse { coverage: Some(coverage), damaged, .. }) => {
+            Ok(ReadLookupsResponse {
+                coverage: Some(coverage),
+                damaged,
+                ..
+            }) => {
                 let sibling = self.sources.remove(index).sibling;
                 let since = self.coverage.since.into_iter().chain(coverage.since);
                 self.coverage.since = since.min_by_key(|at| (at.seconds, at.nanos));
                 self.coverage.incomplete |= coverage.incomplete;
-                let place = sibling.map(|name| format!(" (node {name})")).unwrap_or_default();
+                let place = sibling
+                    .map(|name| format!(" (node {name})"))
+                    .unwrap_or_default();
                 self.damaged = self.damaged.take().or(damaged.map(|part| part + &place));
             }
             Err(status) => {
-                let Some(node) = self.sources.remove(index).sibling else { return Err(status) };
+                let Some(node) = self.sources.remove(index).sibling else {
+                    return Err(status);
+                };
                 if status.code() != Code::FailedPrecondition {
                     tracing::warn!(node, error = status.message(), "cannot read a look-up log");
                 }
@@ -190,8 +238,9 @@ fn read_sibling(channel: Channel, request: ReadLookupsRequest) -> Messages {
             let mut client = SiblingClient::new(channel);
             let response = timeout(SIBLING_TIMEOUT, client.read_lookups(request)).await;
             let mut messages = response.map_err(silent)??.into_inner();
-            while let Some(message) =
-                timeout(SIBLING_TIMEOUT, messages.message()).await.map_err(silent)??
+            while let Some(message) = timeout(SIBLING_TIMEOUT, messages.message())
+                .await
+                .map_err(silent)??
             {
                 send(&sender, message).await?;
             }
@@ -204,7 +253,11 @@ fn read_sibling(channel: Channel, request: ReadLookupsRequest) -> Messages {
 
 async fn oldest_entry(directory: PathBuf) -> Result<Option<Time>, Status> {
     read(move || {
-        let everything = LogQuery { from: Time::MIN, to: Time::MAX, subjects: Vec::new() };
+        let everything = LogQuery {
+            from: Time::MIN,
+            to: Time::MAX,
+            subjects: Vec::new(),
+        };
         let (mut reader, mut since) = (LogReader::open(directory, everything)?, None);
         while since.is_none() && reader.next(|at, _| since = since.or(Some(at)))? {}
         Ok(since)
@@ -229,7 +282,14 @@ async fn send_entries(
         })
         .await?;
         if !lookups.is_empty() || sent_at.elapsed() >= KEEP_ALIVE {
-            send(sender, ReadLookupsResponse { lookups, ..Default::default() }).await?;
+            send(
+                sender,
+                ReadLookupsResponse {
+                    lookups,
+                    ..Default::default()
+                },
+            )
+            .await?;
             sent_at = Instant::now();
         }
     }
@@ -243,7 +303,10 @@ async fn send(
     sender: &MessageSender<ReadLookupsResponse>,
     message: ReadLookupsResponse,
 ) -> Result<(), Status> {
-    sender.send(Ok(message)).await.map_err(|_| Status::cancelled("the client has gone"))
+    sender
+        .send(Ok(message))
+        .await
+        .map_err(|_| Status::cancelled("the client has gone"))
 }
 
 /// Reads files on a thread that may wait for the disk.
@@ -253,7 +316,10 @@ async fn read<T: Send + 'static>(
     let read = read_for_stream(move || Ok::<_, LedgerError>(work())).await?;
     read.map_err(|error| {
         tracing::error!(%error, "cannot read the log of look-ups");
-        refusal(ErrorReason::StoreFailed, "the log of look-ups cannot be read, see the node's log")
+        refusal(
+            ErrorReason::StoreFailed,
+            "the log of look-ups cannot be read, see the node's log",
+        )
     })
 }
 
@@ -283,7 +349,10 @@ mod tests {
     /// A log with these batches of times. Without `last`, its stream breaks off after them.
     fn log(batches: &[&[i64]], last: Option<ReadLookupsResponse>) -> Messages {
         let (sender, messages) = mpsc::channel(16);
-        let entry = |time: &i64| v1::LoggedLookup { at: Some(at(*time)), ..Default::default() };
+        let entry = |time: &i64| v1::LoggedLookup {
+            at: Some(at(*time)),
+            ..Default::default()
+        };
         let batches = batches.iter().map(|times| ReadLookupsResponse {
             lookups: times.iter().map(entry).collect(),
             ..Default::default()
@@ -296,8 +365,16 @@ mod tests {
 
     fn end(since: i64, damaged: Option<&str>) -> ReadLookupsResponse {
         let (since, incomplete) = (Some(at(since)), damaged.is_some());
-        let coverage = Some(v1::LookupCoverage { since, incomplete, ..Default::default() });
-        ReadLookupsResponse { coverage, damaged: damaged.map(str::to_owned), lookups: Vec::new() }
+        let coverage = Some(v1::LookupCoverage {
+            since,
+            incomplete,
+            ..Default::default()
+        });
+        ReadLookupsResponse {
+            coverage,
+            damaged: damaged.map(str::to_owned),
+            lookups: Vec::new(),
+        }
     }
 
     async fn times(merged: &mut MergedLookups) -> Result<Vec<i64>, Status> {
@@ -312,9 +389,15 @@ mod tests {
     async fn logs_are_merged_by_time_across_batches() {
         let mut merged = MergedLookups::new();
         merged.add(None, log(&[&[3, 4], &[9]], Some(end(3, None))));
-        merged.add(Some("b".into()), log(&[&[], &[1], &[], &[2, 4, 10]], Some(end(1, None))));
+        merged.add(
+            Some("b".into()),
+            log(&[&[], &[1], &[], &[2, 4, 10]], Some(end(1, None))),
+        );
         merged.add(Some("c".into()), log(&[], Some(end(7, None))));
-        assert_eq!(times(&mut merged).await.expect("readable"), [1, 2, 3, 4, 4, 9, 10]);
+        assert_eq!(
+            times(&mut merged).await.expect("readable"),
+            [1, 2, 3, 4, 4, 9, 10]
+        );
         assert_eq!(merged.coverage, end(1, None).coverage.expect("set"));
     }
 
@@ -323,7 +406,10 @@ mod tests {
         let mut merged = MergedLookups::new();
         merged.add(None, log(&[&[2, 5]], Some(end(2, None))));
         merged.add(Some("b".into()), log(&[&[1, 3]], None));
-        merged.add(Some("c".into()), log(&[&[4]], Some(end(4, Some("2026-03-01")))));
+        merged.add(
+            Some("c".into()),
+            log(&[&[4]], Some(end(4, Some("2026-03-01")))),
+        );
         assert_eq!(times(&mut merged).await.expect("readable"), [1, 2, 3, 4, 5]);
         assert_eq!(merged.coverage.missing_nodes, ["b"]);
         assert!(merged.coverage.incomplete);

@@ -101,7 +101,10 @@ impl SubjectScan {
 
     /// Only the keys with this prefix.
     fn prefixed(store: &Store, column: Column, prefix: &[u8], rows_at_once: usize) -> Self {
-        Self { end: end_of_prefix(prefix), ..Self::from(store, column, prefix, rows_at_once) }
+        Self {
+            end: end_of_prefix(prefix),
+            ..Self::from(store, column, prefix, rows_at_once)
+        }
     }
 
     /// From this key on.
@@ -117,8 +120,12 @@ impl SubjectScan {
 
     /// Reads the next rows; `None` at the end. Blocks.
     fn next(&mut self) -> Result<Option<Vec<Row>>, LedgerError> {
-        let Some(from) = self.from.take() else { return Ok(None) };
-        let rows = self.store.range(self.column, &from, &self.end, self.rows_at_once)?;
+        let Some(from) = self.from.take() else {
+            return Ok(None);
+        };
+        let rows = self
+            .store
+            .range(self.column, &from, &self.end, self.rows_at_once)?;
         if rows.len() == self.rows_at_once {
             // The least key that is greater than the last one.
             self.from = rows.last().map(|(key, _)| [key.as_slice(), &[0]].concat());
@@ -142,11 +149,16 @@ async fn read_store<T: Send + 'static>(
 }
 
 fn random_seed() -> Result<Seed, Status> {
-    random().map(Seed::new).map_err(|error| no_randomness(&error))
+    random()
+        .map(Seed::new)
+        .map_err(|error| no_randomness(&error))
 }
 
 fn no_randomness(error: &std::io::Error) -> Status {
-    refusal(ErrorReason::NoRandomness, format!("cannot get random bytes: {error}"))
+    refusal(
+        ErrorReason::NoRandomness,
+        format!("cannot get random bytes: {error}"),
+    )
 }
 
 #[cfg(test)]

@@ -95,7 +95,12 @@ impl Operator for OperatorService {
             late_bursts: report.counters.late_bursts,
             late_feeds: report.late_feeds.iter().map(ToString::to_string).collect(),
             charter_rivals: charter_rivals(&charters),
-            charters: Some(charter_status(&charters, &self.links.mailbox(), self.me, self.now())),
+            charters: Some(charter_status(
+                &charters,
+                &self.links.mailbox(),
+                self.me,
+                self.now(),
+            )),
             stepped_clock: self.clock.stepped().is_some(),
             missing_pepper: self.peppers.missing(&charters).unwrap_or_default(),
             missing_old_peppers: self.peppers.missing_old(&charters, self.now()),
@@ -103,8 +108,14 @@ impl Operator for OperatorService {
             disk: Some(self.disk_space()),
             not_listening,
             not_listening_diagnostic,
-            awaited_members: report.awaited_members.iter().map(ToString::to_string).collect(),
-            missing_head: report.missing_head.map(|missing| missing_head(self.feed, missing)),
+            awaited_members: report
+                .awaited_members
+                .iter()
+                .map(ToString::to_string)
+                .collect(),
+            missing_head: report
+                .missing_head
+                .map(|missing| missing_head(self.feed, missing)),
             missing_head_shown_by: report
                 .missing_head
                 .and_then(|missing| missing.shown_by)
@@ -173,15 +184,23 @@ impl Operator for OperatorService {
             let why = "the store has lost nothing, or that was acknowledged before";
             refusal(ErrorReason::NoLoss, why)
         })?;
-        tracing::warn!(reason, "an operator acknowledged that the store has lost commits");
+        tracing::warn!(
+            reason,
+            "an operator acknowledged that the store has lost commits"
+        );
         let mut entry = origin.entry("LOSS_ACKNOWLEDGED", reason.replace(char::is_control, " "));
         entry.detail.facts.loss = Some(Box::new(lost));
         self.write
-            .submit(&origin, AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))))
+            .submit(
+                &origin,
+                AuditedChange(entry, Some(Input::AcknowledgeLoss(reason))),
+            )
             .await?;
         // Exports read the last snapshot, which still shows the alarm until it is refreshed.
         drop(self.writer.report().await);
-        Ok(Response::new(v1::AcknowledgeLossResponse { loss: Some(self.loss(&lost)) }))
+        Ok(Response::new(v1::AcknowledgeLossResponse {
+            loss: Some(self.loss(&lost)),
+        }))
     }
 
     async fn confirm_clock(
@@ -189,7 +208,12 @@ impl Operator for OperatorService {
         call: Request<v1::ConfirmClockRequest>,
     ) -> Reply<v1::ConfirmClockResponse> {
         let origin = person::origin(&call, self.country)?;
-        let clock = self.writer.report().await.map_err(|_| shutting_down())?.clock;
+        let clock = self
+            .writer
+            .report()
+            .await
+            .map_err(|_| shutting_down())?
+            .clock;
         let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
         if let Some(problem) = clock.problem().filter(|_| is_outvoted) {
             return Err(refusal(ErrorReason::ClockWrong, problem));
@@ -199,9 +223,14 @@ impl Operator for OperatorService {
         if was_unconfirmed && !call.get_ref().preview {
             tracing::warn!(%time, "an operator confirmed the clock");
             let entry = origin.entry("CLOCK_CONFIRMED", time.to_string());
-            self.write.submit(&origin, AuditedChange(entry, Some(Input::ConfirmClock))).await?;
+            self.write
+                .submit(&origin, AuditedChange(entry, Some(Input::ConfirmClock)))
+                .await?;
         }
-        Ok(Response::new(v1::ConfirmClockResponse { time: Some(timestamp(time)), was_unconfirmed }))
+        Ok(Response::new(v1::ConfirmClockResponse {
+            time: Some(timestamp(time)),
+            was_unconfirmed,
+        }))
     }
 
     type WatchJournalStream =
@@ -224,13 +253,25 @@ impl Operator for OperatorService {
     ) -> Reply<Self::ListFlagTimesStream> {
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         let charters = self.charters.now();
-        let issuers = charters.newest().members.iter().map(|(id, member)| v1::Issuer {
-            member: id.to_string(),
-            name: member.name.clone(),
-            group: member.group.clone(),
-            feeds: report.heads.iter().filter(|(feed, _)| feed.member == *id).map(head).collect(),
-        });
-        Ok(Response::new(Box::pin(list_flag_times::list_flag_times(self, issuers.collect()))))
+        let issuers = charters
+            .newest()
+            .members
+            .iter()
+            .map(|(id, member)| v1::Issuer {
+                member: id.to_string(),
+                name: member.name.clone(),
+                group: member.group.clone(),
+                feeds: report
+                    .heads
+                    .iter()
+                    .filter(|(feed, _)| feed.member == *id)
+                    .map(head)
+                    .collect(),
+            });
+        Ok(Response::new(Box::pin(list_flag_times::list_flag_times(
+            self,
+            issuers.collect(),
+        ))))
     }
 }
 
@@ -268,7 +309,10 @@ fn missing_head(feed: FeedId, MissingHead { head, .. }: MissingHead) -> v1::Feed
 }
 
 fn refusals(counts: Vec<(&'static str, u64)>) -> Vec<v1::Refusal> {
-    let refusal = |(reason, count): (&str, u64)| v1::Refusal { reason: reason.to_owned(), count };
+    let refusal = |(reason, count): (&str, u64)| v1::Refusal {
+        reason: reason.to_owned(),
+        count,
+    };
     counts.into_iter().map(refusal).collect()
 }
 
@@ -286,7 +330,10 @@ impl OperatorService {
         let Some(cluster) = self.cluster.as_ref().filter(|_| self.writer.is_mirror()) else {
             return own;
         };
-        let leaders = timeout(STATUS_TIMEOUT, cluster.leader_status()).await.ok().flatten();
+        let leaders = timeout(STATUS_TIMEOUT, cluster.leader_status())
+            .await
+            .ok()
+            .flatten();
         let cluster = Some(cluster.status());
         let Some(leaders) = leaders else {
             let not_signing = "this node reaches no leader: see `interlock cluster status`".into();
@@ -298,8 +345,10 @@ impl OperatorService {
                 ..own
             };
         };
-        let counter =
-            leaders.counter.clone().map(|it| standby::counter_status(it, own.counter.as_ref()));
+        let counter = leaders
+            .counter
+            .clone()
+            .map(|it| standby::counter_status(it, own.counter.as_ref()));
         v1::GetStatusResponse {
             counter,
             version: own.version,
@@ -322,8 +371,10 @@ impl OperatorService {
         let charters = self.charters.now();
         let newest = charters.newest();
         let (count, now) = (report.customers.total(), self.now());
-        let peppers =
-            self.peppers.required(&charters, newest.effective_from.map_or(now, |it| it.max(now)));
+        let peppers = self.peppers.required(
+            &charters,
+            newest.effective_from.map_or(now, |it| it.max(now)),
+        );
         let is_to_come = newest.pepper_epoch != self.epoch();
         (count > 0).then(|| v1::CustomersStatus {
             count,
@@ -345,7 +396,11 @@ impl OperatorService {
 
     fn disk_space(&self) -> v1::DiskSpace {
         let DiskSpace { free, total, state } = self.disk.now();
-        v1::DiskSpace { free_bytes: free, total_bytes: total, state: state.name().to_owned() }
+        v1::DiskSpace {
+            free_bytes: free,
+            total_bytes: total,
+            state: state.name().to_owned(),
+        }
     }
 
     /// The other members, as this node sees them.
@@ -357,7 +412,9 @@ impl OperatorService {
                 sentence_and_code(self.links.error(peer.member).as_ref());
             let mut line = v1::Peer {
                 member: peer.member.to_string(),
-                address: member.map(|member| member.address.clone()).unwrap_or_default(),
+                address: member
+                    .map(|member| member.address.clone())
+                    .unwrap_or_default(),
                 dialled: peer.dialled,
                 heard: peer.heard,
                 heard_at: peer.heard_at.map(timestamp),
@@ -379,13 +436,19 @@ impl OperatorService {
             if line.reached_at == line.address {
                 line.reached_at.clear();
             }
-            let sample = report.clocks.iter().find(|(member, _)| *member == peer.member);
+            let sample = report
+                .clocks
+                .iter()
+                .find(|(member, _)| *member == peer.member);
             if let Some((_, sample)) = sample {
                 line.clock_ahead_micros = Some(-sample.ahead);
                 line.clock_round_trip_micros = sample.round_trip.micros().unsigned_abs();
             }
             set_account(&mut line, self.links.admission.view(peer.member), now);
-            let withholding = report.withholding.iter().find(|view| view.member == peer.member);
+            let withholding = report
+                .withholding
+                .iter()
+                .find(|view| view.member == peer.member);
             if let Some(view) = withholding {
                 set_withholding(&mut line, view, now);
             }
@@ -403,7 +466,10 @@ fn set_account(line: &mut v1::Peer, account: AccountView, now: Time) {
         .map(|left| timestamp(now.plus(left)));
     account.standing.clone_into(&mut line.standing);
     line.standing_until = until;
-    account.overdrawn.unwrap_or_default().clone_into(&mut line.overdrawn);
+    account
+        .overdrawn
+        .unwrap_or_default()
+        .clone_into(&mut line.overdrawn);
     line.pauses = account.pauses;
     line.shut_outs = account.shut_outs;
     line.refused = refusals(account.refused);
@@ -413,8 +479,15 @@ fn set_withholding(line: &mut v1::Peer, view: &Withholding, now: Time) {
     line.lag_records = view.lag_records;
     line.lag_since = view.lag_since.map(timestamp);
     line.lag_seconds = lag_seconds(view, now);
-    line.lag_feed = view.lag_feed.map(|feed| feed.to_string()).unwrap_or_default();
+    line.lag_feed = view
+        .lag_feed
+        .map(|feed| feed.to_string())
+        .unwrap_or_default();
     line.undelivered_pulls = view.undelivered;
     line.hidden_feeds = view.hidden.iter().map(ToString::to_string).collect();
-    line.withholds = view.signs.iter().map(|sign| sign.name().to_owned()).collect();
+    line.withholds = view
+        .signs
+        .iter()
+        .map(|sign| sign.name().to_owned())
+        .collect();
 }

@@ -25,27 +25,34 @@ pub(super) async fn draft_outcomes(
     let published = published.clone();
     let outcomes = context.read_memory_first(drafts.len(), move |context, source| {
         let (charters, now) = (context.charters.now(), context.now());
-        let outcomes = drafts.iter().zip(&published.outcomes).map(|(draft, outcome)| {
-            let of_row = |row: Option<&DecisionRow>| match outcome {
-                StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
-                    MeasureStep::none(row, now)
+        let outcomes = drafts
+            .iter()
+            .zip(&published.outcomes)
+            .map(|(draft, outcome)| {
+                let of_row = |row: Option<&DecisionRow>| match outcome {
+                    StatementOutcome::NoEffect { .. } | StatementOutcome::OverQuota { .. } => {
+                        MeasureStep::none(row, now)
+                    }
+                    _ => change(row, &published, drafts.len()),
+                };
+                let (tags, shortfall) = aftermath(context, draft, published.time, source)?;
+                let mut changed = None;
+                for tag in tags {
+                    let next = decision_after(context, &last_commit, tag, source)?
+                        .map(|it| of_row(Some(&it)));
+                    changed = changed
+                        .into_iter()
+                        .chain(next)
+                        .reduce(MeasureStep::most_severe);
                 }
-                _ => change(row, &published, drafts.len()),
-            };
-            let (tags, shortfall) = aftermath(context, draft, published.time, source)?;
-            let mut changed = None;
-            for tag in tags {
-                let next =
-                    decision_after(context, &last_commit, tag, source)?.map(|it| of_row(Some(&it)));
-                changed = changed.into_iter().chain(next).reduce(MeasureStep::most_severe);
-            }
-            let changed = changed.unwrap_or_else(|| of_row(None));
-            let mut told = outcome_of(*outcome, changed, &draft.statement, &published, &charters);
-            if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
-                add_shortfall(&mut told, shortfall);
-            }
-            Ok(told)
-        });
+                let changed = changed.unwrap_or_else(|| of_row(None));
+                let mut told =
+                    outcome_of(*outcome, changed, &draft.statement, &published, &charters);
+                if let Some(shortfall) = shortfall.filter(|_| told.why.is_empty()) {
+                    add_shortfall(&mut told, shortfall);
+                }
+                Ok(told)
+            });
         outcomes.collect()
     });
     outcomes.await
@@ -83,7 +90,10 @@ fn aftermath(
     }
     let charters = context.charters.now();
     let reader = context.evidence_reader(&charters);
-    Ok((tags, reader.warning(&draft.statement, &draft.borrower, written_at)?))
+    Ok((
+        tags,
+        reader.warning(&draft.statement, &draft.borrower, written_at)?,
+    ))
 }
 
 fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
@@ -92,7 +102,10 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: WriteWarning) {
         WriteWarning::NothingMatched(cases) => {
             (outcome.nothing_matched, outcome.open_cases) = (true, cases.clone());
         }
-        WriteWarning::SharedIdentifier { cases, nothing_matched } => {
+        WriteWarning::SharedIdentifier {
+            cases,
+            nothing_matched,
+        } => {
             (outcome.nothing_matched, outcome.open_cases) = (*nothing_matched, cases.clone());
         }
         WriteWarning::CuredOnShared(_) | WriteWarning::MootDispute(_) => {}
@@ -122,15 +135,23 @@ impl MeasureStep {
     fn none(row: Option<&DecisionRow>, now: Time) -> Self {
         let scope = row.and_then(|row| row.consortium.as_ref());
         let announced = scope.map_or(Measure::None, |scope| scope.announced(now));
-        Self { before: announced, after: announced, in_force_at: None }
+        Self {
+            before: announced,
+            after: announced,
+            in_force_at: None,
+        }
     }
 }
 
 fn change(row: Option<&DecisionRow>, published: &Published, statements: usize) -> MeasureStep {
     let nothing = ScopeRow::default();
-    let scope = row.and_then(|row| row.consortium.as_ref()).unwrap_or(&nothing);
+    let scope = row
+        .and_then(|row| row.consortium.as_ref())
+        .unwrap_or(&nothing);
     // The records of one write follow each other by a microsecond, and each has at least one statement.
-    let records = i64::try_from(statements.max(1)).ok().and_then(Span::from_micros);
+    let records = i64::try_from(statements.max(1))
+        .ok()
+        .and_then(Span::from_micros);
     let before = scope.announced(published.time.minus(records.unwrap_or(Span::ZERO)));
     let after = scope.announced(published.time);
     let in_force = |at: Time| scope.in_force(at) >= after;
@@ -138,13 +159,25 @@ fn change(row: Option<&DecisionRow>, published: &Published, statements: usize) -
         Time::from_micros(step.at)
             .filter(|at| *at > published.time && measure(step.measure) >= after)
     });
-    let in_force_at = if in_force(published.time) { Some(published.time) } else { later.min() };
-    MeasureStep { before, after, in_force_at }
+    let in_force_at = if in_force(published.time) {
+        Some(published.time)
+    } else {
+        later.min()
+    };
+    MeasureStep {
+        before,
+        after,
+        in_force_at,
+    }
 }
 
 fn outcome_of(
     outcome: StatementOutcome,
-    MeasureStep { before, after, in_force_at }: MeasureStep,
+    MeasureStep {
+        before,
+        after,
+        in_force_at,
+    }: MeasureStep,
     statement: &Statement,
     published: &Published,
     charters: &Charters,
@@ -168,14 +201,20 @@ fn outcome_of(
         ..Default::default()
     };
     match outcome {
-        StatementOutcome::NoEffect { stands: Some(stands), .. } => told.stands = stands.0.to_vec(),
+        StatementOutcome::NoEffect {
+            stands: Some(stands),
+            ..
+        } => told.stands = stands.0.to_vec(),
         StatementOutcome::OverQuota { room_at } => told.room_at = room_at.map(timestamp),
         _ => {}
     }
     if let Statement::Flag(flag) = statement {
         let is_over = is_over(flag, charters, published.time);
-        let supports =
-            if is_over { Measure::None } else { supported(flag, charters, published.time) };
+        let supports = if is_over {
+            Measure::None
+        } else {
+            supported(flag, charters, published.time)
+        };
         told.supports = responses::measure_number(supports);
         if is_over && told.why.is_empty() {
             told.effect = v1::StatementEffect::Inert.into();
@@ -195,7 +234,10 @@ fn explain(outcome: &mut v1::StatementOutcome, why: NotCounted) {
 /// Whether a flag has expired, or outlived the policy's `max_life`, when it is raised.
 fn is_over(flag: &Flag, charters: &Charters, at: Time) -> bool {
     flag.expires_at.is_some_and(|end| end <= at)
-        || charters.policies().at(at).outlived(flag.reason, flag.observed_at, at)
+        || charters
+            .policies()
+            .at(at)
+            .outlived(flag.reason, flag.observed_at, at)
 }
 
 fn supported(flag: &Flag, charters: &Charters, at: Time) -> Measure {

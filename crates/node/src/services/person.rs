@@ -40,7 +40,9 @@ pub(super) struct ImportId(pub u64);
 impl Origin {
     /// Whether the caller has a token with this role, or needs none because it is on the Unix socket.
     pub(super) fn has_role(&self, role: Role) -> bool {
-        self.caller.token().map_or(self.uid.is_some(), |token| token.has_any(&[role]))
+        self.caller
+            .token()
+            .map_or(self.uid.is_some(), |token| token.has_any(&[role]))
     }
 
     /// The name of the caller's token.
@@ -50,7 +52,11 @@ impl Origin {
 
     /// The caller's token, or else its system user.
     pub(super) fn account(&self) -> Actor {
-        let name = self.caller.name().map(str::to_owned).or_else(|| self.uid.map(user_name));
+        let name = self
+            .caller
+            .name()
+            .map(str::to_owned)
+            .or_else(|| self.uid.map(user_name));
         let account = Actor::account(name.unwrap_or_else(|| "(anonymous)".to_owned()), self.uid);
         let reasoned = self
             .reason
@@ -80,7 +86,10 @@ impl Origin {
 
     /// The origin of a write from which the handler has left out these invalid items.
     pub(super) fn without<T>(&self, invalid: &[T]) -> Self {
-        Self { has_invalid_items: !invalid.is_empty(), ..self.clone() }
+        Self {
+            has_invalid_items: !invalid.is_empty(),
+            ..self.clone()
+        }
     }
 
     /// How `strict_four_eyes` treats this caller's writes.
@@ -108,7 +117,12 @@ impl Origin {
 
     /// An audit entry in the name of the caller's account, about no borrower.
     pub(super) fn entry(&self, act: &'static str, detail: String) -> AuditEntry {
-        AuditEntry { person: self.account(), act, subject: None, detail: detail.into() }
+        AuditEntry {
+            person: self.account(),
+            act,
+            subject: None,
+            detail: detail.into(),
+        }
     }
 }
 
@@ -122,17 +136,32 @@ pub(super) fn origin<T: MethodRequest>(
 ) -> Result<Origin, Status> {
     let uid = SystemUser::of(call.extensions()).map(|SystemUser(uid)| uid);
     let (caller, import) = (Caller::require()?, call.extensions().get().copied());
-    let reason =
-        call.metadata().get_bin(REASON_HEADER).map(|it| reason(it, country)).transpose()?;
-    Ok(Origin { method: T::METHOD, caller, country, uid, reason, import, has_invalid_items: false })
+    let reason = call
+        .metadata()
+        .get_bin(REASON_HEADER)
+        .map(|it| reason(it, country))
+        .transpose()?;
+    Ok(Origin {
+        method: T::METHOD,
+        caller,
+        country,
+        uid,
+        reason,
+        import,
+        has_invalid_items: false,
+    })
 }
 
 fn reason(header: &BinaryMetadataValue, country: Country) -> Result<String, Status> {
     let mut violations = Violations::default();
-    let text = header.to_bytes().ok().and_then(|bytes| String::from_utf8(bytes.into()).ok());
+    let text = header
+        .to_bytes()
+        .ok()
+        .and_then(|bytes| String::from_utf8(bytes.into()).ok());
     let text = violations.check(REASON_HEADER, text.ok_or("expected UTF-8 text in Base64"));
-    if let Some(Err((field, error))) =
-        text.as_ref().map(|why| Actor::new_in(country, "-", why, None))
+    if let Some(Err((field, error))) = text
+        .as_ref()
+        .map(|why| Actor::new_in(country, "-", why, None))
     {
         violations.add_coded(field, &InvalidPerson { error, note: "" });
     }
@@ -150,7 +179,10 @@ pub(super) fn required(
     let (by, note) = match (origin.caller.name(), by) {
         (None, by) => (by.to_owned(), ""),
         (Some(name), "") => (name.to_owned(), ""),
-        (Some(name), by) => (format!("{name}: {by}"), " (the token's name stands before `by`)"),
+        (Some(name), by) => (
+            format!("{name}: {by}"),
+            " (the token's name stands before `by`)",
+        ),
     };
     let person = Actor::new_in(origin.country, &by, why, origin.uid).map(|it| origin.attribute(it));
     person
@@ -176,5 +208,10 @@ fn user_name(uid: u32) -> String {
         Ok(Some(user)) => user.name,
         Ok(None) | Err(_) => format!("uid {uid}"),
     };
-    NAMES.lock().unwrap_or_else(PoisonError::into_inner).entry(uid).or_insert_with(look_up).clone()
+    NAMES
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+        .entry(uid)
+        .or_insert_with(look_up)
+        .clone()
 }

@@ -4,7 +4,15 @@ use interlock_record::{FeedNumber, Position, Time};
 use interlock_wire::Violations;
 
 /// A position as text: time, feed, sequence number, index, member.
-pub(super) fn token(Position { time, member, feed, sequence, index }: Position) -> String {
+pub(super) fn token(
+    Position {
+        time,
+        member,
+        feed,
+        sequence,
+        index,
+    }: Position,
+) -> String {
     format!("{}.{}.{sequence}.{index}.{member}", time.micros(), feed.0)
 }
 
@@ -28,7 +36,10 @@ pub(super) fn place(token: &str, violations: &mut Violations) -> Option<Option<P
         })
     };
     violations
-        .check("page_token", read().ok_or("expected a token from the previous page"))
+        .check(
+            "page_token",
+            read().ok_or("expected a token from the previous page"),
+        )
         .map(Some)
 }
 
@@ -40,12 +51,23 @@ mod tests {
     fn a_token_leads_back_to_its_place() {
         let member = "acme-1.north".parse().expect("an id");
         let time = Time::from_micros(-5).expect("a time");
-        let at = Position { time, member, feed: FeedNumber(2), sequence: 17, index: 3 };
+        let at = Position {
+            time,
+            member,
+            feed: FeedNumber(2),
+            sequence: 17,
+            index: 3,
+        };
         let mut violations = Violations::default();
         assert_eq!(place(&token(at), &mut violations), Some(Some(at)));
         assert_eq!(place("", &mut violations), Some(None));
-        for wrong in ["x", "1.1.1.1", "1.1.1.1.", "1.1.1.x.acme", "9999999999999999999.1.1.1.acme"]
-        {
+        for wrong in [
+            "x",
+            "1.1.1.1",
+            "1.1.1.1.",
+            "1.1.1.x.acme",
+            "9999999999999999999.1.1.1.acme",
+        ] {
             assert_eq!(place(wrong, &mut violations), None, "{wrong}");
         }
     }

@@ -60,7 +60,11 @@ impl Platform for PlatformService {
     async fn raise_flags(&self, call: Call<v1::RaiseFlagsRequest>) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call, self.country)?;
         let request = call.into_inner();
-        run_batch(request.flags.len(), pin!(self.publish_flags(request, &origin))).await
+        run_batch(
+            request.flags.len(),
+            pin!(self.publish_flags(request, &origin)),
+        )
+        .await
     }
 
     async fn withdraw(&self, call: Call<v1::WithdrawRequest>) -> Reply<v1::PublishResponse> {
@@ -69,7 +73,9 @@ impl Platform for PlatformService {
         let statement = requests::withdraw(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        self.write.publish(&origin, key, &request, vec![statement], person).await
+        self.write
+            .publish(&origin, key, &request, vec![statement], person)
+            .await
     }
 
     async fn recall(&self, call: Call<v1::RecallRequest>) -> Reply<v1::PublishResponse> {
@@ -83,7 +89,10 @@ impl Platform for PlatformService {
         let mut drafts = preview_recall::drafts(self, recall, restores).await?;
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
         let mut recalls = drafts.partition_point(|it| matches!(it.statement, Statement::Recall(_)));
-        let (published, effect) = self.write.write_drafts(&origin, key, &drafts, person).await?;
+        let (published, effect) = self
+            .write
+            .write_drafts(&origin, key, &drafts, person)
+            .await?;
         if restores && published.repeated == Repeated::Yes {
             (drafts, recalls) = preview_recall::first_attempt(
                 self,
@@ -105,13 +114,17 @@ impl Platform for PlatformService {
         &self,
         call: Call<v1::RecallRequest>,
     ) -> Reply<Self::PreviewRecallStream> {
-        Ok(Response::new(Box::pin(self.recall_preview(call.get_ref()).await?)))
+        Ok(Response::new(Box::pin(
+            self.recall_preview(call.get_ref()).await?,
+        )))
     }
 
     async fn open_dispute(&self, call: Call<v1::OpenDisputeRequest>) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
-        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+        let resolver = self
+            .resolver(Names::of(None, request.borrower.as_ref()))
+            .await?;
         let (statement, borrower) = requests::dispute(&resolver, &mut request)?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
@@ -123,7 +136,10 @@ impl Platform for PlatformService {
         };
         let draft = Draft::new(0, statement.clone(), identifiers);
         let named = draft.named_tags();
-        let response = self.write.publish_drafts(&origin, request, vec![draft], person).await?;
+        let response = self
+            .write
+            .publish_drafts(&origin, request, vec![draft], person)
+            .await?;
         self.with_dispute_outcome(statement, named, response).await
     }
 
@@ -136,9 +152,12 @@ impl Platform for PlatformService {
         let statement = requests::resolve(&request)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
-        let response =
-            self.write.publish(&origin, key, &request, vec![statement.clone()], person).await?;
-        self.with_dispute_outcome(statement, Vec::new(), response).await
+        let response = self
+            .write
+            .publish(&origin, key, &request, vec![statement.clone()], person)
+            .await?;
+        self.with_dispute_outcome(statement, Vec::new(), response)
+            .await
     }
 
     async fn protect(&self, call: Call<v1::ProtectRequest>) -> Reply<v1::PublishResponse> {
@@ -157,7 +176,10 @@ impl Platform for PlatformService {
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let borrower = self.with_customer(borrower).await?;
         let draft = Draft::new(0, statement, borrower.identifiers);
-        let mut answer = self.write.publish_drafts(&origin, request, vec![draft], None).await?;
+        let mut answer = self
+            .write
+            .publish_drafts(&origin, request, vec![draft], None)
+            .await?;
         if let Some(gap) = borrower.gap {
             // The flag to cure may be under a tag that the cure did not reach.
             let outcomes = answer.get_mut().outcomes.iter_mut();
@@ -174,7 +196,9 @@ impl Platform for PlatformService {
     ) -> Reply<v1::PublishResponse> {
         let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
-        let resolver = self.resolver(Names::of(request.subject.as_ref(), None)).await?;
+        let resolver = self
+            .resolver(Names::of(request.subject.as_ref(), None))
+            .await?;
         let draft = requests::receipt(&resolver, &mut request)?;
         resolver.check_audited(&origin, &[])?;
         let key = std::mem::take(&mut request.idempotency_key);
@@ -191,7 +215,9 @@ impl Platform for PlatformService {
     async fn lookup(&self, call: Call<v1::LookupRequest>) -> Reply<v1::LookupResponse> {
         let (request, point) = (call.into_inner(), OnceLock::new());
         let count = request.subjects.len() + request.applicants.len();
-        Ok(Response::new(run_batch(count, pin!(answer_lookup(self, request, &point))).await?))
+        Ok(Response::new(
+            run_batch(count, pin!(answer_lookup(self, request, &point))).await?,
+        ))
     }
 
     async fn explain(&self, call: Call<v1::ExplainRequest>) -> Reply<v1::ExplainResponse> {
@@ -216,7 +242,10 @@ impl Platform for PlatformService {
         let counted = self.counted_person(&borrower).await;
         let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
         counted.explain(&mut answer, request.at.map(|_| at));
-        logged.answered(self.now(), answer.decision.iter().map(|decision| decision.apply));
+        logged.answered(
+            self.now(),
+            answer.decision.iter().map(|decision| decision.apply),
+        );
         answer.freshness = Some(freshness);
         answer.borrower.iter_mut().for_each(remove_reporters);
         Ok(Response::new(answer))
@@ -232,7 +261,9 @@ impl Platform for PlatformService {
         let mut response: Response<Self::StreamLookupStream> = Response::new(Box::pin(
             LookupAnswers::new(self, Caller::require()?, call.into_inner()),
         ));
-        response.metadata_mut().insert(interlock_wire::OPTIONAL_STREAM_HEADER, 1.into());
+        response
+            .metadata_mut()
+            .insert(interlock_wire::OPTIONAL_STREAM_HEADER, 1.into());
         Ok(response)
     }
 
@@ -265,15 +296,31 @@ impl Platform for PlatformService {
         let mut violations = Violations::default();
         let borrower = match request.subject.as_mut() {
             None => None,
-            subject => self.resolve((subject, None), Usage::Write, &mut violations).await?,
+            subject => {
+                self.resolve((subject, None), Usage::Write, &mut violations)
+                    .await?
+            }
         };
         let limit = requests::page_limit(request.limit, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
         let before = violations.finish(before)?;
-        let v1::ListFlagsRequest { live_only, all_feeds, .. } = request;
-        let asked = OwnFlags { borrower, live_only, case: None, all_feeds, limit, before };
+        let v1::ListFlagsRequest {
+            live_only,
+            all_feeds,
+            ..
+        } = request;
+        let asked = OwnFlags {
+            borrower,
+            live_only,
+            case: None,
+            all_feeds,
+            limit,
+            before,
+        };
         let this = self.clone();
-        Ok(Response::new(read_store(move || this.own_flags(&asked)).await?))
+        Ok(Response::new(
+            read_store(move || this.own_flags(&asked)).await?,
+        ))
     }
 
     async fn get_flags(&self, call: Call<v1::GetFlagsRequest>) -> Reply<v1::GetFlagsResponse> {
@@ -288,7 +335,10 @@ impl Platform for PlatformService {
         let case = (!request.case_ref.is_empty()).then_some(request.case_ref);
         let is_search = request.subject.is_some() || filtered_by_borrower || case.is_some();
         if is_search != request.statements.is_empty() {
-            violations.add("statements", "expected either flags, or a case number or a borrower");
+            violations.add(
+                "statements",
+                "expected either flags, or a case number or a borrower",
+            );
         }
         let live_only = request.live_only;
         let limit = requests::page_limit(request.page_size, FLAGS_LISTED, &mut violations);
@@ -298,11 +348,29 @@ impl Platform for PlatformService {
         let found = read_store(move || {
             if !is_search {
                 let flags = this.flags_by_id(&ids)?;
-                return Ok(v1::GetFlagsResponse { flags, ..Default::default() });
+                return Ok(v1::GetFlagsResponse {
+                    flags,
+                    ..Default::default()
+                });
             }
-            let asked = OwnFlags { borrower, live_only, case, all_feeds: true, limit, before };
-            let v1::ListFlagsResponse { flags, next_page_token, .. } = this.own_flags(&asked)?;
-            Ok(v1::GetFlagsResponse { flags, next_page_token, filtered_by_borrower })
+            let asked = OwnFlags {
+                borrower,
+                live_only,
+                case,
+                all_feeds: true,
+                limit,
+                before,
+            };
+            let v1::ListFlagsResponse {
+                flags,
+                next_page_token,
+                ..
+            } = this.own_flags(&asked)?;
+            Ok(v1::GetFlagsResponse {
+                flags,
+                next_page_token,
+                filtered_by_borrower,
+            })
         });
         Ok(Response::new(found.await?))
     }
@@ -315,7 +383,9 @@ impl Platform for PlatformService {
         call: Call<v1::WatchDecisionsRequest>,
     ) -> Reply<Self::WatchDecisionsStream> {
         let mut request = call.into_inner();
-        let resolver = self.resolver(Names::default().subjects(&request.subjects)).await?;
+        let resolver = self
+            .resolver(Names::default().subjects(&request.subjects))
+            .await?;
         let mut subjects = resolver.subjects(&mut request.subjects)?;
         if request.customers && !subjects.is_empty() {
             let this = self.clone();
@@ -333,14 +403,25 @@ impl PlatformService {
         mut request: v1::RaiseFlagsRequest,
         origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
-        let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
+        let subjects = request
+            .flags
+            .iter()
+            .filter_map(|draft| draft.subject.as_ref());
         let names = Names::default().subjects(subjects);
         let resolver = self.resolver(names).await?;
-        let latest = resolver.now.plus(self.charters.now().newest().limits.max_clock_skew);
-        let rules = FlagRules { latest, needs_notice: self.needs_notice };
+        let latest = resolver
+            .now
+            .plus(self.charters.now().newest().limits.max_clock_skew);
+        let rules = FlagRules {
+            latest,
+            needs_notice: self.needs_notice,
+        };
         let flags = requests::flags(&resolver, &mut request, rules)?;
         resolver.check_audited(origin, &[])?;
-        let FlagStatements { statements, malformed } = flags;
+        let FlagStatements {
+            statements,
+            malformed,
+        } = flags;
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let answer = self

@@ -49,20 +49,34 @@ impl CaseworkService {
         let mut violations = Violations::default();
         let shown = match request.borrower.as_mut() {
             None => None,
-            named => self.resolve((None, named), Usage::Read, &mut violations).await?,
+            named => {
+                self.resolve((None, named), Usage::Read, &mut violations)
+                    .await?
+            }
         };
-        if !caller.has_any(&[Role::Lookup, Role::Review, Role::Dispute, Role::Flag, Role::Protect])
-        {
+        if !caller.has_any(&[
+            Role::Lookup,
+            Role::Review,
+            Role::Dispute,
+            Role::Flag,
+            Role::Protect,
+        ]) {
             // The role `govern` must not reveal which customers exist.
             violations = Violations::default();
         }
         let shows_decisions = caller.may_look_up() && !request.effect_only;
-        let ValidatedAction { write, drafts, borrower } =
-            Box::pin(self.validate(request, &origin, violations)).await?;
+        let ValidatedAction {
+            write,
+            drafts,
+            borrower,
+        } = Box::pin(self.validate(request, &origin, violations)).await?;
         // There may be no activity left to dispute, which is not an error.
         let is_empty = matches!(&write, Write::Statements { drafts, .. } if drafts.is_empty());
-        let WritePreview { result, effect, state } =
-            self.write.preview(write, WriteMode::Preview).await?;
+        let WritePreview {
+            result,
+            effect,
+            state,
+        } = self.write.preview(write, WriteMode::Preview).await?;
         let after = self.with_store(self.store.with_changes(state.changes));
         let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
         response.needs_approval = state.needs_approval;
@@ -90,7 +104,10 @@ impl CaseworkService {
                 response.issuer_may_extend = read_store(may_extend).await?;
             }
             let decision = decision_on(&after, borrower.clone(), then).await?;
-            let delayed = decision.own.as_ref().filter(|it| it.announced > it.effective);
+            let delayed = decision
+                .own
+                .as_ref()
+                .filter(|it| it.announced > it.effective);
             if let Some(at) = delayed.and_then(|it| time(it.effective_until.as_ref()?).ok()) {
                 response.after_notice = Some(decision_on(&after, borrower, at).await?);
             }
@@ -156,11 +173,22 @@ impl CaseworkService {
             self.signed_write(drafts.await?, None)
         } else if let Some(mut release) = release {
             release.idempotency_key.clear();
-            self.signed_write(vec![Draft::new(0, requests::release(&release)?, Vec::new())], None)
+            self.signed_write(
+                vec![Draft::new(0, requests::release(&release)?, Vec::new())],
+                None,
+            )
         } else {
             let lets_through = answer_brake.is_some_and(|it| it.let_through);
-            let write = if lets_through { Write::ReleaseBrake } else { Write::KeepBraked };
-            Ok(ValidatedAction { write, drafts: Vec::new(), borrower: None })
+            let write = if lets_through {
+                Write::ReleaseBrake
+            } else {
+                Write::KeepBraked
+            };
+            Ok(ValidatedAction {
+                write,
+                drafts: Vec::new(),
+                borrower: None,
+            })
         }
     }
 
@@ -200,7 +228,9 @@ impl CaseworkService {
             }
             Asked::OpenDispute(mut request) => {
                 request.idempotency_key.clear();
-                let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+                let resolver = self
+                    .resolver(Names::of(None, request.borrower.as_ref()))
+                    .await?;
                 let (dispute, named) = requests::dispute(&resolver, &mut request)?;
                 let borrower = match named {
                     Some(named) => Some(self.disputant(&dispute, named).await?),
@@ -218,7 +248,10 @@ impl CaseworkService {
             }
         };
         if let Some(write) = self.write.counter_write(&statement, None).await? {
-            let subject = write.items.first().and_then(|it| SubjectTag::from_slice(&it.subject));
+            let subject = write
+                .items
+                .first()
+                .and_then(|it| SubjectTag::from_slice(&it.subject));
             let borrower = borrower.or(subject.map(Borrower::of_tag));
             return Ok(ValidatedAction {
                 write: Write::Counter(write),
@@ -226,9 +259,15 @@ impl CaseworkService {
                 borrower,
             });
         }
-        let identifiers = borrower.as_ref().map(|it| it.identifiers.clone()).unwrap_or_default();
+        let identifiers = borrower
+            .as_ref()
+            .map(|it| it.identifiers.clone())
+            .unwrap_or_default();
         let borrower = match borrower {
-            None => self.subject_of_target(&statement).await?.map(Borrower::of_tag),
+            None => self
+                .subject_of_target(&statement)
+                .await?
+                .map(Borrower::of_tag),
             named => named,
         };
         self.signed_write(vec![Draft::new(0, statement, identifiers)], borrower)
@@ -241,15 +280,21 @@ impl CaseworkService {
         request.idempotency_key.clear();
         // Leaving out a malformed flag would shift the outcomes of the others.
         request.partial = false;
-        let subjects = request.flags.iter().filter_map(|draft| draft.subject.as_ref());
+        let subjects = request
+            .flags
+            .iter()
+            .filter_map(|draft| draft.subject.as_ref());
         let names = Names::default().subjects(subjects);
         let resolver = self.resolver(names).await?;
-        let rules =
-            FlagRules { latest: self.latest_observation(), needs_notice: self.needs_notice };
+        let rules = FlagRules {
+            latest: self.latest_observation(),
+            needs_notice: self.needs_notice,
+        };
         let drafts = requests::flags(&resolver, &mut request, rules)?.statements;
-        let first = drafts
-            .first()
-            .map(|it| Borrower { identifiers: it.borrower.clone(), ..Borrower::default() });
+        let first = drafts.first().map(|it| Borrower {
+            identifiers: it.borrower.clone(),
+            ..Borrower::default()
+        });
         self.signed_write(drafts, first)
     }
 
@@ -258,7 +303,10 @@ impl CaseworkService {
         let erase = requests::erase(&request)?;
         check_revives_nothing(self, &erase).await?;
         let statement = Statement::Erase(erase);
-        let borrower = self.subject_of_target(&statement).await?.map(Borrower::of_tag);
+        let borrower = self
+            .subject_of_target(&statement)
+            .await?
+            .map(Borrower::of_tag);
         self.signed_write(vec![Draft::new(0, statement, Vec::new())], borrower)
     }
 
@@ -270,7 +318,11 @@ impl CaseworkService {
         let mut violations = Violations::default();
         let (_, read) = read_action(self, &mut request, &mut violations).await?;
         let (borrower, action) = violations.finish(read)?;
-        Ok(ValidatedAction::manual(action, Some(borrower), origin.token_name()))
+        Ok(ValidatedAction::manual(
+            action,
+            Some(borrower),
+            origin.token_name(),
+        ))
     }
 
     fn signed_write(
@@ -279,12 +331,18 @@ impl CaseworkService {
         borrower: Option<Borrower>,
     ) -> Result<ValidatedAction, Status> {
         self.write.check_can_sign()?;
-        Ok(ValidatedAction { write: self.write.statements(None, &drafts)?, drafts, borrower })
+        Ok(ValidatedAction {
+            write: self.write.statements(None, &drafts)?,
+            drafts,
+            borrower,
+        })
     }
 
     /// The subject of the real or simulated flag that a statement names.
     async fn subject_of_target(&self, statement: &Statement) -> Result<Option<SubjectTag>, Status> {
-        let (store, Some(id)) = (self.store.clone(), statement.target()) else { return Ok(None) };
+        let (store, Some(id)) = (self.store.clone(), statement.target()) else {
+            return Ok(None);
+        };
         read_store(move || match store.get(Column::Simulated, &id.0)? {
             Some(tag) => Ok(SubjectTag::from_slice(&tag)),
             None => subject_of(&store, id),
@@ -300,7 +358,10 @@ fn issuer_may_extend(
     borrower: &Borrower,
     at: Time,
 ) -> Result<bool, LedgerError> {
-    let (all, charters) = (context.evidence(&context.profile(borrower)?)?, context.charters.now());
+    let (all, charters) = (
+        context.evidence(&context.profile(borrower)?)?,
+        context.charters.now(),
+    );
     let setting = EvaluationContext::consortium(&charters);
     let (mut open, mut undisputed) = (None, Vec::new());
     for (tag, known) in &all {
@@ -327,11 +388,18 @@ async fn previewed_outcomes(
     drafts: Vec<Draft>,
     published: Published,
 ) -> Result<Vec<v1::StatementOutcome>, Status> {
-    let statements: Vec<_> =
-        drafts.iter().map(|it| (it.statement.clone(), it.named_tags())).collect();
-    let all =
-        context.publish_response(drafts, published, std::sync::Arc::default()).await?.into_inner();
-    if !matches!(statements[..], [(Statement::Dispute(_) | Statement::Resolve(_), _), ..]) {
+    let statements: Vec<_> = drafts
+        .iter()
+        .map(|it| (it.statement.clone(), it.named_tags()))
+        .collect();
+    let all = context
+        .publish_response(drafts, published, std::sync::Arc::default())
+        .await?
+        .into_inner();
+    if !matches!(
+        statements[..],
+        [(Statement::Dispute(_) | Statement::Resolve(_), _), ..]
+    ) {
         return Ok(all.outcomes);
     }
     let mut outcomes = Vec::new();
@@ -343,7 +411,9 @@ async fn previewed_outcomes(
             outcomes: vec![outcome],
             ..Default::default()
         };
-        let one = context.with_dispute_outcome(statement, named, Response::new(one)).await?;
+        let one = context
+            .with_dispute_outcome(statement, named, Response::new(one))
+            .await?;
         outcomes.extend(one.into_inner().outcomes);
     }
     Ok(outcomes)
@@ -351,7 +421,11 @@ async fn previewed_outcomes(
 
 impl ValidatedAction {
     const fn manual(action: Action, borrower: Option<Borrower>, token: Option<String>) -> Self {
-        Self { write: Write::Action { action, token }, drafts: Vec::new(), borrower }
+        Self {
+            write: Write::Action { action, token },
+            drafts: Vec::new(),
+            borrower,
+        }
     }
 }
 

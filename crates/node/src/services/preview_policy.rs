@@ -39,11 +39,18 @@ pub(super) fn policy_preview(
     let mut violations = Violations::default();
     let policy = violations.check("policy", Policy::from_toml("policy", policy));
     if policy.as_ref().is_some_and(|it| !it.groups.is_empty()) {
-        violations
-            .add("policy", "groups: expected none, because the charter's members name theirs");
+        violations.add(
+            "policy",
+            "groups: expected none, because the charter's members name theirs",
+        );
     }
-    let proposed = policy
-        .map(|it| charters.policies().clone().before(at).then(at, charters.newest().adopt(it)));
+    let proposed = policy.map(|it| {
+        charters
+            .policies()
+            .clone()
+            .before(at)
+            .then(at, charters.newest().adopt(it))
+    });
     let proposed = proposed.and_then(|it| violations.check("policy", it));
     let preview = Preview {
         comparison: AnnouncedComparison::of_policies(&charters, violations.finish(proposed)?, at),
@@ -51,7 +58,9 @@ pub(super) fn policy_preview(
         at,
         customers: BTreeMap::new(),
     };
-    Ok(stream(MAX_WAITING, async move |sender| preview.send(examples, &sender).await.err()))
+    Ok(stream(MAX_WAITING, async move |sender| {
+        preview.send(examples, &sender).await.err()
+    }))
 }
 
 impl Preview {
@@ -69,7 +78,10 @@ impl Preview {
                 break;
             }
             if sender
-                .send(Ok(Message { subjects: self.comparison.subjects, ..Message::default() }))
+                .send(Ok(Message {
+                    subjects: self.comparison.subjects,
+                    ..Message::default()
+                }))
                 .await
                 .is_err()
             {
@@ -107,8 +119,16 @@ impl Preview {
             return Ok(false);
         };
         for (tag, [from, to]) in page {
-            for customer in self.context.row::<LocalRow>(tag)?.unwrap_or_default().customers {
-                let known = self.customers.entry(customer.reference).or_insert([from, to]);
+            for customer in self
+                .context
+                .row::<LocalRow>(tag)?
+                .unwrap_or_default()
+                .customers
+            {
+                let known = self
+                    .customers
+                    .entry(customer.reference)
+                    .or_insert([from, to]);
                 *known = [known[0].combined(from), known[1].combined(to)];
             }
         }
@@ -118,7 +138,11 @@ impl Preview {
 
 /// How many borrowers of each move the caller may see: `most`, or none.
 pub(super) fn examples_for_caller(most: usize) -> Result<usize, Status> {
-    Ok(if Caller::require()?.may_look_up() { most } else { 0 })
+    Ok(if Caller::require()?.may_look_up() {
+        most
+    } else {
+        0
+    })
 }
 
 pub(super) fn caveat_messages<'a>(
@@ -132,11 +156,14 @@ pub(super) fn caveat_messages<'a>(
 }
 
 pub(super) fn policy_moves(moves: &MeasureMoves, examples: usize) -> Vec<v1::PolicyMove> {
-    let moves = moves.groups.iter().map(|(&(from, to), group)| v1::PolicyMove {
-        from: responses::measure_number(from),
-        to: responses::measure_number(to),
-        count: group.count,
-        examples: group.examples.iter().take(examples).cloned().collect(),
-    });
+    let moves = moves
+        .groups
+        .iter()
+        .map(|(&(from, to), group)| v1::PolicyMove {
+            from: responses::measure_number(from),
+            to: responses::measure_number(to),
+            count: group.count,
+            examples: group.examples.iter().take(examples).cloned().collect(),
+        });
     moves.collect()
 }

@@ -61,8 +61,12 @@ impl Proof for ProofService {
             return Err(refusal(ErrorReason::MissingRole, why));
         }
         let person = person::or_account(&request.by, &request.why, &origin)?;
-        let resolver =
-            self.resolver(Names::of(request.subject.as_ref(), request.borrower.as_ref())).await?;
+        let resolver = self
+            .resolver(Names::of(
+                request.subject.as_ref(),
+                request.borrower.as_ref(),
+            ))
+            .await?;
         let mut violations = Violations::default();
         let fields = (request.subject.as_mut(), request.borrower.as_mut());
         let borrower = resolver.either("", fields, Usage::Read, &mut violations);
@@ -70,12 +74,18 @@ impl Proof for ProofService {
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let texts = (request.purpose, request.consent);
         // Other proofs are logged like explanations, which need neither text.
-        let required = if request.names_lenders { self.lookup_log.required() } else { &[] };
+        let required = if request.names_lenders {
+            self.lookup_log.required()
+        } else {
+            &[]
+        };
         self.check_lookup_texts(&resolver, &texts, required)?;
         let this = self.clone();
         let (subject, apply) =
             read_store(move || this.tag_to_prove(&borrower, request.event)).await?;
-        let logged = self.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))?;
+        let logged = self
+            .lookup_log
+            .begin(&Caller::require()?, texts, once(Some(subject)))?;
         let this = self.clone();
         let made = read_store(move || {
             match this
@@ -91,7 +101,11 @@ impl Proof for ProofService {
             let why = "the file names the lenders at which this person has applied or has loans: ask for it with names_lenders (--names-lenders) if its recipient may see them";
             return Err(refusal(ErrorReason::NamesLenders, why));
         }
-        let detail = if names_lenders { "proof that names lenders" } else { "proof" };
+        let detail = if names_lenders {
+            "proof that names lenders"
+        } else {
+            "proof"
+        };
         let entry = AuditEntry {
             person,
             act: "EXPORT",
@@ -102,7 +116,12 @@ impl Proof for ProofService {
         logged.answered(self.now(), once(apply));
         let chunks: Vec<_> = file
             .chunks(CHUNK_BYTES)
-            .map(|chunk| Ok(v1::ExportDecisionResponse { chunk: chunk.to_vec(), audited: true }))
+            .map(|chunk| {
+                Ok(v1::ExportDecisionResponse {
+                    chunk: chunk.to_vec(),
+                    audited: true,
+                })
+            })
             .collect();
         Ok(Response::new(Box::pin(tokio_stream::iter(chunks))))
     }
@@ -119,10 +138,12 @@ impl Proof for ProofService {
             Err(ReplayError::Unreadable(fault)) => Err(fault),
             replayed => Ok(replayed),
         };
-        let again = read_store_in(turn, replay).await?.map_err(|error| match error {
-            ReplayError::DiskFull(_) => refusal(ErrorReason::DiskFull, error),
-            _ => refusal(ErrorReason::StoreFailed, error),
-        })?;
+        let again = read_store_in(turn, replay)
+            .await?
+            .map_err(|error| match error {
+                ReplayError::DiskFull(_) => refusal(ErrorReason::DiskFull, error),
+                _ => refusal(ErrorReason::StoreFailed, error),
+            })?;
         Ok(Response::new(v1::ReplayLogResponse {
             records: again.records,
             subjects: again.subjects,
@@ -133,9 +154,15 @@ impl Proof for ProofService {
 }
 
 fn difference(difference: &Difference) -> v1::Difference {
-    let subject = difference.subject().map_or_else(Vec::new, |subject| subject.0.to_vec());
+    let subject = difference
+        .subject()
+        .map_or_else(Vec::new, |subject| subject.0.to_vec());
     let (detail, detail_diagnostic) = sentence_and_code(Some(difference));
-    v1::Difference { subject, detail, detail_diagnostic }
+    v1::Difference {
+        subject,
+        detail,
+        detail_diagnostic,
+    }
 }
 
 impl ProofService {
@@ -149,10 +176,13 @@ impl ProofService {
         let entry = journal_row(&self.store, event)?;
         let of_entry = entry.and_then(|entry| SubjectTag::from_slice(&entry.subject));
         let evidence = self.evidence(&profile)?;
-        let (deciding, decision) =
-            self.decide(borrower, &profile, Timing::InForce, self.now()).overall(&evidence);
+        let (deciding, decision) = self
+            .decide(borrower, &profile, Timing::InForce, self.now())
+            .overall(&evidence);
         Ok((
-            of_entry.filter(|tag| profile.subjects().contains(tag)).unwrap_or(deciding),
+            of_entry
+                .filter(|tag| profile.subjects().contains(tag))
+                .unwrap_or(deciding),
             decision.apply,
         ))
     }

@@ -31,7 +31,9 @@ impl WriteContext {
         person: Option<Actor>,
     ) -> Reply<v1::PublishResponse> {
         let statements = statements.into_iter().enumerate();
-        let drafts = statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
+        let drafts = statements
+            .map(|(index, it)| Draft::new(index, it, Vec::new()))
+            .collect();
         self.publish_drafts(
             origin,
             requests::idempotency(&self.peppers, origin.method.name(), key, request),
@@ -49,7 +51,9 @@ impl WriteContext {
         statements: Vec<Draft>,
         person: Option<Actor>,
     ) -> Reply<v1::PublishResponse> {
-        let (published, effect) = self.write_drafts(origin, request, &statements, person).await?;
+        let (published, effect) = self
+            .write_drafts(origin, request, &statements, person)
+            .await?;
         self.respond(statements, published, effect).await
     }
 
@@ -60,8 +64,9 @@ impl WriteContext {
         published: Published,
         effect: Option<EffectSummary>,
     ) -> Reply<v1::PublishResponse> {
-        let mut response =
-            self.publish_response(statements, published, self.writer.last_commit()).await?;
+        let mut response = self
+            .publish_response(statements, published, self.writer.last_commit())
+            .await?;
         let answer = response.get_mut();
         answer.effect = effect.map(|it| self.effect(&it, answer.measures_hidden));
         Ok(response)
@@ -76,21 +81,26 @@ impl WriteContext {
         person: Option<Actor>,
     ) -> Result<(Published, Option<EffectSummary>), Status> {
         if let [only] = statements
-            && only.statement.target().is_some_and(StatementId::is_of_counter)
+            && only
+                .statement
+                .target()
+                .is_some_and(StatementId::is_of_counter)
             && let Some(write) =
                 Box::pin(self.counter_write(&only.statement, request.as_ref())).await?
         {
             // A request for approval rests on the dispute being in the queue.
             self.refresh_disputes().await;
-            let published = Box::pin(
-                self.commit(origin, Submission::new(Write::Counter(write), person, request)),
-            )
+            let published = Box::pin(self.commit(
+                origin,
+                Submission::new(Write::Counter(write), person, request),
+            ))
             .await?;
             self.refresh_disputes().await;
             return Ok(published);
         }
         let write = self.statements(request.as_ref(), statements)?;
-        self.commit(origin, Submission::new(write, person, request)).await
+        self.commit(origin, Submission::new(write, person, request))
+            .await
     }
 
     /// The write that publishes these statements, with fresh salts.
@@ -100,12 +110,25 @@ impl WriteContext {
         statements: &[Draft],
     ) -> Result<Write, Status> {
         let mut seed = random_seed()?;
-        let drafted = |Draft { index, statement, terms, notice, borrower }: &Draft| {
+        let drafted = |Draft {
+                           index,
+                           statement,
+                           terms,
+                           notice,
+                           borrower,
+                       }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);
             let salt = self.salts.salt(request, place, &mut seed);
             let (notice, borrower) = (notice.clone(), borrower.clone());
             let (terms, seed) = (*terms, Some(seed.split()));
-            SaltedDraft { salt, statement: statement.clone(), terms, notice, borrower, seed }
+            SaltedDraft {
+                salt,
+                statement: statement.clone(),
+                terms,
+                notice,
+                borrower,
+                seed,
+            }
         };
         Ok(Write::Statements {
             drafts: statements.iter().map(drafted).collect(),
@@ -155,10 +178,20 @@ impl ReadContext {
         let quota = if is_held { self.quota().await? } else { None };
         let named = published.statements.iter().zip(&published.outcomes);
         let is_refused = |it: &StatementOutcome| matches!(it, StatementOutcome::OverQuota { .. });
-        let named = named.map(|(id, it)| if is_refused(it) { Vec::new() } else { id.0.to_vec() });
+        let named = named.map(|(id, it)| {
+            if is_refused(it) {
+                Vec::new()
+            } else {
+                id.0.to_vec()
+            }
+        });
         Ok(Response::new(v1::PublishResponse {
             statements: if published.outcomes.is_empty() {
-                published.statements.iter().map(|id| id.0.to_vec()).collect()
+                published
+                    .statements
+                    .iter()
+                    .map(|id| id.0.to_vec())
+                    .collect()
             } else {
                 named.collect()
             },
@@ -168,7 +201,10 @@ impl ReadContext {
             // Sequence numbers begin at 1: a simulated flag has none.
             simulated: published.sequence == 0
                 && !is_at_counter
-                && published.outcomes.iter().all(|it| *it == StatementOutcome::InEffect),
+                && published
+                    .outcomes
+                    .iter()
+                    .all(|it| *it == StatementOutcome::InEffect),
             outcomes,
             quota,
             measures_hidden,
@@ -192,7 +228,12 @@ pub(super) fn with_malformed(
     for (index, item) in malformed {
         let (why, why_diagnostic) = sentence_and_code(Some(&item));
         let effect = v1::StatementEffect::Refused.into();
-        let refused = v1::StatementOutcome { effect, why, why_diagnostic, ..Default::default() };
+        let refused = v1::StatementOutcome {
+            effect,
+            why,
+            why_diagnostic,
+            ..Default::default()
+        };
         answer.outcomes.insert(index, refused);
         answer.statements.insert(index, Vec::new());
     }

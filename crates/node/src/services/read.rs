@@ -126,9 +126,16 @@ pub(crate) use deref_to_read_context;
 impl ReadContext {
     /// The same context, reading from another view of the store.
     pub(super) fn with_store(&self, store: Store) -> Self {
-        let counter =
-            CounterState { store: store.clone(), ..CounterState::clone(&self.counter_context) };
-        ReadState { store, counter_context: counter.into(), ..ReadState::clone(self) }.into()
+        let counter = CounterState {
+            store: store.clone(),
+            ..CounterState::clone(&self.counter_context)
+        };
+        ReadState {
+            store,
+            counter_context: counter.into(),
+            ..ReadState::clone(self)
+        }
+        .into()
     }
 
     /// See [`CounterContext::counter`].
@@ -154,7 +161,10 @@ impl ReadContext {
     /// The same for a brief answer, with the state from which a full one is made.
     pub(super) fn brief_freshness(&self) -> (Time, Freshness, v1::Freshness) {
         let mut fresh = self.readiness.freshness();
-        let (mut now, verdict) = (fresh.clock.time(self.clock.now()), self.readiness.judge(&fresh));
+        let (mut now, verdict) = (
+            fresh.clock.time(self.clock.now()),
+            self.readiness.judge(&fresh),
+        );
         // Only a leader applies the brake. Without one, measures that fall due would pass it unchecked.
         if self.cluster.is_some() && self.settings.brake.is_some() {
             now = now.min(fresh.at.plus(MAX_UNBRAKED));
@@ -163,7 +173,11 @@ impl ReadContext {
         if !verdict.reasons.is_empty() {
             let charters = self.charters.now();
             let charter = charters.newest();
-            let active = charter.members.keys().copied().filter(|it| charter.has_active_feed(*it));
+            let active = charter
+                .members
+                .keys()
+                .copied()
+                .filter(|it| charter.has_active_feed(*it));
             fresh.unheard = active.filter(|member| *member != self.me).collect();
             if fresh.unheard.is_empty() {
                 fresh.unheard.push(self.me);
@@ -190,7 +204,12 @@ impl ReadContext {
     }
 
     pub(super) fn evidence_reader<'a>(&'a self, charters: &'a Charters) -> EvidenceReader<'a> {
-        EvidenceReader { ledger: &self.store, charters, member: self.me, now: self.now() }
+        EvidenceReader {
+            ledger: &self.store,
+            charters,
+            member: self.me,
+            now: self.now(),
+        }
     }
 
     /// A subject's row in the column of `R`.

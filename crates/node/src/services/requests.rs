@@ -39,12 +39,21 @@ pub(super) struct Draft {
 
 impl Draft {
     pub(super) fn new(index: usize, statement: Statement, borrower: Vec<IdentifierTags>) -> Self {
-        Self { index, statement, terms: PublishOptions::default(), notice: None, borrower }
+        Self {
+            index,
+            statement,
+            terms: PublishOptions::default(),
+            notice: None,
+            borrower,
+        }
     }
 
     /// Every tag of the borrower whom the request named.
     pub(super) fn named_tags(&self) -> Vec<SubjectTag> {
-        self.borrower.iter().flat_map(|it| it.all.iter().copied()).collect()
+        self.borrower
+            .iter()
+            .flat_map(|it| it.all.iter().copied())
+            .collect()
     }
 }
 

@@ -114,7 +114,10 @@ impl OwnViews {
         }
         drop(made);
         let policies = settings.policies(charters.policies());
-        let view = Arc::new(OwnView { policies, mode: settings.mode });
+        let view = Arc::new(OwnView {
+            policies,
+            mode: settings.mode,
+        });
         let mut made = self.0.write().unwrap_or_else(PoisonError::into_inner);
         *made = Some((charters.clone(), view.clone()));
         view
@@ -129,7 +132,13 @@ pub(super) fn subject_decision(
     local: Option<&LocalRow>,
     at: Time,
 ) -> v1::SubjectDecision {
-    decision_as((Timing::InForce, Detail::Full), view, subject, (row, local), at)
+    decision_as(
+        (Timing::InForce, Detail::Full),
+        view,
+        subject,
+        (row, local),
+        at,
+    )
 }
 
 /// The same with any timing and detail.
@@ -142,10 +151,16 @@ pub(super) fn decision_as(
 ) -> v1::SubjectDecision {
     static EMPTY: LazyLock<(ScopeRow, LocalRow)> = LazyLock::new(Default::default);
     let (nothing, nobody) = &*EMPTY;
-    let consortium = row.and_then(|row| row.consortium.as_ref()).unwrap_or(nothing);
+    let consortium = row
+        .and_then(|row| row.consortium.as_ref())
+        .unwrap_or(nothing);
     let own = row.and_then(|row| row.own.as_ref()).unwrap_or(consortium);
     let local = local.unwrap_or(nobody);
-    let ground = ApplyInputs { scope: own, policies: &view.policies, local };
+    let ground = ApplyInputs {
+        scope: own,
+        policies: &view.policies,
+        local,
+    };
     let apply = |ground: &ApplyInputs<'_>| match timing {
         Timing::InForce => ground.apply(at),
         Timing::Announced => ground.apply_at_once(at),
@@ -157,7 +172,10 @@ pub(super) fn decision_as(
     };
     let simulated = view.mode == Mode::Simulated;
     let applied = if simulated {
-        Applied { measure: Measure::None, because: AppliedReason::Simulated }
+        Applied {
+            measure: Measure::None,
+            because: AppliedReason::Simulated,
+        }
     } else {
         real
     };
@@ -184,16 +202,33 @@ pub(super) fn nobody(
     at: Time,
 ) -> v1::SubjectDecision {
     let form = (Timing::InForce, detail);
-    let nothing = decision_as(form, view, tag.unwrap_or(SubjectTag([0; 32])), (None, None), at);
+    let nothing = decision_as(
+        form,
+        view,
+        tag.unwrap_or(SubjectTag([0; 32])),
+        (None, None),
+        at,
+    );
     let subject = tag.map(|tag| tag.0.to_vec()).unwrap_or_default();
     let (problem, problem_diagnostic) = sentence_and_code(problem);
-    v1::SubjectDecision { subject, problem, problem_diagnostic, ..nothing }
+    v1::SubjectDecision {
+        subject,
+        problem,
+        problem_diagnostic,
+        ..nothing
+    }
 }
 
 /// What holds for somebody with these identifiers.
 pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::ApplicantDecision {
-    let apply = identifiers.iter().map(|decision| decision.apply).max().unwrap_or_default();
-    let decided_by = identifiers.iter().position(|decision| decision.apply == apply && apply > 0);
+    let apply = identifiers
+        .iter()
+        .map(|decision| decision.apply)
+        .max()
+        .unwrap_or_default();
+    let decided_by = identifiers
+        .iter()
+        .position(|decision| decision.apply == apply && apply > 0);
     v1::ApplicantDecision {
         apply,
         verify_identity: identifiers.iter().any(|decision| decision.verify_identity),
@@ -201,7 +236,9 @@ pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
         complete: identifiers
             .iter()
             .all(|decision| !decision.subject.is_empty() && decision.warning.is_empty())
-            && identifiers.iter().any(|decision| decision.problem.is_empty()),
+            && identifiers
+                .iter()
+                .any(|decision| decision.problem.is_empty()),
         identifiers,
         attributes: None,
     }
@@ -250,7 +287,9 @@ fn decision(scope: &ScopeRow, at: Time) -> v1::Decision {
     v1::Decision {
         announced: measure_number(scope.announced(at)),
         effective: measure_number(scope.in_force(at)),
-        since: latest.and_then(|step| Time::from_micros(step.at)).map(timestamp),
+        since: latest
+            .and_then(|step| Time::from_micros(step.at))
+            .map(timestamp),
         until: scope.until(at).map(timestamp),
         effective_until: scope.effective_until(at).map(timestamp),
         because: latest.map(|step| step.because.clone()).unwrap_or_default(),
@@ -363,12 +402,21 @@ pub(super) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart
     let acts = one(ActKind::Override, local.overriding.as_ref())
         .into_iter()
         .chain(one(ActKind::Exemption, local.exemption.as_ref()))
-        .chain(local.confirmations.iter().filter_map(|row| one(ActKind::Confirmation, Some(row))))
+        .chain(
+            local
+                .confirmations
+                .iter()
+                .filter_map(|row| one(ActKind::Confirmation, Some(row))),
+        )
         .chain(one(ActKind::Refusal, local.refusal.as_ref()));
     v1::LocalPart {
         subject: subject.0.to_vec(),
         acts: acts.collect(),
-        customers: local.customers.iter().map(|it| it.reference.clone()).collect(),
+        customers: local
+            .customers
+            .iter()
+            .map(|it| it.reference.clone())
+            .collect(),
     }
 }
 
@@ -393,15 +441,25 @@ fn local_act(kind: ActKind, row: &ActRow) -> v1::LocalAct {
 
 pub(super) fn quota_use(quota: QuotaUse) -> v1::QuotaUse {
     let window_micros = u64::try_from(quota.window.micros()).unwrap_or_default();
-    v1::QuotaUse { flags: quota.flags, window_micros, used: quota.used }
+    v1::QuotaUse {
+        flags: quota.flags,
+        window_micros,
+        used: quota.used,
+    }
 }
 
 /// The status for statements that were refused at `now`.
 pub(super) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
     let reason = match refused {
-        PublishRefused::OverQuota { room_at: Some(room_at) } => {
+        PublishRefused::OverQuota {
+            room_at: Some(room_at),
+        } => {
             let micros = room_at.since(now).micros().unsigned_abs();
-            return refusal_for_now(ErrorReason::OverQuota, refused, Duration::from_micros(micros));
+            return refusal_for_now(
+                ErrorReason::OverQuota,
+                refused,
+                Duration::from_micros(micros),
+            );
         }
         PublishRefused::OverQuota { room_at: None } => ErrorReason::OverQuota,
         PublishRefused::Statement { .. } => ErrorReason::BadStatement,

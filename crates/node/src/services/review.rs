@@ -71,15 +71,21 @@ impl Review for ReviewService {
         let this = self.clone();
         let filtered_by_borrower = request.borrower.is_some();
         if request.subject.is_empty() && !filtered_by_borrower {
-            return Ok(Response::new(read_store(move || this.local_acts(limit, &page)).await?));
+            return Ok(Response::new(
+                read_store(move || this.local_acts(limit, &page)).await?,
+            ));
         }
         let mut violations = Violations::default();
-        let resolver =
-            self.resolver(Names::of_tag(&request.subject, request.borrower.as_ref())).await?;
+        let resolver = self
+            .resolver(Names::of_tag(&request.subject, request.borrower.as_ref()))
+            .await?;
         let borrower =
             resolver.tag_or_borrower(&request.subject, request.borrower.as_mut(), &mut violations);
         let borrower = violations.finish(borrower)?;
-        let subjects = read_store(move || this.local_of(&borrower)).await?.into_iter().collect();
+        let subjects = read_store(move || this.local_of(&borrower))
+            .await?
+            .into_iter()
+            .collect();
         Ok(Response::new(v1::ListLocalResponse {
             subjects,
             next_page: String::new(),
@@ -122,7 +128,11 @@ impl Review for ReviewService {
         let person = person::required(&request.by, &request.why, &origin, &mut violations);
         let person = violations.finish(person)?;
         let key = std::mem::take(&mut request.idempotency_key);
-        let write = if request.let_through { Write::ReleaseBrake } else { Write::KeepBraked };
+        let write = if request.let_through {
+            Write::ReleaseBrake
+        } else {
+            Write::KeepBraked
+        };
         let key = requests::idempotency(&self.peppers, origin.method.name(), key, &request);
         let (done, _) = self
             .write
@@ -142,7 +152,9 @@ impl Review for ReviewService {
         &self,
         call: Call<v1::ListLookupsRequest>,
     ) -> Reply<Self::ListLookupsStream> {
-        Ok(Response::new(Box::pin(self.logged_lookups(call.into_inner()).await?)))
+        Ok(Response::new(Box::pin(
+            self.logged_lookups(call.into_inner()).await?,
+        )))
     }
 }
 
@@ -150,24 +162,34 @@ impl ReviewService {
     /// The manual actions that apply to a person, if there are any.
     fn local_of(&self, borrower: &Borrower) -> Result<Option<v1::LocalPart>, LedgerError> {
         let profile = self.profile(borrower)?;
-        let acts = self.decide(borrower, &profile, Timing::InForce, self.now()).actions();
-        let stored =
-            profile.tags.iter().find(|rows| rows.local.as_deref().is_some_and(LocalRow::has_acts));
-        Ok(stored.filter(|_| !acts.is_empty()).map(|rows| v1::LocalPart {
-            subject: rows.tag.0.to_vec(),
-            acts,
-            customers: Vec::new(),
-        }))
+        let acts = self
+            .decide(borrower, &profile, Timing::InForce, self.now())
+            .actions();
+        let stored = profile
+            .tags
+            .iter()
+            .find(|rows| rows.local.as_deref().is_some_and(LocalRow::has_acts));
+        Ok(stored
+            .filter(|_| !acts.is_empty())
+            .map(|rows| v1::LocalPart {
+                subject: rows.tag.0.to_vec(),
+                acts,
+                customers: Vec::new(),
+            }))
     }
 
     fn local_acts(&self, limit: usize, from: &[u8]) -> Result<v1::ListLocalResponse, LedgerError> {
-        let rows = self.store.range(Column::Local, from, CUSTOMERS, MAX_SCANNED)?;
+        let rows = self
+            .store
+            .range(Column::Local, from, CUSTOMERS, MAX_SCANNED)?;
         acts_page(&rows, limit)
     }
 
     fn audit(&self, from: u64, limit: usize) -> Result<v1::ListAuditResponse, LedgerError> {
         let head = self.audit_head()?;
-        let rows = self.store.range_from(Column::Audit, &number_key(from), limit)?;
+        let rows = self
+            .store
+            .range_from(Column::Audit, &number_key(from), limit)?;
         let entries = rows.iter().map(|(key, value)| audit_entry(key, value));
         Ok(v1::ListAuditResponse {
             entries: entries.collect(),
@@ -181,7 +203,9 @@ impl ReadContext {
     /// The last entry of the audit log. Blocks.
     pub(super) fn audit_head(&self) -> Result<AuditHead, LedgerError> {
         let head = self.store.get(Column::Meta, MetaKey::AuditHead.bytes())?;
-        let head = head.map(|bytes| decode_row::<AuditHeadRow>(&bytes)).transpose()?;
+        let head = head
+            .map(|bytes| decode_row::<AuditHeadRow>(&bytes))
+            .transpose()?;
         Ok(AuditHead::of_row(head.as_ref()))
     }
 }
@@ -194,7 +218,9 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         Err(_) => (Vec::new(), value.to_vec()),
     };
     let row = <AuditRow as Message>::decode(entry.as_slice()).unwrap_or_default();
-    let (facts, time) = (row.facts(), |micros| Time::from_micros(micros).map(timestamp));
+    let (facts, time) = (row.facts(), |micros| {
+        Time::from_micros(micros).map(timestamp)
+    });
     v1::AuditEntry {
         person: row.person.unwrap_or_default(),
         measure: facts
@@ -217,7 +243,10 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         effect: facts.effect.as_ref().map(super::effect::to_wire),
         approved_by: facts.approved_by.unwrap_or_default(),
         number: number_of_key(key).unwrap_or_default(),
-        at: (row.number > 0).then(|| Time::from_micros(row.at)).flatten().map(timestamp),
+        at: (row.number > 0)
+            .then(|| Time::from_micros(row.at))
+            .flatten()
+            .map(timestamp),
         by: row.by,
         uid: row.uid,
         act: row.act,

@@ -37,7 +37,11 @@ pub(super) async fn charter_review(
     let charters = context.charters.now();
     // That role may list restricted customers anyway. Others would bypass the look-up log.
     let may_list = Caller::require()?.has_any(&[v1::Role::Review]);
-    let examples = examples_for_caller(if may_list { MAX_MOVE_EXAMPLES } else { MAX_EXAMPLES })?;
+    let examples = examples_for_caller(if may_list {
+        MAX_MOVE_EXAMPLES
+    } else {
+        MAX_EXAMPLES
+    })?;
     let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
     context.checks.flush(&context.writer).await;
     Ok(stream(MAX_WAITING, async move |sender| {
@@ -66,11 +70,17 @@ fn run_review(
         if reported_at.elapsed() >= PROGRESS_INTERVAL {
             reported_at = Instant::now();
             // A caller that does not read must not keep the snapshot open.
-            let _ = sender.try_send(Ok(Message { progress, review: None }));
+            let _ = sender.try_send(Ok(Message {
+                progress,
+                review: None,
+            }));
         }
         !sender.is_closed() && !context.shutdown.has_begun()
     };
-    let mut budget = ReviewBudget { bytes: MAX_REVIEW_BYTES, may_continue: &mut may_continue };
+    let mut budget = ReviewBudget {
+        bytes: MAX_REVIEW_BYTES,
+        may_continue: &mut may_continue,
+    };
     let result: Result<_, ReviewError> = context.store.with_long_snapshot(|ledger| {
         let (charters, readiness) = (context.charters.now(), context.readiness.verdict());
         let node = ReviewedNode {
@@ -85,7 +95,12 @@ fn run_review(
         let warnings = draft.policy_warnings().into_iter().map(|it| it.to_string());
         let gaps = draft.protection_gaps().into_iter().map(|it| it.to_string());
         Ok(v1::CharterReview {
-            changes: charters.newest().changes_to(draft).into_iter().map(change).collect(),
+            changes: charters
+                .newest()
+                .changes_to(draft)
+                .into_iter()
+                .map(change)
+                .collect(),
             policy_warnings: warnings.chain(gaps).collect(),
             has_brake: context.settings.brake.is_some(),
             readiness: Some(readiness.into()),
@@ -93,7 +108,10 @@ fn run_review(
         })
     });
     match result {
-        Ok(review) => Ok(Ok(Message { progress, review: Some(review) })),
+        Ok(review) => Ok(Ok(Message {
+            progress,
+            review: Some(review),
+        })),
         Err(error) => status_of(error).map(Err),
     }
 }
@@ -116,7 +134,9 @@ fn checked_draft(document: Vec<u8>, charters: &Charters) -> Result<Charter, Stat
         let message = format!("version {} is already applied", draft.version);
         return Err(refusal(ErrorReason::NotASuccessor, message));
     }
-    charters.with_draft(draft.clone()).map_err(|error| refused(&error))?;
+    charters
+        .with_draft(draft.clone())
+        .map_err(|error| refused(&error))?;
     Ok(draft)
 }
 
@@ -147,11 +167,14 @@ fn figures(review: &CharterReview, examples: usize) -> v1::CharterReview {
         // Naming other lenders' borrowers would be a look-up.
         borrowers: policy_moves(&review.borrowers.moves, 0),
         borrowers_kept: policy_moves(&review.borrowers.kept, 0),
-        if_effective_today: review.if_effective_today.as_ref().map(|it| v1::PolicyToday {
-            customers: Some(effect(&it.customers)),
-            borrowers: policy_moves(&it.borrowers.moves, 0),
-            borrowers_kept: policy_moves(&it.borrowers.kept, 0),
-        }),
+        if_effective_today: review
+            .if_effective_today
+            .as_ref()
+            .map(|it| v1::PolicyToday {
+                customers: Some(effect(&it.customers)),
+                borrowers: policy_moves(&it.borrowers.moves, 0),
+                borrowers_kept: policy_moves(&it.borrowers.kept, 0),
+            }),
         caveats: caveat_messages(review.caveats.iter()),
         ..Default::default()
     }

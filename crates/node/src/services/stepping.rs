@@ -39,15 +39,23 @@ impl Stepping for SteppingService {
         let to = violations.check("to", to.and_then(|to| not_before(clock.now(), to)));
         let after = violations.check("after", awaited(&request.after));
         let (to, after) = violations.finish(to.zip(after))?;
-        self.wait_for_records(&after).await.map_err(|WriterGone| shutting_down())?;
-        self.advance(&clock, to).await.map_err(|WriterGone| shutting_down())?;
+        self.wait_for_records(&after)
+            .await
+            .map_err(|WriterGone| shutting_down())?;
+        self.advance(&clock, to)
+            .await
+            .map_err(|WriterGone| shutting_down())?;
         Ok(Response::new(v1::StepResponse {}))
     }
 }
 
 impl SteppingService {
     pub(crate) fn new(clock: SteppedClock, writer: WriterView, has_standbys: bool) -> Self {
-        Self { clock: Mutex::new(clock), writer, has_standbys }
+        Self {
+            clock: Mutex::new(clock),
+            writer,
+            has_standbys,
+        }
     }
 
     /// Waits until the node has accepted these records.
@@ -56,7 +64,10 @@ impl SteppingService {
         loop {
             let report = self.writer.next_report().await?;
             let has = |(feed, sequence): (&FeedId, &u64)| {
-                report.heads.iter().any(|(known, head)| known == feed && head.sequence >= *sequence)
+                report
+                    .heads
+                    .iter()
+                    .any(|(known, head)| known == feed && head.sequence >= *sequence)
             };
             if after.iter().all(has) {
                 return Ok(());
@@ -72,7 +83,9 @@ impl SteppingService {
             let report = self.writer.next_report().await?;
             // If it does not go by this clock, no timer fires because of it.
             let goes_by_it = !report.clock.state.is_wrong();
-            let Some(due) = report.due.filter(|due| goes_by_it && *due <= to) else { break };
+            let Some(due) = report.due.filter(|due| goes_by_it && *due <= to) else {
+                break;
+            };
             clock.move_to(due);
         }
         clock.move_to(to);
@@ -84,16 +97,29 @@ impl SteppingService {
 }
 
 fn not_before(now: Time, to: Time) -> Result<Time, String> {
-    if to < now { Err(format!("expected a time from {now} on, got {to}")) } else { Ok(to) }
+    if to < now {
+        Err(format!("expected a time from {now} on, got {to}"))
+    } else {
+        Ok(to)
+    }
 }
 
 fn awaited(after: &[v1::KnownRecord]) -> Result<BTreeMap<FeedId, u64>, String> {
     if after.len() > MAX_AWAITED {
-        return Err(format!("expected at most {MAX_AWAITED} records, got {}", after.len()));
+        return Err(format!(
+            "expected at most {MAX_AWAITED} records, got {}",
+            after.len()
+        ));
     }
     let record = |record: &v1::KnownRecord| {
         let member = record.member.parse().map_err(|error| format!("{error}"))?;
-        Ok((FeedId { member, number: FeedNumber(record.feed) }, record.sequence))
+        Ok((
+            FeedId {
+                member,
+                number: FeedNumber(record.feed),
+            },
+            record.sequence,
+        ))
     };
     after.iter().map(record).collect()
 }

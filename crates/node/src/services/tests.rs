@@ -57,7 +57,10 @@ impl StoppedNode {
     pub(crate) fn new(store: Store, directory: &Path) -> Self {
         let feed = feed(0, 1);
         let reason = "there are no others".to_owned();
-        let start = SigningPrecondition::Forced { reason, last_signed: None };
+        let start = SigningPrecondition::Forced {
+            reason,
+            last_signed: None,
+        };
         let opening = Consortium::new(&Shape::default()).opening(feed, start);
         let signer = opening.signer.clone();
         let replica = Replica::open(&store, opening).expect("it opens");
@@ -68,8 +71,11 @@ impl StoppedNode {
         let (disk, _) = DiskWatch::begin(directory, &shutdown).expect("the system says it");
         let watched = CharterWatch::new(charter_receiver);
         let peppers = Arc::new(Peppers::new(BTreeMap::new()));
-        let side =
-            WriterSide { writer: writer.clone(), links: Arc::default(), charters: watched.clone() };
+        let side = WriterSide {
+            writer: writer.clone(),
+            links: Arc::default(),
+            charters: watched.clone(),
+        };
         let checks = Arc::new(CheckLog::new(disk.clone()));
         let counter = CounterState {
             configured: None,
@@ -128,14 +134,39 @@ impl StoppedNode {
             started_at: clock.now(),
         };
         let directory = directory.to_owned();
-        Self { handles, replica, queue, charters, signer, directory }
+        Self {
+            handles,
+            replica,
+            queue,
+            charters,
+            signer,
+            directory,
+        }
     }
 
     /// Starts its writer.
     pub(crate) fn write(self) {
-        let Self { handles, replica, queue, charters, signer, directory } = self;
-        let NodeHandles { read, links, writer, .. } = handles;
-        let ReadState { store, clock, feed, shutdown, .. } = ReadState::clone(&read);
+        let Self {
+            handles,
+            replica,
+            queue,
+            charters,
+            signer,
+            directory,
+        } = self;
+        let NodeHandles {
+            read,
+            links,
+            writer,
+            ..
+        } = handles;
+        let ReadState {
+            store,
+            clock,
+            feed,
+            shutdown,
+            ..
+        } = ReadState::clone(&read);
         let last_signed = LastSigned::open(&directory.join("last-signed"), feed);
         let last_commit = LastCommitFile::open(&directory.join("last-commit"), clock.clone());
         let disk = StoreDisk {
@@ -160,20 +191,41 @@ impl StoppedNode {
 
 /// The source files below a directory.
 fn sources(directory: &Path) -> Vec<PathBuf> {
-    let paths =
-        std::fs::read_dir(directory).expect("a directory").map(|it| it.expect("read").path());
-    paths.flat_map(|path| if path.is_dir() { sources(&path) } else { vec![path] }).collect()
+    let paths = std::fs::read_dir(directory)
+        .expect("a directory")
+        .map(|it| it.expect("read").path());
+    paths
+        .flat_map(|path| {
+            if path.is_dir() {
+                sources(&path)
+            } else {
+                vec![path]
+            }
+        })
+        .collect()
 }
 
 #[test]
 fn handlers_reach_neither_the_writer_nor_the_cluster_directly() {
     let services = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/services");
-    for path in sources(&services).iter().filter(|path| !path.ends_with("tests.rs")) {
+    for path in sources(&services)
+        .iter()
+        .filter(|path| !path.ends_with("tests.rs"))
+    {
         let text = std::fs::read_to_string(path).expect("a source file");
         let source = text.split("#[cfg(test)]").next().unwrap_or_default();
-        for name in ["crate::cluster", "crate::runtime", "WriterHandle", "store.commit("] {
+        for name in [
+            "crate::cluster",
+            "crate::runtime",
+            "WriterHandle",
+            "store.commit(",
+        ] {
             let is_allowed = name == "WriterHandle" && path.ends_with("services/write.rs");
-            assert!(is_allowed || !source.contains(name), "{} uses {name}", path.display());
+            assert!(
+                is_allowed || !source.contains(name),
+                "{} uses {name}",
+                path.display()
+            );
         }
     }
 }
@@ -185,7 +237,9 @@ fn empty<T: Default>() -> Request<T> {
 fn subject(number: usize) -> v1::Subject {
     let mut tag = [0; 32];
     tag[..8].copy_from_slice(&number.to_be_bytes());
-    v1::Subject { by: Some(By::Tag(SubjectTag(tag).0.to_vec())) }
+    v1::Subject {
+        by: Some(By::Tag(SubjectTag(tag).0.to_vec())),
+    }
 }
 
 /// A request to raise a flag, always the same one for a number.
@@ -199,8 +253,11 @@ fn flag_request(number: usize) -> Request<v1::RaiseFlagsRequest> {
         ..v1::FlagDraft::default()
     };
     let idempotency_key = format!("flag {number}");
-    let request =
-        v1::RaiseFlagsRequest { flags: vec![flag], idempotency_key, ..Default::default() };
+    let request = v1::RaiseFlagsRequest {
+        flags: vec![flag],
+        idempotency_key,
+        ..Default::default()
+    };
     Request::new(request)
 }
 
@@ -208,7 +265,9 @@ async fn raise(
     handles: NodeHandles,
     number: usize,
 ) -> Result<Response<v1::PublishResponse>, Status> {
-    Caller::Anonymous.scope(handles.platform_service().raise_flags(flag_request(number))).await
+    Caller::Anonymous
+        .scope(handles.platform_service().raise_flags(flag_request(number)))
+        .await
 }
 
 /// An answer that must not wait for the writer.
@@ -226,18 +285,26 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
     let node = StoppedNode::new(store, directory.path());
     let handles = node.handles.clone();
     let (platform, operator) = (handles.platform_service(), handles.operator_service());
-    let queued: Vec<_> =
-        (0..MAX_QUEUED).map(|number| tokio::spawn(raise(handles.clone(), number))).collect();
+    let queued: Vec<_> = (0..MAX_QUEUED)
+        .map(|number| tokio::spawn(raise(handles.clone(), number)))
+        .collect();
     while handles.writer.queued() < MAX_QUEUED {
         tokio::task::yield_now().await;
     }
 
-    let refused =
-        unhindered(raise(handles.clone(), MAX_QUEUED)).await.expect_err("there is no room");
+    let refused = unhindered(raise(handles.clone(), MAX_QUEUED))
+        .await
+        .expect_err("there is no room");
     assert_eq!(refused.code(), Code::ResourceExhausted);
     let details = refused.get_error_details();
-    assert_eq!(details.error_info().map(|info| info.reason.as_str()), Some("OVERLOADED"));
-    let delay = details.retry_info().and_then(|info| info.retry_delay).expect("it is told when");
+    assert_eq!(
+        details.error_info().map(|info| info.reason.as_str()),
+        Some("OVERLOADED")
+    );
+    let delay = details
+        .retry_info()
+        .and_then(|info| info.retry_delay)
+        .expect("it is told when");
     assert!(delay > Duration::ZERO);
     let status = unhindered(Caller::Anonymous.scope(operator.get_status(empty())))
         .await
@@ -247,14 +314,20 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
         .await
         .expect("it answers");
     assert_eq!(peers.peers.len(), 3);
-    let request = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
+    let request = v1::LookupRequest {
+        subjects: vec![subject(0)],
+        ..Default::default()
+    };
     let lookup = Caller::Anonymous.scope(platform.lookup(Request::new(request)));
     let found = unhindered(lookup).await.expect("it answers");
     assert_eq!(found.decisions.len(), 1);
 
     node.write();
     for write in queued {
-        write.await.expect("it does not panic").expect("what was queued is written");
+        write
+            .await
+            .expect("it does not panic")
+            .expect("what was queued is written");
     }
     let status = unhindered(Caller::Anonymous.scope(operator.get_status(empty())))
         .await
@@ -262,7 +335,9 @@ async fn a_busy_node_answers_and_refuses_what_it_cannot_write_in_time() {
     assert!(status.records > 0, "what was acknowledged is in it");
     // Nothing of the refused request was written: sent again, it is the first with its key.
     for repeated in [false, true] {
-        let raised = unhindered(raise(handles.clone(), MAX_QUEUED)).await.expect("there is room");
+        let raised = unhindered(raise(handles.clone(), MAX_QUEUED))
+            .await
+            .expect("there is room");
         assert_eq!(raised.repeated_request, repeated);
     }
 }
@@ -273,28 +348,51 @@ async fn a_request_without_a_caller_is_refused() {
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
     let node = StoppedNode::new(store, directory.path());
     let all_refused = |handles: NodeHandles| async move {
-        let lookup = v1::LookupRequest { subjects: vec![subject(0)], ..Default::default() };
-        let explain = v1::ExplainRequest { subject: Some(subject(0)), ..Default::default() };
+        let lookup = v1::LookupRequest {
+            subjects: vec![subject(0)],
+            ..Default::default()
+        };
+        let explain = v1::ExplainRequest {
+            subject: Some(subject(0)),
+            ..Default::default()
+        };
         let (platform, operator) = (handles.platform_service(), handles.operator_service());
-        let review = ReviewService { read: handles.read.clone(), write: handles.write_context() };
-        let mut journal = unhindered(operator.watch_journal(empty())).await.expect("a stream");
+        let review = ReviewService {
+            read: handles.read.clone(),
+            write: handles.write_context(),
+        };
+        let mut journal = unhindered(operator.watch_journal(empty()))
+            .await
+            .expect("a stream");
         for error in [
-            unhindered(platform.lookup(Request::new(lookup))).await.err(),
-            unhindered(platform.explain(Request::new(explain))).await.err(),
-            unhindered(platform.raise_flags(flag_request(0))).await.err(),
+            unhindered(platform.lookup(Request::new(lookup)))
+                .await
+                .err(),
+            unhindered(platform.explain(Request::new(explain)))
+                .await
+                .err(),
+            unhindered(platform.raise_flags(flag_request(0)))
+                .await
+                .err(),
             unhindered(review.exempt(empty())).await.err(),
             unhindered(review.list_audit(empty())).await.err(),
             unhindered(operator.get_status(empty())).await.err(),
             journal.next().await.and_then(Result::err),
         ] {
-            assert_eq!(error.map(|status| status.code()), Some(Code::PermissionDenied));
+            assert_eq!(
+                error.map(|status| status.code()),
+                Some(Code::PermissionDenied)
+            );
         }
         assert_eq!(handles.writer.queued(), 0);
     };
     all_refused(node.handles.clone()).await;
     Caller::Guest.scope(all_refused(node.handles.clone())).await;
     let spawned = async { tokio::spawn(all_refused(node.handles.clone())).await };
-    Caller::Owner.scope(spawned).await.expect("a spawned task does not inherit the caller");
+    Caller::Owner
+        .scope(spawned)
+        .await
+        .expect("a spawned task does not inherit the caller");
 }
 
 #[tokio::test(start_paused = true)]
@@ -315,9 +413,15 @@ async fn a_write_that_contradicts_the_method_table_is_refused() {
         };
         [
             write.submit(&read, publish(None)).await.err(),
-            write.submit(&export, publish(Some(export.account()))).await.err(),
+            write
+                .submit(&export, publish(Some(export.account())))
+                .await
+                .err(),
             write.submit(&audited, publish(None)).await.err(),
-            write.submit(&unaudited, publish(Some(unaudited.account()))).await.err(),
+            write
+                .submit(&unaudited, publish(Some(unaudited.account())))
+                .await
+                .err(),
         ]
     });
     let refusals = tokio::time::timeout(Duration::from_secs(1), refusals).await;

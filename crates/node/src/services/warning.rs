@@ -24,8 +24,11 @@ tokio::task_local! {
 
 /// Runs a call, and also returns the headers to add to its response.
 pub(crate) async fn collect<F: Future>(call: F) -> (F::Output, HeaderMap) {
-    let (output, Noted { gap, input }) =
-        NOTED.scope(Cell::default(), async { (call.await, NOTED.with(Cell::get)) }).await;
+    let (output, Noted { gap, input }) = NOTED
+        .scope(Cell::default(), async {
+            (call.await, NOTED.with(Cell::get))
+        })
+        .await;
     let gap = gap.map(|it| (it.to_string(), it.diagnostic().code()));
     let input = input.map(|it| (it.to_string(), it.diagnostic().code()));
     let (sentences, codes): (Vec<_>, Vec<_>) = gap.into_iter().chain(input).unzip();
@@ -33,7 +36,10 @@ pub(crate) async fn collect<F: Future>(call: F) -> (F::Output, HeaderMap) {
     if let Some(code) = codes.first() {
         let sentence = HeaderValue::try_from(sentences.join("; ")).expect("warnings are ASCII");
         headers.insert(WARNING_HEADER, sentence);
-        headers.insert(WARNING_CODE_HEADER, HeaderValue::from_static(code.as_str_name()));
+        headers.insert(
+            WARNING_CODE_HEADER,
+            HeaderValue::from_static(code.as_str_name()),
+        );
     }
     (output, headers)
 }
@@ -45,7 +51,10 @@ pub(super) fn collect_blocking<T>(work: impl FnOnce() -> T) -> (T, Option<Gap>) 
 
 /// Notes a gap for the current call, unless it has one already, and passes it through.
 pub(super) fn note(gap: Option<Gap>) -> Option<Gap> {
-    update(|noted| Noted { gap: noted.gap.or(gap), ..noted });
+    update(|noted| Noted {
+        gap: noted.gap.or(gap),
+        ..noted
+    });
     gap
 }
 
@@ -67,8 +76,13 @@ pub(super) fn note_input(input: Tolerated) {
     logged.call_once(|| tracing::warn!("{input} (logged once)"));
     update(|noted| {
         // A phone may well be right, so its warning hides no other.
-        let earlier = noted.input.filter(|it| !matches!(it, Tolerated::LocalPhone));
-        Noted { input: earlier.or(Some(input)), ..noted }
+        let earlier = noted
+            .input
+            .filter(|it| !matches!(it, Tolerated::LocalPhone));
+        Noted {
+            input: earlier.or(Some(input)),
+            ..noted
+        }
     });
 }
 

@@ -101,7 +101,15 @@ impl WriteContext {
         disk: DiskWatch,
         salts: Salts,
     ) -> Self {
-        Self { read, salts, handles: Shared::new(WriteHandles { writer, links, disk }) }
+        Self {
+            read,
+            salts,
+            handles: Shared::new(WriteHandles {
+                writer,
+                links,
+                disk,
+            }),
+        }
     }
 
     /// Removes stored checks, on which no decision depends.
@@ -135,18 +143,35 @@ impl WriteContext {
         let spec = method.spec();
         if class != (spec.effect, spec.audit) {
             tracing::error!(?method, ?class, "a write contradicts the method table");
-            return Err(Status::internal("this call may not write that: see the node's log"));
+            return Err(Status::internal(
+                "this call may not write that: see the node's log",
+            ));
         }
         // Readers would otherwise see the queued checks of an erased application until the next batch.
         if matches!(method, Method::Erase) {
             self.checks.flush(&self.writer).await;
         }
         let is_strict = self.settings.strict_four_eyes && spec.effect == Effect::Write;
-        let oversight = if is_strict { origin.oversight()? } else { Oversight::None };
+        let oversight = if is_strict {
+            origin.oversight()?
+        } else {
+            Oversight::None
+        };
         let (queued, closes_entries) = (self.queued_for_counter(), write.closes_entries());
-        let output =
-            write.run(&Writing { context: self, origin, oversight, now: self.now() }).await?;
-        match self.counter_context.configured.as_ref().filter(|_| !self.writer.is_mirror()) {
+        let output = write
+            .run(&Writing {
+                context: self,
+                origin,
+                oversight,
+                now: self.now(),
+            })
+            .await?;
+        match self
+            .counter_context
+            .configured
+            .as_ref()
+            .filter(|_| !self.writer.is_mirror())
+        {
             Some(counter) if closes_entries => {
                 Box::pin(counter.flush(&self.counter_context)).await?;
             }
@@ -168,15 +193,23 @@ impl WriteContext {
     /// Fetches the disputes at the counter ahead of the next poll. During an outage, the last list stays.
     /// Returns whether the queue is up to date.
     pub(super) async fn refresh_disputes(&self) -> bool {
-        let Ok(Some(counter)) = self.counter() else { return !self.uses_counter() };
+        let Ok(Some(counter)) = self.counter() else {
+            return !self.uses_counter();
+        };
         let copy = Box::pin(counter.copy_disputes(&self.counter_context, &self.handles.writer));
-        matches!(tokio::time::timeout(counter.config.timeout(), copy).await, Ok(Ok(())))
+        matches!(
+            tokio::time::timeout(counter.config.timeout(), copy).await,
+            Ok(Ok(()))
+        )
     }
 
     /// Brings the copies and the known erasures up to date. Returns false if the counter keeps no history.
     pub(super) async fn reconcile(&self, counter: &Counter) -> Result<bool, Status> {
-        let copies =
-            CopyWriter { counter, node: &self.counter_context, writer: &self.handles.writer };
+        let copies = CopyWriter {
+            counter,
+            node: &self.counter_context,
+            writer: &self.handles.writer,
+        };
         Box::pin(copies.erase_returned_loans()).await?;
         copies.reconcile(ReconcileStage::Done).await
     }
@@ -272,7 +305,15 @@ where
             let is_changed = matches!(result, Ok(_) | Err(TokenError::MayReturn(_)));
             // A retry is refused because of its first attempt, which a cluster may not have logged
             // yet. Any commit logs it.
-            commit(&writer, if is_changed { entry.into() } else { Input::Tick }).await?;
+            commit(
+                &writer,
+                if is_changed {
+                    entry.into()
+                } else {
+                    Input::Tick
+                },
+            )
+            .await?;
             Ok(result)
         });
         task.await.map_err(|_| shutting_down())?
@@ -280,8 +321,20 @@ where
 }
 
 impl From<AuditEntry> for Input {
-    fn from(AuditEntry { person, act, subject, detail }: AuditEntry) -> Self {
-        Self::Audit { person, act, subject, detail }
+    fn from(
+        AuditEntry {
+            person,
+            act,
+            subject,
+            detail,
+        }: AuditEntry,
+    ) -> Self {
+        Self::Audit {
+            person,
+            act,
+            subject,
+            detail,
+        }
     }
 }
 

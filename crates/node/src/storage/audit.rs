@@ -65,7 +65,12 @@ pub(crate) fn replay_store(
     let path = store.path();
     let ledger = ScratchLedger::create(store).map_err(|error| unwritable(path, error))?;
     let space = |path: &Path| DiskSpace::read(path, DiskState::Enough);
-    let mut scratch = GuardedScratch { ledger, path, cancel, space };
+    let mut scratch = GuardedScratch {
+        ledger,
+        path,
+        cancel,
+        space,
+    };
     recompute(store, &mut scratch, first, now).map_err(ReplayError::from)
 }
 
@@ -79,7 +84,11 @@ struct GuardedScratch<'a> {
 
 impl GuardedScratch<'_> {
     fn check_cancelled(&self) -> Result<(), ReplayError> {
-        if self.cancel.has_begun() { Err(ReplayError::Cancelled) } else { Ok(()) }
+        if self.cancel.has_begun() {
+            Err(ReplayError::Cancelled)
+        } else {
+            Ok(())
+        }
     }
 
     fn check_space(&self) -> Result<(), ReplayError> {
@@ -113,7 +122,10 @@ impl Scratch for GuardedScratch<'_> {
     fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerError> {
         self.check_cancelled()?;
         self.check_space()?;
-        Ok(self.ledger.write(rows).map_err(|error| unwritable(self.path, error))?)
+        Ok(self
+            .ledger
+            .write(rows)
+            .map_err(|error| unwritable(self.path, error))?)
     }
 }
 
@@ -137,8 +149,12 @@ impl From<ReplayError> for LedgerError {
 
 impl From<LedgerError> for ReplayError {
     fn from(fault: LedgerError) -> Self {
-        let LedgerError::Storage(cause) = fault else { return Self::Unreadable(fault) };
-        cause.downcast().map_or_else(|it| Self::Unreadable(LedgerError::Storage(it)), |it| *it)
+        let LedgerError::Storage(cause) = fault else {
+            return Self::Unreadable(fault);
+        };
+        cause
+            .downcast()
+            .map_or_else(|it| Self::Unreadable(LedgerError::Storage(it)), |it| *it)
     }
 }
 
@@ -151,7 +167,11 @@ mod tests {
 
     #[expect(clippy::unnecessary_wraps, reason = "it stands in for a system call")]
     fn disk<const FREE: u64>(_: &Path) -> io::Result<DiskSpace> {
-        Ok(DiskSpace { free: FREE, total: 1_000 * RESERVED_BYTES, state: DiskState::Low })
+        Ok(DiskSpace {
+            free: FREE,
+            total: 1_000 * RESERVED_BYTES,
+            state: DiskState::Low,
+        })
     }
 
     #[test]
@@ -166,7 +186,9 @@ mod tests {
             space: disk::<{ 2 * RESERVED_BYTES }>,
         };
         let write = |scratch: &mut GuardedScratch<'_>| {
-            scratch.write(&mut std::iter::empty()).map_err(ReplayError::from)
+            scratch
+                .write(&mut std::iter::empty())
+                .map_err(ReplayError::from)
         };
         write(&mut scratch).unwrap();
         scratch.space = disk::<{ 2 * RESERVED_BYTES - 1 }>;

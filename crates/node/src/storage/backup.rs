@@ -27,7 +27,11 @@ pub struct RestoreOptions {
 pub fn restore(options: &RestoreOptions) -> anyhow::Result<Restored> {
     let name = options.from.display();
     let file = File::open(&options.from).with_context(|| format!("cannot read {name}"))?;
-    let keys = options.content_keys.as_deref().map(ContentKeys::open_read_only).transpose()?;
+    let keys = options
+        .content_keys
+        .as_deref()
+        .map(ContentKeys::open_read_only)
+        .transpose()?;
     let mut file = BufReader::with_capacity(1 << 20, file);
     let restored = interlock_store::restore(&mut file, &options.data, keys.as_ref(), random()?);
     restored.with_context(|| format!("cannot restore {name}"))

@@ -26,7 +26,9 @@ pub(crate) async fn destroy_forever(
     let mut scope = destructions.first;
     loop {
         let (store, keys) = (store.clone(), keys.clone());
-        let Ok(done) = run_blocking(move || destroy(&store, &keys, scope)).await else { return };
+        let Ok(done) = run_blocking(move || destroy(&store, &keys, scope)).await else {
+            return;
+        };
         let next = async {
             match done {
                 Ok(report) => {
@@ -65,7 +67,11 @@ pub fn destroy(
         Scope::Everything => (Some(store.destroy_everything(keys)?), last.or(Some(0))),
     };
     if let Some(purged) = purged {
-        tracing::info!(tables = purged.tables, logs = purged.logs, "destroyed erased content");
+        tracing::info!(
+            tables = purged.tables,
+            logs = purged.logs,
+            "destroyed erased content"
+        );
     }
     Ok(last.map(Input::Destroyed))
 }

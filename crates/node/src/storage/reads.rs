@@ -42,7 +42,10 @@ pub(crate) async fn read_store_in<T: Send + 'static>(
         Ok(Err(error)) => {
             // Operators' log filters may name this target.
             tracing::error!(target: "interlock_node::services", %error, "cannot read the store");
-            Err(refusal(ErrorReason::StoreFailed, "the store cannot be read, see the node's log"))
+            Err(refusal(
+                ErrorReason::StoreFailed,
+                "the store cannot be read, see the node's log",
+            ))
         }
         Err(_) => Err(shutting_down()),
     }

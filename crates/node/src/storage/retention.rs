@@ -88,10 +88,16 @@ impl Retention {
             let statement = Statement::Erase(Erase { statement, ground });
             Ok(SaltedDraft::new(random()?, statement))
         };
-        let drafts = over.into_iter().map(erase).collect::<anyhow::Result<Vec<_>>>()?;
+        let drafts = over
+            .into_iter()
+            .map(erase)
+            .collect::<anyhow::Result<Vec<_>>>()?;
         let statements = drafts.len();
         self.writer.write_own(drafts.into()).await?.result?;
-        tracing::info!(statements, "asked for the erasure of what is past its retention");
+        tracing::info!(
+            statements,
+            "asked for the erasure of what is past its retention"
+        );
         Ok(())
     }
 }

@@ -76,7 +76,10 @@ impl Clock {
     /// A clock that stands at `at`.
     pub fn standing_at(at: Time) -> Self {
         let clock = SteppedClock(Arc::new(watch::Sender::new(at)));
-        Self(TimeSource::Stepped { clock, compared: false })
+        Self(TimeSource::Stepped {
+            clock,
+            compared: false,
+        })
     }
 
     /// The current time.
@@ -97,7 +100,10 @@ impl Clock {
 
     /// Whether the node compares it with the clocks of the other members.
     pub const fn is_compared(&self) -> bool {
-        matches!(self.0, TimeSource::Reading(_) | TimeSource::Stepped { compared: true, .. })
+        matches!(
+            self.0,
+            TimeSource::Reading(_) | TimeSource::Stepped { compared: true, .. }
+        )
     }
 
     /// Waits for this long; a stepped clock has to be moved that far.
@@ -170,10 +176,20 @@ mod tests {
 
     #[test]
     fn only_this_machine_is_loopback() {
-        for address in ["127.0.0.1:7100", "127.9.8.7:1", "[::1]:7100", "localhost:7100"] {
+        for address in [
+            "127.0.0.1:7100",
+            "127.9.8.7:1",
+            "[::1]:7100",
+            "localhost:7100",
+        ] {
             assert!(is_loopback(address), "{address}");
         }
-        for address in ["10.0.0.1:7100", "node.example:7100", "[2001:db8::1]:7100", ""] {
+        for address in [
+            "10.0.0.1:7100",
+            "node.example:7100",
+            "[2001:db8::1]:7100",
+            "",
+        ] {
             assert!(!is_loopback(address), "{address}");
         }
     }
@@ -194,8 +210,15 @@ mod tests {
         tokio::task::yield_now().await;
         assert!(!slept.is_finished());
         stepped.move_to(start.plus(Span::from_secs(60)));
-        assert_eq!(slept.await.expect("it wakes"), start.plus(Span::from_secs(60)));
+        assert_eq!(
+            slept.await.expect("it wakes"),
+            start.plus(Span::from_secs(60))
+        );
         stepped.move_to(start);
-        assert_eq!(clock.now(), start.plus(Span::from_secs(60)), "it never goes back");
+        assert_eq!(
+            clock.now(),
+            start.plus(Span::from_secs(60)),
+            "it never goes back"
+        );
     }
 }

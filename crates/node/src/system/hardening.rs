@@ -31,7 +31,13 @@ pub fn forbid_core_dumps() -> std::io::Result<()> {
     #[cfg(target_os = "linux")]
     set_dumpable_behavior(DumpableBehavior::NotDumpable)?;
     let maximum = getrlimit(Resource::Core).maximum;
-    setrlimit(Resource::Core, Rlimit { current: Some(0), maximum })?;
+    setrlimit(
+        Resource::Core,
+        Rlimit {
+            current: Some(0),
+            maximum,
+        },
+    )?;
     Ok(())
 }
 
@@ -43,7 +49,13 @@ pub fn allow_core_dumps() -> std::io::Result<()> {
     #[cfg(target_os = "linux")]
     set_dumpable_behavior(DumpableBehavior::Dumpable)?;
     let maximum = getrlimit(Resource::Core).maximum;
-    setrlimit(Resource::Core, Rlimit { current: maximum, maximum })?;
+    setrlimit(
+        Resource::Core,
+        Rlimit {
+            current: maximum,
+            maximum,
+        },
+    )?;
     Ok(())
 }
 
@@ -58,7 +70,9 @@ pub fn guard_panic_messages() {
 }
 
 fn panic_line(info: &PanicHookInfo<'_>) -> String {
-    let place = info.location().map(|place| format!(" at {}:{}", place.file(), place.line()));
+    let place = info
+        .location()
+        .map(|place| format!(" at {}:{}", place.file(), place.line()));
     let place = place.unwrap_or_default();
     match info.payload().downcast_ref::<&'static str>() {
         Some(literal) => format!("{place}: {literal}"),
@@ -77,12 +91,23 @@ mod tests {
 
     #[test]
     fn only_our_own_lines_go_into_detail() {
-        for target in ["interlock", "interlock_node::peers", "interlock_store", "interlock::cli"] {
+        for target in [
+            "interlock",
+            "interlock_node::peers",
+            "interlock_store",
+            "interlock::cli",
+        ] {
             assert!(may_be_logged(target, Level::TRACE), "{target}");
         }
-        for target in
-            ["h2::codec", "hyper", "hyper_util", "tonic", "tower::buffer", "rustls", "interlocking"]
-        {
+        for target in [
+            "h2::codec",
+            "hyper",
+            "hyper_util",
+            "tonic",
+            "tower::buffer",
+            "rustls",
+            "interlocking",
+        ] {
             assert!(!may_be_logged(target, Level::DEBUG), "{target}");
             assert!(!may_be_logged(target, Level::TRACE), "{target}");
             assert!(may_be_logged(target, Level::INFO), "{target}");
@@ -92,7 +117,10 @@ mod tests {
     #[test]
     fn core_dumps_can_be_forbidden() {
         forbid_core_dumps().expect("the system allows it");
-        assert_eq!(dumpable_behavior().expect("it is known"), DumpableBehavior::NotDumpable);
+        assert_eq!(
+            dumpable_behavior().expect("it is known"),
+            DumpableBehavior::NotDumpable
+        );
         assert_eq!(getrlimit(Resource::Core).current, Some(0));
     }
 
@@ -101,7 +129,10 @@ mod tests {
         let lines = Arc::new(Mutex::new(Vec::new()));
         let logged = lines.clone();
         std::panic::set_hook(Box::new(move |info| {
-            logged.lock().expect("nobody panics here").push(panic_line(info));
+            logged
+                .lock()
+                .expect("nobody panics here")
+                .push(panic_line(info));
         }));
         let secret = "11010519491231002X";
         let panics: [fn(&str); 2] = [

@@ -33,7 +33,13 @@ pub fn raise_limit() -> std::io::Result<()> {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
     let wanted = maximum.unwrap_or(MACOS_OPEN_MAX);
     if current.is_some_and(|current| current < wanted) {
-        setrlimit(Resource::Nofile, Rlimit { current: Some(wanted), maximum })?;
+        setrlimit(
+            Resource::Nofile,
+            Rlimit {
+                current: Some(wanted),
+                maximum,
+            },
+        )?;
     }
     Ok(())
 }
@@ -48,7 +54,9 @@ pub(crate) struct OpenFiles {
 impl OpenFiles {
     /// As the system limits this process.
     pub(crate) fn of_this_process() -> Self {
-        Self { limit: getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX) }
+        Self {
+            limit: getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX),
+        }
     }
 
     /// How many connections each of so many listeners of the API may have open.
@@ -117,6 +125,9 @@ mod tests {
         assert_eq!(plenty.api_connections(None, 2), MAX_API_CONNECTIONS);
         assert_eq!(plenty.api_connections(Some(9_000), 1), 9_000);
         assert_eq!(plenty.connections_a_member(500, 16), 16);
-        assert_eq!(OpenFiles { limit: 1_024 }.api_connections(Some(9_000), 1), 341);
+        assert_eq!(
+            OpenFiles { limit: 1_024 }.api_connections(Some(9_000), 1),
+            341
+        );
     }
 }

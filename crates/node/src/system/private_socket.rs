@@ -63,7 +63,10 @@ pub(crate) struct SocketFile {
 impl SocketFile {
     /// For the socket that was just bound at `path`.
     pub(crate) fn new(path: &Path) -> Self {
-        Self { path: path.to_owned(), identity: identity(path) }
+        Self {
+            path: path.to_owned(),
+            identity: identity(path),
+        }
     }
 }
 
@@ -97,13 +100,18 @@ mod tests {
         std::fs::write(&file, "5ec2e7").expect("it is ours");
         let link = dir.path().join("link");
         std::os::unix::fs::symlink(&file, &link).expect("it is ours");
-        for (wrong, kind) in
-            [(&file, "a file"), (&link, "a symbolic link"), (&dir.path().to_owned(), "a directory")]
-        {
+        for (wrong, kind) in [
+            (&file, "a file"),
+            (&link, "a symbolic link"),
+            (&dir.path().to_owned(), "a directory"),
+        ] {
             let error = format!("{:#}", bind(wrong).expect_err("it is no socket"));
             assert!(error.contains(kind), "{error}");
         }
-        assert_eq!(std::fs::read_to_string(&link).expect("it is still there"), "5ec2e7");
+        assert_eq!(
+            std::fs::read_to_string(&link).expect("it is still there"),
+            "5ec2e7"
+        );
     }
 
     #[test]

@@ -24,10 +24,12 @@ pub(crate) fn run_batch<F: Future>(
     mut request: Pin<&mut F>,
 ) -> impl Future<Output = F::Output> {
     let is_large = items > MAX_INLINE_ITEMS && !is_single();
-    poll_fn(move |cx| match is_large.then(|| BATCH_THREADS.try_acquire()) {
-        Some(Ok(_thread)) => block_in_place(|| request.as_mut().poll(cx)),
-        _ => request.as_mut().poll(cx),
-    })
+    poll_fn(
+        move |cx| match is_large.then(|| BATCH_THREADS.try_acquire()) {
+            Some(Ok(_thread)) => block_in_place(|| request.as_mut().poll(cx)),
+            _ => request.as_mut().poll(cx),
+        },
+    )
 }
 
 /// Runs blocking work off the async tasks.
@@ -37,7 +39,11 @@ pub(crate) fn run_batch<F: Future>(
 pub(crate) async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, JoinError> {
-    if is_single() { Ok(work()) } else { tokio::task::spawn_blocking(work).await }
+    if is_single() {
+        Ok(work())
+    } else {
+        tokio::task::spawn_blocking(work).await
+    }
 }
 
 /// Runs a task that blocks again and again on a thread of its own. The receiver gets its result, or

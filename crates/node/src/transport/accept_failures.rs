@@ -17,7 +17,10 @@ pub struct AcceptFailures {
 impl AcceptFailures {
     /// For a listener that the log calls so.
     pub const fn of(listener: &'static str) -> Self {
-        Self { listener, failing: false }
+        Self {
+            listener,
+            failing: false,
+        }
     }
 
     /// The system gave an error instead of a connection. Returns how long to wait, which is nothing

@@ -133,7 +133,12 @@ impl SignedBinding {
 
     /// Whether the feed's key signed this binding for this transport key.
     pub(super) fn is_signed_by(&self, key: &PublicKey, transport_key: Digest) -> bool {
-        key.verify(Domain::Transport, &self.binding.message(transport_key), &self.signature).is_ok()
+        key.verify(
+            Domain::Transport,
+            &self.binding.message(transport_key),
+            &self.signature,
+        )
+        .is_ok()
     }
 }
 
@@ -148,7 +153,11 @@ mod tests {
         let (_, uuid) = BINDING_OID.rsplit_once('.').expect("dotted");
         let uuid: u128 = uuid.parse().expect("a number of 128 bits");
         assert_eq!(uuid, 0x2f50_1e14_be12_4b13_8038_1b48_4e5e_1be3);
-        assert_eq!(BINDING_OID_DER[0], 2 * 40 + 25, "the arcs 2 and 25 share a byte");
+        assert_eq!(
+            BINDING_OID_DER[0],
+            2 * 40 + 25,
+            "the arcs 2 and 25 share a byte"
+        );
         let decoded = BINDING_OID_DER[1..]
             .iter()
             .fold(0_u128, |value, byte| value << 7 | u128::from(byte & 0x7f));
@@ -160,7 +169,10 @@ mod tests {
         let key = SigningKey::from_seed([7; 32]);
         let binding = Binding {
             consortium: ConsortiumId([3; 32]),
-            feed: FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(2) },
+            feed: FeedId {
+                member: "acme".parse().expect("valid"),
+                number: FeedNumber(2),
+            },
             not_before: Time::MIN,
             not_after: Time::MAX,
         };
@@ -180,7 +192,10 @@ mod tests {
                 bytes[at] ^= flip;
                 if let Some(other) = SignedBinding::decode(&bytes) {
                     assert_eq!(other.encode(), bytes, "byte {at}");
-                    assert!(!other.is_signed_by(&key.public(), Digest([9; 32])), "byte {at}");
+                    assert!(
+                        !other.is_signed_by(&key.public(), Digest([9; 32])),
+                        "byte {at}"
+                    );
                 }
             }
         }

@@ -86,13 +86,19 @@ pub(super) fn write(key: &KeyPair, label: &Label, binding: &[u8]) -> Result<Vec<
         ],
     );
     let signature = key.sign(&body)?;
-    Ok(element(SEQUENCE, &[&body, &ED25519, &element(BIT_STRING, &[&[0], &signature])]))
+    Ok(element(
+        SEQUENCE,
+        &[&body, &ED25519, &element(BIT_STRING, &[&[0], &signature])],
+    ))
 }
 
 /// A serial number that is positive and as short as DER wants it, different for each key.
 fn serial(spki: &[u8]) -> [u8; 16] {
     let digest = transport_key_digest(spki);
-    let mut serial = *digest.as_bytes().first_chunk().expect("a digest has 32 bytes");
+    let mut serial = *digest
+        .as_bytes()
+        .first_chunk()
+        .expect("a digest has 32 bytes");
     serial[0] = serial[0] & 0x7f | 0x40;
     serial
 }
@@ -100,7 +106,12 @@ fn serial(spki: &[u8]) -> [u8; 16] {
 /// A date to the second; two digits of the year from 1950 to 2049, four outside (RFC 5280).
 fn date(at: Time) -> Vec<u8> {
     let text = at.to_string();
-    let digits: Vec<u8> = text.bytes().take(19).filter(u8::is_ascii_digit).chain(*b"Z").collect();
+    let digits: Vec<u8> = text
+        .bytes()
+        .take(19)
+        .filter(u8::is_ascii_digit)
+        .chain(*b"Z")
+        .collect();
     if (&b"1950"[..]..=&b"2049"[..]).contains(&&digits[..4]) {
         element(UTC_TIME, &[&digits[2..]])
     } else {

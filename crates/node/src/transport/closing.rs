@@ -30,7 +30,14 @@ pub(super) struct Closing<S> {
 impl<S> Closing<S> {
     pub(super) fn new(stream: S) -> (Self, OpenConnection) {
         let (held, released) = oneshot::channel();
-        (Self { stream, released: Some(released), is_closed: false }, OpenConnection(held))
+        (
+            Self {
+                stream,
+                released: Some(released),
+                is_closed: false,
+            },
+            OpenConnection(held),
+        )
     }
 }
 

@@ -148,7 +148,9 @@ impl<N: Network> Transport<N> {
         protocol: &[u8],
     ) -> Result<(TlsStream<N::Stream>, PeerIdentity), DialError> {
         let bad_address = || DialError::BadAddress(address.to_owned());
-        let uri: Uri = format!("http://{address}").parse().map_err(|_| bad_address())?;
+        let uri: Uri = format!("http://{address}")
+            .parse()
+            .map_err(|_| bad_address())?;
         if uri.port_u16().is_none() || uri.authority().is_none_or(|it| it.as_str() != address) {
             return Err(bad_address());
         }
@@ -159,12 +161,17 @@ impl<N: Network> Transport<N> {
         let stream = timeout(CONNECT_TIMEOUT, self.network.connect(address))
             .await
             .unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
-            .map_err(|source| DialError::Unreachable { address: address.to_owned(), source })?;
+            .map_err(|source| DialError::Unreachable {
+                address: address.to_owned(),
+                source,
+            })?;
         let verifier = PeerVerifier::new(self.roster.clone(), self.clock.clone());
         let mut config = client_config(self.credentials.clone(), verifier.clone(), member);
         config.alpn_protocols = vec![protocol.to_vec()];
         let handshake = connect_tls(stream, TlsConnector::from(Arc::new(config)), verifier);
-        Ok(timeout(HANDSHAKE_TIMEOUT, handshake).await.map_err(|_| HandshakeError::TimedOut)??)
+        Ok(timeout(HANDSHAKE_TIMEOUT, handshake)
+            .await
+            .map_err(|_| HandshakeError::TimedOut)??)
     }
 }
 
@@ -181,8 +188,15 @@ impl Dialled {
             std::future::ready(stream.ok_or(DialError::Over))
         });
         let endpoint = with_client_limits(Endpoint::from_static(NO_ORIGIN));
-        let channel = endpoint.connect_with_connector(connector).await.map_err(DialError::Http2)?;
-        Ok(Self { channel, peer, connection })
+        let channel = endpoint
+            .connect_with_connector(connector)
+            .await
+            .map_err(DialError::Http2)?;
+        Ok(Self {
+            channel,
+            peer,
+            connection,
+        })
     }
 }
 

@@ -68,7 +68,10 @@ impl TransportIdentity {
         let signer = any_eddsa_type(&PrivatePkcs8KeyDer::from(key.serialized_der()))
             .map_err(|err| IdentityError::Key(err.to_string()))?;
         let certified = CertifiedKey::new(vec![CertificateDer::from(certificate)], signer);
-        Ok(Self { binding, certified: Arc::new(certified) })
+        Ok(Self {
+            binding,
+            certified: Arc::new(certified),
+        })
     }
 
     /// The binding in the certificate.
@@ -78,13 +81,18 @@ impl TransportIdentity {
 
     /// The certificate, in DER.
     pub fn certificate_der(&self) -> &[u8] {
-        self.certified.cert.first().map_or(&[], |certificate| certificate)
+        self.certified
+            .cert
+            .first()
+            .map_or(&[], |certificate| certificate)
     }
 }
 
 impl fmt::Debug for TransportIdentity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("TransportIdentity").field("binding", &self.binding).finish_non_exhaustive()
+        f.debug_struct("TransportIdentity")
+            .field("binding", &self.binding)
+            .finish_non_exhaustive()
     }
 }
 
@@ -98,7 +106,9 @@ pub struct Credentials {
 impl Credentials {
     /// Shows `identity` from the start.
     pub fn new(identity: TransportIdentity) -> Self {
-        Self { current: watch::Sender::new(Some(identity)) }
+        Self {
+            current: watch::Sender::new(Some(identity)),
+        }
     }
 
     /// Shows `identity` from the next handshake on; connections that stand are left alone.

@@ -59,7 +59,14 @@ impl<N: Network> Transport<N> {
             failures: AcceptFailures::of("peers"),
             pause: None,
         };
-        Ok((local, Incoming { open: Some(open), refusals, shutdown: Box::pin(shutdown) }))
+        Ok((
+            local,
+            Incoming {
+                open: Some(open),
+                refusals,
+                shutdown: Box::pin(shutdown),
+            },
+        ))
     }
 }
 
@@ -86,7 +93,9 @@ impl<L: Listener> Stream for Incoming<L> {
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let this = &mut *self;
-        let Some(open) = &mut this.open else { return Poll::Ready(None) };
+        let Some(open) = &mut this.open else {
+            return Poll::Ready(None);
+        };
         if this.shutdown.as_mut().poll(cx).is_ready() {
             this.open = None;
             return Poll::Ready(None);
@@ -129,7 +138,10 @@ impl<L: Listener> OpenListener<L> {
                     match timeout(HANDSHAKE_TIMEOUT, handshake).await {
                         Ok(Ok(connection)) => Ok(connection),
                         Ok(Err(why)) => Err(RefusedConnection { remote, why }),
-                        Err(_) => Err(RefusedConnection { remote, why: HandshakeError::TimedOut }),
+                        Err(_) => Err(RefusedConnection {
+                            remote,
+                            why: HandshakeError::TimedOut,
+                        }),
                     }
                 });
                 Poll::Ready(Ok(()))
@@ -153,7 +165,11 @@ async fn accept_tls<S: AsyncRead + AsyncWrite + Unpin>(
 ) -> Result<PeerConnection<S>, HandshakeError> {
     let stream = acceptor.accept(stream).await?;
     let peer = verifier.peer_of(stream.get_ref().1)?;
-    Ok(PeerConnection { stream: stream.into(), peer, held: None })
+    Ok(PeerConnection {
+        stream: stream.into(),
+        peer,
+        held: None,
+    })
 }
 
 /// A connection from a member. Services find its [`PeerIdentity`] in a request's extensions.
@@ -167,7 +183,11 @@ pub struct PeerConnection<S> {
 impl<S> PeerConnection<S> {
     /// A connection that this node opened in order to serve `peer`.
     pub(super) const fn outbound(stream: TlsStream<S>, peer: PeerIdentity) -> Self {
-        Self { stream, peer, held: None }
+        Self {
+            stream,
+            peer,
+            held: None,
+        }
     }
 
     /// Whether the node that dialled is the HTTP/2 server.
@@ -235,7 +255,10 @@ pub struct Refusals {
 impl Refusals {
     /// Sends refused connections to the receiver of `sender`.
     pub fn new(sender: mpsc::Sender<RefusedConnection>) -> Self {
-        Self { sender, dropped: Arc::default() }
+        Self {
+            sender,
+            dropped: Arc::default(),
+        }
     }
 
     /// How many refused connections were dropped, over all clones.

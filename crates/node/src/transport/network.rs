@@ -63,6 +63,8 @@ impl<L: Listener> Stream for Connections<L> {
     type Item = io::Result<L::Stream>;
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        self.0.poll_accept(cx).map(|came| Some(came.map(|(stream, _)| stream)))
+        self.0
+            .poll_accept(cx)
+            .map(|came| Some(came.map(|(stream, _)| stream)))
     }
 }

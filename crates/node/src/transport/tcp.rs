@@ -70,7 +70,11 @@ impl TcpListeners {
                 }
             }
         }
-        if listeners.is_empty() { Err(failed) } else { Ok(Self { listeners, next: 0 }) }
+        if listeners.is_empty() {
+            Err(failed)
+        } else {
+            Ok(Self { listeners, next: 0 })
+        }
     }
 }
 
@@ -122,9 +126,12 @@ async fn connect_to_first(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
 /// The system's order, except that the two families take turns: if one of them does not work at all,
 /// its addresses do not delay those of the other.
 fn alternate_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
-    let Some(first) = addresses.first().map(SocketAddr::is_ipv4) else { return addresses };
-    let (preferred, others): (Vec<_>, Vec<_>) =
-        addresses.into_iter().partition(|address| address.is_ipv4() == first);
+    let Some(first) = addresses.first().map(SocketAddr::is_ipv4) else {
+        return addresses;
+    };
+    let (preferred, others): (Vec<_>, Vec<_>) = addresses
+        .into_iter()
+        .partition(|address| address.is_ipv4() == first);
     let mut others = others.into_iter();
     let mut alternating = Vec::new();
     for address in preferred {
@@ -141,8 +148,10 @@ fn all_failed(mut failures: Vec<(SocketAddr, io::Error)>) -> io::Error {
         0 => io::Error::new(io::ErrorKind::NotFound, "the name has no address"),
         1 => failures.remove(0).1,
         _ => {
-            let each: Vec<String> =
-                failures.iter().map(|(address, error)| format!("{address}: {error}")).collect();
+            let each: Vec<String> = failures
+                .iter()
+                .map(|(address, error)| format!("{address}: {error}"))
+                .collect();
             io::Error::new(failures[0].1.kind(), each.join(", "))
         }
     }

@@ -41,7 +41,10 @@ fn member(name: &str) -> MemberId {
 }
 
 fn feed(name: &str, number: u32) -> FeedId {
-    FeedId { member: member(name), number: FeedNumber(number) }
+    FeedId {
+        member: member(name),
+        number: FeedNumber(number),
+    }
 }
 
 /// The key of the first feed of `acme`, `bolt` or anybody else.
@@ -81,10 +84,20 @@ fn transport_keys() -> KeyPair {
 fn forged(named: &KeyPair, written_for: &KeyPair, held: &KeyPair) -> TransportIdentity {
     let binding = binding("acme");
     let transport_key = transport_key_digest(&named.subject_public_key_info());
-    let signed =
-        SignedBinding::sign(binding, transport_key, &key("acme")).expect("it signs").encode();
-    let Binding { feed, not_before, not_after, .. } = binding;
-    let label = Label { feed, not_before, not_after };
+    let signed = SignedBinding::sign(binding, transport_key, &key("acme"))
+        .expect("it signs")
+        .encode();
+    let Binding {
+        feed,
+        not_before,
+        not_after,
+        ..
+    } = binding;
+    let label = Label {
+        feed,
+        not_before,
+        not_after,
+    };
     let certificate = certificate::write(written_for, &label, &signed).expect("a certificate");
     TransportIdentity::assemble(binding, held, certificate).expect("an identity")
 }
@@ -114,7 +127,12 @@ impl Roster for Members {
 }
 
 fn transport(credentials: Arc<Credentials>, roster: &Arc<Members>) -> Transport<Tcp> {
-    Transport { network: Tcp, credentials, roster: roster.clone(), clock: clock() }
+    Transport {
+        network: Tcp,
+        credentials,
+        roster: roster.clone(),
+        clock: clock(),
+    }
 }
 
 /// A server with a health service, which records its callers.
@@ -138,21 +156,33 @@ impl TestServer {
         let (refused_tx, refused) = mpsc::channel(512);
         let (shutdown, down) = oneshot::channel::<()>();
         let (addresses, incoming) = transport(credentials, &roster)
-            .listen("127.0.0.1:0", Refusals::new(refused_tx), async { drop(down.await) })
+            .listen("127.0.0.1:0", Refusals::new(refused_tx), async {
+                drop(down.await)
+            })
             .await
             .expect("a free port");
 
         let (callers_tx, callers) = mpsc::channel(16);
         let (_, health) = tonic_health::server::health_reporter();
         let tell = move |request: tonic::Request<()>| {
-            let peer = *request.extensions().get::<PeerIdentity>().expect("every caller is known");
+            let peer = *request
+                .extensions()
+                .get::<PeerIdentity>()
+                .expect("every caller is known");
             callers_tx.try_send(peer).expect("few callers");
             Ok(request)
         };
         let router =
             with_limits(Server::builder()).add_service(InterceptedService::new(health, tell));
         let served = tokio::spawn(router.serve_with_incoming(incoming));
-        Self { address: addresses[0], roster, callers, refused, shutdown, served }
+        Self {
+            address: addresses[0],
+            roster,
+            callers,
+            refused,
+            shutdown,
+            served,
+        }
     }
 
     async fn dial(
@@ -166,7 +196,10 @@ impl TestServer {
 
     /// The code of the next refusal.
     async fn next_refusal(&mut self) -> &'static str {
-        soon(self.refused.recv()).await.expect("the server runs").code()
+        soon(self.refused.recv())
+            .await
+            .expect("the server runs")
+            .code()
     }
 
     /// A good peer gets in, and nobody else was refused meanwhile.
@@ -175,17 +208,24 @@ impl TestServer {
         let dialled = self.dial("acme", bolt.clone()).await.expect("bolt gets in");
         check(&dialled.channel).await.expect("bolt is served");
         let caller = soon(self.callers.recv()).await.expect("the server runs");
-        assert_eq!(caller.binding, bolt.current().expect("it has a key").binding());
+        assert_eq!(
+            caller.binding,
+            bolt.current().expect("it has a key").binding()
+        );
         assert!(self.refused.try_recv().is_err());
     }
 }
 
 async fn check(channel: &Channel) -> Result<(), tonic::Status> {
     let request = HealthCheckRequest::default();
-    soon(HealthClient::new(channel.clone()).check(request)).await.map(drop)
+    soon(HealthClient::new(channel.clone()).check(request))
+        .await
+        .map(drop)
 }
 
 /// Fails a test that would wait for ever.
 async fn soon<T>(it: impl Future<Output = T>) -> T {
-    tokio::time::timeout(Duration::from_secs(30), it).await.expect("it comes within 30 s")
+    tokio::time::timeout(Duration::from_secs(30), it)
+        .await
+        .expect("it comes within 30 s")
 }

@@ -41,7 +41,11 @@ pub(super) struct PeerVerifier {
 impl PeerVerifier {
     pub(super) fn new(roster: Arc<dyn Roster>, clock: Clock) -> Self {
         let algorithms = ring::default_provider().signature_verification_algorithms;
-        Self { roster, clock, algorithms }
+        Self {
+            roster,
+            clock,
+            algorithms,
+        }
     }
 
     fn verify(&self, certificate: &CertificateDer<'_>) -> Result<PeerIdentity, PeerRefused> {
@@ -129,7 +133,8 @@ impl ClientCertVerifier for AnyMember {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.0.verify_handshake_signature(message, certificate, signature)
+        self.0
+            .verify_handshake_signature(message, certificate, signature)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -156,7 +161,10 @@ impl ServerCertVerifier for OneMember {
         let peer = self.verifier.verify(certificate).map_err(into_tls_error)?;
         if peer.member() != self.member {
             let (dialled, answered) = (self.member, peer.feed());
-            return Err(into_tls_error(PeerRefused::WrongMember { dialled, answered }));
+            return Err(into_tls_error(PeerRefused::WrongMember {
+                dialled,
+                answered,
+            }));
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -176,7 +184,8 @@ impl ServerCertVerifier for OneMember {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.verifier.verify_handshake_signature(message, certificate, signature)
+        self.verifier
+            .verify_handshake_signature(message, certificate, signature)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -271,7 +280,10 @@ impl From<Error> for HandshakeError {
 
 impl From<io::Error> for HandshakeError {
     fn from(err: io::Error) -> Self {
-        match err.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) {
+        match err
+            .get_ref()
+            .and_then(|inner| inner.downcast_ref::<Error>())
+        {
             Some(tls) => tls.clone().into(),
             None => Self::Broken(err),
         }

@@ -127,12 +127,23 @@ pub fn verify_certificate(
         return Err(PeerRefused::BadBindingSignature(feed));
     }
     if now < binding.not_before {
-        return Err(PeerRefused::BindingNotYet { feed, not_before: binding.not_before, now });
+        return Err(PeerRefused::BindingNotYet {
+            feed,
+            not_before: binding.not_before,
+            now,
+        });
     }
     if now >= binding.not_after {
-        return Err(PeerRefused::BindingExpired { feed, not_after: binding.not_after, now });
+        return Err(PeerRefused::BindingExpired {
+            feed,
+            not_after: binding.not_after,
+            now,
+        });
     }
-    Ok(PeerIdentity { binding, transport_key })
+    Ok(PeerIdentity {
+        binding,
+        transport_key,
+    })
 }
 
 /// The bytes of the key that a certificate is of: those that a binding signs, and those with which

@@ -81,7 +81,12 @@ impl EffectRunner {
                 Action::Run(effect) => self.peers.run(effect),
             }
         }
-        publish(&self.journal, after.journal, &self.freshness, after.freshness);
+        publish(
+            &self.journal,
+            after.journal,
+            &self.freshness,
+            after.freshness,
+        );
         for caller in after.committed {
             reply(Some(caller), ());
         }
@@ -97,7 +102,9 @@ impl EffectRunner {
     /// Tells the operator when packed loans no longer prevent a rollback.
     fn log_unpacking(&mut self, changes: &Changes) {
         let format = changes.get(Column::Meta, MetaKey::Format.bytes()).flatten();
-        let Some(format) = format.and_then(|bytes| bytes.try_into().ok()) else { return };
+        let Some(format) = format.and_then(|bytes| bytes.try_into().ok()) else {
+            return;
+        };
         let has_packed_loans = Feature::PackedLoans.is_in(u32::from_be_bytes(format));
         if self.has_packed_loans && !has_packed_loans {
             tracing::info!("all loan states are unpacked");
@@ -151,15 +158,24 @@ mod tests {
     fn freshness_is_locked_while_the_journal_position_is_published() {
         let (journal, mut position) = watch::channel(0);
         let (freshness, receiver) = watch::channel("ready");
-        let observer = Arc::new(Observer { freshness: receiver, seen: OnceLock::new() });
+        let observer = Arc::new(Observer {
+            freshness: receiver,
+            seen: OnceLock::new(),
+        });
         let waker = Waker::from(Arc::clone(&observer));
         let changed = pin!(position.changed());
         assert!(changed.poll(&mut Context::from_waker(&waker)).is_pending());
 
         super::publish(&journal, 1, &freshness, Some("degraded"));
 
-        let seen = observer.seen.get().expect("a new position wakes its receivers");
-        assert!(seen.contains("<locked>"), "a stream could see one without the other: {seen}");
+        let seen = observer
+            .seen
+            .get()
+            .expect("a new position wakes its receivers");
+        assert!(
+            seen.contains("<locked>"),
+            "a stream could see one without the other: {seen}"
+        );
         assert_eq!((*journal.borrow(), *freshness.borrow()), (1, "degraded"));
     }
 }

@@ -8,7 +8,11 @@ const TARGET: &str = "interlock_node::writer";
 
 /// Logs which record keeps the node from signing, once a member has shown it.
 pub(super) fn log_missing_head(replica: &Replica) {
-    if let Some(MissingHead { head, shown_by: Some(member), ledger_ends }) = replica.missing_head()
+    if let Some(MissingHead {
+        head,
+        shown_by: Some(member),
+        ledger_ends,
+    }) = replica.missing_head()
     {
         tracing::warn!(
             target: TARGET,

@@ -63,8 +63,12 @@ pub(super) struct Place {
 
 impl Drop for Place {
     fn drop(&mut self) {
-        self.backlog.statements.fetch_sub(self.statements, Ordering::Relaxed);
-        self.backlog.single_writes.fetch_sub(self.single_writes, Ordering::Relaxed);
+        self.backlog
+            .statements
+            .fetch_sub(self.statements, Ordering::Relaxed);
+        self.backlog
+            .single_writes
+            .fetch_sub(self.single_writes, Ordering::Relaxed);
     }
 }
 
@@ -96,13 +100,20 @@ impl Backlog {
     /// # Errors
     /// [`Overloaded`] when it would wait too long.
     pub(super) fn admit(self: &Arc<Self>, statements: usize) -> Result<Place, Overloaded> {
-        let ahead = if is_bulk(statements) { &self.statements } else { &self.single_writes };
+        let ahead = if is_bulk(statements) {
+            &self.statements
+        } else {
+            &self.single_writes
+        };
         let ahead = ahead.load(Ordering::Relaxed);
         // A single write waits for only one part of a divided write.
         let [part, whole] =
             [&self.part_since, &self.running_since].map(|it| it.load(Ordering::Relaxed));
-        let done =
-            Duration::from_micros(if is_bulk(statements) { 0 } else { part.saturating_sub(whole) });
+        let done = Duration::from_micros(if is_bulk(statements) {
+            0
+        } else {
+            part.saturating_sub(whole)
+        });
         if ahead > 0 && self.wait_behind(ahead).saturating_sub(done) > MAX_WAIT {
             return Err(self.refuse());
         }
@@ -112,16 +123,23 @@ impl Backlog {
     /// A place for a request with so many statements, however long it waits.
     pub(super) fn place(self: &Arc<Self>, statements: usize) -> Place {
         let (statements, single_writes) = (counted(statements), u64::from(!is_bulk(statements)));
-        self.single_writes.fetch_add(single_writes, Ordering::Relaxed);
+        self.single_writes
+            .fetch_add(single_writes, Ordering::Relaxed);
         self.statements.fetch_add(statements, Ordering::Relaxed);
-        Place { backlog: self.clone(), statements, single_writes }
+        Place {
+            backlog: self.clone(),
+            statements,
+            single_writes,
+        }
     }
 
     /// Refuses a request that finds no room: it may come back when half of what may wait is done.
     pub(super) fn refuse(&self) -> Overloaded {
         self.refused.fetch_add(1, Ordering::Relaxed);
         let [least, most] = RETRY_AFTER;
-        Overloaded { retry_after: self.wait().saturating_sub(MAX_WAIT / 2).clamp(least, most) }
+        Overloaded {
+            retry_after: self.wait().saturating_sub(MAX_WAIT / 2).clamp(least, most),
+        }
     }
 
     /// How many requests were refused since the start.
@@ -166,7 +184,11 @@ impl Backlog {
         let learned = if took >= known {
             known + (took - known) / FULL_STEP_PARTS
         } else {
-            let parts = if fill == Fill::Full { FULL_STEP_PARTS } else { SHORT_STEP_PARTS };
+            let parts = if fill == Fill::Full {
+                FULL_STEP_PARTS
+            } else {
+                SHORT_STEP_PARTS
+            };
             known - (known - took) / parts
         };
         self.full_step.store(learned, Ordering::Relaxed);
@@ -201,11 +223,15 @@ mod tests {
             for _ in 0..40 {
                 step(&backlog, Fill::Full, full_step).await;
             }
-            let mut places: Vec<Place> =
-                std::iter::from_fn(|| backlog.admit(1_000).ok()).take(10_000).collect();
+            let mut places: Vec<Place> = std::iter::from_fn(|| backlog.admit(1_000).ok())
+                .take(10_000)
+                .collect();
             assert_eq!(backlog.refused(), 1);
             let time = full_step * u32::try_from(places.len()).expect("a small number");
-            assert!(time + full_step > MAX_WAIT && time < MAX_WAIT + 2 * full_step, "{time:?}");
+            assert!(
+                time + full_step > MAX_WAIT && time < MAX_WAIT + 2 * full_step,
+                "{time:?}"
+            );
             drop([1, 1].map(|it| backlog.admit(it).expect("single writes overtake batches")));
             // There is room for whoever comes back when told.
             let Overloaded { retry_after } = backlog.admit(2).expect_err("it is full");
@@ -225,7 +251,9 @@ mod tests {
         assert!(refused.retry_after > MAX_WAIT / 2, "{refused:?}");
         drop(backlog.place(1));
         backlog.begin_step();
-        backlog.admit(1).expect("only the next part of a divided write is ahead");
+        backlog
+            .admit(1)
+            .expect("only the next part of a divided write is ahead");
         backlog.end_step(Fill::Partial);
         backlog.admit(1).expect("it has ended");
         drop(place);
@@ -236,8 +264,9 @@ mod tests {
         let backlog = Arc::new(Backlog::new());
         // Even if the disk is slow.
         for _ in 0..1_000 {
-            let places: Vec<Place> =
-                (0..256).map(|_| backlog.admit(1).expect("this is normal use")).collect();
+            let places: Vec<Place> = (0..256)
+                .map(|_| backlog.admit(1).expect("this is normal use"))
+                .collect();
             drop(places);
             step(&backlog, Fill::Partial, 300 * MILLI).await;
         }

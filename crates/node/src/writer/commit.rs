@@ -111,7 +111,11 @@ impl<T: Sync> Disk<T> for StoreDisk {
     fn max_uncommitted(&self) -> usize {
         // A signer with a memory signs the next record only after the last one, which must not get
         // lost.
-        if self.last_signed.signer_remembers() { 0 } else { MAX_UNCOMMITTED }
+        if self.last_signed.signer_remembers() {
+            0
+        } else {
+            MAX_UNCOMMITTED
+        }
     }
 }
 
@@ -149,7 +153,15 @@ pub fn spawn<L: Ledger, T: Send + 'static>(
     let max_uncommitted = disk.max_uncommitted();
     let commits = commit_steps(disk, uncommitted, on_disk, after_commit);
     let end = threads::spawn_thread("disk", commits)?;
-    Ok((CommitPipeline { ledger: Layers::new(ledger), steps, committed, max_uncommitted }, end))
+    Ok((
+        CommitPipeline {
+            ledger: Layers::new(ledger),
+            steps,
+            committed,
+            max_uncommitted,
+        },
+        end,
+    ))
 }
 
 async fn commit_steps<T>(
@@ -158,7 +170,12 @@ async fn commit_steps<T>(
     on_disk: mpsc::Sender<()>,
     mut after_commit: impl FnMut(T),
 ) -> anyhow::Result<()> {
-    while let Some(Uncommitted { changes, signed, after }) = steps.recv().await {
+    while let Some(Uncommitted {
+        changes,
+        signed,
+        after,
+    }) = steps.recv().await
+    {
         disk.commit(&changes, signed, &after).await?;
         // First, since the next step may wait for it. The channel has room for every uncommitted
         // step, and is closed where the writer has ended.
@@ -200,7 +217,14 @@ impl<L: Ledger, T> CommitPipeline<L, T> {
         after: T,
     ) -> Result<(), WriterStopped> {
         self.ledger.push(changes.clone());
-        self.steps.send(Uncommitted { changes, signed, after }).await.map_err(|_| WriterStopped)
+        self.steps
+            .send(Uncommitted {
+                changes,
+                signed,
+                after,
+            })
+            .await
+            .map_err(|_| WriterStopped)
     }
 }
 

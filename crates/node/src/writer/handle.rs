@@ -37,9 +37,10 @@ impl Command {
             Self::Write(request, _) => request.write.items(),
             Self::Divided(divided) => divided.write.items(),
             Self::Submit(Input::Records { records, .. })
-            | Self::Commit(Input::Records { records, .. }, _) => {
-                records.iter().map(|record| record.signed().body.len()).sum()
-            }
+            | Self::Commit(Input::Records { records, .. }, _) => records
+                .iter()
+                .map(|record| record.signed().body.len())
+                .sum(),
             _ => 0,
         }
     }
@@ -135,8 +136,14 @@ impl WriterHandle {
         &self,
         write: Box<dyn DivisibleWrite>,
     ) -> Result<WriteResponse, NotQueued> {
-        self.call(|caller| Command::Divided(DividedWrite { write, caller, has_started: false }))
-            .await
+        self.call(|caller| {
+            Command::Divided(DividedWrite {
+                write,
+                caller,
+                has_started: false,
+            })
+        })
+        .await
     }
 
     /// Commits a write that the node itself has made. Waits while the queue is full.
@@ -154,7 +161,8 @@ impl WriterHandle {
     /// # Errors
     /// [`NotQueued`]; a refusal by the replica is in the inner result.
     pub async fn apply_charter(&self, charter: SignedCharter) -> Result<CharterResult, NotQueued> {
-        self.call(|reply| Command::ApplyCharter(charter, reply)).await
+        self.call(|reply| Command::ApplyCharter(charter, reply))
+            .await
     }
 
     /// Publishes, votes for or withdraws a charter draft. The change is on disk when this returns.
@@ -163,7 +171,8 @@ impl WriterHandle {
         action: DraftAction,
         person: Actor,
     ) -> Result<DraftResult, NotQueued> {
-        self.call(|reply| Command::ChangeDrafts(action, person, reply)).await
+        self.call(|reply| Command::ChangeDrafts(action, person, reply))
+            .await
     }
 
     /// Queues an input; waits while the queue is full.
@@ -205,7 +214,11 @@ impl WriterHandle {
 
     /// Queues a command of the node's own; waits while the queue is full.
     async fn send(&self, command: Command) -> Result<(), WriterGone> {
-        self.queue.node.send((command, None)).await.map_err(|_| WriterGone)
+        self.queue
+            .node
+            .send((command, None))
+            .await
+            .map_err(|_| WriterGone)
     }
 
     /// Queues a write of the platform, unless it would wait too long, and waits for its reply. What
@@ -220,7 +233,11 @@ impl WriterHandle {
         let (reply, result) = oneshot::channel();
         let command = command(reply);
         let statements = command.statements();
-        let lane = if command.is_in_bulk_lane() { &self.queue.bulk } else { &self.queue.single };
+        let lane = if command.is_in_bulk_lane() {
+            &self.queue.bulk
+        } else {
+            &self.queue.single
+        };
         let (lane, place) = if command.is_bulk_preview() {
             (&self.queue.previews, None)
         } else if command.is_by_person() {
@@ -228,10 +245,11 @@ impl WriterHandle {
         } else {
             (lane, Some(self.backlog.admit(statements)?))
         };
-        lane.try_send((command, place)).map_err(|error| match error {
-            TrySendError::Full(_) => NotQueued::Overloaded(self.backlog.refuse()),
-            TrySendError::Closed(_) => NotQueued::Gone(WriterGone),
-        })?;
+        lane.try_send((command, place))
+            .map_err(|error| match error {
+                TrySendError::Full(_) => NotQueued::Overloaded(self.backlog.refuse()),
+                TrySendError::Closed(_) => NotQueued::Gone(WriterGone),
+            })?;
         Ok(result.await.map_err(|_| WriterGone)?)
     }
 }
@@ -252,7 +270,10 @@ mod tests {
             reason: None,
             cause: WithdrawCause::Error,
         };
-        let dispute = Dispute { flag: StatementId([1; 32]), ground: None };
+        let dispute = Dispute {
+            flag: StatementId([1; 32]),
+            ground: None,
+        };
         let lanes = [Statement::Recall(recall), Statement::Dispute(dispute)].map(|it| {
             let request = vec![SaltedDraft::new([0; 16], it)].into();
             Command::Write(Box::new(request), oneshot::channel().0).is_in_bulk_lane()

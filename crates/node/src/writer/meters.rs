@@ -18,7 +18,10 @@ pub struct WriterMeters {
 
 impl Default for WriterMeters {
     fn default() -> Self {
-        Self { step: durations(), commit: durations() }
+        Self {
+            step: durations(),
+            commit: durations(),
+        }
     }
 }
 

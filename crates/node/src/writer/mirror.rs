@@ -49,7 +49,10 @@ pub(crate) fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, 
         last_commit: watch::channel(Arc::default()).1,
         is_mirror: true,
     });
-    let queue = MirrorQueue { queue, report: mirror.report.subscribe() };
+    let queue = MirrorQueue {
+        queue,
+        report: mirror.report.subscribe(),
+    };
     (handle, mirror, queue)
 }
 
@@ -58,7 +61,8 @@ impl Mirror {
         let journal = report.counters.journal;
         self.freshness.send_replace(fresh);
         self.report.send_replace(Arc::new(report));
-        self.journal.send_if_modified(|last| std::mem::replace(last, journal) != journal);
+        self.journal
+            .send_if_modified(|last| std::mem::replace(last, journal) != journal);
     }
 }
 
@@ -67,9 +71,17 @@ impl MirrorQueue {
     pub(crate) async fn next(&mut self) -> Option<Delegated> {
         loop {
             match self.queue.recv().await? {
-                Command::Submit(input) => return Some(Delegated { input, committed: None }),
+                Command::Submit(input) => {
+                    return Some(Delegated {
+                        input,
+                        committed: None,
+                    });
+                }
                 Command::Commit(input, caller) => {
-                    return Some(Delegated { input, committed: Some(caller) });
+                    return Some(Delegated {
+                        input,
+                        committed: Some(caller),
+                    });
                 }
                 Command::Report(caller) => _ = caller.send(self.report.borrow().clone()),
                 _ => {}

@@ -74,7 +74,11 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
     let (journal_sender, journal) = watch::channel(replica.counters().journal);
     let time = replica.time(at);
     let sync = SyncTracker::new(Instant::now(), &report::observe(replica, time));
-    let sync = if replica.is_forced_start() { sync.without_waiting() } else { sync };
+    let sync = if replica.is_forced_start() {
+        sync.without_waiting()
+    } else {
+        sync
+    };
     let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
     let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
     let (last_commit_sender, last_commit) = watch::channel(Arc::default());
@@ -149,10 +153,26 @@ pub fn spawn(
     parts: WriterParts,
 ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
     replica.set_seed(Seed::new(random()?));
-    let WriterParts { peers, destructions, unconfirmed, seen_every, meters, clock } = parts;
-    let WriterQueue { queue, backlog, journal, freshness, report, last_commit, sync } = queue;
-    let has_packed_loans =
-        Feature::PackedLoans.is_used_by(&store).map_err(std::io::Error::other)?;
+    let WriterParts {
+        peers,
+        destructions,
+        unconfirmed,
+        seen_every,
+        meters,
+        clock,
+    } = parts;
+    let WriterQueue {
+        queue,
+        backlog,
+        journal,
+        freshness,
+        report,
+        last_commit,
+        sync,
+    } = queue;
+    let has_packed_loans = Feature::PackedLoans
+        .is_used_by(&store)
+        .map_err(std::io::Error::other)?;
     let mut effects = EffectRunner {
         journal,
         freshness,
@@ -189,7 +209,10 @@ pub fn spawn(
         };
         let ended = writer.run().await;
         // If a commit failed, the writer ended because of it: that error is the one to return.
-        commits.await.context("the disk's thread panicked")?.and(ended)
+        commits
+            .await
+            .context("the disk's thread panicked")?
+            .and(ended)
     })
 }
 
@@ -229,8 +252,10 @@ impl Writer {
             if !self.queue.has_unfinished_write() {
                 self.backlog.end_step(fill);
             }
-            let mut batch =
-                Batch { capacity: self.replica.limits().step_commands, ..Batch::default() };
+            let mut batch = Batch {
+                capacity: self.replica.limits().step_commands,
+                ..Batch::default()
+            };
             let wake = self.next_wake();
             tokio::select! {
                 biased;
@@ -241,7 +266,9 @@ impl Writer {
                 () = tokio::time::sleep_until(wake) => {}
             }
             while batch.has_room() {
-                let Some(command) = self.queue.try_recv() else { break };
+                let Some(command) = self.queue.try_recv() else {
+                    break;
+                };
                 self.add_to_batch(command, &mut batch);
             }
             fill = match &self.divided {
@@ -263,9 +290,15 @@ impl Writer {
         if self.replica.is_revisiting() {
             return Instant::now();
         }
-        let Some(due) = self.due else { return self.next_tick };
-        let micros = due.since(self.replica.time(self.clock.now())).micros().unsigned_abs();
-        self.next_tick.min(Instant::now() + Duration::from_micros(micros))
+        let Some(due) = self.due else {
+            return self.next_tick;
+        };
+        let micros = due
+            .since(self.replica.time(self.clock.now()))
+            .micros()
+            .unsigned_abs();
+        self.next_tick
+            .min(Instant::now() + Duration::from_micros(micros))
     }
 
     fn add_to_batch(&mut self, command: Command, batch: &mut Batch) {
@@ -300,7 +333,11 @@ impl Writer {
             Command::ChangeDrafts(action, person, caller) => {
                 let ticket = self.next_ticket();
                 self.draft_callers.insert(ticket, caller);
-                batch.inputs.push(Input::ChangeDrafts { ticket, action, person: Box::new(person) });
+                batch.inputs.push(Input::ChangeDrafts {
+                    ticket,
+                    action,
+                    person: Box::new(person),
+                });
             }
             Command::Report(caller) => batch.report_callers.push(caller),
             Command::Shutdown => batch.is_last = true,
@@ -315,7 +352,12 @@ impl Writer {
 
     /// Lets the replica take a step, and hands the result to the thread that commits.
     async fn step(&mut self, batch: Batch) -> anyhow::Result<()> {
-        let Batch { mut inputs, committed, report_callers, .. } = batch;
+        let Batch {
+            mut inputs,
+            committed,
+            report_callers,
+            ..
+        } = batch;
         let clock = self.clock.now();
         let at = self.replica.time(clock);
         let ticks = Instant::now() >= self.next_tick || self.due.is_some_and(|due| due <= at);
@@ -334,14 +376,21 @@ impl Writer {
         let key_was_shared = self.replica.signed_elsewhere().is_some();
         let begun = Instant::now();
         self.note_elapsed(begun, clock);
-        let Step { changes, effects, journal, signed } =
-            self.replica.step(self.pipeline.ledger(), clock, inputs)?;
+        let Step {
+            changes,
+            effects,
+            journal,
+            signed,
+        } = self.replica.step(self.pipeline.ledger(), clock, inputs)?;
         // The step may have found that the clock is wrong.
         let at = self.replica.time(clock);
         self.meters.stepped(begun.elapsed());
         log_alarms(before, self.replica.counters());
         if was_braked.is_none()
-            && let BrakeState { engaged_at: Some(_), .. } = self.replica.brake()
+            && let BrakeState {
+                engaged_at: Some(_),
+                ..
+            } = self.replica.brake()
         {
             tracing::warn!(
                 "the brake makes further measures wait for a person: see `interlock review brake --help`"
@@ -358,15 +407,21 @@ impl Writer {
             self.next_report = begun + REPORT_EVERY;
         }
         if ticks {
-            self.sync.update(Instant::now(), &report::observe(&self.replica, at), || {
-                self.replica.gaps()
-            });
+            self.sync
+                .update(Instant::now(), &report::observe(&self.replica, at), || {
+                    self.replica.gaps()
+                });
         }
         let changes = Arc::new(changes);
         let after = AfterCommit {
             changes: changes.clone(),
-            obsolete_marker: self.unconfirmed.take_if(|_| self.replica.is_head_confirmed()),
-            actions: effects.into_iter().filter_map(|effect| self.with_caller(effect)).collect(),
+            obsolete_marker: self
+                .unconfirmed
+                .take_if(|_| self.replica.is_head_confirmed()),
+            actions: effects
+                .into_iter()
+                .filter_map(|effect| self.with_caller(effect))
+                .collect(),
             journal,
             freshness: (ticks || reports || !changes.is_empty())
                 .then(|| Freshness::of(&self.replica, self.sync.status(), at)),
@@ -389,11 +444,17 @@ impl Writer {
     /// Tells the replica how much time has passed since its last step. The steps of a test clock count too.
     fn note_elapsed(&mut self, now: Instant, clock: Time) {
         let real = now.duration_since(std::mem::replace(&mut self.stepped_at, now));
-        let real =
-            i64::try_from(real.as_micros()).ok().and_then(Span::from_micros).unwrap_or(Span::MAX);
+        let real = i64::try_from(real.as_micros())
+            .ok()
+            .and_then(Span::from_micros)
+            .unwrap_or(Span::MAX);
         let shown = clock.since(std::mem::replace(&mut self.last_clock, clock));
         let absent = self.replica.awaited_members().len();
-        self.replica.note_elapsed(if self.clock.is_compared() { real } else { real.max(shown) });
+        self.replica.note_elapsed(if self.clock.is_compared() {
+            real
+        } else {
+            real.max(shown)
+        });
         if absent > 0 && self.replica.awaited_members().is_empty() {
             tracing::warn!(absent, "signing no longer waits for the absent members");
         }

@@ -24,7 +24,11 @@ pub enum Scope {
 
 impl Scope {
     pub(crate) const fn of(has_unqueued: bool) -> Self {
-        if has_unqueued { Self::Everything } else { Self::Queued }
+        if has_unqueued {
+            Self::Everything
+        } else {
+            Self::Queued
+        }
     }
 }
 
@@ -38,7 +42,10 @@ pub struct PurgeHandle {
 
 impl PurgeHandle {
     pub(crate) fn new(first: Scope) -> Self {
-        Self { first, queued: Arc::default() }
+        Self {
+            first,
+            queued: Arc::default(),
+        }
     }
 
     /// Tells the destroyer that a commit has added to the queue.

@@ -84,9 +84,22 @@ pub(super) fn channel(capacity: usize) -> (QueueSender, Queue) {
         is_paused: false,
     });
     let (preview_sender, previews) = mpsc::channel(capacity);
-    let sender =
-        QueueSender { report_calls: report_sender, node, single, bulk, previews: preview_sender };
-    (sender, Queue { report_calls, lanes, previews, has_previewed: false })
+    let sender = QueueSender {
+        report_calls: report_sender,
+        node,
+        single,
+        bulk,
+        previews: preview_sender,
+    };
+    (
+        sender,
+        Queue {
+            report_calls,
+            lanes,
+            previews,
+            has_previewed: false,
+        },
+    )
 }
 
 impl Queue {
@@ -99,7 +112,10 @@ impl Queue {
                 lane.delayed = lane.commands.len();
             }
         }
-        if self.lanes.iter().all(|lane| lane.delayed == 0 && lane.unfinished.is_none())
+        if self
+            .lanes
+            .iter()
+            .all(|lane| lane.delayed == 0 && lane.unfinished.is_none())
             && let Ok((preview, _)) = self.previews.try_recv()
         {
             self.has_previewed = true;
@@ -149,7 +165,10 @@ impl Queue {
     /// Returns a divided write to the head of its lane, after a step has applied one of its parts.
     pub(super) fn resume(&mut self, write: DividedWrite) {
         let [.., bulk] = &mut self.lanes;
-        bulk.unfinished = Some(DividedWrite { has_started: true, ..write });
+        bulk.unfinished = Some(DividedWrite {
+            has_started: true,
+            ..write
+        });
     }
 
     pub(super) fn has_unfinished_write(&self) -> bool {

@@ -70,7 +70,11 @@ impl Report {
     /// The replica's state when the node's clock shows `clock`. `due` is when its next timer is due.
     pub(super) fn of(replica: &Replica, due: Option<Time>, clock: Time) -> Self {
         Self {
-            heads: replica.heads().iter().map(|(feed, head)| (*feed, head.clone())).collect(),
+            heads: replica
+                .heads()
+                .iter()
+                .map(|(feed, head)| (*feed, head.clone()))
+                .collect(),
             peers: replica.peers(),
             counters: replica.counters(),
             due,
@@ -137,7 +141,10 @@ impl Report {
 
 /// How fresh the store is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "the findings are independent")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the findings are independent"
+)]
 pub struct Freshness {
     /// Digest of the frontier.
     pub frontier: Digest,
@@ -165,7 +172,9 @@ pub struct Freshness {
 
 impl Freshness {
     pub(super) fn of(replica: &Replica, sync: SyncStatus, at: Time) -> Self {
-        let unheard = replica.heard().filter(|(_, heard)| *heard < Some(at.minus(UNHEARD_AFTER)));
+        let unheard = replica
+            .heard()
+            .filter(|(_, heard)| *heard < Some(at.minus(UNHEARD_AFTER)));
         Self {
             sync,
             at,
@@ -187,7 +196,13 @@ impl Freshness {
 /// What the sync tracker needs to know of the replica at `time`.
 pub(super) fn observe(replica: &Replica, time: Time) -> Observation {
     let content = replica.content_progress(time);
-    let mut seen = Observation { time, peers: 0, heard: 0, announced: 0, content };
+    let mut seen = Observation {
+        time,
+        peers: 0,
+        heard: 0,
+        announced: 0,
+        content,
+    };
     let since = time.minus(UNHEARD_AFTER);
     for (member, heard_at) in replica.heard() {
         seen.peers += 1;

@@ -46,7 +46,11 @@ impl WriterView {
     /// [`WriterGone`].
     pub async fn next_report(&self) -> Result<Arc<Report>, WriterGone> {
         let (reply, report) = oneshot::channel();
-        self.queue.report_calls.send(reply).await.map_err(|_| WriterGone)?;
+        self.queue
+            .report_calls
+            .send(reply)
+            .await
+            .map_err(|_| WriterGone)?;
         report.await.map_err(|_| WriterGone)
     }
 
@@ -114,7 +118,13 @@ impl WriterView {
     /// How many commands are in the queue.
     pub fn queued(&self) -> usize {
         let queued = |lane: &mpsc::Sender<Queued>| lane.max_capacity() - lane.capacity();
-        let QueueSender { node, single, bulk, previews, .. } = &self.queue;
+        let QueueSender {
+            node,
+            single,
+            bulk,
+            previews,
+            ..
+        } = &self.queue;
         [node, single, bulk, previews].into_iter().map(queued).sum()
     }
 
@@ -136,6 +146,9 @@ impl WriterView {
     /// Reports a look-up of a subject whose measure needs a review. It is dropped if the queue is full,
     /// because the next look-up reports it again.
     pub fn note_lookup(&self, subject: SubjectTag) {
-        let _ = self.queue.node.try_send((Command::Submit(Input::LookedUp(subject)), None));
+        let _ = self
+            .queue
+            .node
+            .try_send((Command::Submit(Input::LookedUp(subject)), None));
     }
 }

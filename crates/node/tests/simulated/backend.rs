@@ -118,8 +118,11 @@ impl Pages {
 
     fn any_write(&mut self) -> Write {
         let idempotency_key = format!("{}-{}", self.name, self.begun);
-        let standing: Vec<&Id> =
-            self.flags.keys().filter(|flag| !self.withdrawn.contains(*flag)).collect();
+        let standing: Vec<&Id> = self
+            .flags
+            .keys()
+            .filter(|flag| !self.withdrawn.contains(*flag))
+            .collect();
         if !standing.is_empty() && self.dice.permille(300) {
             let one = self.dice.below(u64::try_from(standing.len()).expect("few"));
             return Write::Withdraw(v1::WithdrawRequest {
@@ -158,7 +161,11 @@ impl Pages {
         };
         Write::Raise(
             about,
-            v1::RaiseFlagsRequest { flags: vec![flag], idempotency_key, ..Default::default() },
+            v1::RaiseFlagsRequest {
+                flags: vec![flag],
+                idempotency_key,
+                ..Default::default()
+            },
         )
     }
 
@@ -169,7 +176,8 @@ impl Pages {
         self.found_again += usize::from(answer.repeated_request);
         match write {
             Write::Raise(about, _) => {
-                self.flags.extend(answer.statements.into_iter().map(|flag| (flag, about)));
+                self.flags
+                    .extend(answer.statements.into_iter().map(|flag| (flag, about)));
             }
             Write::Withdraw(withdrawn) => {
                 self.withdrawn.insert(withdrawn.statement);
@@ -181,7 +189,11 @@ impl Pages {
     /// From where on to follow the journal: mostly on from what is known, now and then from before.
     fn resume(&mut self) -> usize {
         let known = u64::try_from(self.journal.len()).expect("a short journal");
-        let forgotten = if self.dice.permille(300) { self.dice.below(known + 1) } else { 0 };
+        let forgotten = if self.dice.permille(300) {
+            self.dice.below(known + 1)
+        } else {
+            0
+        };
         usize::try_from(known - forgotten).expect("a short journal")
     }
 
@@ -189,7 +201,10 @@ impl Pages {
     fn told(&mut self, before: usize, entry: v1::WatchJournalResponse) -> Result<(), String> {
         let name = &self.name;
         if entry.number != u64::try_from(before + 1).expect("a short journal") {
-            return Err(format!("{name} was told of entry {} after {before}", entry.number));
+            return Err(format!(
+                "{name} was told of entry {} after {before}",
+                entry.number
+            ));
         }
         match self.journal.get(before) {
             None => self.journal.push(entry),
@@ -201,20 +216,28 @@ impl Pages {
 }
 
 fn tagged(about: u8) -> v1::Subject {
-    v1::Subject { by: Some(By::Tag(subject(about).0.to_vec())) }
+    v1::Subject {
+        by: Some(By::Tag(subject(about).0.to_vec())),
+    }
 }
 
 /// Connects to the API of this host's node.
 pub(crate) async fn connect() -> Result<Channel, tonic::transport::Error> {
     let connector =
         tower::service_fn(|_: Uri| async { TcpStream::connect(API).await.map(TokioIo::new) });
-    Endpoint::from_static("http://api").connect_with_connector(connector).await
+    Endpoint::from_static("http://api")
+        .connect_with_connector(connector)
+        .await
 }
 
 /// Uses the node of this host, for as long as it lives.
 pub(crate) async fn work(book: &Book) -> turmoil::Result {
     let channel = connect().await?;
-    tokio::try_join!(write(book, &channel), follow(book, &channel), ask(book, &channel))?;
+    tokio::try_join!(
+        write(book, &channel),
+        follow(book, &channel),
+        ask(book, &channel)
+    )?;
     Ok(())
 }
 
@@ -245,9 +268,13 @@ async fn write(book: &Book, channel: &Channel) -> turmoil::Result {
 async fn follow(book: &Book, channel: &Channel) -> turmoil::Result {
     let mut operator = OperatorClient::new(channel.clone());
     let mut known = book.open().resume();
-    let cursor = known.checked_sub(1).map(|last| book.open().journal[last].cursor.clone());
-    let request =
-        v1::WatchJournalRequest { cursor: cursor.unwrap_or_default(), ..Default::default() };
+    let cursor = known
+        .checked_sub(1)
+        .map(|last| book.open().journal[last].cursor.clone());
+    let request = v1::WatchJournalRequest {
+        cursor: cursor.unwrap_or_default(),
+        ..Default::default()
+    };
     let mut entries = operator.watch_journal(request).await?.into_inner();
     while let Some(entry) = entries.message().await? {
         book.open().told(known, entry)?;
@@ -259,7 +286,10 @@ async fn follow(book: &Book, channel: &Channel) -> turmoil::Result {
 async fn ask(book: &Book, channel: &Channel) -> turmoil::Result {
     let mut operator = OperatorClient::new(channel.clone());
     loop {
-        let status = operator.get_status(v1::GetStatusRequest {}).await?.into_inner();
+        let status = operator
+            .get_status(v1::GetStatusRequest {})
+            .await?
+            .into_inner();
         let asked = {
             let mut pages = book.open();
             pages.status = Some(status);
@@ -279,19 +309,33 @@ async fn read(channel: &Channel, at: prost_types::Timestamp) -> Result<Reading, 
     let mut operator = OperatorClient::new(channel.clone());
     let mut reading = Reading::default();
     for about in 0..SUBJECTS {
-        let request =
-            v1::ExplainRequest { subject: Some(tagged(about)), at: Some(at), ..Default::default() };
-        reading.accounts.push(platform.explain(request).await?.into_inner());
+        let request = v1::ExplainRequest {
+            subject: Some(tagged(about)),
+            at: Some(at),
+            ..Default::default()
+        };
+        reading
+            .accounts
+            .push(platform.explain(request).await?.into_inner());
     }
-    let request = v1::ListFlagsRequest { limit: 1_000, ..v1::ListFlagsRequest::default() };
+    let request = v1::ListFlagsRequest {
+        limit: 1_000,
+        ..v1::ListFlagsRequest::default()
+    };
     let own = platform.list_flags(request).await?.into_inner();
     reading.own = own.flags.into_iter().map(|flag| flag.statement).collect();
-    let end = operator.get_status(v1::GetStatusRequest {}).await?.into_inner().journal;
+    let end = operator
+        .get_status(v1::GetStatusRequest {})
+        .await?
+        .into_inner()
+        .journal;
     let request = v1::WatchJournalRequest::default();
     let mut entries = operator.watch_journal(request).await?.into_inner();
     while u64::try_from(reading.journal.len()).expect("a short journal") < end {
         let entry = entries.message().await?;
-        reading.journal.push(entry.ok_or_else(|| Status::data_loss("the journal has ended"))?);
+        reading
+            .journal
+            .push(entry.ok_or_else(|| Status::data_loss("the journal has ended"))?);
     }
     Ok(reading)
 }

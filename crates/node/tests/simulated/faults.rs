@@ -106,7 +106,11 @@ pub(crate) fn recovery(dice: &mut Dice) -> Vec<Turn> {
     ];
     for offset in 1..MEMBERS {
         // No write may be in doubt then: its idempotency key would expire, or be lost with the store.
-        spells.push(spell(Fault::Idle(member(offset)), 5, if offset == 1 { 24 } else { 9 }));
+        spells.push(spell(
+            Fault::Idle(member(offset)),
+            5,
+            if offset == 1 { 24 } else { 9 },
+        ));
         spells.push(spell(Fault::Down(member(offset)), 7, 9));
     }
     in_order(spells)
@@ -116,7 +120,18 @@ fn in_order(spells: Vec<Spell>) -> Vec<Turn> {
     let turns: BTreeSet<Turn> = spells
         .into_iter()
         .flat_map(|Spell(fault, from, to)| {
-            [Turn { at: from, fault, begins: true }, Turn { at: to, fault, begins: false }]
+            [
+                Turn {
+                    at: from,
+                    fault,
+                    begins: true,
+                },
+                Turn {
+                    at: to,
+                    fault,
+                    begins: false,
+                },
+            ]
         })
         .collect();
     turns.into_iter().collect()
@@ -147,9 +162,10 @@ impl Fault {
             | Self::Deaf(one, other)
             | Self::Held(one, other)
             | Self::Lossy(one, other) => vec![(one, other)],
-            Self::Alone(one) | Self::Dark(one) => {
-                (0..MEMBERS).filter(|other| *other != one).map(|other| (one, other)).collect()
-            }
+            Self::Alone(one) | Self::Dark(one) => (0..MEMBERS)
+                .filter(|other| *other != one)
+                .map(|other| (one, other))
+                .collect(),
             _ => Vec::new(),
         }
     }
@@ -165,7 +181,10 @@ impl Fault {
         let same = |(a, b): (usize, usize), (c, d)| (a, b) == (c, d) || (a, b) == (d, c);
         self == other
             || self.is_down().is_some() && self.is_down() == other.is_down()
-            || self.pairs().iter().any(|a| other.pairs().iter().any(|b| same(*a, *b)))
+            || self
+                .pairs()
+                .iter()
+                .any(|a| other.pairs().iter().any(|b| same(*a, *b)))
     }
 }
 

@@ -102,7 +102,11 @@ fn run(seed: u64) -> Result<(), String> {
     let members: Vec<Rc<Member>> = (0..shape.members)
         .map(|number| {
             let member = Member::new(number, consortium.clone(), directory.path(), &mut dice);
-            Rc::new(if number == 0 && seed % 100 >= 50 { member.undialable() } else { member })
+            Rc::new(if number == 0 && seed % 100 >= 50 {
+                member.undialable()
+            } else {
+                member
+            })
         })
         .collect();
     let mut sim = turmoil::Builder::new()
@@ -129,7 +133,11 @@ fn run(seed: u64) -> Result<(), String> {
 fn play(sim: &mut Sim<'_>, members: &[Rc<Member>], turns: &[Turn]) -> Result<(), String> {
     let step = |sim: &mut Sim<'_>| {
         sim.step().map_err(|error| error.to_string())?;
-        if PANICS.load(Ordering::Relaxed) > 0 { Err("a task panicked".to_owned()) } else { Ok(()) }
+        if PANICS.load(Ordering::Relaxed) > 0 {
+            Err("a task panicked".to_owned())
+        } else {
+            Ok(())
+        }
     };
     let mut turns = turns.iter().peekable();
     while sim.elapsed() < OVER || turns.peek().is_some() {
@@ -154,7 +162,10 @@ fn play(sim: &mut Sim<'_>, members: &[Rc<Member>], turns: &[Turn]) -> Result<(),
         let seconds = i64::try_from(at.as_secs()).expect("a time of this century");
         member.book.open().asked = Some(prost_types::Timestamp { seconds, nanos: 0 });
     }
-    while members.iter().any(|member| member.book.open().reading.is_none()) {
+    while members
+        .iter()
+        .any(|member| member.book.open().reading.is_none())
+    {
         if sim.elapsed() > until + HEALS_WITHIN {
             return Err("a node does not answer".to_owned());
         }
@@ -202,7 +213,9 @@ fn take(sim: &mut Sim<'_>, members: &[Rc<Member>], Turn { fault, begins, .. }: T
             members[one].restore();
             sim.bounce(Member::host(one));
         }
-        (Fault::Ageing, true) => members.iter().for_each(|it| it.set_clock_ahead(faults::AGEING)),
+        (Fault::Ageing, true) => members
+            .iter()
+            .for_each(|it| it.set_clock_ahead(faults::AGEING)),
         (Fault::Idle(one), idle) => members[one].book.open().writes = !idle,
         (Fault::Slow(one), slow) => members[one].wires.slow.store(slow, Ordering::Relaxed),
         _ => {}
@@ -301,7 +314,10 @@ fn requested_seeds() -> Option<Range<u64>> {
         .with_timer(VirtualTime)
         .with_test_writer()
         .try_init();
-    let number = |text: &str| text.parse::<u64>().expect("expected SEED=7 or SEED=1000..2000");
+    let number = |text: &str| {
+        text.parse::<u64>()
+            .expect("expected SEED=7 or SEED=1000..2000")
+    };
     Some(match asked.split_once("..") {
         Some((from, to)) => number(from)..number(to),
         None => number(&asked)..number(&asked) + 1,
@@ -313,6 +329,10 @@ struct VirtualTime;
 
 impl FormatTime for VirtualTime {
     fn format_time(&self, to: &mut Writer<'_>) -> std::fmt::Result {
-        write!(to, "{:>6} ms", turmoil::sim_elapsed().unwrap_or_default().as_millis())
+        write!(
+            to,
+            "{:>6} ms",
+            turmoil::sim_elapsed().unwrap_or_default().as_millis()
+        )
     }
 }

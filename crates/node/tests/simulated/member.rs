@@ -85,7 +85,9 @@ impl Member {
         let store = self.open_store();
         let keys = ContentKeys::open(&config.content_keys()).expect("a directory for the keys");
         let mut file = std::fs::File::create(self.directory.join("backup")).expect("a new file");
-        store.back_up(&keys, self.clock.now(), &mut file).expect("a backup");
+        store
+            .back_up(&keys, self.clock.now(), &mut file)
+            .expect("a backup");
     }
 
     /// Replaces the store with that backup. The new store has a journal of its own.
@@ -94,7 +96,12 @@ impl Member {
         std::fs::remove_dir_all(&config.data).expect("the directory exists");
         let (from, content_keys) = (self.directory.join("backup"), Some(config.content_keys()));
         self.book.open().journal.clear();
-        restore(&RestoreOptions { from, data: config.data, content_keys }).expect("a restore")
+        restore(&RestoreOptions {
+            from,
+            data: config.data,
+            content_keys,
+        })
+        .expect("a restore")
     }
 
     pub(crate) fn set_clock_ahead(&self, by: Duration) {
@@ -133,7 +140,10 @@ impl Member {
             placeholders: Placeholders::default(),
             settings: LocalSettings::default(),
             clock: self.clock.clone(),
-            sandbox: Sandbox { limits: self.consortium.limits.into(), ..Sandbox::default() },
+            sandbox: Sandbox {
+                limits: self.consortium.limits.into(),
+                ..Sandbox::default()
+            },
         }
     }
 

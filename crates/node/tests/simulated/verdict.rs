@@ -17,9 +17,14 @@ pub(crate) fn is_settled(members: &[impl AsRef<Member>]) -> bool {
             let status = book.status.as_ref().filter(|_| book.is_done());
             // No operator acknowledges the loss after a restore or a reinstallation.
             let status = status.filter(|it| {
-                let lost = it.loss.iter().map(|_| i32::from(v1::DegradedReason::DataLoss));
-                let is_ready =
-                    it.readiness.as_ref().is_some_and(|it| it.reasons.iter().copied().eq(lost));
+                let lost = it
+                    .loss
+                    .iter()
+                    .map(|_| i32::from(v1::DegradedReason::DataLoss));
+                let is_ready = it
+                    .readiness
+                    .as_ref()
+                    .is_some_and(|it| it.reasons.iter().copied().eq(lost));
                 is_ready && it.missing_statements == 0
             });
             status.map(|status| status.frontier_digest.clone())
@@ -34,12 +39,23 @@ pub(crate) fn unsettled(members: &[impl AsRef<Member>]) -> String {
     for (number, member) in members.iter().enumerate() {
         let book = member.as_ref().book.open();
         let status = book.status.clone().unwrap_or_default();
-        let heads = status.frontier.iter().map(|head| head.sequence).collect::<Vec<_>>();
+        let heads = status
+            .frontier
+            .iter()
+            .map(|head| head.sequence)
+            .collect::<Vec<_>>();
         let (told, refused) = (book.journal.len(), &status.not_signing);
         let journal = status.journal;
-        let _ = write!(text, "\nm{number}: heads {heads:?}, told of {told} of {journal} {refused}");
+        let _ = write!(
+            text,
+            "\nm{number}: heads {heads:?}, told of {told} of {journal} {refused}"
+        );
         let _ = write!(text, ", lacks {} statements", status.missing_statements);
-        let _ = write!(text, ", waits for {:?}, {:?}", book.pending, status.readiness);
+        let _ = write!(
+            text,
+            ", waits for {:?}, {:?}",
+            book.pending, status.readiness
+        );
     }
     text
 }
@@ -49,9 +65,17 @@ pub(crate) fn unsettled(members: &[impl AsRef<Member>]) -> String {
 /// # Errors
 /// What is wrong.
 pub(crate) fn check(members: &[impl AsRef<Member>]) -> Result<(), String> {
-    let books: Vec<_> = members.iter().map(|member| member.as_ref().book.open()).collect();
-    let readings: Vec<&Reading> = books.iter().filter_map(|book| book.reading.as_ref()).collect();
-    let [first, others @ ..] = readings.as_slice() else { return Err("nobody read".to_owned()) };
+    let books: Vec<_> = members
+        .iter()
+        .map(|member| member.as_ref().book.open())
+        .collect();
+    let readings: Vec<&Reading> = books
+        .iter()
+        .filter_map(|book| book.reading.as_ref())
+        .collect();
+    let [first, others @ ..] = readings.as_slice() else {
+        return Err("nobody read".to_owned());
+    };
     for (number, other) in (1..).zip(others) {
         for (one, other) in first.accounts.iter().zip(&other.accounts) {
             alike(one, other).map_err(|wrong| format!("m0 and m{number} differ: {wrong}"))?;
@@ -74,7 +98,10 @@ fn alike(one: &v1::ExplainResponse, other: &v1::ExplainResponse) -> Result<(), S
 
 fn all_alike<T: PartialEq + std::fmt::Debug>(one: &[T], other: &[T]) -> Result<(), String> {
     let places = 0..one.len().max(other.len());
-    match places.into_iter().find(|place| one.get(*place) != other.get(*place)) {
+    match places
+        .into_iter()
+        .find(|place| one.get(*place) != other.get(*place))
+    {
         Some(place) => Err(format!("{:?}\nand {:?}", one.get(place), other.get(place))),
         None => Ok(()),
     }
@@ -85,7 +112,9 @@ fn own_flags(book: &Pages, own: &Reading, anywhere: &Reading) -> Result<(), Stri
     let acknowledged: BTreeSet<Id> = book.flags.keys().cloned().collect();
     if own.own != acknowledged {
         let (there, known) = (own.own.len(), acknowledged.len());
-        return Err(format!("{known} flags were acknowledged, {there} are there"));
+        return Err(format!(
+            "{known} flags were acknowledged, {there} are there"
+        ));
     }
     for (flag, about) in &book.flags {
         let account = &anywhere.accounts[usize::from(*about)];

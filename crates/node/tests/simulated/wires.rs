@@ -31,14 +31,20 @@ impl Network for Wires {
     type Listener = Ear;
 
     async fn resolve(&self, address: &str) -> io::Result<Vec<SocketAddr>> {
-        let (host, port) = address.rsplit_once(':').ok_or(io::ErrorKind::InvalidInput)?;
+        let (host, port) = address
+            .rsplit_once(':')
+            .ok_or(io::ErrorKind::InvalidInput)?;
         let port: u16 = port.parse().map_err(|_| io::ErrorKind::InvalidInput)?;
         Ok(vec![(turmoil::lookup(host), port).into()])
     }
 
     async fn listen(&self, address: &str) -> io::Result<Ear> {
         let listener = Arc::new(TcpListener::bind(address).await?);
-        Ok(Ear { listener, accepting: None, wires: self.clone() })
+        Ok(Ear {
+            listener,
+            accepting: None,
+            wires: self.clone(),
+        })
     }
 
     async fn connect(&self, address: &str) -> io::Result<Wire> {
@@ -48,7 +54,11 @@ impl Network for Wires {
 
 impl Wires {
     fn wire(&self, stream: TcpStream) -> Wire {
-        Wire { stream, slow: self.slow.clone(), rest: None }
+        Wire {
+            stream,
+            slow: self.slow.clone(),
+            rest: None,
+        }
     }
 }
 

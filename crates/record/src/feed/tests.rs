@@ -9,7 +9,10 @@ use crate::{
 fn context(micros: i64, charter_version: u32) -> SealContext {
     SealContext {
         consortium: ConsortiumId([0xc0; 32]),
-        feed: FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(1) },
+        feed: FeedId {
+            member: "acme".parse().expect("valid"),
+            number: FeedNumber(1),
+        },
         time: Time::from_micros(micros).expect("in range"),
         charter_version,
         tag_scheme: 1,
@@ -24,9 +27,18 @@ fn sign(
     salt: u8,
 ) -> Result<VerifiedRecord, SealError> {
     let key = SigningKey::from_seed([0x11; 32]);
-    let cure = Cure { subject: SubjectTag([1; 32]), kind: CureKind::Repaid, case_ref: None };
+    let cure = Cure {
+        subject: SubjectTag([1; 32]),
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
     let statement = Statement::Cure(cure).encode().expect("in range");
-    seal(&key, head, context(micros, charter_version), vec![([salt; 16], statement)])
+    seal(
+        &key,
+        head,
+        context(micros, charter_version),
+        vec![([salt; 16], statement)],
+    )
 }
 
 /// The heads after 0 to `count` records at the times 10, 20, ..., and the records.
@@ -45,7 +57,10 @@ fn chain(count: u8, salt: u8) -> (Vec<FeedHead>, Vec<VerifiedRecord>) {
 #[test]
 fn a_chain_commits_to_its_whole_past() {
     let (heads, records) = chain(9, 1);
-    let leaves: Vec<_> = records.iter().map(|record| leaf_hash(record.id().as_bytes())).collect();
+    let leaves: Vec<_> = records
+        .iter()
+        .map(|record| leaf_hash(record.id().as_bytes()))
+        .collect();
     for (before, record) in records.iter().enumerate() {
         assert_eq!(record.header().feed_root, root_of_leaves(&leaves[..before]));
     }
@@ -57,10 +72,28 @@ fn a_chain_commits_to_its_whole_past() {
 #[test]
 fn only_the_next_record_is_taken() {
     let (heads, records) = chain(4, 1);
-    assert_eq!(heads[2].next(&records[1]), Err(ChainError::Known { sequence: 2 }));
-    assert_eq!(heads[2].next(&records[0]), Err(ChainError::Known { sequence: 1 }));
-    assert_eq!(heads[2].next(&records[3]), Err(ChainError::Gap { expected: 3, got: 4 }));
-    assert_eq!(heads[0].next(&records[3]), Err(ChainError::Gap { expected: 1, got: 4 }));
+    assert_eq!(
+        heads[2].next(&records[1]),
+        Err(ChainError::Known { sequence: 2 })
+    );
+    assert_eq!(
+        heads[2].next(&records[0]),
+        Err(ChainError::Known { sequence: 1 })
+    );
+    assert_eq!(
+        heads[2].next(&records[3]),
+        Err(ChainError::Gap {
+            expected: 3,
+            got: 4
+        })
+    );
+    assert_eq!(
+        heads[0].next(&records[3]),
+        Err(ChainError::Gap {
+            expected: 1,
+            got: 4
+        })
+    );
     assert_eq!(heads[2].next(&records[2]).as_ref(), Ok(&heads[3]));
 }
 
@@ -81,9 +114,19 @@ fn a_record_of_another_branch_is_refused() {
 fn times_rise_and_charter_versions_do_not_fall() {
     let (heads, _) = chain(1, 1);
     let last = heads[1].time.expect("there is a record");
-    assert_eq!(sign(&heads[1], 10, 2, 1), Err(SealError::TimeNotLater { last }));
-    assert_eq!(sign(&heads[1], 11, 1, 1), Err(SealError::CharterVersionLower { last: 2 }));
-    let lying = FeedHead { time: None, charter_version: 0, ..heads[1].clone() };
+    assert_eq!(
+        sign(&heads[1], 10, 2, 1),
+        Err(SealError::TimeNotLater { last })
+    );
+    assert_eq!(
+        sign(&heads[1], 11, 1, 1),
+        Err(SealError::CharterVersionLower { last: 2 })
+    );
+    let lying = FeedHead {
+        time: None,
+        charter_version: 0,
+        ..heads[1].clone()
+    };
     let same_time = sign(&lying, 10, 2, 1).expect("the key signs anything");
     assert_eq!(heads[1].next(&same_time), Err(ChainError::TimeNotLater));
     let lower = sign(&lying, 11, 1, 1).expect("the key signs anything");
@@ -95,16 +138,27 @@ fn times_rise_and_charter_versions_do_not_fall() {
 #[test]
 fn nothing_comes_after_the_last_sequence_number() {
     let (heads, records) = chain(1, 1);
-    let last = FeedHead { sequence: u64::MAX, ..heads[1].clone() };
-    assert_eq!(sign(&last, 20, 2, 1), Err(SealError::OutOfRange { field: "sequence" }));
-    assert_eq!(last.next(&records[0]), Err(ChainError::Known { sequence: 1 }));
+    let last = FeedHead {
+        sequence: u64::MAX,
+        ..heads[1].clone()
+    };
+    assert_eq!(
+        sign(&last, 20, 2, 1),
+        Err(SealError::OutOfRange { field: "sequence" })
+    );
+    assert_eq!(
+        last.next(&records[0]),
+        Err(ChainError::Known { sequence: 1 })
+    );
 }
 
 #[test]
 fn a_context_out_of_range_is_refused() {
     assert_eq!(
         sign(&FeedHead::empty(), 10, 0, 1),
-        Err(SealError::OutOfRange { field: "charter_version" })
+        Err(SealError::OutOfRange {
+            field: "charter_version"
+        })
     );
 }
 
@@ -114,7 +168,11 @@ fn heads_read_what_they_write() {
         let bytes = head.to_bytes();
         assert_eq!(FeedHead::from_bytes(&bytes).as_ref(), Ok(&head));
         for end in 1..bytes.len() {
-            assert!(FeedHead::from_bytes(&bytes[..end]).is_err(), "{end} of {}", bytes.len());
+            assert!(
+                FeedHead::from_bytes(&bytes[..end]).is_err(),
+                "{end} of {}",
+                bytes.len()
+            );
         }
     }
 }

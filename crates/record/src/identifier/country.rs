@@ -16,9 +16,15 @@ const REGIONS: [&str; 2] = ["HKG HK", "MAC MO"];
 
 static BY_CODE: LazyLock<BTreeMap<&str, Country>> = LazyLock::new(|| {
     let mut by_code = BTreeMap::new();
-    for line in COUNTRIES.lines().filter(|line| !line.starts_with('#')).chain(REGIONS) {
+    for line in COUNTRIES
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .chain(REGIONS)
+    {
         let country = Country(&line[..3]);
-        let codes = line.split(' ').filter(|code| code.len() == 2 || *code == country.0);
+        let codes = line
+            .split(' ')
+            .filter(|code| code.len() == 2 || *code == country.0);
         by_code.extend(codes.map(|code| (code, country)));
     }
     by_code
@@ -107,12 +113,17 @@ impl FromStr for Country {
     type Err = UnknownCountry;
 
     fn from_str(code: &str) -> Result<Self, UnknownCountry> {
-        BY_CODE.get(code.to_ascii_uppercase().as_str()).copied().ok_or(UnknownCountry)
+        BY_CODE
+            .get(code.to_ascii_uppercase().as_str())
+            .copied()
+            .ok_or(UnknownCountry)
     }
 }
 
 impl<'de> Deserialize<'de> for Country {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        String::deserialize(deserializer)?.parse().map_err(serde::de::Error::custom)
+        String::deserialize(deserializer)?
+            .parse()
+            .map_err(serde::de::Error::custom)
     }
 }

@@ -14,9 +14,16 @@ use super::{Country, IdentifierError, NumberFault, dialled, room_for, typed};
 use crate::IdType;
 
 static PLANS: LazyLock<BTreeMap<&str, NumberingPlan>> = LazyLock::new(|| {
-    let lines = include_str!("dialling.txt").lines().filter(|line| !line.starts_with('#'));
+    let lines = include_str!("dialling.txt")
+        .lines()
+        .filter(|line| !line.starts_with('#'));
     lines
-        .map(|line| (&line[..3], NumberingPlan::parse(line).expect("a test reads the table")))
+        .map(|line| {
+            (
+                &line[..3],
+                NumberingPlan::parse(line).expect("a test reads the table"),
+            )
+        })
         .collect()
 });
 
@@ -44,7 +51,9 @@ pub(super) fn phone(raw: &str, country: Country) -> Result<Zeroizing<String>, Id
 /// The E.164 form of a number that has a redundant prefix after its calling code.
 fn without_prefix(raw: &str, country: Country) -> Option<Zeroizing<String>> {
     let digits = dialled(raw).ok()?;
-    let international = digits.strip_prefix('+').or_else(|| digits.strip_prefix("00"));
+    let international = digits
+        .strip_prefix('+')
+        .or_else(|| digits.strip_prefix("00"));
     let digits = international.unwrap_or(&digits);
     let mut plans = PLANS.get(country.code()).into_iter().chain(PLANS.values());
     let plan = plans.find(|it| digits.starts_with(it.calling_code))?;
@@ -57,7 +66,11 @@ fn without_prefix(raw: &str, country: Country) -> Option<Zeroizing<String>> {
 
 /// As [`phone`], but refuses a prefix after the calling code.
 fn as_written(raw: &str, country: Country) -> Result<Zeroizing<String>, IdentifierError> {
-    let refusal = |fault| IdentifierError::Foreign { id_type: IdType::Phone, country, fault };
+    let refusal = |fault| IdentifierError::Foreign {
+        id_type: IdType::Phone,
+        country,
+        fault,
+    };
     let in_country = |error| match error {
         IdentifierError::Length { length, .. } => refusal(NumberFault::Length(length)),
         IdentifierError::Character { position, .. } => refusal(NumberFault::Character(position)),
@@ -75,10 +88,14 @@ fn as_written(raw: &str, country: Country) -> Result<Zeroizing<String>, Identifi
         }
         digits
     } else {
-        plan.ok_or(NumberFault::Ambiguous).and_then(|it| it.complete(&digits)).map_err(refusal)?
+        plan.ok_or(NumberFault::Ambiguous)
+            .and_then(|it| it.complete(&digits))
+            .map_err(refusal)?
     };
     let text = super::phone(&international).map_err(in_country)?;
-    let mut plans = plan.into_iter().chain(Country::with_schemes().map(|it| &PLANS[it.code()]));
+    let mut plans = plan
+        .into_iter()
+        .chain(Country::with_schemes().map(|it| &PLANS[it.code()]));
     let fault = match plans.find_map(|it| Some((it, text[1..].strip_prefix(it.calling_code)?))) {
         Some((plan, national)) => plan.fault(national),
         None => (raw.contains("(0)") && !text.starts_with("+86")).then_some(NumberFault::Prefix),
@@ -99,7 +116,8 @@ pub fn may_be_foreign_mobile(raw: &str) -> bool {
 
 /// The national part of a normalised number, if it is one of `country`.
 pub(super) fn national_part(text: &str, country: Country) -> Option<&str> {
-    text.strip_prefix('+')?.strip_prefix(PLANS.get(country.code())?.calling_code)
+    text.strip_prefix('+')?
+        .strip_prefix(PLANS.get(country.code())?.calling_code)
 }
 
 impl Country {
@@ -129,11 +147,22 @@ impl NumberingPlan {
 
     /// Adds the calling code to digits that have exactly one reading.
     fn complete(&self, digits: &str) -> Result<Zeroizing<String>, NumberFault> {
-        let dialled = [digits.strip_prefix(self.trunk_prefix), self.after_other_prefix(digits)];
+        let dialled = [
+            digits.strip_prefix(self.trunk_prefix),
+            self.after_other_prefix(digits),
+        ];
         // Spreadsheets drop a leading zero or plus sign. A landline could then also lack its area code.
         let shortened = [Some(digits), digits.strip_prefix(self.calling_code)];
-        let mut readings = (dialled.into_iter().flatten().filter(|it| self.is_national(it)))
-            .chain(shortened.into_iter().flatten().filter(|it| self.is_mobile(it)));
+        let mut readings = (dialled
+            .into_iter()
+            .flatten()
+            .filter(|it| self.is_national(it)))
+        .chain(
+            shortened
+                .into_iter()
+                .flatten()
+                .filter(|it| self.is_mobile(it)),
+        );
         let national = readings.next().ok_or(NumberFault::Impossible)?;
         if readings.any(|other| other != national) {
             return Err(NumberFault::Ambiguous);
@@ -156,16 +185,19 @@ impl NumberingPlan {
             (_, prefix) => digits.strip_prefix(prefix),
         };
         let readings = [repeated, after_trunk, self.after_other_prefix(digits)];
-        readings.into_iter().flatten().find(|it| self.is_national(it))
+        readings
+            .into_iter()
+            .flatten()
+            .find(|it| self.is_national(it))
     }
 
     /// What follows a Brazilian carrier's code, or a prefix that Mexico abolished in 2019.
     fn after_other_prefix<'a>(&self, digits: &'a str) -> Option<&'a str> {
         match self.country {
             Country::BRAZIL => digits.strip_prefix('0')?.get(2..),
-            Country::MEXICO => {
-                ["01", "044", "045", "521"].into_iter().find_map(|it| digits.strip_prefix(it))
-            }
+            Country::MEXICO => ["01", "044", "045", "521"]
+                .into_iter()
+                .find_map(|it| digits.strip_prefix(it)),
             _ => None,
         }
     }
@@ -185,7 +217,11 @@ impl NumberingPlan {
     /// What is wrong with the digits after the calling code.
     fn fault(&self, national: &str) -> Option<NumberFault> {
         let is_mobile = self.begins_as_mobile(national) == Some(true);
-        let lengths = if is_mobile { &self.mobile_lengths } else { &self.lengths };
+        let lengths = if is_mobile {
+            &self.mobile_lengths
+        } else {
+            &self.lengths
+        };
         let repeats_code =
             national.len() > *lengths.end() + 1 && national.starts_with(self.calling_code);
         if repeats_code || !self.is_well_formed(national) {

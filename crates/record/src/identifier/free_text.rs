@@ -14,14 +14,15 @@ pub fn find_identifier(text: &str) -> Option<IdType> {
 /// As [`find_identifier`], at a node in `home`. Outside China, a Chinese mobile number is more likely an amount or a CPF,
 /// and a card number may be a NIK. Foreign numbers are never judged by their pattern.
 pub fn find_identifier_in(home: Country, text: &str) -> Option<IdType> {
-    text.split(|c: char| !c.is_ascii_alphanumeric() && c != '+').find_map(|word| {
-        kind_of_word(word).filter(|id_type| match id_type {
-            _ if home == Country::CHINA => true,
-            IdType::Phone => word.starts_with("+86"),
-            IdType::BankCard => !home.has_scheme() || national::id_number(word, home).is_err(),
-            _ => true,
+    text.split(|c: char| !c.is_ascii_alphanumeric() && c != '+')
+        .find_map(|word| {
+            kind_of_word(word).filter(|id_type| match id_type {
+                _ if home == Country::CHINA => true,
+                IdType::Phone => word.starts_with("+86"),
+                IdType::BankCard => !home.has_scheme() || national::id_number(word, home).is_err(),
+                _ => true,
+            })
         })
-    })
 }
 
 /// Whether a text has a valid identity number of 18 digits in it, as a word. Hardly any other number is one by accident.
@@ -39,7 +40,9 @@ fn kind_of_word(word: &str) -> Option<IdType> {
     if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    let national = digits.strip_prefix("0086").or_else(|| digits.strip_prefix("86"));
+    let national = digits
+        .strip_prefix("0086")
+        .or_else(|| digits.strip_prefix("86"));
     if is_mobile(national.unwrap_or(digits)) {
         return Some(IdType::Phone);
     }

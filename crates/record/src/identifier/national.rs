@@ -13,17 +13,28 @@ const MAX_AFTER_SERIES: usize = 7;
 
 /// Marks a bare number as a Nigerian BVN. A text with its own country or label is returned unchanged.
 pub fn marked_as_bvn(raw: &str) -> String {
-    let is_bare = typed(raw, &SEPARATORS).next().is_some_and(|(_, c)| c.is_ascii_digit());
-    if is_bare { ["NGA ", BVN.label, raw].concat() } else { raw.to_owned() }
+    let is_bare = typed(raw, &SEPARATORS)
+        .next()
+        .is_some_and(|(_, c)| c.is_ascii_digit());
+    if is_bare {
+        ["NGA ", BVN.label, raw].concat()
+    } else {
+        raw.to_owned()
+    }
 }
 
 /// Whether a labelled PAN or BVN is accepted as another country's number: `PAN` is also Panama's code, and a country
 /// without a scheme takes `BVN` as part of the number. Released versions have stored such tags, so they cannot change.
 pub fn has_misread_label(raw: &str, home: Country) -> bool {
-    if after_label(raw, 0, "PAN").or_else(|| after_label(raw, 0, "BVN")).is_none() {
+    if after_label(raw, 0, "PAN")
+        .or_else(|| after_label(raw, 0, "BVN"))
+        .is_none()
+    {
         return false;
     }
-    let Ok(text) = id_number(raw.trim(), home) else { return false };
+    let Ok(text) = id_number(raw.trim(), home) else {
+        return false;
+    };
     match text.split_once(' ') {
         Some(("PAN", number)) if number.len() == PAN.width => {
             id_number(number, Country::INDIA).is_ok()
@@ -42,22 +53,34 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
     let id_type = IdType::IdNumber;
     let (country, skipped) = named_country(raw, home)?.unwrap_or((home, 0));
     if country == Country::CHINA {
-        let start = raw.char_indices().nth(skipped).map_or(raw.len(), |(start, _)| start);
+        let start = raw
+            .char_indices()
+            .nth(skipped)
+            .map_or(raw.len(), |(start, _)| start);
         return super::id_number(id_type, &raw[start..]).map_err(|error| match error {
-            IdentifierError::Character { position, .. } => {
-                IdentifierError::Character { id_type, position: position + skipped }
-            }
+            IdentifierError::Character { position, .. } => IdentifierError::Character {
+                id_type,
+                position: position + skipped,
+            },
             other => other,
         });
     }
-    let refusal = |fault| IdentifierError::Foreign { id_type, country, fault };
+    let refusal = |fault| IdentifierError::Foreign {
+        id_type,
+        country,
+        fault,
+    };
     let (scheme, skipped) = scheme_of(raw, country, skipped);
     refuse_decimals(raw).map_err(refusal)?;
     if !country.has_distinctive_numbers() && is_date_or_amount(raw, skipped) {
         return Err(refusal(NumberFault::Impossible));
     }
     // Kenyan numbers are printed without punctuation, and nearly any digits are somebody's.
-    let separators: &[char] = if country == Country::KENYA { &[' '] } else { &SEPARATORS };
+    let separators: &[char] = if country == Country::KENYA {
+        &[' ']
+    } else {
+        &SEPARATORS
+    };
     let mut given = room_for(raw.len());
     for (position, c) in typed(raw, separators).filter(|(position, _)| *position > skipped) {
         if !(scheme.allows)(given.len(), c) {
@@ -65,7 +88,11 @@ pub(super) fn id_number(raw: &str, home: Country) -> Result<Zeroizing<String>, I
         }
         given.push(c.to_ascii_uppercase());
     }
-    let number = if country.has_scheme() { &given } else { without_padding(&given, country) };
+    let number = if country.has_scheme() {
+        &given
+    } else {
+        without_padding(&given, country)
+    };
     if !scheme.lengths.contains(&number.len()) {
         return Err(refusal(NumberFault::Length(number.len())));
     }
@@ -90,7 +117,14 @@ fn scheme_of(raw: &str, country: Country, skipped: usize) -> (&'static Scheme, u
         Country::INDIA if rest.next().is_some_and(|(_, c)| c.is_ascii_alphabetic()) => {
             // The number itself may begin with these letters.
             let has_label = 1 + rest.count() > PAN.width;
-            (&PAN, if has_label { after("PAN").unwrap_or(skipped) } else { skipped })
+            (
+                &PAN,
+                if has_label {
+                    after("PAN").unwrap_or(skipped)
+                } else {
+                    skipped
+                },
+            )
         }
         _ => (Scheme::of(country), skipped),
     }
@@ -99,7 +133,10 @@ fn scheme_of(raw: &str, country: Country, skipped: usize) -> (&'static Scheme, u
 /// How many characters precede the number, if `label` follows the first `skipped` ones.
 fn after_label(raw: &str, skipped: usize, label: &str) -> Option<usize> {
     let mut rest = typed(raw, &SEPARATORS).filter(|(position, _)| *position > skipped);
-    let letters = rest.by_ref().take(label.len()).map(|(_, c)| c.to_ascii_uppercase());
+    let letters = rest
+        .by_ref()
+        .take(label.len())
+        .map(|(_, c)| c.to_ascii_uppercase());
     if !letters.eq(label.chars()) {
         return None;
     }
@@ -117,9 +154,16 @@ pub(super) fn refuse_decimals(raw: &str) -> Result<(), NumberFault> {
 /// Whether the text after `skipped` characters is punctuated like 1990-03-12, 12/03/1990 or 324,567.81.
 fn is_date_or_amount(raw: &str, skipped: usize) -> bool {
     let mut text = room_for(raw.len());
-    text.extend(typed(raw, &[]).filter(|(position, _)| *position > skipped).map(|(_, c)| c));
+    text.extend(
+        typed(raw, &[])
+            .filter(|(position, _)| *position > skipped)
+            .map(|(_, c)| c),
+    );
     let groups: Vec<&str> = text.split(['-', '/', '.', ',']).collect();
-    if !groups.iter().all(|group| group.bytes().all(|byte| byte.is_ascii_digit())) {
+    if !groups
+        .iter()
+        .all(|group| group.bytes().all(|byte| byte.is_ascii_digit()))
+    {
         return false;
     }
     let is_day = |year: &str, month: &str, day: &str| {
@@ -134,9 +178,12 @@ fn is_date_or_amount(raw: &str, skipped: usize) -> bool {
         return true;
     }
     // Belgian and Swiss numbers also end in a point and two digits, but have more points before it.
-    ['.', ','].into_iter().filter_map(|mark| text.split_once(mark)).any(|(whole, decimals)| {
-        matches!(decimals.len(), 1 | 2) && !whole.trim_start_matches('-').contains(['-', '/'])
-    })
+    ['.', ',']
+        .into_iter()
+        .filter_map(|mark| text.split_once(mark))
+        .any(|(whole, decimals)| {
+            matches!(decimals.len(), 1 | 2) && !whole.trim_start_matches('-').contains(['-', '/'])
+        })
 }
 
 /// The country that a text begins with, and how many characters precede the number.
@@ -144,14 +191,20 @@ fn named_country(raw: &str, home: Country) -> Result<Option<(Country, usize)>, I
     if raw.starts_with(|c: char| c.is_ascii_digit()) {
         return Ok(None);
     }
-    let characters = || typed(raw, &[]).map(|(_, c)| c).skip_while(|c| SEPARATORS.contains(c));
+    let characters = || {
+        typed(raw, &[])
+            .map(|(_, c)| c)
+            .skip_while(|c| SEPARATORS.contains(c))
+    };
     let mut code = room_for(4);
     code.extend(characters().take_while(char::is_ascii_alphabetic).take(4));
     let mut number = typed(raw, &SEPARATORS).skip(code.len());
     let (Ok(country), Some((position, _))) = (code.parse::<Country>(), number.next()) else {
         return Ok(None);
     };
-    let is_word = characters().nth(code.len()).is_some_and(|c| SEPARATORS.contains(&c));
+    let is_word = characters()
+        .nth(code.len())
+        .is_some_and(|c| SEPARATORS.contains(&c));
     let named = Some((country, position - 1));
     if code.len() == 3 {
         return Ok(named.filter(|_| is_word || country.has_scheme()));
@@ -163,14 +216,18 @@ fn named_country(raw: &str, home: Country) -> Result<Option<(Country, usize)>, I
         && !matches!(home, Country::CHINA | Country::INDONESIA)
         && !country.number_lengths().contains(&length);
     if is_word && (may_be_series || may_be_label || !country.has_scheme()) {
-        return Err(IdentifierError::Country { id_type: IdType::IdNumber });
+        return Err(IdentifierError::Country {
+            id_type: IdType::IdNumber,
+        });
     }
     Ok(named.filter(|_| is_word))
 }
 
 /// Spreadsheets drop leading zeros, and some cards, such as Ghana's, print the country as part of the number.
 fn without_padding(mut number: &str, country: Country) -> &str {
-    while let Some(rest) = number.strip_prefix('0').or_else(|| number.strip_prefix(country.code()))
+    while let Some(rest) = number
+        .strip_prefix('0')
+        .or_else(|| number.strip_prefix(country.code()))
     {
         number = rest;
     }

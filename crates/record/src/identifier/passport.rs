@@ -43,7 +43,10 @@ pub(super) fn passport(raw: &str) -> Result<Zeroizing<String>, IdentifierError> 
         .or_else(|| all_in_one(&given))
         .ok_or(IdentifierError::Country { id_type })?;
     if !(MIN_NUMBER..=MAX_NUMBER).contains(&number.len()) {
-        return Err(IdentifierError::Length { id_type, length: number.len() });
+        return Err(IdentifierError::Length {
+            id_type,
+            length: number.len(),
+        });
     }
     // "Unknown" is no number. German ones may be letters only, and have no vowels.
     if !number.contains(|c: char| c.is_ascii_digit()) && number.contains(['A', 'E', 'I', 'O', 'U'])
@@ -86,7 +89,12 @@ fn all_in_one(given: &str) -> Option<(&'static str, &str)> {
 fn country_of(code: &str) -> Option<&'static str> {
     let countries = COUNTRIES.lines().filter(|line| !line.starts_with('#'));
     let mut codes = countries.map(|line| line.split(' '));
-    codes.find_map(|mut codes| codes.clone().any(|known| known == code).then(|| codes.next())?)
+    codes.find_map(|mut codes| {
+        codes
+            .clone()
+            .any(|known| known == code)
+            .then(|| codes.next())?
+    })
 }
 
 #[cfg(test)]
@@ -103,7 +111,10 @@ mod tests {
             assert_eq!(country.len(), 3, "{line}");
             for code in line.split(' ') {
                 assert!(seen.insert(code), "{code} is there twice");
-                assert!(code.bytes().all(|letter| letter.is_ascii_uppercase()), "{code}");
+                assert!(
+                    code.bytes().all(|letter| letter.is_ascii_uppercase()),
+                    "{code}"
+                );
                 assert_eq!(country_of(code), Some(country), "{code}");
             }
         }

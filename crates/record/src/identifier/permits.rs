@@ -31,7 +31,10 @@ pub(super) fn travel_permit(raw: &str) -> Result<Zeroizing<String>, IdentifierEr
     }
     let own = if letters == 0 { 8 } else { 9 };
     if text.len() != own && text.len() != own + 2 {
-        return Err(IdentifierError::Length { id_type, length: text.len() });
+        return Err(IdentifierError::Length {
+            id_type,
+            length: text.len(),
+        });
     }
     text.truncate(own);
     Ok(text)
@@ -50,11 +53,20 @@ pub(super) fn residence_permit(raw: &str) -> Result<Zeroizing<String>, Identifie
     };
     let given = only(id_type, raw, &PUNCTUATION, is_part)?;
     if given.len() != 15 {
-        return Err(IdentifierError::Length { id_type, length: given.len() });
+        return Err(IdentifierError::Length {
+            id_type,
+            length: given.len(),
+        });
     }
     let mut text = room_for(given.len());
     let (country, digits) = given.split_at(LETTERS);
-    text.extend(country.chars().map(|c| if c == '0' { 'O' } else { c.to_ascii_uppercase() }));
+    text.extend(country.chars().map(|c| {
+        if c == '0' {
+            'O'
+        } else {
+            c.to_ascii_uppercase()
+        }
+    }));
     text.extend(digits.chars().map(digit_or_capital));
     let birth_date = &text[7..13];
     let is_birth_date = |century| {
@@ -82,7 +94,9 @@ fn digit_or_capital(c: char) -> char {
 /// The check digit of ICAO Doc 9303, part 3, section 4.9: the weights are 7, 3 and 1, and A to Z count as 10 to 35.
 fn check_digit(text: &str) -> char {
     let values = text.chars().filter_map(|c| c.to_digit(36));
-    let sum: u32 =
-        values.zip([7, 3, 1].into_iter().cycle()).map(|(value, weight)| value * weight).sum();
+    let sum: u32 = values
+        .zip([7, 3, 1].into_iter().cycle())
+        .map(|(value, weight)| value * weight)
+        .sum();
     char::from_digit(sum % 10, 10).expect("a remainder of 10 is a digit")
 }

@@ -35,7 +35,9 @@ impl Default for Placeholders {
     /// Those that the program knows.
     fn default() -> Self {
         let mut known = Self(BTreeMap::new());
-        known.add(LIST, Country::CHINA).expect("a test reads the list");
+        known
+            .add(LIST, Country::CHINA)
+            .expect("a test reads the list");
         known
     }
 }
@@ -61,8 +63,9 @@ impl Placeholders {
     /// The device ids that result when an app hashes a placeholder, and `default`. They are not among
     /// the known placeholders, because released versions accept flags on them.
     pub fn hashed() -> impl Iterator<Item = Normalised> {
-        let values =
-            HASHED.lines().flat_map(|it| it.split_whitespace().take_while(|it| *it != "#"));
+        let values = HASHED
+            .lines()
+            .flat_map(|it| it.split_whitespace().take_while(|it| *it != "#"));
         values.filter_map(|it| normalise_in(Country::CHINA, IdType::Device, it, NEWEST_RULES).ok())
     }
 
@@ -78,12 +81,18 @@ impl Placeholders {
                 .is_some_and(|it| repeats_one_character(it.trim_start_matches('0'))),
             IdType::Phone | IdType::BankCard | IdType::ResidencePermit => false,
         };
-        is_nothing || self.0.get(&id.id_type()).is_some_and(|listed| listed.contains(text))
+        is_nothing
+            || self
+                .0
+                .get(&id.id_type())
+                .is_some_and(|listed| listed.contains(text))
     }
 }
 
 fn placeholder(line: &str, home: Country) -> Result<(IdType, String), BadPlaceholder> {
-    let (id_type, value) = line.split_once(char::is_whitespace).ok_or(BadPlaceholder::NoValue)?;
+    let (id_type, value) = line
+        .split_once(char::is_whitespace)
+        .ok_or(BadPlaceholder::NoValue)?;
     let id_type = IdType::from_str(id_type).map_err(BadPlaceholder::IdType)?;
     let rules = id_type.since_rules();
     let id = normalise_in(home, id_type, value, rules).map_err(BadPlaceholder::Identifier)?;
@@ -164,7 +173,10 @@ mod tests {
     fn every_listed_device_has_a_hash_that_calls_accept() {
         use sha2::{Digest as _, Sha256};
 
-        let (known, hashed) = (Placeholders::default(), Placeholders::hashed().collect::<Vec<_>>());
+        let (known, hashed) = (
+            Placeholders::default(),
+            Placeholders::hashed().collect::<Vec<_>>(),
+        );
         for device in LIST.lines().filter_map(|it| it.strip_prefix("DEVICE ")) {
             let hash = crate::hex(&Sha256::digest(device)[..]);
             assert!(hashed.iter().any(|it| it.reveal() == hash), "{device}");
@@ -175,13 +187,23 @@ mod tests {
     #[test]
     fn members_add_their_own() {
         let mut known = Placeholders::default();
-        known.add("# ours\n\nDEVICE Shop-Tablet 7\n", Country::CHINA).expect("it is right");
+        known
+            .add("# ours\n\nDEVICE Shop-Tablet 7\n", Country::CHINA)
+            .expect("it is right");
         let tablet = normalise(IdType::Device, "shop-tablet-7", 1).expect("it is valid");
         assert!(known.contains(&tablet));
         for (list, line, expected) in [
-            ("DEVICE a\nDEVICE", 2, "expected a kind of identifier and a value"),
+            (
+                "DEVICE a\nDEVICE",
+                2,
+                "expected a kind of identifier and a value",
+            ),
             ("GADGET a", 1, "expected one of"),
-            ("PHONE 123", 1, "this value need not be listed, because it is always refused"),
+            (
+                "PHONE 123",
+                1,
+                "this value need not be listed, because it is always refused",
+            ),
         ] {
             let (found, error) = known.add(list, Country::CHINA).expect_err(list);
             assert_eq!(found, line, "{list}");

@@ -24,7 +24,10 @@ pub(super) struct Scheme {
 type Checked = Result<(), NumberFault>;
 
 static SCHEMES: [(Country, Scheme); 6] = [
-    (Country::INDONESIA, Scheme::digits("a NIK of Indonesia (16 digits)", 16, nik)),
+    (
+        Country::INDONESIA,
+        Scheme::digits("a NIK of Indonesia (16 digits)", 16, nik),
+    ),
     (
         Country::INDIA,
         Scheme::digits(
@@ -33,7 +36,10 @@ static SCHEMES: [(Country, Scheme); 6] = [
             aadhaar,
         ),
     ),
-    (Country::BRAZIL, Scheme::digits("a CPF of Brazil (11 digits)", 11, cpf)),
+    (
+        Country::BRAZIL,
+        Scheme::digits("a CPF of Brazil (11 digits)", 11, cpf),
+    ),
     (
         Country::MEXICO,
         Scheme {
@@ -44,7 +50,11 @@ static SCHEMES: [(Country, Scheme); 6] = [
     // Sources disagree on whether a NIN has a check digit, so none is required.
     (
         Country::NIGERIA,
-        Scheme::digits("a NIN of Nigeria (11 digits), or BVN followed by 11 digits", 11, serial),
+        Scheme::digits(
+            "a NIN of Nigeria (11 digits), or BVN followed by 11 digits",
+            11,
+            serial,
+        ),
     ),
     (
         Country::KENYA,
@@ -56,10 +66,16 @@ static SCHEMES: [(Country, Scheme); 6] = [
 ];
 
 /// India's Permanent Account Number.
-pub(super) static PAN: Scheme = Scheme { allows: pan_allows, ..Scheme::digits("a PAN", 10, pan) };
+pub(super) static PAN: Scheme = Scheme {
+    allows: pan_allows,
+    ..Scheme::digits("a PAN", 10, pan)
+};
 
 /// Nigeria's Bank Verification Number.
-pub(super) static BVN: Scheme = Scheme { label: "BVN ", ..Scheme::digits("a BVN", 11, serial) };
+pub(super) static BVN: Scheme = Scheme {
+    label: "BVN ",
+    ..Scheme::digits("a BVN", 11, serial)
+};
 
 static PLAIN: Scheme = Scheme {
     description: "4 to 24 letters and digits",
@@ -72,7 +88,10 @@ static PLAIN: Scheme = Scheme {
 
 impl Scheme {
     pub(super) fn of(country: Country) -> &'static Self {
-        SCHEMES.iter().find(|(own, _)| *own == country).map_or(&PLAIN, |(_, scheme)| scheme)
+        SCHEMES
+            .iter()
+            .find(|(own, _)| *own == country)
+            .map_or(&PLAIN, |(_, scheme)| scheme)
     }
 
     pub(super) fn countries() -> impl Iterator<Item = Country> {
@@ -96,7 +115,10 @@ const fn require(holds: bool, fault: NumberFault) -> Checked {
 }
 
 fn serial(number: &str) -> Checked {
-    require(number.contains(|c| matches!(c, '1'..='9')), NumberFault::Impossible)
+    require(
+        number.contains(|c| matches!(c, '1'..='9')),
+        NumberFault::Impossible,
+    )
 }
 
 /// Refuses words and masked numbers, which many people would share.
@@ -123,26 +145,40 @@ fn nik(number: &str) -> Checked {
 fn aadhaar(number: &str) -> Checked {
     const PERMUTATION: [u8; 10] = [1, 5, 7, 6, 2, 8, 3, 0, 9, 4];
     let is_palindrome = number.bytes().eq(number.bytes().rev());
-    require(!number.starts_with(['0', '1']) && !is_palindrome, NumberFault::Impossible)?;
+    require(
+        !number.starts_with(['0', '1']) && !is_palindrome,
+        NumberFault::Impossible,
+    )?;
     let permuted = number.bytes().rev().enumerate().map(|(place, digit)| {
         (0..place % 8).fold(digit - b'0', |digit, _| PERMUTATION[usize::from(digit)])
     });
     // The product in the dihedral group of order 10, where 5 to 9 are the reflections.
     let product = permuted.fold(0, |left, right| {
-        let rotation = if left < 5 { left + right } else { left + 10 - right };
+        let rotation = if left < 5 {
+            left + right
+        } else {
+            left + 10 - right
+        };
         rotation % 5 + if (left < 5) == (right < 5) { 0 } else { 5 }
     });
     require(product == 0, NumberFault::CheckDigit)
 }
 
 const fn pan_allows(index: usize, c: char) -> bool {
-    if matches!(index, 5..=8) { c.is_ascii_digit() } else { c.is_ascii_alphabetic() }
+    if matches!(index, 5..=8) {
+        c.is_ascii_digit()
+    } else {
+        c.is_ascii_alphabetic()
+    }
 }
 
 /// The fourth letter is the type of holder, such as P for a person, which rules out masked numbers and ABCDE1234F.
 /// The last letter is a check character, but its formula is not published.
 fn pan(number: &str) -> Checked {
-    require("ABCFGHJKLPT".contains(&number[3..4]), NumberFault::Impossible)?;
+    require(
+        "ABCFGHJKLPT".contains(&number[3..4]),
+        NumberFault::Impossible,
+    )?;
     serial(number)
 }
 
@@ -151,7 +187,9 @@ fn cpf(number: &str) -> Checked {
     serial(number)?;
     let digit = |index: usize| usize::from(number.as_bytes()[index] - b'0');
     let fits = |check: usize| {
-        let sum: usize = (0..check).map(|index| digit(index) * (check + 1 - index)).sum();
+        let sum: usize = (0..check)
+            .map(|index| digit(index) * (check + 1 - index))
+            .sum();
         sum * 10 % 11 % 10 == digit(check)
     };
     require(fits(9) && fits(10), NumberFault::CheckDigit)
@@ -172,11 +210,27 @@ fn curp(number: &str) -> Checked {
     /// The 32 federal entities, and NE for people born abroad.
     const STATES: &str = "AS BC BS CC CL CM CS CH DF DG GT GR HG JC MC MN MS NT NL OC PL QT QR SP SL SR TC TS TL VZ YN ZS NE";
     let mut date = room_for(8);
-    date.extend([if number.as_bytes()[16].is_ascii_digit() { "19" } else { "20" }, &number[4..10]]);
+    date.extend([
+        if number.as_bytes()[16].is_ascii_digit() {
+            "19"
+        } else {
+            "20"
+        },
+        &number[4..10],
+    ]);
     require(is_date(&date), NumberFault::Date)?;
-    require(STATES.split(' ').any(|state| state == &number[11..13]), NumberFault::Impossible)?;
+    require(
+        STATES.split(' ').any(|state| state == &number[11..13]),
+        NumberFault::Impossible,
+    )?;
     // The alphabet has Ñ after N.
-    let values = number.chars().filter_map(|c| Some(c.to_digit(36)? + u32::from(c > 'N')));
-    let sum: u32 = values.rev().zip(1..).map(|(value, weight)| value * weight).sum();
+    let values = number
+        .chars()
+        .filter_map(|c| Some(c.to_digit(36)? + u32::from(c > 'N')));
+    let sum: u32 = values
+        .rev()
+        .zip(1..)
+        .map(|(value, weight)| value * weight)
+        .sum();
     require(sum.is_multiple_of(10), NumberFault::CheckDigit)
 }

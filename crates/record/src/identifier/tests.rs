@@ -30,7 +30,11 @@ fn outcome(id_type: IdType, raw: &str) -> String {
 fn run(id_type: IdType, table: &str) {
     for line in table.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let (raw, wanted) = line.split_once("->").expect("a line is `|raw| -> outcome`");
-        let raw = raw.trim().trim_matches('|').replace("\\t", "\t").replace("\\0", "\0");
+        let raw = raw
+            .trim()
+            .trim_matches('|')
+            .replace("\\t", "\t")
+            .replace("\\0", "\0");
         assert_eq!(outcome(id_type, &raw), wanted.trim(), "{raw:?}");
     }
 }
@@ -70,7 +74,10 @@ fn identity_numbers() {
 #[test]
 fn every_other_check_digit_is_wrong() {
     for digit in "0123456789".chars() {
-        assert_eq!(outcome(IdType::IdNumber, &format!("11010519491231002{digit}")), "check digit");
+        assert_eq!(
+            outcome(IdType::IdNumber, &format!("11010519491231002{digit}")),
+            "check digit"
+        );
     }
 }
 
@@ -79,7 +86,11 @@ fn leap_days_exist_in_leap_years_only() {
     for (year, exists) in [(1900, false), (1996, true), (1997, false), (2000, true)] {
         let mut number = format!("110105{year}0229002");
         number.push(id_check_digit(&number));
-        assert_eq!(normalise(IdType::IdNumber, &number, RULES).is_ok(), exists, "{year}");
+        assert_eq!(
+            normalise(IdType::IdNumber, &number, RULES).is_ok(),
+            exists,
+            "{year}"
+        );
     }
 }
 
@@ -259,7 +270,10 @@ fn identifiers_are_found_in_other_text() {
         ("138001380001", None),
         ("0e8400e2-9b41-41d4-a716-446655440000", None),
         ("a13800138000b", None),
-        ("\u{8eab}\u{4efd}\u{8bc1}11010519491231002X", Some(IdType::IdNumber)),
+        (
+            "\u{8eab}\u{4efd}\u{8bc1}11010519491231002X",
+            Some(IdType::IdNumber),
+        ),
         ("xxxxxxxxxxxxxxxxxx", None),
         ("+++++++++++++++++++", None),
         ("1767225600000000", None),
@@ -276,19 +290,28 @@ fn nobody_is_born_tomorrow() {
         normalise(IdType::IdNumber, &number, RULES).expect("a day of the calendar")
     };
     let now: Time = "2026-12-22T20:00:00Z".parse().expect("a time");
-    for (date, unborn) in
-        [("20261222", false), ("20261223", false), ("20261224", true), ("20300101", true)]
-    {
+    for (date, unborn) in [
+        ("20261222", false),
+        ("20261223", false),
+        ("20261224", true),
+        ("20300101", true),
+    ] {
         assert_eq!(number(date).is_unborn(now), unborn, "{date}");
     }
-    assert!(!normalise(IdType::Device, "d", RULES).expect("valid").is_unborn(now));
+    assert!(
+        !normalise(IdType::Device, "d", RULES)
+            .expect("valid")
+            .is_unborn(now)
+    );
 }
 
 #[test]
 fn invisible_characters_are_no_part_of_a_number() {
-    for raw in
-        ["\u{feff}13800138001", "138\u{200b}0013\u{200b}8001", "138\u{a0}0013\u{a0}8001\u{202c}"]
-    {
+    for raw in [
+        "\u{feff}13800138001",
+        "138\u{200b}0013\u{200b}8001",
+        "138\u{a0}0013\u{a0}8001\u{202c}",
+    ] {
         assert_eq!(outcome(IdType::Phone, raw), "+8613800138001", "{raw:?}");
     }
 }

@@ -19,7 +19,10 @@ fn key() -> SigningKey {
 fn context() -> SealContext {
     SealContext {
         consortium: CONSORTIUM,
-        feed: FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(1) },
+        feed: FeedId {
+            member: "acme".parse().expect("valid"),
+            number: FeedNumber(1),
+        },
         time: Time::from_micros(1_767_225_600_000_000).expect("in range"),
         charter_version: 1,
         tag_scheme: 1,
@@ -46,12 +49,19 @@ fn flag() -> Vec<u8> {
 }
 
 fn cure() -> Vec<u8> {
-    let cure = Cure { subject: SubjectTag([1; 32]), kind: CureKind::Repaid, case_ref: None };
+    let cure = Cure {
+        subject: SubjectTag([1; 32]),
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
     Statement::Cure(cure).encode().expect("in range")
 }
 
 fn salted(statements: Vec<Vec<u8>>) -> Vec<([u8; SALT_BYTES], Vec<u8>)> {
-    (1..).zip(statements).map(|(salt, statement)| ([salt; SALT_BYTES], statement)).collect()
+    (1..)
+        .zip(statements)
+        .map(|(salt, statement)| ([salt; SALT_BYTES], statement))
+        .collect()
 }
 
 /// The record as the generated code spells it.
@@ -61,15 +71,23 @@ fn generated(record: &SignedRecord) -> Vec<u8> {
     use crate::proto::{self, entry::Content};
     let entries = record.body.iter().map(|entry| {
         let content = match entry {
-            Entry::Kept { salt, statement } => {
-                Content::Kept(proto::Kept { salt: salt.to_vec(), statement: statement.clone() })
-            }
+            Entry::Kept { salt, statement } => Content::Kept(proto::Kept {
+                salt: salt.to_vec(),
+                statement: statement.clone(),
+            }),
             Entry::Erased { leaf } => Content::ErasedLeaf(leaf.0.to_vec()),
         };
-        proto::Entry { content: Some(content) }
+        proto::Entry {
+            content: Some(content),
+        }
     });
     let (header, signature) = (record.header.clone(), record.signature.0.to_vec());
-    proto::Record { header, signature, entries: entries.collect() }.encode_to_vec()
+    proto::Record {
+        header,
+        signature,
+        entries: entries.collect(),
+    }
+    .encode_to_vec()
 }
 
 #[test]
@@ -79,10 +97,20 @@ fn one_entry_is_read_as_it_is_in_the_whole_record() {
     // The last field is unknown.
     let bytes = [record.signed().encode(), vec![9 << 3, 1]].concat();
     for ((index, id, _), entry) in record.statements(1).zip(record.signed().body.clone()) {
-        let expected = StoredEntry { id, position: record.position(index), entry };
-        assert_eq!(StoredEntry::from_trusted_store(&bytes, index), Ok(Some(expected)));
+        let expected = StoredEntry {
+            id,
+            position: record.position(index),
+            entry,
+        };
+        assert_eq!(
+            StoredEntry::from_trusted_store(&bytes, index),
+            Ok(Some(expected))
+        );
     }
-    assert_eq!(StoredEntry::from_trusted_store(&bytes, record.header().statements), Ok(None));
+    assert_eq!(
+        StoredEntry::from_trusted_store(&bytes, record.header().statements),
+        Ok(None)
+    );
     assert!(StoredEntry::from_trusted_store(&bytes[..bytes.len() - 3], 0).is_err());
 }
 
@@ -91,9 +119,24 @@ fn a_record_is_spelt_as_the_generated_code_would() {
     let mut record = sealed();
     record.erase(1);
     let mut record = record.into_signed();
-    for length in [0, 1, 107, 108, 109, 110, 127, 128, 300, MAX_STATEMENT_BYTES, 20_000] {
+    for length in [
+        0,
+        1,
+        107,
+        108,
+        109,
+        110,
+        127,
+        128,
+        300,
+        MAX_STATEMENT_BYTES,
+        20_000,
+    ] {
         let statement = vec![7; length];
-        record.body.push(Entry::Kept { salt: [5; SALT_BYTES], statement });
+        record.body.push(Entry::Kept {
+            salt: [5; SALT_BYTES],
+            statement,
+        });
         let bytes = record.encode();
         assert_eq!(bytes, generated(&record), "{length} bytes");
         assert_eq!(SignedRecord::decode(&bytes).as_ref(), Ok(&record));
@@ -122,15 +165,24 @@ fn signed_with(change: impl FnOnce(&mut Header)) -> SignedRecord {
 }
 
 fn inert_causes(record: &VerifiedRecord) -> Vec<Option<Inert>> {
-    record.statements(1).map(|(_, _, said)| said.err()).collect()
+    record
+        .statements(1)
+        .map(|(_, _, said)| said.err())
+        .collect()
 }
 
 #[test]
 fn what_was_sealed_verifies_and_says_what_it_said() {
     let record = sealed();
     assert_eq!(check(record.signed().clone()), Ok(record.clone()));
-    assert_eq!(SignedRecord::decode(&record.signed().encode()).as_ref(), Ok(record.signed()));
-    assert_eq!(VerifiedRecord::from_trusted_store(record.signed().clone()), Ok(record.clone()));
+    assert_eq!(
+        SignedRecord::decode(&record.signed().encode()).as_ref(),
+        Ok(record.signed())
+    );
+    assert_eq!(
+        VerifiedRecord::from_trusted_store(record.signed().clone()),
+        Ok(record.clone())
+    );
     assert_eq!(record.header().flags, 2);
     assert_eq!(inert_causes(&record), [None, None, None]);
     let positions = [record.position(0), record.position(1)];
@@ -143,7 +195,10 @@ fn what_was_sealed_verifies_and_says_what_it_said() {
 fn the_wrong_consortium_or_key_is_refused() {
     let record = sealed().into_signed();
     let other = SigningKey::from_seed([0x22; 32]).public();
-    assert_eq!(verify(record.clone(), &CONSORTIUM, &other), Err(RecordError::BadSignature));
+    assert_eq!(
+        verify(record.clone(), &CONSORTIUM, &other),
+        Err(RecordError::BadSignature)
+    );
     let elsewhere = ConsortiumId([0xc1; 32]);
     let refused = verify(record, &elsewhere, &key().public());
     assert_eq!(refused, Err(RecordError::WrongConsortium));
@@ -173,12 +228,21 @@ fn headers_out_of_range_are_refused_though_signed() {
         ("flags", |h| h.flags = 4),
     ];
     for (field, change) in changes {
-        assert_eq!(check(signed_with(change)), Err(RecordError::OutOfRange { field }));
+        assert_eq!(
+            check(signed_with(change)),
+            Err(RecordError::OutOfRange { field })
+        );
     }
     let refused = check(signed_with(|h| h.version = 2));
     assert_eq!(refused, Err(RecordError::UnknownVersion { version: 2 }));
     let refused = check(signed_with(|h| h.statements = 2));
-    assert_eq!(refused, Err(RecordError::WrongStatementCount { expected: 2, got: 3 }));
+    assert_eq!(
+        refused,
+        Err(RecordError::WrongStatementCount {
+            expected: 2,
+            got: 3
+        })
+    );
     let refused = check(signed_with(|h| h.body_root = crate::Digest([0; 32])));
     assert_eq!(refused, Err(RecordError::WrongBodyRoot));
 }
@@ -192,9 +256,18 @@ fn headers_in_another_spelling_are_refused_though_signed() {
         check(record)
     };
     // An unknown field, one field twice, a default written out.
-    assert_eq!(with_bytes(|h| h.extend([0x78, 0x01])), Err(RecordError::NotCanonical));
-    assert_eq!(with_bytes(|h| h.extend([0x08, 0x01])), Err(RecordError::NotCanonical));
-    assert_eq!(with_bytes(|h| h.extend([0x32, 0x00])), Err(RecordError::NotCanonical));
+    assert_eq!(
+        with_bytes(|h| h.extend([0x78, 0x01])),
+        Err(RecordError::NotCanonical)
+    );
+    assert_eq!(
+        with_bytes(|h| h.extend([0x08, 0x01])),
+        Err(RecordError::NotCanonical)
+    );
+    assert_eq!(
+        with_bytes(|h| h.extend([0x32, 0x00])),
+        Err(RecordError::NotCanonical)
+    );
     let refused = with_bytes(|h| h.truncate(20));
     assert_eq!(refused, Err(RecordError::Undecodable { what: "header" }));
     let refused = with_bytes(|h| h.resize(513, 0));
@@ -211,8 +284,14 @@ fn entries_cannot_be_moved_added_or_left_out() {
         check(record).map_err(|error| error.code())
     };
     assert_eq!(change(|body| body.swap(0, 1)), Err("WRONG_BODY_ROOT"));
-    assert_eq!(change(|body| body.truncate(2)), Err("WRONG_STATEMENT_COUNT"));
-    assert_eq!(change(|body| body.push(body[0].clone())), Err("WRONG_STATEMENT_COUNT"));
+    assert_eq!(
+        change(|body| body.truncate(2)),
+        Err("WRONG_STATEMENT_COUNT")
+    );
+    assert_eq!(
+        change(|body| body.push(body[0].clone())),
+        Err("WRONG_STATEMENT_COUNT")
+    );
     let move_a_byte = |body: &mut Vec<Entry>| {
         if let Entry::Kept { statement, .. } = &mut body[0] {
             statement.push(0);
@@ -257,17 +336,29 @@ fn erasing_keeps_the_body_root_and_takes_the_content() {
 #[test]
 fn bodies_are_limited_in_number_and_bytes() {
     let seal_all = |statements: Vec<Vec<u8>>| {
-        let salted = statements.into_iter().map(|bytes| ([7; SALT_BYTES], bytes)).collect();
+        let salted = statements
+            .into_iter()
+            .map(|bytes| ([7; SALT_BYTES], bytes))
+            .collect();
         seal(&key(), &FeedHead::empty(), context(), salted)
     };
     assert_eq!(seal_all(vec![]), Err(SealError::StatementCount { got: 0 }));
-    assert_eq!(seal_all(vec![flag(); 257]), Err(SealError::StatementCount { got: 257 }));
+    assert_eq!(
+        seal_all(vec![flag(); 257]),
+        Err(SealError::StatementCount { got: 257 })
+    );
     let full = seal_all(vec![flag(); 256]).expect("256 are allowed");
     assert_eq!(check(full.signed().clone()), Ok(full));
 
     let long = MAX_STATEMENT_BYTES + 1;
     let refused = seal_all(vec![flag(), vec![0; long]]);
-    assert_eq!(refused, Err(SealError::OversizedStatement { index: 1, bytes: long }));
+    assert_eq!(
+        refused,
+        Err(SealError::OversizedStatement {
+            index: 1,
+            bytes: long
+        })
+    );
 
     // 240 KiB exactly: 236 of the longest statements and one that fills up.
     let longest = SALT_BYTES + MAX_STATEMENT_BYTES;
@@ -281,30 +372,53 @@ fn bodies_are_limited_in_number_and_bytes() {
     assert!(SignedRecord::decode(&largest.signed().encode()).is_ok());
     statements[count].push(0);
     let refused = seal_all(statements);
-    assert_eq!(refused, Err(SealError::OversizedBody { bytes: MAX_BODY_BYTES + 1 }));
+    assert_eq!(
+        refused,
+        Err(SealError::OversizedBody {
+            bytes: MAX_BODY_BYTES + 1
+        })
+    );
 
     let mut record = largest.into_signed();
     if let Some(Entry::Kept { statement, .. }) = record.body.last_mut() {
         statement.push(0);
     }
-    assert_eq!(check(record), Err(RecordError::OversizedBody { bytes: MAX_BODY_BYTES + 1 }));
+    assert_eq!(
+        check(record),
+        Err(RecordError::OversizedBody {
+            bytes: MAX_BODY_BYTES + 1
+        })
+    );
 }
 
 #[test]
 fn the_largest_records_fit_the_limit_of_a_record() {
-    let kept = |bytes| Entry::Kept { salt: [1; SALT_BYTES], statement: vec![0; bytes] };
-    let erased = Entry::Erased { leaf: crate::Digest([1; 32]) };
+    let kept = |bytes| Entry::Kept {
+        salt: [1; SALT_BYTES],
+        statement: vec![0; bytes],
+    };
+    let erased = Entry::Erased {
+        leaf: crate::Digest([1; 32]),
+    };
     let per_entry = MAX_BODY_BYTES / 256 - SALT_BYTES;
     let mut one_huge = vec![erased; 255];
     one_huge.push(kept(MAX_BODY_BYTES - SALT_BYTES));
     for body in [vec![kept(per_entry); 256], one_huge] {
         let signature = key().sign(Domain::Record, b"");
-        let bytes = SignedRecord { header: vec![0; 512], signature, body }.encode();
+        let bytes = SignedRecord {
+            header: vec![0; 512],
+            signature,
+            body,
+        }
+        .encode();
         assert!(bytes.len() <= MAX_RECORD_BYTES, "{}", bytes.len());
         assert!(SignedRecord::decode(&bytes).is_ok());
     }
     let refused = SignedRecord::decode(&vec![0; MAX_RECORD_BYTES + 1]);
-    assert_eq!(refused.map_err(|error| error.code()), Err("OVERSIZED_RECORD"));
+    assert_eq!(
+        refused.map_err(|error| error.code()),
+        Err("OVERSIZED_RECORD")
+    );
 }
 
 #[test]
@@ -312,7 +426,10 @@ fn a_statement_too_long_is_accepted_and_inert() {
     // Only another implementation seals such a record; the verdict on it must not depend on
     // whether the statement was erased since.
     let mut record = sealed().into_signed();
-    record.body = vec![Entry::Kept { salt: [1; 16], statement: vec![0; 1025] }];
+    record.body = vec![Entry::Kept {
+        salt: [1; 16],
+        statement: vec![0; 1025],
+    }];
     let mut header = Header::decode(&record.header).expect("sealed");
     (header.statements, header.flags) = (1, 0);
     header.body_root = record.body[0].leaf();
@@ -329,7 +446,10 @@ fn malformed_messages_are_refused_by_name() {
     assert_eq!(code(&[0x0a, 0x05, 0x00]), Err("UNDECODABLE"));
     let mut bytes = sealed().into_signed().encode();
     bytes.extend([0x1a, 0x00]);
-    assert_eq!(SignedRecord::decode(&bytes), Err(RecordError::BadEntry { index: 3 }));
+    assert_eq!(
+        SignedRecord::decode(&bytes),
+        Err(RecordError::BadEntry { index: 3 })
+    );
 }
 
 proptest! {

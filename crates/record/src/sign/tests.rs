@@ -28,14 +28,19 @@ const ORDER: [u8; 32] = [
 ];
 
 fn bytes<const N: usize>(text: &str) -> [u8; N] {
-    unhex(text).and_then(|bytes| bytes.try_into().ok()).expect("a test's own hexadecimal digits")
+    unhex(text)
+        .and_then(|bytes| bytes.try_into().ok())
+        .expect("a test's own hexadecimal digits")
 }
 
 #[test]
 fn the_library_signs_as_rfc_8032() {
     for line in RFC_8032.lines().filter(|line| !line.is_empty()) {
-        let [seed, public, message, signature]: [&str; 4] =
-            line.split(' ').collect::<Vec<_>>().try_into().expect("four columns");
+        let [seed, public, message, signature]: [&str; 4] = line
+            .split(' ')
+            .collect::<Vec<_>>()
+            .try_into()
+            .expect("four columns");
         let message = unhex(message.trim_matches('-')).expect("hexadecimal digits");
         let key = SigningKey::from_seed(bytes(seed));
         assert_eq!(key.public().to_string(), public);
@@ -47,18 +52,38 @@ fn the_library_signs_as_rfc_8032() {
 
 #[test]
 fn a_signature_is_for_one_key_domain_and_message() {
-    let (key, other) = (SigningKey::from_seed([1; 32]), SigningKey::from_seed([2; 32]));
+    let (key, other) = (
+        SigningKey::from_seed([1; 32]),
+        SigningKey::from_seed([2; 32]),
+    );
     let signature = key.sign(Domain::Record, b"message");
-    assert_eq!(key.public().verify(Domain::Record, b"message", &signature), Ok(()));
-    assert_eq!(other.public().verify(Domain::Record, b"message", &signature), Err(BadSignature));
-    assert_eq!(key.public().verify(Domain::Record, b"messagf", &signature), Err(BadSignature));
+    assert_eq!(
+        key.public().verify(Domain::Record, b"message", &signature),
+        Ok(())
+    );
+    assert_eq!(
+        other
+            .public()
+            .verify(Domain::Record, b"message", &signature),
+        Err(BadSignature)
+    );
+    assert_eq!(
+        key.public().verify(Domain::Record, b"messagf", &signature),
+        Err(BadSignature)
+    );
     for domain in [Domain::Charter, Domain::Transport, Domain::Hello] {
-        assert_eq!(key.public().verify(domain, b"message", &signature), Err(BadSignature));
+        assert_eq!(
+            key.public().verify(domain, b"message", &signature),
+            Err(BadSignature)
+        );
     }
     for bit in 0..512 {
         let mut changed = signature;
         changed.0[bit / 8] ^= 1 << (bit % 8);
-        assert_eq!(key.public().verify(Domain::Record, b"message", &changed), Err(BadSignature));
+        assert_eq!(
+            key.public().verify(Domain::Record, b"message", &changed),
+            Err(BadSignature)
+        );
     }
 }
 
@@ -74,7 +99,10 @@ fn a_second_spelling_of_a_signature_is_refused() {
         carry = sum >> 8;
     }
     assert_eq!(carry, 0, "S + L fits 32 bytes");
-    assert_eq!(key.public().verify(Domain::Hello, b"message", &signature), Err(BadSignature));
+    assert_eq!(
+        key.public().verify(Domain::Hello, b"message", &signature),
+        Err(BadSignature)
+    );
 }
 
 #[test]
@@ -82,7 +110,10 @@ fn keys_of_small_or_mixed_order_are_refused() {
     for text in SMALL_ORDER {
         let refused = text.parse::<PublicKey>();
         // Minus zero, the third, is no spelling of a point at all.
-        assert!(matches!(refused, Err(BadKey::Weak | BadKey::NotCanonical)), "{text}: {refused:?}");
+        assert!(
+            matches!(refused, Err(BadKey::Weak | BadKey::NotCanonical)),
+            "{text}: {refused:?}"
+        );
     }
     // An honest key plus the point of order 2 has the order 2 L: (x, y) becomes (-x, -y).
     let honest = *SigningKey::from_seed([4; 32]).public().as_bytes();
@@ -110,7 +141,10 @@ fn keys_have_one_spelling() {
     }
     let key = SigningKey::from_seed([5; 32]).public();
     assert_eq!(key.to_string().parse(), Ok(key));
-    assert_eq!(PublicKey::from_bytes(&key.as_bytes()[..31]), Err(BadKey::Length));
+    assert_eq!(
+        PublicKey::from_bytes(&key.as_bytes()[..31]),
+        Err(BadKey::Length)
+    );
     assert_eq!("xyz".parse::<PublicKey>(), Err(BadKey::Length));
 }
 

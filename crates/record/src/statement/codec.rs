@@ -18,7 +18,10 @@ pub(super) const ACTIVITY_BEGINS: u8 = 12 << 3 | 2;
 
 /// The bytes of a statement, whatever its fields hold.
 pub(super) fn to_bytes(statement: &Statement) -> Vec<u8> {
-    proto::Statement { kind: Some(to_proto(statement)) }.encode_to_vec()
+    proto::Statement {
+        kind: Some(to_proto(statement)),
+    }
+    .encode_to_vec()
 }
 
 /// Decodes bytes once: whether they are a flag in its canonical encoding, and the statement if its
@@ -29,7 +32,9 @@ pub(super) struct Read {
 
 impl Read {
     pub(super) fn new(bytes: &[u8]) -> Self {
-        Self { kind: canonical_kind(bytes) }
+        Self {
+            kind: canonical_kind(bytes),
+        }
     }
 
     /// Whether they are a flag.
@@ -112,24 +117,31 @@ fn to_proto(statement: &Statement) -> Kind {
             flag: resolve.flag.0.to_vec(),
             outcome: resolve.outcome.number().into(),
         }),
-        Statement::Cure(Cure { subject, kind, case_ref: None }) => {
-            Kind::Cure(proto::Cure { subject: subject.0.to_vec(), kind: kind.number().into() })
-        }
-        Statement::Cure(Cure { subject, kind, case_ref: Some(case_ref) }) => {
-            Kind::CaseCure(proto::CaseCure {
-                subject: subject.0.to_vec(),
-                kind: kind.number().into(),
-                case_ref: case_ref.clone(),
-            })
-        }
+        Statement::Cure(Cure {
+            subject,
+            kind,
+            case_ref: None,
+        }) => Kind::Cure(proto::Cure {
+            subject: subject.0.to_vec(),
+            kind: kind.number().into(),
+        }),
+        Statement::Cure(Cure {
+            subject,
+            kind,
+            case_ref: Some(case_ref),
+        }) => Kind::CaseCure(proto::CaseCure {
+            subject: subject.0.to_vec(),
+            kind: kind.number().into(),
+            case_ref: case_ref.clone(),
+        }),
         Statement::Receipt(receipt) => Kind::Receipt(proto::Receipt {
             subject: receipt.subject.0.to_vec(),
             measure: receipt.measure.number().into(),
             caused_by: receipt.caused_by.iter().map(|id| id.0.to_vec()).collect(),
         }),
-        Statement::Seen(seen) => {
-            Kind::Seen(proto::Seen { heads: seen.heads.iter().map(head_to_proto).collect() })
-        }
+        Statement::Seen(seen) => Kind::Seen(proto::Seen {
+            heads: seen.heads.iter().map(head_to_proto).collect(),
+        }),
         Statement::Release(release) => Kind::Release(proto::Release {
             member: release.feed.member.to_string(),
             feed: release.feed.number.0,
@@ -160,7 +172,10 @@ fn flag_to_proto(flag: &Flag) -> proto::Flag {
         applied_measure: flag.applied_measure.number().into(),
         observed_at: flag.observed_at.micros(),
         expires_at: flag.expires_at.map(Time::micros),
-        evidence_digest: flag.evidence_digest.map(|digest| digest.0.to_vec()).unwrap_or_default(),
+        evidence_digest: flag
+            .evidence_digest
+            .map(|digest| digest.0.to_vec())
+            .unwrap_or_default(),
         rule_version: flag.rule_version.clone().unwrap_or_default(),
         case_ref: flag.case_ref.clone().unwrap_or_default(),
         derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),
@@ -233,7 +248,11 @@ fn from_proto(kind: Kind, rules: u32) -> Result<Statement, Inert> {
             caused_by: statement_ids("caused_by", &receipt.caused_by)?,
         }),
         Kind::Seen(seen) => Statement::Seen(Seen {
-            heads: seen.heads.iter().map(head_from_proto).collect::<Result<_, _>>()?,
+            heads: seen
+                .heads
+                .iter()
+                .map(head_from_proto)
+                .collect::<Result<_, _>>()?,
         }),
         Kind::Release(release) => Statement::Release(Release {
             feed: feed(&release.member, release.feed)?,
@@ -252,9 +271,14 @@ fn flag_from_proto(flag: proto::Flag, rules: u32) -> Result<Flag, Inert> {
         id_type: term("id_type", flag.id_type, IdType::from_number)?,
         reason: reason(flag.reason, rules)?,
         severity: term("severity", flag.severity, Severity::from_number)?,
-        confidence: u8::try_from(flag.confidence)
-            .map_err(|_| Inert::OutOfRange { field: "confidence" })?,
-        applied_measure: term("applied_measure", flag.applied_measure, Measure::from_number)?,
+        confidence: u8::try_from(flag.confidence).map_err(|_| Inert::OutOfRange {
+            field: "confidence",
+        })?,
+        applied_measure: term(
+            "applied_measure",
+            flag.applied_measure,
+            Measure::from_number,
+        )?,
         observed_at: time("observed_at", flag.observed_at)?,
         expires_at: optional_time("expires_at", flag.expires_at)?,
         evidence_digest: match flag.evidence_digest.as_slice() {
@@ -284,7 +308,9 @@ fn id<T>(
 }
 
 fn statement_ids(field: &'static str, ids: &[Vec<u8>]) -> Result<Vec<StatementId>, Inert> {
-    ids.iter().map(|bytes| id(field, bytes, StatementId::from_slice)).collect()
+    ids.iter()
+        .map(|bytes| id(field, bytes, StatementId::from_slice))
+        .collect()
 }
 
 fn term<T>(
@@ -292,7 +318,10 @@ fn term<T>(
     number: i32,
     from_number: impl Fn(u32) -> Option<T>,
 ) -> Result<T, Inert> {
-    u32::try_from(number).ok().and_then(from_number).ok_or(Inert::OutOfRange { field })
+    u32::try_from(number)
+        .ok()
+        .and_then(from_number)
+        .ok_or(Inert::OutOfRange { field })
 }
 
 fn reason(number: i32, rules: u32) -> Result<Reason, Inert> {
@@ -314,6 +343,11 @@ fn optional_text(text: String) -> Option<String> {
 }
 
 fn feed(member: &str, number: u32) -> Result<FeedId, Inert> {
-    let member = member.parse().map_err(|_| Inert::OutOfRange { field: "member" })?;
-    Ok(FeedId { member, number: FeedNumber(number) })
+    let member = member
+        .parse()
+        .map_err(|_| Inert::OutOfRange { field: "member" })?;
+    Ok(FeedId {
+        member,
+        number: FeedNumber(number),
+    })
 }

@@ -93,13 +93,21 @@ impl Craft<'_> {
     /// Over the first payload of a series on which the two equations agree or not.
     fn until(&self, wanted: impl Fn(&Rules) -> bool) -> Case {
         let tries = (0..1_000_u32).map(|number| self.over(&number.to_be_bytes()));
-        tries.into_iter().find(|case| wanted(&case.rules())).expect("one in eight will do")
+        tries
+            .into_iter()
+            .find(|case| wanted(&case.rules()))
+            .expect("one in eight will do")
     }
 }
 
 impl Case {
     fn rules(&self) -> Rules {
-        Rules::of(&self.a, &self.r, &self.s, &message(self.domain, &self.payload))
+        Rules::of(
+            &self.a,
+            &self.r,
+            &self.s,
+            &message(self.domain, &self.payload),
+        )
     }
 
     fn write(&self, file: &mut String) {
@@ -112,7 +120,11 @@ impl Case {
             _ => ("OK", "BAD_SIGNATURE"),
         };
         let payload = hex(&self.payload);
-        let payload = if payload.is_empty() { String::new() } else { format!(" {payload}") };
+        let payload = if payload.is_empty() {
+            String::new()
+        } else {
+            format!(" {payload}")
+        };
         writeln!(
             file,
             "\nabout = {}\ndomain = {}\npayload ={payload}\nkey = {}\nsignature = {}{}\n\
@@ -169,7 +181,12 @@ fn signed(about: &str, seed: u8, domain: Domain, payload: &[u8]) -> Case {
 
 fn good() -> Vec<Case> {
     let mut cases = Vec::new();
-    for domain in [Domain::Record, Domain::Charter, Domain::Transport, Domain::Hello] {
+    for domain in [
+        Domain::Record,
+        Domain::Charter,
+        Domain::Transport,
+        Domain::Hello,
+    ] {
         for payload in [&b""[..], b"payload", &[0xff; 200]] {
             cases.push(signed("a good signature", 1, domain, payload));
         }
@@ -197,13 +214,19 @@ fn not_over_this() -> Vec<Case> {
     vec![
         with("another payload", |case| case.payload[0] ^= 1),
         with("another domain", |case| case.domain = Domain::Hello),
-        with("another key", |case| case.a = *SigningKey::from_seed([3; 32]).public().as_bytes()),
+        with("another key", |case| {
+            case.a = *SigningKey::from_seed([3; 32]).public().as_bytes()
+        }),
         with("a bit of R changed", |case| case.r[0] ^= 1),
         with("the sign bit of R changed", |case| case.r[31] ^= 0x80),
         with("a bit of S changed", |case| case.s[0] ^= 1),
-        with("R and S exchanged", |case| std::mem::swap(&mut case.r, &mut case.s)),
+        with("R and S exchanged", |case| {
+            std::mem::swap(&mut case.r, &mut case.s)
+        }),
         with("all zeros", |case| (case.r, case.s) = ([0; 32], [0; 32])),
-        with("all ones", |case| (case.r, case.s) = ([0xff; 32], [0xff; 32])),
+        with("all ones", |case| {
+            (case.r, case.s) = ([0xff; 32], [0xff; 32])
+        }),
         with("R is no point: y = 2", |case| {
             case.r = [0; 32];
             case.r[0] = 2;
@@ -244,7 +267,12 @@ fn small_keys() -> Vec<Case> {
         cases.push(craft.until(|rules| rules.cofactorless));
         let about = format!("A and R are {number} times the point of order 8, S = 0");
         let r = bytes(*torsion);
-        let craft = Craft { about: &about, r, nonce: Scalar::ZERO, ..craft };
+        let craft = Craft {
+            about: &about,
+            r,
+            nonce: Scalar::ZERO,
+            ..craft
+        };
         cases.push(craft.over(b"payload"));
     }
     cases
@@ -265,11 +293,21 @@ fn mixed_keys() -> Vec<Case> {
         };
         cases.push(craft.until(|rules| rules.cofactorless));
         let about = format!("A = a B + {number} T, R = r B, S = r + h a: one equation holds");
-        let craft = Craft { about: &about, ..craft };
+        let craft = Craft {
+            about: &about,
+            ..craft
+        };
         cases.push(craft.until(|rules| !rules.cofactorless));
         let about = format!("A = a B + {number} T, R = r B - {number} h T: both equations hold");
         let part = |h: u8| bytes(B * nonce - torsion * Scalar::from(h));
-        let tries = (0..8).map(|h| Craft { about: &about, r: part(h), ..craft }.over(b"payload"));
+        let tries = (0..8).map(|h| {
+            Craft {
+                about: &about,
+                r: part(h),
+                ..craft
+            }
+            .over(b"payload")
+        });
         cases.extend(tries.into_iter().find(|case| case.rules().cofactorless));
     }
     cases
@@ -283,11 +321,18 @@ fn spellings() -> Vec<Case> {
             // p + y, little-endian.
             let mut a = [0xff; 32];
             (a[0], a[31]) = (0xed_u8.wrapping_add(y), 0x7f | sign);
-            let Some(point) = CompressedEdwardsY(a).decompress() else { continue };
+            let Some(point) = CompressedEdwardsY(a).decompress() else {
+                continue;
+            };
             let about = format!("A is y = {y} written as p + {y}, sign bit {}", sign >> 7);
             let nonce = secret("spelling");
-            let craft =
-                Craft { about: &about, a, secret: Scalar::ZERO, r: bytes(B * nonce), nonce };
+            let craft = Craft {
+                about: &about,
+                a,
+                secret: Scalar::ZERO,
+                r: bytes(B * nonce),
+                nonce,
+            };
             let is_small = point.is_small_order();
             cases.push(if is_small {
                 craft.until(|rules| rules.cofactorless)
@@ -305,7 +350,12 @@ fn spellings() -> Vec<Case> {
     };
     no_key("A is no point: y = 2", 2, 0);
     no_key("A is minus zero: y = 1 with the sign bit", 1, 0x80);
-    let mut minus_one = signed("A is minus zero: y = -1 with the sign bit", 5, Domain::Record, b"");
+    let mut minus_one = signed(
+        "A is minus zero: y = -1 with the sign bit",
+        5,
+        Domain::Record,
+        b"",
+    );
     (minus_one.a, minus_one.a[0]) = ([0xff; 32], 0xec);
     cases.push(minus_one);
     cases
@@ -320,19 +370,45 @@ fn nonces() -> Vec<Case> {
     for (number, torsion) in EIGHT_TORSION.iter().enumerate() {
         let about = format!("R is {number} times the point of order 8, S = h a");
         let r = bytes(*torsion);
-        cases
-            .push(Craft { about: &about, a, secret: key, r, nonce: Scalar::ZERO }.over(b"payload"));
+        cases.push(
+            Craft {
+                about: &about,
+                a,
+                secret: key,
+                r,
+                nonce: Scalar::ZERO,
+            }
+            .over(b"payload"),
+        );
         if number > 0 {
             let about = format!("R = r B + {number} T, S = r + h a: passes where batches do");
             let r = bytes(B * nonce + torsion);
-            cases.push(Craft { about: &about, a, secret: key, r, nonce }.over(b"payload"));
+            cases.push(
+                Craft {
+                    about: &about,
+                    a,
+                    secret: key,
+                    r,
+                    nonce,
+                }
+                .over(b"payload"),
+            );
         }
     }
     // Two whose small-order parts are each other's opposites: together they may pass in a batch.
     for (which, torsion) in [("first", EIGHT_TORSION[4]), ("second", -EIGHT_TORSION[4])] {
         let about = format!("the {which} of two whose parts of order 2 cancel in a batch");
         let r = bytes(B * nonce + torsion);
-        cases.push(Craft { about: &about, a, secret: key, r, nonce }.over(which.as_bytes()));
+        cases.push(
+            Craft {
+                about: &about,
+                a,
+                secret: key,
+                r,
+                nonce,
+            }
+            .over(which.as_bytes()),
+        );
     }
     // Second spellings of small R: y = 0 and 1 as p and p + 1, and minus zero.
     for (what, low, middle, high) in [
@@ -346,8 +422,16 @@ fn nonces() -> Vec<Case> {
         let mut r = [middle; 32];
         (r[0], r[31]) = (low, high);
         let about = format!("R is {what}, S = h a");
-        cases
-            .push(Craft { about: &about, a, secret: key, r, nonce: Scalar::ZERO }.over(b"payload"));
+        cases.push(
+            Craft {
+                about: &about,
+                a,
+                secret: key,
+                r,
+                nonce: Scalar::ZERO,
+            }
+            .over(b"payload"),
+        );
     }
     cases
 }

@@ -52,7 +52,8 @@ fn many<T: Display>(
 
 impl Block {
     fn value<T: FromStr>(&self, name: &str) -> T {
-        self.optional(name).unwrap_or_else(|| panic!("block at line {}: no {name}", self.line))
+        self.optional(name)
+            .unwrap_or_else(|| panic!("block at line {}: no {name}", self.line))
     }
 
     fn optional<T: FromStr>(&self, name: &str) -> Option<T> {
@@ -64,7 +65,8 @@ impl Block {
     }
 
     fn parsed<T: FromStr>(&self, name: &str, text: &str) -> T {
-        text.parse().unwrap_or_else(|_| panic!("block at line {}: bad {name}", self.line))
+        text.parse()
+            .unwrap_or_else(|_| panic!("block at line {}: bad {name}", self.line))
     }
 
     fn bytes(&self, name: &str) -> Vec<u8> {
@@ -113,14 +115,24 @@ fn identifier(block: &Block) -> Results {
 
 fn signature(block: &Block) -> Results {
     let key = SigningKey::from_seed(block.array("seed"));
-    let domain = [Domain::Record, Domain::Charter, Domain::Transport, Domain::Hello]
-        .into_iter()
-        .find(|domain| domain.bytes() == block.get("domain").as_bytes())
-        .expect("one of the domains");
+    let domain = [
+        Domain::Record,
+        Domain::Charter,
+        Domain::Transport,
+        Domain::Hello,
+    ]
+    .into_iter()
+    .find(|domain| domain.bytes() == block.get("domain").as_bytes())
+    .expect("one of the domains");
     let payload = block.bytes("payload");
     let signature = key.sign(domain, &payload);
-    key.public().verify(domain, &payload, &signature).expect("just signed");
-    vec![result("public", key.public()), result("signature", signature)]
+    key.public()
+        .verify(domain, &payload, &signature)
+        .expect("just signed");
+    vec![
+        result("public", key.public()),
+        result("signature", signature),
+    ]
 }
 
 fn key(block: &Block) -> Results {
@@ -132,8 +144,10 @@ fn key(block: &Block) -> Results {
 }
 
 fn tree(block: &Block) -> Results {
-    let leaves: Vec<Digest> =
-        block.all("data").map(|data| leaf_hash(&block.unhexed(data))).collect();
+    let leaves: Vec<Digest> = block
+        .all("data")
+        .map(|data| leaf_hash(&block.unhexed(data)))
+        .collect();
     let mut compact = CompactTree::default();
     for leaf in &leaves {
         compact.append(*leaf);
@@ -145,7 +159,13 @@ fn tree(block: &Block) -> Results {
     if let Some(index) = block.optional::<u64>("index") {
         let proof = inclusion_proof(&leaves, index).expect("the index is in the tree");
         let leaf = leaves[usize::try_from(index).expect("small")];
-        assert!(verify_inclusion(&root, &leaf, index, compact.size(), &proof));
+        assert!(verify_inclusion(
+            &root,
+            &leaf,
+            index,
+            compact.size(),
+            &proof
+        ));
         results.extend(many("proof", proof));
     }
     results
@@ -156,7 +176,10 @@ fn statement(block: &Block) -> Results {
     match statement.encode() {
         Err(error) => vec![result("error", error.code())],
         Ok(bytes) => {
-            assert_eq!(Statement::decode(&bytes, NEWEST_RULES, Time::MAX), Ok(statement));
+            assert_eq!(
+                Statement::decode(&bytes, NEWEST_RULES, Time::MAX),
+                Ok(statement)
+            );
             vec![result("bytes", hex(&bytes))]
         }
     }
@@ -176,7 +199,10 @@ fn read_statement(block: &Block) -> Statement {
             reason: block.optional("reason"),
             cause: block.value("cause"),
         }),
-        "dispute" => Statement::Dispute(Dispute { flag: block.value("flag"), ground: None }),
+        "dispute" => Statement::Dispute(Dispute {
+            flag: block.value("flag"),
+            ground: None,
+        }),
         "resolve" => Statement::Resolve(Resolve {
             flag: block.value("flag"),
             outcome: block.value("outcome"),
@@ -199,7 +225,9 @@ fn read_statement(block: &Block) -> Statement {
             measure: block.value("measure"),
             caused_by: block.list("caused_by"),
         }),
-        "seen" => Statement::Seen(Seen { heads: block.all("head").map(read_head).collect() }),
+        "seen" => Statement::Seen(Seen {
+            heads: block.all("head").map(read_head).collect(),
+        }),
         "release" => Statement::Release(Release {
             feed: feed(block.get("feed")),
             sequence: block.value("sequence"),
@@ -249,7 +277,11 @@ fn statement_bytes(block: &Block) -> Results {
         Ok(statement) => statement.kind(),
         Err(inert) => inert.code(),
     };
-    let counts = if Statement::is_flag_bytes(&bytes) { "yes" } else { "no" };
+    let counts = if Statement::is_flag_bytes(&bytes) {
+        "yes"
+    } else {
+        "no"
+    };
     vec![result("outcome", outcome), result("counts_as_flag", counts)]
 }
 
@@ -273,7 +305,10 @@ fn record(block: &Block, chain: &mut Chain) -> Results {
     let record =
         seal(&key, &chain.head, context, entries.collect()).expect("the vectors are in range");
     let signed = record.signed();
-    assert_eq!(verify(signed.clone(), &context.consortium, &key.public()), Ok(record.clone()));
+    assert_eq!(
+        verify(signed.clone(), &context.consortium, &key.public()),
+        Ok(record.clone())
+    );
     let mut results = vec![
         result("sequence", record.header().sequence),
         result("feed_root", record.header().feed_root),
@@ -289,8 +324,10 @@ fn record(block: &Block, chain: &mut Chain) -> Results {
         "statement_id",
         (0..record.header().statements).map(|index| statement_id(&record.id(), index)),
     ));
-    results
-        .extend([result("signature", signed.signature), result("record", hex(&signed.encode()))]);
+    results.extend([
+        result("signature", signed.signature),
+        result("record", hex(&signed.encode())),
+    ]);
     chain.head = chain.head.next(&record).expect("sealed after this head");
     results.push(result("feed_root_after", chain.head.tree.root()));
     results.push(result("feed_head", hex(&chain.head.to_bytes())));

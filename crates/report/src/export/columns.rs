@@ -49,11 +49,17 @@ pub(super) struct AuditRow {
 
 pub(super) const DECISIONS: &[Column<SubjectView>] = &[
     ("subject", |it| text(&it.subject)),
-    ("customers", |it| Value::List(it.customers.iter().map(|it| it.reference.clone()).collect())),
+    ("customers", |it| {
+        Value::List(it.customers.iter().map(|it| it.reference.clone()).collect())
+    }),
     ("apply", |it| measure(it.apply)),
-    ("because", |it| term(it.because, |because| msg!(report_because, because))),
+    ("because", |it| {
+        term(it.because, |because| msg!(report_because, because))
+    }),
     ("apply_until", |it| time(it.apply_until)),
-    ("would_apply", |it| measure(it.would_apply.unwrap_or(it.apply))),
+    ("would_apply", |it| {
+        measure(it.would_apply.unwrap_or(it.apply))
+    }),
     ("verify_identity", |it| Value::Bool(it.verify_identity)),
     ("announced", |it| measure(it.consortium.announced)),
     ("effective", |it| measure(it.consortium.effective)),
@@ -64,9 +70,13 @@ pub(super) const CUSTOMERS: &[Column<SubjectView>] = &[
     ("customer", |it| customer(it, |it| text(&it.reference))),
     ("group", |it| customer(it, |it| text(&it.group))),
     ("apply", |it| measure(it.apply)),
-    ("because", |it| term(it.because, |because| msg!(report_because, because))),
+    ("because", |it| {
+        term(it.because, |because| msg!(report_because, because))
+    }),
     ("apply_until", |it| time(it.apply_until)),
-    ("would_apply", |it| measure(it.would_apply.unwrap_or(it.apply))),
+    ("would_apply", |it| {
+        measure(it.would_apply.unwrap_or(it.apply))
+    }),
     ("verify_identity", |it| Value::Bool(it.verify_identity)),
     ("announced", |it| measure(it.consortium.announced)),
     ("effective", |it| measure(it.consortium.effective)),
@@ -79,26 +89,48 @@ pub(super) const FLAGS: &[Column<FlagRow>] = &[
     ("time", |it| time(it.history.flag.time)),
     ("case_ref", |it| text(&it.history.flag.case_ref)),
     ("customers", |it| Value::List(it.customers.clone())),
-    ("reason", |it| term(it.history.flag.reason, |reason| msg!(report_reason, reason))),
-    ("severity", |it| term(it.history.flag.severity, |severity| msg!(report_severity, severity))),
-    ("confidence", |it| Value::Number(it.history.flag.confidence.into())),
-    ("applied_measure", |it| measure(it.history.flag.applied_measure)),
+    ("reason", |it| {
+        term(it.history.flag.reason, |reason| msg!(report_reason, reason))
+    }),
+    ("severity", |it| {
+        term(it.history.flag.severity, |severity| {
+            msg!(report_severity, severity)
+        })
+    }),
+    ("confidence", |it| {
+        Value::Number(it.history.flag.confidence.into())
+    }),
+    ("applied_measure", |it| {
+        measure(it.history.flag.applied_measure)
+    }),
     ("observed_at", |it| time(it.history.flag.observed_at)),
     ("expires_at", |it| time(it.history.flag.expires_at)),
-    ("standing", |it| term(it.history.flag.standing, |_| it.history.state())),
+    ("standing", |it| {
+        term(it.history.flag.standing, |_| it.history.state())
+    }),
     ("points", |it| Value::Number(it.history.flag.points)),
     ("fully_cured", |it| Value::Bool(it.history.flag.cured == 0)),
     ("disputed_since", |it| time(it.history.flag.disputed_since)),
-    ("dispute_deadline", |it| time(it.history.flag.dispute_deadline)),
+    ("dispute_deadline", |it| {
+        time(it.history.flag.dispute_deadline)
+    }),
     ("taken_back_at", |it| time(it.history.taken_back_at)),
     ("taken_back_because", |it| {
-        it.history
-            .taken_back_because
-            .map_or(Value::Absent, |it| term(it, |because| msg!(report_taken_back, because)))
+        it.history.taken_back_because.map_or(Value::Absent, |it| {
+            term(it, |because| msg!(report_taken_back, because))
+        })
     }),
     ("notice_ref", |it| text(&it.history.notice_ref)),
-    ("issuer", |it| term(&it.history.flag.issuer, |_| Message::verbatim(&it.history.issuer_name))),
-    ("id_type", |it| term(it.history.flag.id_type, |id_type| msg!(report_id_type, id_type))),
+    ("issuer", |it| {
+        term(&it.history.flag.issuer, |_| {
+            Message::verbatim(&it.history.issuer_name)
+        })
+    }),
+    ("id_type", |it| {
+        term(it.history.flag.id_type, |id_type| {
+            msg!(report_id_type, id_type)
+        })
+    }),
     ("subject", |it| text(&it.history.flag.subject)),
     ("statement", |it| text(&it.history.flag.statement)),
 ];
@@ -114,10 +146,20 @@ pub(super) const CHECKS: &[Column<Check>] = &[
     ("at", |it| time(it.at)),
     ("case_ref", |it| text(&it.case_ref)),
     ("apply", |it| it.apply.map_or(Value::Absent, measure)),
-    ("own_measure", |it| it.own_measure.map_or(Value::Absent, measure)),
-    ("complete", |it| it.complete.map_or(Value::Absent, Value::Bool)),
-    ("lenders", |it| it.lenders.map_or(Value::Absent, |it| Value::Number(it.into()))),
-    ("loans", |it| it.loans.map_or(Value::Absent, |it| Value::Number(it.into()))),
+    ("own_measure", |it| {
+        it.own_measure.map_or(Value::Absent, measure)
+    }),
+    ("complete", |it| {
+        it.complete.map_or(Value::Absent, Value::Bool)
+    }),
+    ("lenders", |it| {
+        it.lenders
+            .map_or(Value::Absent, |it| Value::Number(it.into()))
+    }),
+    ("loans", |it| {
+        it.loans
+            .map_or(Value::Absent, |it| Value::Number(it.into()))
+    }),
     ("counts_partial", |it| Value::Bool(it.counts_partial)),
     ("reasons", |it| {
         let reasons = it.reasons.iter().flat_map(|it| {
@@ -142,17 +184,31 @@ pub(super) const AUDIT: &[Column<AuditRow>] = &[
     ("number", |it| Value::Number(it.entry.number)),
     ("at", |it| time(it.entry.at)),
     ("by", |it| text(&it.entry.by)),
-    ("uid", |it| it.entry.uid.map_or(Value::Absent, |uid| Value::Number(uid.into()))),
+    ("uid", |it| {
+        it.entry
+            .uid
+            .map_or(Value::Absent, |uid| Value::Number(uid.into()))
+    }),
     ("act", |it| term(&it.entry.act, act)),
-    ("subject", |it| it.entry.subject.as_ref().map_or(Value::Absent, text)),
+    ("subject", |it| {
+        it.entry.subject.as_ref().map_or(Value::Absent, text)
+    }),
     ("detail", |it| text(&it.entry.detail)),
     ("why", |it| text(&it.entry.why)),
     ("hash", |it| text(&it.entry.hash)),
-    ("person", |it| it.entry.person.as_ref().map_or(Value::Absent, text)),
+    ("person", |it| {
+        it.entry.person.as_ref().map_or(Value::Absent, text)
+    }),
     ("customers", |it| Value::List(it.customers.clone())),
-    ("request", |it| it.entry.approval.map_or(Value::Absent, Value::Number)),
-    ("approved_by", |it| it.approved_by.as_ref().map_or(Value::Absent, text)),
-    ("import", |it| it.entry.import.map_or(Value::Absent, Value::Number)),
+    ("request", |it| {
+        it.entry.approval.map_or(Value::Absent, Value::Number)
+    }),
+    ("approved_by", |it| {
+        it.approved_by.as_ref().map_or(Value::Absent, text)
+    }),
+    ("import", |it| {
+        it.entry.import.map_or(Value::Absent, Value::Number)
+    }),
 ];
 
 pub(super) const LOOKUPS: &[Column<v1::LoggedLookup>] = &[
@@ -168,13 +224,20 @@ pub(super) const LOOKUPS: &[Column<v1::LoggedLookup>] = &[
 impl From<v1::AuditEntry> for AuditRow {
     fn from(mut entry: v1::AuditEntry) -> Self {
         let approved_by = Some(std::mem::take(&mut entry.approved_by)).filter(|it| !it.is_empty());
-        Self { approved_by, customers: std::mem::take(&mut entry.customers), entry: entry.into() }
+        Self {
+            approved_by,
+            customers: std::mem::take(&mut entry.customers),
+            entry: entry.into(),
+        }
     }
 }
 
 impl From<v1::FlagHistory> for FlagRow {
     fn from(mut history: v1::FlagHistory) -> Self {
-        Self { customers: std::mem::take(&mut history.customers), history: history.into() }
+        Self {
+            customers: std::mem::take(&mut history.customers),
+            history: history.into(),
+        }
     }
 }
 
@@ -184,7 +247,10 @@ fn text(value: impl Display) -> Value {
 
 fn term(value: impl Display, wording: impl FnOnce(&str) -> Message) -> Value {
     let name = value.to_string();
-    Value::Term(Named { wording: wording(&name), name })
+    Value::Term(Named {
+        wording: wording(&name),
+        name,
+    })
 }
 
 fn measure(measure: Term<Measure>) -> Value {
@@ -192,7 +258,11 @@ fn measure(measure: Term<Measure>) -> Value {
 }
 
 fn act(act: &str) -> Message {
-    msg!(ui_log_act, act, other = msg!(ui_audit_act, act, other = msg!(report_act, act)))
+    msg!(
+        ui_log_act,
+        act,
+        other = msg!(ui_audit_act, act, other = msg!(report_act, act))
+    )
 }
 
 fn time(at: Option<Time>) -> Value {

@@ -81,13 +81,20 @@ impl Export {
             Request::Audit(request) => Parts::open(client, request).await,
             Request::Lookups(request) => Parts::open(client, request).await,
         }?;
-        Ok(Self { request, parts, translation: None })
+        Ok(Self {
+            request,
+            parts,
+            translation: None,
+        })
     }
 
     /// Translates the titles and terms of a CSV file. English keeps the API's names.
     #[must_use]
     pub fn in_language(self, language: Language) -> Self {
-        Self { translation: (language != Language::English).then_some(language), ..self }
+        Self {
+            translation: (language != Language::English).then_some(language),
+            ..self
+        }
     }
 
     /// The node and its state. Check it again after [`Self::write`]: the node may have become degraded.
@@ -102,25 +109,39 @@ impl Export {
     pub async fn write(&mut self, format: Format, out: impl Write) -> Result<u64, ExportError> {
         match &self.request {
             Request::Decisions(request) => {
-                let columns = if request.customers { CUSTOMERS } else { DECISIONS };
-                self.write_rows(format, out, columns, |part| part.decisions).await
+                let columns = if request.customers {
+                    CUSTOMERS
+                } else {
+                    DECISIONS
+                };
+                self.write_rows(format, out, columns, |part| part.decisions)
+                    .await
             }
             Request::Flags(_) => {
-                self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags).await
+                self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags)
+                    .await
             }
             Request::StaleLoans(_) => {
-                self.write_rows(format, out, STALE_LOANS, |part| part.stale_loans).await
+                self.write_rows(format, out, STALE_LOANS, |part| part.stale_loans)
+                    .await
             }
-            Request::Checks(_) => self.write_rows(format, out, CHECKS, |part| part.checks).await,
+            Request::Checks(_) => {
+                self.write_rows(format, out, CHECKS, |part| part.checks)
+                    .await
+            }
             Request::Audit(request) => {
                 let columns = if request.filter.is_some() {
                     AUDIT
                 } else {
                     &AUDIT[..UNFILTERED_AUDIT_COLUMNS]
                 };
-                self.write_rows(format, out, columns, |part| part.audit).await
+                self.write_rows(format, out, columns, |part| part.audit)
+                    .await
             }
-            Request::Lookups(_) => self.write_rows(format, out, LOOKUPS, |part| part.lookups).await,
+            Request::Lookups(_) => {
+                self.write_rows(format, out, LOOKUPS, |part| part.lookups)
+                    .await
+            }
         }
     }
 
@@ -135,7 +156,12 @@ impl Export {
         let mut sink = match format {
             Format::Csv => {
                 let titles = columns.iter().map(|(title, _)| *title);
-                Sink::Csv(Box::new(Spreadsheet::new(&mut out, titles, &source, self.translation)?))
+                Sink::Csv(Box::new(Spreadsheet::new(
+                    &mut out,
+                    titles,
+                    &source,
+                    self.translation,
+                )?))
             }
             Format::JsonLines => Sink::JsonLines(&mut out),
         };

@@ -38,14 +38,22 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
             .terminator(Terminator::CRLF)
             .from_writer(out);
         let mut titles: Vec<_> = titles.collect();
-        let zone_column = titles.iter().take_while(|it| **it != FIRST_AFTER_TIME_ZONE).count();
+        let zone_column = titles
+            .iter()
+            .take_while(|it| **it != FIRST_AFTER_TIME_ZONE)
+            .count();
         titles.insert(zone_column, "time_zone");
         let titles = titles.into_iter().map(|name| match translation {
             Some(language) => msg!(export_column, column = name.to_uppercase()).text(language),
             None => name.to_owned(),
         });
         writer.write_record(titles).map_err(io_error)?;
-        Ok(Self { writer, source, translation, zone_column })
+        Ok(Self {
+            writer,
+            source,
+            translation,
+            zone_column,
+        })
     }
 
     pub(super) fn write(&mut self, values: impl Iterator<Item = Value>) -> io::Result<()> {
@@ -54,10 +62,12 @@ impl<'a, W: Write> Spreadsheet<'a, W> {
             Value::Text(text) => as_text(&text).into_owned(),
             Value::List(items) => as_text(&items.join(" | ")).into_owned(),
             Value::Number(number) => number.to_string(),
-            Value::Term(term) => {
-                as_text(&self.translation.map_or(term.name, |it| term.wording.text(it)))
-                    .into_owned()
-            }
+            Value::Term(term) => as_text(
+                &self
+                    .translation
+                    .map_or(term.name, |it| term.wording.text(it)),
+            )
+            .into_owned(),
             Value::Bool(value) => match self.translation {
                 Some(language) if value => msg!(export_yes).text(language),
                 Some(language) => msg!(export_no).text(language),
@@ -105,7 +115,9 @@ fn may_be_converted(text: &str) -> bool {
         return true;
     }
     let starts_with_letter = text.starts_with(|c: char| c.is_ascii_alphabetic());
-    let mut words = text.split(|c: char| !c.is_ascii_alphabetic()).filter(|word| !word.is_empty());
+    let mut words = text
+        .split(|c: char| !c.is_ascii_alphabetic())
+        .filter(|word| !word.is_empty());
     let is_month =
         |word: &str| word.len() >= 3 && MONTH_NAMES.iter().any(|month| month.starts_with(word));
     let starts_like_a_value = !starts_with_letter || words.next().is_some_and(is_month);
@@ -169,9 +181,18 @@ mod tests {
 
     #[test]
     fn other_text_is_unchanged() {
-        for text in
-            ["", "L-1001", "A1", "E5", "9f2c01", "LOCK", "May", "张三", "a=b", "O'Neil, \"x\""]
-        {
+        for text in [
+            "",
+            "L-1001",
+            "A1",
+            "E5",
+            "9f2c01",
+            "LOCK",
+            "May",
+            "张三",
+            "a=b",
+            "O'Neil, \"x\"",
+        ] {
             assert_eq!(as_text(text), text);
         }
     }

@@ -14,10 +14,20 @@ impl MonthReport {
     pub fn html(&self, language: Language) -> String {
         let mut document = Document::new(&self.source, language);
         let [from, to] = [self.from, self.to.just_before()].map(|at| date(&self.source, at));
-        document.facts.insert(1, (msg!(report_period), Cell::words(msg!(report_days, from, to))));
-        document.warnings.extend((!self.complete).then(|| msg!(report_month_running)));
+        document.facts.insert(
+            1,
+            (
+                msg!(report_period),
+                Cell::words(msg!(report_days, from, to)),
+            ),
+        );
+        document
+            .warnings
+            .extend((!self.complete).then(|| msg!(report_month_running)));
         let figure = |count: u64| Message::verbatim(count.to_string());
-        let median = self.median_seconds_to_lift.map_or_else(|| Message::verbatim("–"), duration);
+        let median = self
+            .median_seconds_to_lift
+            .map_or_else(|| Message::verbatim("–"), duration);
         document.tiles = vec![
             (figure(self.flags_raised), msg!(report_flags_raised)),
             (
@@ -26,10 +36,19 @@ impl MonthReport {
             ),
             (figure(self.mistakes.len() as u64), msg!(report_mistakes)),
             (median, msg!(report_median_to_lift)),
-            (figure(self.dispute_counts.received), msg!(report_disputes_received)),
-            (figure(self.dispute_counts.lapsed), msg!(report_deadlines_missed)),
+            (
+                figure(self.dispute_counts.received),
+                msg!(report_disputes_received),
+            ),
+            (
+                figure(self.dispute_counts.lapsed),
+                msg!(report_deadlines_missed),
+            ),
         ];
-        let scope = [msg!(report_month_scope_erased), msg!(report_month_scope_own)];
+        let scope = [
+            msg!(report_month_scope_erased),
+            msg!(report_month_scope_own),
+        ];
         document.sections = vec![
             self.flags_section(),
             self.measures_section(),
@@ -44,8 +63,9 @@ impl MonthReport {
     fn flags_section(&self) -> Section {
         let reasons: Vec<&[FlagCount]> = self.flags.chunk_by(|a, b| a.reason == b.reason).collect();
         let sum = |counts: &[FlagCount], severity: Option<Severity>| {
-            let counts =
-                counts.iter().filter(|it| severity.is_none_or(|wanted| it.severity == wanted));
+            let counts = counts
+                .iter()
+                .filter(|it| severity.is_none_or(|wanted| it.severity == wanted));
             Cell::number(counts.map(|it| it.flags).sum())
         };
         let title = |severity: Severity| msg!(report_severity, severity);
@@ -57,9 +77,13 @@ impl MonthReport {
                     Cell::words(msg!(report_reason, reason = it[0].reason))
                 }),
                 (title(Severity::Low), &|it| sum(it, Some(Severity::Low))),
-                (title(Severity::Medium), &|it| sum(it, Some(Severity::Medium))),
+                (title(Severity::Medium), &|it| {
+                    sum(it, Some(Severity::Medium))
+                }),
                 (title(Severity::High), &|it| sum(it, Some(Severity::High))),
-                (title(Severity::Critical), &|it| sum(it, Some(Severity::Critical))),
+                (title(Severity::Critical), &|it| {
+                    sum(it, Some(Severity::Critical))
+                }),
                 (msg!(report_total), &|it| sum(it, None)),
             ],
         )
@@ -76,9 +100,15 @@ impl MonthReport {
                 (msg!(report_imposed), &|it| Cell::number(it.all.imposed)),
                 (msg!(report_eased), &|it| Cell::number(it.all.eased)),
                 (msg!(report_lifted), &|it| Cell::number(it.all.lifted)),
-                (of_customers(msg!(report_imposed)), &|it| Cell::number(it.customers.imposed)),
-                (of_customers(msg!(report_eased)), &|it| Cell::number(it.customers.eased)),
-                (of_customers(msg!(report_lifted)), &|it| Cell::number(it.customers.lifted)),
+                (of_customers(msg!(report_imposed)), &|it| {
+                    Cell::number(it.customers.imposed)
+                }),
+                (of_customers(msg!(report_eased)), &|it| {
+                    Cell::number(it.customers.eased)
+                }),
+                (of_customers(msg!(report_lifted)), &|it| {
+                    Cell::number(it.customers.lifted)
+                }),
             ],
         )
         .note(msg!(report_measures_note))
@@ -90,14 +120,19 @@ impl MonthReport {
             msg!(report_manual_actions),
             &actions,
             &[
-                (msg!(report_action), &|(act, _)| Cell::words(msg!(report_act, act))),
+                (msg!(report_action), &|(act, _)| {
+                    Cell::words(msg!(report_act, act))
+                }),
                 (msg!(report_total), &|(_, count)| Cell::number(**count)),
             ],
         )
     }
 
     fn mistakes_section(&self) -> Section {
-        let (total, listed) = (self.mistakes.len(), self.mistakes.len().min(MAX_LISTED_MISTAKES));
+        let (total, listed) = (
+            self.mistakes.len(),
+            self.mistakes.len().min(MAX_LISTED_MISTAKES),
+        );
         let case = |it: &Mistake| match it.case_ref.as_str() {
             "" => Cell::words(msg!(report_tag, tag = short(&it.subject))),
             case => Cell::text(case),
@@ -106,13 +141,19 @@ impl MonthReport {
             msg!(report_mistakes),
             &self.mistakes[..listed],
             &[
-                (msg!(report_case), &|it| case(it).note(msg!(report_reason, reason = it.reason))),
-                (msg!(report_reported), &|it| Cell::time(&self.source, Some(it.raised_at))),
+                (msg!(report_case), &|it| {
+                    case(it).note(msg!(report_reason, reason = it.reason))
+                }),
+                (msg!(report_reported), &|it| {
+                    Cell::time(&self.source, Some(it.raised_at))
+                }),
                 (msg!(report_corrected), &|it| {
                     Cell::time(&self.source, Some(it.lifted_at))
                         .note(msg!(report_taken_back, because = it.because))
                 }),
-                (msg!(report_time_to_lift), &|it| Cell::words(duration(it.seconds))),
+                (msg!(report_time_to_lift), &|it| {
+                    Cell::words(duration(it.seconds))
+                }),
                 (msg!(report_worst_measure), &|it| Cell::measure(it.measure)),
             ],
         )
@@ -135,11 +176,17 @@ impl MonthReport {
             msg!(report_disputes),
             &self.disputes,
             &[
-                (msg!(report_opened), &|it| Cell::time(&self.source, it.since)),
+                (msg!(report_opened), &|it| {
+                    Cell::time(&self.source, it.since)
+                }),
                 (msg!(report_respondent), &|it| Cell::lender(&it.issuer_name)),
                 (msg!(report_about), &Cell::disputed),
-                (msg!(report_deadline), &|it| Cell::time(&self.source, it.deadline)),
-                (msg!(report_result), &|it| Cell::dispute_result(&self.source, it)),
+                (msg!(report_deadline), &|it| {
+                    Cell::time(&self.source, it.deadline)
+                }),
+                (msg!(report_result), &|it| {
+                    Cell::dispute_result(&self.source, it)
+                }),
             ],
         )
         .note(msg!(

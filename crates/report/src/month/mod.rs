@@ -213,7 +213,10 @@ impl TryFrom<v1::Mistake> for Mistake {
 
 fn measure_counts(totals: &v1::MonthTotals) -> Vec<MeasureCount> {
     let mut counts = BTreeMap::<i32, [Movements; 2]>::new();
-    for (index, changes) in [&totals.changes, &totals.customer_changes].into_iter().enumerate() {
+    for (index, changes) in [&totals.changes, &totals.customer_changes]
+        .into_iter()
+        .enumerate()
+    {
         for &v1::MeasureChange { from, to, subjects } in changes {
             let movements = &mut counts.entry(from.max(to)).or_default()[index];
             *match to {
@@ -234,5 +237,9 @@ fn measure_counts(totals: &v1::MonthTotals) -> Vec<MeasureCount> {
 /// The median time of mistakes that are sorted by it.
 fn median(sorted: &[Mistake]) -> Option<u64> {
     let last = sorted.len().checked_sub(1)?;
-    Some(sorted[last / 2].seconds.midpoint(sorted[last.div_ceil(2)].seconds))
+    Some(
+        sorted[last / 2]
+            .seconds
+            .midpoint(sorted[last.div_ceil(2)].seconds),
+    )
 }

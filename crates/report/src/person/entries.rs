@@ -209,6 +209,9 @@ pub struct LostPeriod {
 
 impl From<v1::LostPeriod> for LostPeriod {
     fn from(period: v1::LostPeriod) -> Self {
-        Self { since: time(period.since), until: time(period.until) }
+        Self {
+            since: time(period.since),
+            until: time(period.until),
+        }
     }
 }

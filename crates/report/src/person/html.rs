@@ -20,7 +20,9 @@ impl PersonReport {
         let mut document = Document::new(&self.source, language);
         document.facts.extend(self.identity());
         document.facts.extend(self.losses());
-        document.warnings.extend(self.limitations.iter().map(|it| it.message()));
+        document
+            .warnings
+            .extend(self.limitations.iter().map(|it| it.message()));
         document.sections = vec![
             self.status(),
             self.flags_section(),
@@ -35,7 +37,9 @@ impl PersonReport {
             self.lookups_section(),
             self.scope_section(),
         ];
-        document.sections.extend(self.uses_counter().then(|| self.pseudonyms_section()));
+        document
+            .sections
+            .extend(self.uses_counter().then(|| self.pseudonyms_section()));
         document.page(&msg!(report_person_title))
     }
 
@@ -53,7 +57,11 @@ impl PersonReport {
     fn identity(&self) -> Vec<(Message, Cell)> {
         let identifiers = self.identifiers.iter().enumerate().map(|(index, it)| {
             let tag = it.tags.last().map_or("", |tag| short(tag));
-            msg!(report_identifier_tag, identifier = self.identifier_name(index), tag)
+            msg!(
+                report_identifier_tag,
+                identifier = self.identifier_name(index),
+                tag
+            )
         });
         let customers = self.customers.iter().map(|it| {
             let group = (!it.group.is_empty()).then_some(&it.group);
@@ -61,7 +69,10 @@ impl PersonReport {
         });
         let contact = Some(&self.borrower.contact).filter(|contact| !contact.is_empty());
         present([
-            (msg!(report_contact), contact.map(|contact| Cell::text(contact))),
+            (
+                msg!(report_contact),
+                contact.map(|contact| Cell::text(contact)),
+            ),
             (msg!(report_customer), listed(customers)),
             (msg!(report_identifiers), listed(identifiers)),
         ])
@@ -76,9 +87,16 @@ impl PersonReport {
             Cell::measure(part.measure).note((is_restricted || !is_automatic).then_some(how));
         let next = part.lasting_change.as_ref().and_then(|next| {
             let measure = msg!(report_measure, measure = next.measure);
-            Some(msg!(report_next_measure, date = self.date(next.at?), measure))
+            Some(msg!(
+                report_next_measure,
+                date = self.date(next.at?),
+                measure
+            ))
         });
-        let reasons = part.reasons.iter().map(|it| msg!(report_reason, reason = it.reason));
+        let reasons = part
+            .reasons
+            .iter()
+            .map(|it| msg!(report_reason, reason = it.reason));
         let reasons = reasons.chain(self.activity_rules.iter().map(activity_reason));
         let protection = part.protection.as_ref().and_then(|it| it.until);
         let protection = protection.map(|until| msg!(report_until, date = self.date(until)));
@@ -86,12 +104,20 @@ impl PersonReport {
             (msg!(report_enforced), Some(measure)),
             (
                 msg!(report_since),
-                part.since.filter(|_| is_restricted).map(|at| self.time(Some(at))),
+                part.since
+                    .filter(|_| is_restricted)
+                    .map(|at| self.time(Some(at))),
             ),
             (msg!(report_next_change), next.map(Cell::words)),
-            (msg!(report_own_measure), part.own_measure.map(Cell::measure)),
+            (
+                msg!(report_own_measure),
+                part.own_measure.map(Cell::measure),
+            ),
             (msg!(report_reasons), listed(reasons)),
-            (msg!(report_consortium), Some(Cell::measure(consortium.effective))),
+            (
+                msg!(report_consortium),
+                Some(Cell::measure(consortium.effective)),
+            ),
             (self.last_check_title(), self.last_check()),
             (msg!(report_protection), protection.map(Cell::words)),
         ]);
@@ -119,7 +145,8 @@ impl PersonReport {
             &[
                 (msg!(report_reported), &|it| {
                     let observed = it.flag.observed_at.map(|at| self.date(at));
-                    self.time(it.flag.time).note(observed.map(|date| msg!(report_observed, date)))
+                    self.time(it.flag.time)
+                        .note(observed.map(|date| msg!(report_observed, date)))
                 }),
                 (msg!(report_lender), &|it| {
                     Cell::text(&it.issuer_name).note(case(&it.flag.case_ref))
@@ -132,8 +159,12 @@ impl PersonReport {
                         percent = it.flag.confidence
                     ))
                 }),
-                (msg!(report_identifier), &|it| self.identifier(&it.flag.subject)),
-                (msg!(report_lender_measure), &|it| Cell::measure(it.flag.applied_measure)),
+                (msg!(report_identifier), &|it| {
+                    self.identifier(&it.flag.subject)
+                }),
+                (msg!(report_lender_measure), &|it| {
+                    Cell::measure(it.flag.applied_measure)
+                }),
                 (msg!(report_state), &|it| self.flag_state(it)),
                 (msg!(report_points), &|it| Cell::number(it.flag.points)),
             ],
@@ -144,7 +175,9 @@ impl PersonReport {
     fn flag_state(&self, history: &FlagHistory) -> Cell {
         let flag = &history.flag;
         if let Some(because) = history.taken_back_because {
-            let day = history.taken_back_at.map(|at| Message::verbatim(self.date(at)));
+            let day = history
+                .taken_back_at
+                .map(|at| Message::verbatim(self.date(at)));
             return Cell::words(msg!(report_taken_back, because)).note(day);
         }
         let expiry = flag.expires_at.filter(|_| !flag.is_history());
@@ -157,8 +190,11 @@ impl PersonReport {
             let cure = it.cure.map(|kind| msg!(report_cure, kind));
             let measure = it.receipt.map(|measure| msg!(report_measure, measure));
             let text = cure.or(measure.map(|measure| msg!(report_receipt, measure)));
-            let withdrawn = it.withdrawn_at.map(|at| msg!(report_withdrawn, date = self.date(at)));
-            text.map_or_else(|| Cell::text(""), Cell::words).note(withdrawn)
+            let withdrawn = it
+                .withdrawn_at
+                .map(|at| msg!(report_withdrawn, date = self.date(at)));
+            text.map_or_else(|| Cell::text(""), Cell::words)
+                .note(withdrawn)
         };
         Section::table(
             msg!(report_follow_ups),
@@ -187,9 +223,13 @@ impl PersonReport {
                     let granted = it.granted_at.map(|at| self.date(at));
                     loan_number(it).note(granted.map(|date| msg!(report_granted, date)))
                 }),
-                (msg!(report_state), &|(_, it)| loan_status(it.status, it.days_overdue)),
+                (msg!(report_state), &|(_, it)| {
+                    loan_status(it.status, it.days_overdue)
+                }),
                 (msg!(report_as_of), &|(_, it)| self.time(it.as_of)),
-                (msg!(report_lender_measure), &|(_, it)| Cell::measure(it.applied_measure)),
+                (msg!(report_lender_measure), &|(_, it)| {
+                    Cell::measure(it.applied_measure)
+                }),
                 (msg!(report_identifier), &|(_, it)| {
                     self.identifier(it.subject.as_deref().unwrap_or(""))
                 }),
@@ -211,10 +251,18 @@ impl PersonReport {
                 (msg!(report_loan_index), &|(index, ..)| Cell::number(*index)),
                 (msg!(report_case), &|(_, loan, _)| loan_number(loan)),
                 (msg!(report_as_of), &|(.., it)| self.time(it.as_of)),
-                (msg!(report_state), &|(.., it)| loan_status(it.status, it.days_overdue)),
-                (msg!(report_balance), &|(.., it)| optional(it.balance.as_deref())),
-                (msg!(report_overdue_amount), &|(.., it)| optional(it.overdue_amount.as_deref())),
-                (msg!(report_buyer), &|(.., it)| optional(it.buyer.as_deref())),
+                (msg!(report_state), &|(.., it)| {
+                    loan_status(it.status, it.days_overdue)
+                }),
+                (msg!(report_balance), &|(.., it)| {
+                    optional(it.balance.as_deref())
+                }),
+                (msg!(report_overdue_amount), &|(.., it)| {
+                    optional(it.overdue_amount.as_deref())
+                }),
+                (msg!(report_buyer), &|(.., it)| {
+                    optional(it.buyer.as_deref())
+                }),
             ],
         )
     }
@@ -230,7 +278,9 @@ impl PersonReport {
             &self.activities,
             &[
                 (msg!(report_time), &|it| self.time(it.observed_at)),
-                (msg!(report_content), &|it| Cell::words(msg!(report_activity, kind = it.kind))),
+                (msg!(report_content), &|it| {
+                    Cell::words(msg!(report_activity, kind = it.kind))
+                }),
                 (msg!(report_case), &|it| Cell::text(&it.case_ref)),
                 (msg!(report_identifier), &|it| self.identifier(&it.subject)),
                 (msg!(report_closed), &|it| self.time(it.closed_at)),
@@ -242,10 +292,12 @@ impl PersonReport {
 
     fn checks_section(&self) -> Section {
         let answer = |it: &Check| {
-            it.apply.map_or_else(|| Cell::words(msg!(report_check_rebuilt)), Cell::measure).note(
-                (it.complete == Some(false) || it.counts_partial)
-                    .then(|| msg!(report_check_incomplete)),
-            )
+            it.apply
+                .map_or_else(|| Cell::words(msg!(report_check_rebuilt)), Cell::measure)
+                .note(
+                    (it.complete == Some(false) || it.counts_partial)
+                        .then(|| msg!(report_check_incomplete)),
+                )
         };
         let findings = |it: &Check| {
             let counts = it
@@ -275,7 +327,9 @@ impl PersonReport {
 
     fn pseudonyms_section(&self) -> Section {
         let facts = self.identifiers.iter().enumerate().flat_map(|(index, it)| {
-            it.pseudonyms.iter().map(move |it| (self.identifier_name(index), Cell::text(it)))
+            it.pseudonyms
+                .iter()
+                .map(move |it| (self.identifier_name(index), Cell::text(it)))
         });
         Section::facts(msg!(report_pseudonyms), facts.collect()).note(msg!(report_pseudonyms_note))
     }
@@ -286,14 +340,19 @@ impl PersonReport {
             &self.disputes,
             &[
                 (msg!(report_opened), &|it| self.time(it.since)),
-                (msg!(report_respondent), &|it| match it.issuer_name.as_str() {
-                    "" if self.uses_counter() => Cell::words(msg!(report_lenders_concerned)),
-                    name => Cell::lender(name),
-                }),
+                (
+                    msg!(report_respondent),
+                    &|it| match it.issuer_name.as_str() {
+                        "" if self.uses_counter() => Cell::words(msg!(report_lenders_concerned)),
+                        name => Cell::lender(name),
+                    },
+                ),
                 (msg!(report_about), &Cell::disputed),
                 (msg!(report_identifier), &|it| self.identifier(&it.subject)),
                 (msg!(report_deadline), &|it| self.time(it.deadline)),
-                (msg!(report_result), &|it| Cell::dispute_result(&self.source, it)),
+                (msg!(report_result), &|it| {
+                    Cell::dispute_result(&self.source, it)
+                }),
             ],
         )
     }
@@ -305,8 +364,10 @@ impl PersonReport {
             &[
                 (msg!(report_time), &|it| self.time(it.at)),
                 (msg!(report_change_scope), &|it| match it.change {
-                    DecisionChange::Applied => Cell::words(msg!(report_enforced))
-                        .note(it.applied_because.map(|because| msg!(report_because, because))),
+                    DecisionChange::Applied => Cell::words(msg!(report_enforced)).note(
+                        it.applied_because
+                            .map(|because| msg!(report_because, because)),
+                    ),
                     DecisionChange::Simulated => Cell::words(msg!(report_would_enforce)),
                     _ => Cell::words(msg!(report_consortium)),
                 }),
@@ -315,7 +376,10 @@ impl PersonReport {
                 (msg!(report_identifier), &|it| self.identifier(&it.subject)),
             ],
         )
-        .note(self.changes_after.map(|at| msg!(report_changes_after, date = self.date(at))))
+        .note(
+            self.changes_after
+                .map(|at| msg!(report_changes_after, date = self.date(at))),
+        )
     }
 
     fn actions_section(&self) -> Section {
@@ -338,7 +402,9 @@ impl PersonReport {
                 (msg!(report_identifier), &|it| {
                     self.identifier(it.entry.subject.as_deref().unwrap_or(""))
                 }),
-                (msg!(report_audit_number), &|it| Cell::number(it.entry.number)),
+                (msg!(report_audit_number), &|it| {
+                    Cell::number(it.entry.number)
+                }),
             ],
         )
     }
@@ -360,7 +426,10 @@ impl PersonReport {
                 (msg!(report_answer), &|it| Cell::measure(it.apply)),
             ],
         )
-        .note(self.lookups_since.map(|at| msg!(report_lookups_since, date = self.date(at))))
+        .note(
+            self.lookups_since
+                .map(|at| msg!(report_lookups_since, date = self.date(at))),
+        )
     }
 
     fn scope_section(&self) -> Section {
@@ -377,15 +446,29 @@ impl PersonReport {
 
     /// The name of the identifier that has a tag.
     fn identifier(&self, tag: &str) -> Cell {
-        let index = self.identifiers.iter().position(|it| it.tags.iter().any(|own| own == tag));
-        index.map_or_else(|| Cell::text(""), |index| Cell::words(self.identifier_name(index)))
+        let index = self
+            .identifiers
+            .iter()
+            .position(|it| it.tags.iter().any(|own| own == tag));
+        index.map_or_else(
+            || Cell::text(""),
+            |index| Cell::words(self.identifier_name(index)),
+        )
     }
 
     /// An identifier's type, with a number if the person has several of that type.
     fn identifier_name(&self, index: usize) -> Message {
         let id_type = self.identifiers[index].id_type;
-        let count = |end| self.identifiers[..end].iter().filter(|it| it.id_type == id_type).count();
-        let name = msg!(report_id_type, id_type = id_type.map_or("TAG".into(), Term::name));
+        let count = |end| {
+            self.identifiers[..end]
+                .iter()
+                .filter(|it| it.id_type == id_type)
+                .count()
+        };
+        let name = msg!(
+            report_id_type,
+            id_type = id_type.map_or("TAG".into(), Term::name)
+        );
         if count(self.identifiers.len()) == 1 {
             return name;
         }
@@ -418,10 +501,12 @@ impl Limitation {
 }
 
 fn check_reasons(check: &CheckReasonsView) -> impl Iterator<Item = Message> {
-    let shared = check
-        .shared_id_types
-        .iter()
-        .map(|id_type| msg!(ui_check_shared, identifier = msg!(notice_identifier, id_type)));
+    let shared = check.shared_id_types.iter().map(|id_type| {
+        msg!(
+            ui_check_shared,
+            identifier = msg!(notice_identifier, id_type)
+        )
+    });
     check.activities.iter().map(activity_reason).chain(shared)
 }
 
@@ -443,5 +528,8 @@ fn listed(items: impl Iterator<Item = Message>) -> Option<Cell> {
 
 /// The facts that have a value.
 fn present<const N: usize>(facts: [(Message, Option<Cell>); N]) -> Vec<(Message, Cell)> {
-    facts.into_iter().filter_map(|(label, value)| Some((label, value?))).collect()
+    facts
+        .into_iter()
+        .filter_map(|(label, value)| Some((label, value?)))
+        .collect()
 }

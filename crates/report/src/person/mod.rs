@@ -125,7 +125,12 @@ impl PersonReport {
             identifiers: state.identifiers.into_iter().map(Into::into).collect(),
             customers: state.customers.into_iter().map(Into::into).collect(),
             decision: required(state.decision, "decision")?.into(),
-            activity_rules: borrower.activities.iter().copied().map(Into::into).collect(),
+            activity_rules: borrower
+                .activities
+                .iter()
+                .copied()
+                .map(Into::into)
+                .collect(),
             borrower: borrower.into(),
             flags: sorted(all.flags, |it: &FlagHistory| it.flag.time),
             follow_ups: sorted(all.follow_ups, |it: &FollowUp| it.at),
@@ -154,14 +159,26 @@ impl PersonReport {
     fn find_limitations(&self, log: Option<&v1::LookupCoverage>) -> Vec<Limitation> {
         let id_type = |it: &Identifier| it.id_type.and_then(Term::known);
         let is_document = |it: &Identifier| id_type(it).is_some_and(IdType::is_document);
-        let shared = self.identifiers.iter().filter(|it| id_type(it).is_some() && !is_document(it));
+        let shared = self
+            .identifiers
+            .iter()
+            .filter(|it| id_type(it).is_some() && !is_document(it));
         let is_shared = |tag: &String| shared.clone().any(|it| it.tags.contains(tag));
         let found = [
             (Limitation::LookupLogOff, log.is_none()),
-            (Limitation::LookupLogIncomplete, log.is_some_and(|log| log.incomplete)),
+            (
+                Limitation::LookupLogIncomplete,
+                log.is_some_and(|log| log.incomplete),
+            ),
             (Limitation::TagsMissing, !self.decision.warning.is_empty()),
-            (Limitation::GivenByTag, self.identifiers.iter().any(|it| it.by_tag)),
-            (Limitation::NoDocument, !self.identifiers.iter().any(is_document)),
+            (
+                Limitation::GivenByTag,
+                self.identifiers.iter().any(|it| it.by_tag),
+            ),
+            (
+                Limitation::NoDocument,
+                !self.identifiers.iter().any(is_document),
+            ),
             (Limitation::SharedIdentifier, self.subjects().any(is_shared)),
             (Limitation::JournalTrimmed, self.changes_after.is_some()),
             (Limitation::AtCounter, self.uses_counter()),
@@ -182,7 +199,11 @@ impl PersonReport {
             .chain(self.follow_ups.iter().map(|it| &it.subject))
             .chain(self.loans.iter().filter_map(|it| it.subject.as_ref()))
             .chain(self.activities.iter().map(|it| &it.subject))
-            .chain(self.actions.iter().filter_map(|it| it.entry.subject.as_ref()))
+            .chain(
+                self.actions
+                    .iter()
+                    .filter_map(|it| it.entry.subject.as_ref()),
+            )
             .chain(self.lookups.iter().map(|it| &it.subject))
     }
 }

@@ -25,22 +25,39 @@ impl ResultsReport {
 
     /// The warnings, the chart and the main findings, as a fragment without a title or styles.
     pub fn summary_html(&self, language: Language) -> String {
-        Summary { results: self, language, warnings: self.report().warnings }.to_string()
+        Summary {
+            results: self,
+            language,
+            warnings: self.report().warnings,
+        }
+        .to_string()
     }
 
     /// The tables and assumptions that follow the summary, as such a fragment.
     pub fn details_html(&self, language: Language) -> String {
-        Report { warnings: Vec::new(), ..self.report() }.body(language, &"")
+        Report {
+            warnings: Vec::new(),
+            ..self.report()
+        }
+        .body(language, &"")
     }
 
     pub(super) fn report(&self) -> Report {
-        let (window, bad) =
-            (msg!(days, count = self.window_days), msg!(days, count = self.bad_days));
+        let (window, bad) = (
+            msg!(days, count = self.window_days),
+            msg!(days, count = self.bad_days),
+        );
         let report = Report {
             facts: vec![
                 (msg!(results_loans_granted), self.period(self.from)),
-                (msg!(results_applications), self.period(self.applications_from)),
-                (msg!(results_bad_loan), msg!(results_bad_loan_means, window, bad)),
+                (
+                    msg!(results_applications),
+                    self.period(self.applications_from),
+                ),
+                (
+                    msg!(results_bad_loan),
+                    msg!(results_bad_loan_means, window, bad),
+                ),
             ],
             warnings: self.warnings(),
             answer: Vec::new(),
@@ -74,11 +91,15 @@ impl ResultsReport {
         let any = |count: u64| (count > 0).then(|| grouped(count));
         let warnings = [
             self.period_shortened.then(|| msg!(results_shortened)),
-            self.loans(|_| true).may_be_biased().then(|| msg!(results_biased)),
+            self.loans(|_| true)
+                .may_be_biased()
+                .then(|| msg!(results_biased)),
             any(self.undated_loans).map(|count| msg!(results_undated, count)),
             any(self.unusable_applications).map(|count| msg!(results_unusable, count)),
             any(self.incomplete_applications).map(|count| msg!(results_incomplete, count)),
-            self.wrongful_measures.partial.then(|| msg!(results_wrongful_partial)),
+            self.wrongful_measures
+                .partial
+                .then(|| msg!(results_wrongful_partial)),
         ];
         warnings.into_iter().flatten().collect()
     }
@@ -88,10 +109,19 @@ impl ResultsReport {
         // These borrowers are not called good, because they may have defaulted after the window.
         let rows = vec![
             self.gain.bad_warned.row(Figure::BadWarned),
-            (msg!(results_others_warned, window), self.gain.good_troubled.cells()),
-            (msg!(results_others_questioned, window), self.gain.good_questioned.cells()),
+            (
+                msg!(results_others_warned, window),
+                self.gain.good_troubled.cells(),
+            ),
+            (
+                msg!(results_others_questioned, window),
+                self.gain.good_questioned.cells(),
+            ),
         ];
-        Table { heading: msg!(results_matured), ..Table::paired(rows) }
+        Table {
+            heading: msg!(results_matured),
+            ..Table::paired(rows)
+        }
     }
 
     /// Applications and wrongful measures, which cover a later period than the matured loans.
@@ -99,9 +129,18 @@ impl ResultsReport {
         let wrongful = self.wrongful_measures;
         let counts = [wrongful.alone, wrongful.sharing, wrongful.only_sharing];
         let has_data = self.applications_from < self.to;
-        let cell =
-            |count| if has_data { marked(number(count), count) } else { msg!(results_no_data) };
-        let table = |heading, row| Table { heading, notes: Vec::new(), ..Table::paired(vec![row]) };
+        let cell = |count| {
+            if has_data {
+                marked(number(count), count)
+            } else {
+                msg!(results_no_data)
+            }
+        };
+        let table = |heading, row| Table {
+            heading,
+            notes: Vec::new(),
+            ..Table::paired(vec![row])
+        };
         [
             table(
                 msg!(results_applications_heading),
@@ -135,7 +174,12 @@ impl ResultsReport {
         let window = msg!(days, count = self.window_days);
         let balances = Table {
             heading: msg!(results_balances),
-            titles: vec![msg!(results_good, window), msg!(results_bad), immature, unknown],
+            titles: vec![
+                msg!(results_good, window),
+                msg!(results_bad),
+                immature,
+                unknown,
+            ],
             rows: rows(&sections, |it| it.totals().map(balance)),
             notes: vec![msg!(results_balances_note)],
         };
@@ -171,7 +215,9 @@ impl ResultsReport {
         for row in self.measures.iter().filter(|it| it.loans.count() > 0) {
             *sums.entry(side(row.measures)).or_default() += row.loans;
         }
-        sums.into_iter().map(|(measure, loans)| (msg!(report_measure, measure), loans)).collect()
+        sums.into_iter()
+            .map(|(measure, loans)| (msg!(report_measure, measure), loans))
+            .collect()
     }
 
     /// The sum of the loans whose checks match.
@@ -188,7 +234,11 @@ fn rows(sections: &[Section], cells: fn(&Performance) -> [Message; 4]) -> Vec<Ro
     let mut rows = Vec::new();
     for (heading, groups) in sections.iter().filter(|(_, groups)| !groups.is_empty()) {
         rows.push((heading.clone(), Vec::new()));
-        rows.extend(groups.iter().map(|(label, loans)| (label.clone(), Vec::from(cells(loans)))));
+        rows.extend(
+            groups
+                .iter()
+                .map(|(label, loans)| (label.clone(), Vec::from(cells(loans)))),
+        );
     }
     rows
 }
@@ -204,7 +254,12 @@ fn balance(total: LoanTotal) -> Message {
         (0, _) => msg!(results_no_balance),
         (known, all) if known == all => Message::verbatim(amount),
         (known, all) => {
-            msg!(results_some_balances, amount, known = grouped(known), all = grouped(all))
+            msg!(
+                results_some_balances,
+                amount,
+                known = grouped(known),
+                all = grouped(all)
+            )
         }
     }
 }

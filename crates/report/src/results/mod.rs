@@ -84,12 +84,15 @@ impl ResultsReport {
     /// # Errors
     /// When the node cannot be reached or refuses, or its response breaks off.
     pub async fn fetch(client: &Client, request: &v1::ReportResultsRequest) -> Result<Self, Error> {
-        let mut parts = Parts::open(client, request).await.map_err(|error| match error {
-            Error::Unsupported { address, .. } => {
-                Error::Unsupported { address, feature: "the report of results" }
-            }
-            other => other,
-        })?;
+        let mut parts = Parts::open(client, request)
+            .await
+            .map_err(|error| match error {
+                Error::Unsupported { address, .. } => Error::Unsupported {
+                    address,
+                    feature: "the report of results",
+                },
+                other => other,
+            })?;
         let mut results = None;
         while let Some(part) = parts.next().await? {
             results = results.or(part.results);
@@ -102,11 +105,17 @@ impl ResultsReport {
         let mut rows = Vec::new();
         for row in results.measures {
             let [alone, sharing] = [row.alone, row.sharing].map(Term::from_wire);
-            let (measures, loans) =
-                (ComparedMeasures { alone, sharing }, Performance::read(row.loans)?);
+            let (measures, loans) = (
+                ComparedMeasures { alone, sharing },
+                Performance::read(row.loans)?,
+            );
             measures.count(&mut applications_warned, row.applications, is_warning);
             gain.add(measures, loans.bad.count, loans.good.count);
-            rows.push(MeasureResults { measures, applications: row.applications, loans });
+            rows.push(MeasureResults {
+                measures,
+                applications: row.applications,
+                loans,
+            });
         }
         Ok(Self {
             source,

@@ -42,9 +42,17 @@ pub struct Balance(u128);
 impl Performance {
     pub(super) fn read(loans: Option<v1::LoanPerformance>) -> Result<Self, Error> {
         let total = |total: Option<v1::LoanTotal>| {
-            let v1::LoanTotal { count, with_balance, balance } = total.unwrap_or_default();
+            let v1::LoanTotal {
+                count,
+                with_balance,
+                balance,
+            } = total.unwrap_or_default();
             let balance = required(Balance::parse(&balance), "valid balance");
-            balance.map(|balance| LoanTotal { count, with_balance, balance })
+            balance.map(|balance| LoanTotal {
+                count,
+                with_balance,
+                balance,
+            })
         };
         let loans = loans.unwrap_or_default();
         Ok(Self {
@@ -70,13 +78,21 @@ impl Performance {
     }
 
     pub(super) const fn bad_rate(&self) -> Share {
-        Share { count: self.bad.count, of: self.bad.count + self.good.count }
+        Share {
+            count: self.bad.count,
+            of: self.bad.count + self.good.count,
+        }
     }
 }
 
 impl AddAssign for Performance {
     fn add_assign(&mut self, other: Self) {
-        let sums = [&mut self.good, &mut self.bad, &mut self.immature, &mut self.unknown];
+        let sums = [
+            &mut self.good,
+            &mut self.bad,
+            &mut self.immature,
+            &mut self.unknown,
+        ];
         for (sum, added) in sums.into_iter().zip(other.totals()) {
             sum.count += added.count;
             sum.with_balance += added.with_balance;
@@ -89,7 +105,11 @@ impl Balance {
     /// The empty text is the sum of no balances.
     fn parse(text: &str) -> Option<Self> {
         let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
-        format!("{whole}{decimals:0<4}").parse().ok().filter(|_| decimals.len() <= 4).map(Self)
+        format!("{whole}{decimals:0<4}")
+            .parse()
+            .ok()
+            .filter(|_| decimals.len() <= 4)
+            .map(Self)
     }
 
     /// The nearest whole amount, for a reader.

@@ -32,9 +32,13 @@ impl Summary<'_> {
     /// Each matured loan with a check and an outcome is in one bar. Without such loans there is no chart.
     #[expect(clippy::cast_precision_loss, reason = "shares are only displayed")]
     fn bars(&self) -> Vec<Bar> {
-        let shared = self.results.loans(|it| is_warning(it.sharing) && !is_warning(it.alone));
+        let shared = self
+            .results
+            .loans(|it| is_warning(it.sharing) && !is_warning(it.alone));
         let own = self.results.loans(|it| is_warning(it.alone));
-        let unwarned = self.results.loans(|it| !is_warning(it.sharing) && !is_warning(it.alone));
+        let unwarned = self
+            .results
+            .loans(|it| !is_warning(it.sharing) && !is_warning(it.alone));
         let groups = [
             ("shared", msg!(results_chart_shared), shared.bad_rate()),
             ("unwarned", msg!(results_chart_none), unwarned.bad_rate()),
@@ -57,7 +61,9 @@ impl Summary<'_> {
                     of = grouped(share.of)
                 ),
                 percent: format!("{:.decimals$}%", 100.0 * rate),
-                positions: share.interval().map(|(low, high)| [rate, low, high].map(position)),
+                positions: share
+                    .interval()
+                    .map(|(low, high)| [rate, low, high].map(position)),
             }
         };
         groups.map(bar).into()
@@ -65,7 +71,11 @@ impl Summary<'_> {
 
     fn caption(&self) -> Message {
         let window = msg!(days, count = self.results.window_days);
-        msg!(results_chart, window, bad = msg!(days, count = self.results.bad_days))
+        msg!(
+            results_chart,
+            window,
+            bad = msg!(days, count = self.results.bad_days)
+        )
     }
 
     fn loans(&self) -> Message {
@@ -99,7 +109,10 @@ impl Summary<'_> {
     }
 
     fn wrongful(&self) -> Message {
-        msg!(results_answer_wrongful, count = grouped(self.results.wrongful_measures.only_sharing))
+        msg!(
+            results_answer_wrongful,
+            count = grouped(self.results.wrongful_measures.only_sharing)
+        )
     }
 
     fn recent_period(&self) -> Message {

@@ -9,39 +9,78 @@ use crate::gain::{ComparedCounts, Share, Table};
 
 /// The period is the first quarter of 2026.
 fn read(results: v1::LenderResults, applications_from: &str) -> Result<ResultsReport, Error> {
-    let [from, to, applications_from] = ["01-01", "04-01", applications_from]
-        .map(|day| Some(timestamp(format!("2026-{day}T00:00:00Z").parse().expect("a time"))));
+    let [from, to, applications_from] = ["01-01", "04-01", applications_from].map(|day| {
+        Some(timestamp(
+            format!("2026-{day}T00:00:00Z").parse().expect("a time"),
+        ))
+    });
     let source = v1::ReportSource {
         member_name: "<i>Acme".to_owned(),
         time_zone: "UTC".to_owned(),
         as_of: to,
-        readiness: Some(v1::Readiness { ready: true, ..Default::default() }),
+        readiness: Some(v1::Readiness {
+            ready: true,
+            ..Default::default()
+        }),
         ..Default::default()
     };
     ResultsReport::new(
         source.try_into()?,
-        v1::LenderResults { from, to, applications_from, ..results },
+        v1::LenderResults {
+            from,
+            to,
+            applications_from,
+            ..results
+        },
     )
 }
 
 /// Ten applications, and the given loans. One bad loan has this balance, unless it is empty.
 fn row(alone: Measure, sharing: Measure, loans: [u64; 4], balance: &str) -> v1::MeasureResults {
-    let [good, bad, immature, unknown] =
-        loans.map(|count| Some(v1::LoanTotal { count, ..Default::default() }));
+    let [good, bad, immature, unknown] = loans.map(|count| {
+        Some(v1::LoanTotal {
+            count,
+            ..Default::default()
+        })
+    });
     let with_balance = u64::from(!balance.is_empty());
-    let bad = bad.map(|it| v1::LoanTotal { with_balance, balance: balance.to_owned(), ..it });
-    let loans = Some(v1::LoanPerformance { good, bad, immature, unknown });
-    v1::MeasureResults { alone: alone.into(), sharing: sharing.into(), applications: 10, loans }
+    let bad = bad.map(|it| v1::LoanTotal {
+        with_balance,
+        balance: balance.to_owned(),
+        ..it
+    });
+    let loans = Some(v1::LoanPerformance {
+        good,
+        bad,
+        immature,
+        unknown,
+    });
+    v1::MeasureResults {
+        alone: alone.into(),
+        sharing: sharing.into(),
+        applications: 10,
+        loans,
+    }
 }
 
 fn with_rows(measures: Vec<v1::MeasureResults>) -> Result<ResultsReport, Error> {
-    read(v1::LenderResults { measures, ..Default::default() }, "02-01")
+    read(
+        v1::LenderResults {
+            measures,
+            ..Default::default()
+        },
+        "02-01",
+    )
 }
 
 /// The cells of each row with this label.
 fn cells(table: &Table, label: &str) -> Vec<Vec<String>> {
-    let rows = table.rows.iter().filter(|it| it.0.text(Language::English) == label);
-    rows.map(|row| row.1.iter().map(|it| it.text(Language::English)).collect()).collect()
+    let rows = table
+        .rows
+        .iter()
+        .filter(|it| it.0.text(Language::English) == label);
+    rows.map(|row| row.1.iter().map(|it| it.text(Language::English)).collect())
+        .collect()
 }
 
 #[test]
@@ -64,7 +103,10 @@ fn figures_and_balances_are_summed_over_pairs_of_measures() {
     let rate = Share { count: 2, of: 10 }.cell().text(Language::English);
     let warned = cells(&details[2], "Of these, warned of only with sharing");
     assert_eq!(warned, [["21", rate.as_str(), "5", "6"]]);
-    assert_eq!(cells(&details[3], "Monitoring"), [["not reported", "100", "–", "–"]]);
+    assert_eq!(
+        cells(&details[3], "Monitoring"),
+        [["not reported", "100", "–", "–"]]
+    );
     let questioned = cells(&details[3], "Ask for proof");
     assert_eq!(questioned[0][1], "1,001 (2 of 10 loans)");
     assert_eq!(questioned[1][1], "0 (1 of 28 loans)");
@@ -77,15 +119,22 @@ fn figures_and_balances_are_summed_over_pairs_of_measures() {
 #[test]
 fn a_report_without_outcomes_says_why() {
     let immature = vec![row(Measure::None, Measure::None, [0, 0, 1, 0], "")];
-    for (rows, advice, tables) in
-        [(Vec::new(), "with its grant date", 2), (immature, "outcome yet", 3)]
-    {
+    for (rows, advice, tables) in [
+        (Vec::new(), "with its grant date", 2),
+        (immature, "outcome yet", 3),
+    ] {
         let results = with_rows(rows).expect("a valid response");
         let page = results.html(Language::English);
         assert!(page.contains(advice) && !page.contains("<i>"), "{page}");
         assert!(!page.contains("<svg"), "{page}");
         assert!(page.contains("2026-02-01 to 2026-03-31"), "{page}");
-        assert_eq!((results.report().details.len(), results.report().warnings.len()), (tables, 0));
+        assert_eq!(
+            (
+                results.report().details.len(),
+                results.report().warnings.len()
+            ),
+            (tables, 0)
+        );
     }
 }
 
@@ -126,7 +175,11 @@ fn an_unreadable_balance_is_an_error() {
 
 #[test]
 fn missing_outcomes_cause_a_warning() {
-    for (loans, warns) in [([8, 1, 0, 1], false), ([7, 1, 9, 1], true), ([0, 5, 0, 0], true)] {
+    for (loans, warns) in [
+        ([8, 1, 0, 1], false),
+        ([7, 1, 9, 1], true),
+        ([0, 5, 0, 0], true),
+    ] {
         let results = with_rows(vec![row(Measure::None, Measure::None, loans, "")]);
         let page = results.expect("a valid response").html(Language::English);
         assert_eq!(page.contains("may be biased"), warns, "{loans:?}");
@@ -139,7 +192,11 @@ fn the_chart_has_only_matured_loans_and_nobody_is_said_to_have_paid_well() {
         row(Measure::None, Measure::Review, [9, 6, 5, 1], ""),
         row(Measure::None, Measure::Observe, [46, 4, 7, 0], ""),
     ];
-    let response = v1::LenderResults { measures, window_days: 60, ..Default::default() };
+    let response = v1::LenderResults {
+        measures,
+        window_days: 60,
+        ..Default::default()
+    };
     let results = read(response, "02-01").expect("a valid response");
     let summary = results.summary_html(Language::English);
     for part in [

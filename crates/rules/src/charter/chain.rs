@@ -105,7 +105,13 @@ impl Charters {
         key: PublicKey,
         pepper_epoch: u32,
     ) -> Self {
-        let feed = Feed { key, quota: None, allowance: None, last: None, trustee: None };
+        let feed = Feed {
+            key,
+            quota: None,
+            allowance: None,
+            last: None,
+            trustee: None,
+        };
         let member = |id: &MemberId| Member {
             name: id.to_string(),
             group: id.to_string(),
@@ -132,11 +138,17 @@ impl Charters {
             issued_at: None,
             effective_from: None,
             resolves: BTreeSet::new(),
-            limits: Limits { statements_a_day: u32::MAX.into(), ..Limits::default() },
+            limits: Limits {
+                statements_a_day: u32::MAX.into(),
+                ..Limits::default()
+            },
             members: members.iter().map(|id| (*id, member(id))).collect(),
             policy: policies.at(Time::MIN).clone(),
         };
-        Self { policies: policies.clone(), ..Self::first(charter) }
+        Self {
+            policies: policies.clone(),
+            ..Self::first(charter)
+        }
     }
 
     /// Adds signed versions in order, skipping those that are known already.
@@ -186,9 +198,16 @@ impl Charters {
     /// The same versions, as if the policy that governs `later` applied from `now` on.
     #[must_use]
     pub fn with_policy_brought_forward(&self, later: Time, now: Time) -> Self {
-        let policies = self.policies.clone().before(now).then(now, self.policy_at(later).clone());
+        let policies = self
+            .policies
+            .clone()
+            .before(now)
+            .then(now, self.policy_at(later).clone());
         // A full schedule without a pending policy has nothing to bring forward.
-        Self { policies: policies.unwrap_or_else(|_| self.policies.clone()), ..self.clone() }
+        Self {
+            policies: policies.unwrap_or_else(|_| self.policies.clone()),
+            ..self.clone()
+        }
     }
 
     /// Adds versions, and then chooses the chain once.
@@ -201,7 +220,10 @@ impl Charters {
         let before = self.known.len();
         for signed in later {
             if signed.signatures.len() > MAX_SIGNATURES {
-                return Err(BadCharter::TooMany { what: "signatures", most: MAX_SIGNATURES });
+                return Err(BadCharter::TooMany {
+                    what: "signatures",
+                    most: MAX_SIGNATURES,
+                });
             }
             if self.knows(&signed.document) {
                 continue;
@@ -226,7 +248,9 @@ impl Charters {
     /// The version that `charter` names as the one before it, if it may follow that.
     fn predecessor_of(&self, charter: &Charter) -> Result<&Charter, BadCharter> {
         let Some(previous) = charter.previous.as_ref().and_then(|id| self.known.get(id)) else {
-            return Err(BadCharter::UnknownPrevious(charter.previous.unwrap_or(charter.id())));
+            return Err(BadCharter::UnknownPrevious(
+                charter.previous.unwrap_or(charter.id()),
+            ));
         };
         succession::check(previous, charter)?;
         if let Some(later) =
@@ -240,12 +264,21 @@ impl Charters {
     /// Adds a version if there is room for it. The caller must choose the chain again.
     fn insert(&mut self, charter: Charter) -> Result<(), BadCharter> {
         if self.known.len() >= MAX_POLICIES {
-            return Err(BadCharter::TooMany { what: "charter versions", most: MAX_POLICIES });
+            return Err(BadCharter::TooMany {
+                what: "charter versions",
+                most: MAX_POLICIES,
+            });
         }
-        let siblings =
-            self.known.values().filter(|known| known.previous == charter.previous).count();
+        let siblings = self
+            .known
+            .values()
+            .filter(|known| known.previous == charter.previous)
+            .count();
         if siblings >= MAX_RIVALS {
-            return Err(BadCharter::TooMany { what: "rivals of one version", most: MAX_RIVALS });
+            return Err(BadCharter::TooMany {
+                what: "rivals of one version",
+                most: MAX_RIVALS,
+            });
         }
         self.known.insert(charter.id(), Arc::new(charter));
         Ok(())
@@ -270,7 +303,12 @@ impl Charters {
                     chain.push(next.clone());
                 }
                 Ok(None) => break None,
-                Err(ids) => break Some(ConflictingCharters { of: newest.version, ids }),
+                Err(ids) => {
+                    break Some(ConflictingCharters {
+                        of: newest.version,
+                        ids,
+                    });
+                }
             }
         };
         let members = chain[chain.len() - 1].member_ids();
@@ -328,7 +366,9 @@ impl Charters {
 
     /// The scheduled versions that take effect after `now`.
     pub fn pending(&self, now: Time) -> &[Arc<Charter>] {
-        &self.scheduled[self.scheduled.partition_point(|it| it.effective_from <= Some(now))..]
+        &self.scheduled[self
+            .scheduled
+            .partition_point(|it| it.effective_from <= Some(now))..]
     }
 
     /// Every version that enough groups have signed, those of a charter fork among them.
@@ -343,7 +383,12 @@ impl Charters {
 
     /// The [`Self::known_digest`] of a node that lacks only the versions after `version`.
     pub fn digest_up_to(&self, version: u32) -> Digest {
-        digest(self.known.iter().filter(|(_, it)| it.version <= version).map(|(id, _)| id))
+        digest(
+            self.known
+                .iter()
+                .filter(|(_, it)| it.version <= version)
+                .map(|(id, _)| id),
+        )
     }
 
     /// The rival versions that block the chain, if there are any.
@@ -392,7 +437,9 @@ impl Charters {
 
     /// The earliest version that names a feed which the versions in force do not, because of a charter fork.
     pub fn displaced(&self, feed: FeedId) -> Option<&Charter> {
-        let naming = self.known().filter(|it| it.feed(feed).is_some() && self.feed(feed).is_none());
+        let naming = self
+            .known()
+            .filter(|it| it.feed(feed).is_some() && self.feed(feed).is_none());
         naming.min_by_key(|it| it.version).map(AsRef::as_ref)
     }
 
@@ -401,7 +448,9 @@ impl Charters {
     pub fn addresses(&self, member: MemberId) -> Vec<&str> {
         let mut addresses: Vec<&str> = Vec::with_capacity(2);
         for charter in self.chain.iter().rev() {
-            let Some(member) = charter.members.get(&member) else { break };
+            let Some(member) = charter.members.get(&member) else {
+                break;
+            };
             if addresses.last() != Some(&member.address.as_str()) {
                 addresses.push(&member.address);
             }
@@ -426,7 +475,10 @@ impl Charters {
     pub fn longest_reach(&self, feed: FeedId) -> Option<interlock_record::Span> {
         let feeds = self.chain.iter().filter_map(|charter| charter.feed(feed));
         let reaches = feeds.filter_map(|state| {
-            Some(crate::breaker::reach(state.quota.as_ref()?, state.allowance.as_ref()))
+            Some(crate::breaker::reach(
+                state.quota.as_ref()?,
+                state.allowance.as_ref(),
+            ))
         });
         reaches.max()
     }

@@ -25,7 +25,9 @@ impl Charters {
         let newest = after.newest();
         if newest.previous == Some(self.newest().id())
             && !self.known.contains_key(&newest.id())
-            && self.rivals().is_none_or(|rivals| rivals.ids.is_subset(&newest.resolves))
+            && self
+                .rivals()
+                .is_none_or(|rivals| rivals.ids.is_subset(&newest.resolves))
         {
             Ok(())
         } else if self.unresolved().is_empty() {
@@ -55,7 +57,11 @@ impl Charters {
             }
             if ends_fork || siblings == 0 {
                 // A sibling that was replaced without any fork stays unresolved.
-                resolved.extend(named().flat_map(|it| ancestry(&self.known, it)).map(|it| it.id()));
+                resolved.extend(
+                    named()
+                        .flat_map(|it| ancestry(&self.known, it))
+                        .map(|it| it.id()),
+                );
             }
         }
         let newest = self.newest().version;
@@ -85,9 +91,16 @@ impl Charters {
         let mut ids: BTreeSet<Digest> = self.unresolved().into_iter().map(Charter::id).collect();
         for charter in self.chain() {
             ids.insert(charter.id());
-            if charter.previous.is_some_and(|id| charter.resolves.contains(&id)) {
+            if charter
+                .previous
+                .is_some_and(|id| charter.resolves.contains(&id))
+            {
                 let named = charter.resolves.iter().filter_map(|id| self.known.get(id));
-                ids.extend(named.flat_map(|it| ancestry(&self.known, it)).map(|it| it.id()));
+                ids.extend(
+                    named
+                        .flat_map(|it| ancestry(&self.known, it))
+                        .map(|it| it.id()),
+                );
             } else if !charter.resolves.is_empty() {
                 let begun = self.known().filter(|it| {
                     it.effective_from <= charter.issued_at
@@ -100,13 +113,19 @@ impl Charters {
         for charter in self.scheduled() {
             ids.remove(&charter.id());
         }
-        self.known().filter(|it| ids.contains(&it.id())).cloned().collect()
+        self.known()
+            .filter(|it| ids.contains(&it.id()))
+            .cloned()
+            .collect()
     }
 
     /// Computes [`Self::with_rival_peppers`].
     pub(super) fn find_rival_peppers(&self) -> Vec<Arc<Charter>> {
-        let scheduled: BTreeSet<_> =
-            self.scheduled().iter().map(|it| (it.pepper_epoch, it.pepper_check)).collect();
+        let scheduled: BTreeSet<_> = self
+            .scheduled()
+            .iter()
+            .map(|it| (it.pepper_epoch, it.pepper_check))
+            .collect();
         self.known()
             .filter(|it| !scheduled.contains(&(it.pepper_epoch, it.pepper_check)))
             .cloned()
@@ -142,14 +161,23 @@ impl Charters {
     /// That must be enough to outgrow any displaced branch on which the feed is still active.
     pub fn last_version_for(&self, feed: FeedId) -> Option<u32> {
         let ended = self.retired_by(feed).or_else(|| self.displaced(feed))?;
-        let active = self.known().filter(|it| it.feed(feed).is_some_and(|it| it.last.is_none()));
-        Some(active.map(|it| it.version.saturating_add(1)).fold(ended.version, u32::max))
+        let active = self
+            .known()
+            .filter(|it| it.feed(feed).is_some_and(|it| it.last.is_none()));
+        Some(
+            active
+                .map(|it| it.version.saturating_add(1))
+                .fold(ended.version, u32::max),
+        )
     }
 
     /// The highest number at which two known versions have the same predecessor.
     pub fn last_branching(&self) -> Option<u32> {
         let mut parents = BTreeSet::new();
-        self.known().filter(|it| !parents.insert(it.previous)).map(|it| it.version).max()
+        self.known()
+            .filter(|it| !parents.insert(it.previous))
+            .map(|it| it.version)
+            .max()
     }
 }
 
@@ -183,14 +211,22 @@ fn older_rules_successor<'a>(
     parent: &Charter,
 ) -> Result<Option<&'a Arc<Charter>>, BTreeSet<Digest>> {
     let readable = known.values().filter(|it| it.rules < LONGEST_BRANCH_RULES);
-    let mut rivals: Vec<&Arc<Charter>> =
-        readable.filter(|it| it.previous == Some(parent.id())).collect();
+    let mut rivals: Vec<&Arc<Charter>> = readable
+        .filter(|it| it.previous == Some(parent.id()))
+        .collect();
     if rivals.is_empty() {
         return Ok(None);
     }
     let ids: BTreeSet<Digest> = rivals.iter().map(|it| it.id()).collect();
-    rivals.retain(|it| ids.iter().all(|id| *id == it.id() || it.resolves.contains(id)));
-    if rivals.len() == 1 { Ok(rivals.pop()) } else { Err(ids) }
+    rivals.retain(|it| {
+        ids.iter()
+            .all(|id| *id == it.id() || it.resolves.contains(id))
+    });
+    if rivals.len() == 1 {
+        Ok(rivals.pop())
+    } else {
+        Err(ids)
+    }
 }
 
 /// The best version with rules 4, unless the chain under the older rules ranks higher.
@@ -215,8 +251,17 @@ fn winning_tip(known: &Known) -> Option<&Arc<Charter>> {
 
 /// Orders the tips of branches. The order is total, because a fork would undo the removals of both.
 fn rank(tip: &Charter) -> (u32, [usize; 3], u32, Option<Time>, Digest) {
-    let count = |status: Status| tip.members.values().filter(|it| it.status == status).count();
+    let count = |status: Status| {
+        tip.members
+            .values()
+            .filter(|it| it.status == status)
+            .count()
+    };
     let removed = count(Status::Removed);
-    let ended = [removed + count(Status::Suspended), removed, tip.retired_feeds().count()];
+    let ended = [
+        removed + count(Status::Suspended),
+        removed,
+        tip.retired_feeds().count(),
+    ];
     (tip.version, ended, tip.rules, tip.issued_at, tip.id())
 }

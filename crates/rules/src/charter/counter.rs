@@ -47,7 +47,8 @@ impl Charter {
     ///
     /// The key check may still change, or a wrong one would stop all checks permanently.
     pub fn counter_is_undone_by(&self, next: &Self, at: Time) -> bool {
-        self.counter_from().is_some_and(|from| from <= at && next.counter_from() != Some(from))
+        self.counter_from()
+            .is_some_and(|from| from <= at && next.counter_from() != Some(from))
     }
 }
 

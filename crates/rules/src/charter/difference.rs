@@ -9,7 +9,13 @@ use super::Charter;
 use crate::policy::warnings::{Warning, warnings};
 
 /// The keys that differ between any two versions.
-const BOOKKEEPING: [&str; 5] = ["effective_from", "issued_at", "previous", "resolves", "version"];
+const BOOKKEEPING: [&str; 5] = [
+    "effective_from",
+    "issued_at",
+    "previous",
+    "resolves",
+    "version",
+];
 
 /// A key that differs between two versions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -36,7 +42,11 @@ impl Charter {
         let all: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
         let change = |key: &String| {
             let (before, after) = (old.get(key).cloned(), new.get(key).cloned());
-            (before != after).then(|| KeyChange { key: key.clone(), before, after })
+            (before != after).then(|| KeyChange {
+                key: key.clone(),
+                before,
+                after,
+            })
         };
         all.into_iter().filter_map(change).collect()
     }
@@ -53,15 +63,23 @@ impl Charter {
 /// Every key with its value. `quorum` is always included, because its default depends on the members.
 fn keys(charter: &Charter) -> BTreeMap<String, String> {
     let mut keys = BTreeMap::new();
-    let table = charter.text.parse().expect("a parsed charter is TOML, and its numbers fit in i64");
+    let table = charter
+        .text
+        .parse()
+        .expect("a parsed charter is TOML, and its numbers fit in i64");
     flatten(String::new(), &Value::Table(table), &mut keys);
     keys.insert("quorum".to_owned(), charter.quorum.to_string());
     keys
 }
 
 fn flatten(path: String, value: &Value, keys: &mut BTreeMap<String, String>) {
-    let below =
-        |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
+    let below = |name: &str| {
+        if path.is_empty() {
+            name.to_owned()
+        } else {
+            format!("{path}.{name}")
+        }
+    };
     match value {
         Value::Table(table) if !table.is_empty() => {
             for (key, value) in table {

@@ -42,7 +42,8 @@ impl Charter {
 
     /// Whether it takes effect too soon for a pepper that lenders have yet to install.
     pub fn is_too_soon_for_pepper(&self, now: Time) -> bool {
-        self.effective_from.is_some_and(|from| from < now.plus(PEPPER_NOTICE))
+        self.effective_from
+            .is_some_and(|from| from < now.plus(PEPPER_NOTICE))
     }
 }
 
@@ -105,7 +106,13 @@ fn has_same_terms(old: &Charter, new: &Charter) -> bool {
             min_keep: _,
             retention: _,
         } = *limits;
-        (*rules, *pepper_epoch, statements_a_day, disputes_a_day, without_member_lists(policy))
+        (
+            *rules,
+            *pepper_epoch,
+            statements_a_day,
+            disputes_a_day,
+            without_member_lists(policy),
+        )
     };
     terms(old) == terms(new)
 }
@@ -121,10 +128,19 @@ fn without_member_lists(policy: &Policy) -> Policy {
 /// Whether the same statements count in each feed of `old`.
 fn has_same_feeds(old: &Charter, new: &Charter) -> bool {
     // Whether the breaker holds a record is settled when the record is accepted.
-    let terms = |&Feed { last, trustee, key: _, quota: _, allowance: _ }: &Feed| (last, trustee);
+    let terms = |&Feed {
+                     last,
+                     trustee,
+                     key: _,
+                     quota: _,
+                     allowance: _,
+                 }: &Feed| (last, trustee);
     old.members.iter().all(|(id, member)| {
         member.feeds.iter().all(|(number, feed)| {
-            let same = new.members.get(id).and_then(|member| member.feeds.get(number));
+            let same = new
+                .members
+                .get(id)
+                .and_then(|member| member.feeds.get(number));
             same.map(terms) == Some(terms(feed))
         })
     })

@@ -56,21 +56,44 @@ impl ChainFile {
             document: signed.document.clone(),
             signatures: signed.signatures.iter().map(Into::into).collect(),
         };
-        Self { kind: CHAIN_KIND.to_owned(), charters: charters.iter().map(entry).collect() }
+        Self {
+            kind: CHAIN_KIND.to_owned(),
+            charters: charters.iter().map(entry).collect(),
+        }
     }
 }
 
 impl From<&CharterSignature> for SignatureEntry {
     fn from(signed: &CharterSignature) -> Self {
-        let CharterSignature { member, role, key, signature } = *signed;
-        Self { member, role, key, signature }
+        let CharterSignature {
+            member,
+            role,
+            key,
+            signature,
+        } = *signed;
+        Self {
+            member,
+            role,
+            key,
+            signature,
+        }
     }
 }
 
 impl From<SignatureEntry> for CharterSignature {
     fn from(entry: SignatureEntry) -> Self {
-        let SignatureEntry { member, role, key, signature } = entry;
-        Self { member, role, key, signature }
+        let SignatureEntry {
+            member,
+            role,
+            key,
+            signature,
+        } = entry;
+        Self {
+            member,
+            role,
+            key,
+            signature,
+        }
     }
 }
 
@@ -86,7 +109,10 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
     let file: ChainFile = serde_json::from_str(text).map_err(|error| json_error(name, &error))?;
     let mut entries = file.charters.into_iter();
     // Reading made sure that there is one.
-    let document = entries.next().map(|entry| entry.document).unwrap_or_default();
+    let document = entries
+        .next()
+        .map(|entry| entry.document)
+        .unwrap_or_default();
     let at_first = |message| {
         // In JSON a document is on one line, so the message gives the line within it.
         let before = text.split("\"document\"").next().unwrap_or_default();
@@ -94,10 +120,16 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
         FileError::new(name, line.saturating_add(1), message)
     };
     let first = Charter::parse(name, &document).map_err(|error| {
-        at_first(format!("the first charter, line {}: {}", error.line, error.message))
+        at_first(format!(
+            "the first charter, line {}: {}",
+            error.line, error.message
+        ))
     })?;
     if first.version != 1 {
-        return Err(at_first(format!("expected version 1 first, got version {}", first.version)));
+        return Err(at_first(format!(
+            "expected version 1 first, got version {}",
+            first.version
+        )));
     }
     let later = entries.map(|entry| SignedCharter {
         document: entry.document,
@@ -111,7 +143,9 @@ fn json_error(name: &str, error: &serde_json::Error) -> FileError {
     let text = error.to_string();
     // It may repeat what it found, which may hold anything.
     let text = text.replace(char::is_control, " ");
-    let text = text.rsplit_once(" at line ").map_or(text.as_str(), |(text, _)| text);
+    let text = text
+        .rsplit_once(" at line ")
+        .map_or(text.as_str(), |(text, _)| text);
     FileError::new(
         name,
         u32::try_from(error.line()).unwrap_or(u32::MAX).max(1),
@@ -124,7 +158,10 @@ fn chain_kind<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::E
     if kind == CHAIN_KIND {
         return Ok(kind);
     }
-    Err(D::Error::custom(format!("expected kind {CHAIN_KIND:?}, got {}", quoted(&kind))))
+    Err(D::Error::custom(format!(
+        "expected kind {CHAIN_KIND:?}, got {}",
+        quoted(&kind)
+    )))
 }
 
 fn at_least_one<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<CharterEntry>, D::Error> {
@@ -172,12 +209,23 @@ mod tests {
             ("{\n\"x\\ny\": 1}".to_owned(), 2, "unknown field `x y`"),
             (chain(""), 6, "expected at least one charter"),
             (chain("{\"signatures\": []}"), 4, "missing field `document`"),
-            (chain("{\"document\": \"x\"}"), 4, "the first charter, line 1: "),
-            (signed("owner"), 5, "unknown variant `owner`, expected `governance` or `recovery`"),
+            (
+                chain("{\"document\": \"x\"}"),
+                4,
+                "the first charter, line 1: ",
+            ),
+            (
+                signed("owner"),
+                5,
+                "unknown variant `owner`, expected `governance` or `recovery`",
+            ),
             (signed("governance"), 4, "the first charter, line 1: "),
         ] {
             let (at, found) = refused(&text);
-            assert!(found.contains(message) && at == line, "{text}\n{at}: {found}");
+            assert!(
+                found.contains(message) && at == line,
+                "{text}\n{at}: {found}"
+            );
         }
         // What is no JSON object is taken for a document.
         let (at, _) = refused(DOCUMENT);

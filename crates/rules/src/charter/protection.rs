@@ -51,7 +51,9 @@ impl Charter {
         let asks_for_proof = |rule: &&ActivityRule| {
             rule.measure >= Measure::Review
                 && rule.within.micros() > 0
-                && IdType::ALL.iter().any(|id_type| rule.covers(*id_type, policy))
+                && IdType::ALL
+                    .iter()
+                    .any(|id_type| rule.covers(*id_type, policy))
         };
         let rules = policy.activities.iter().filter(asks_for_proof);
         let Some(needed) = rules.map(lenders_needed).min() else {

@@ -25,11 +25,16 @@ const MAX_VERSION: u64 = u32::MAX as u64;
 type Read<T> = Result<T, FileError>;
 
 pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
-    table.require("format")?.whole(CHARTER_FORMAT..=CHARTER_FORMAT)?;
+    table
+        .require("format")?
+        .whole(CHARTER_FORMAT..=CHARTER_FORMAT)?;
     let name = short_text(&table.require("name")?)?;
     let version = number(&table.require("version")?, 1, MAX_VERSION)?;
     let rules = rules(&table.require("rules")?)?;
-    let previous = table.take("previous").map(|item| item.parse::<Digest>()).transpose()?;
+    let previous = table
+        .take("previous")
+        .map(|item| item.parse::<Digest>())
+        .transpose()?;
     if previous.is_some() != (version > 1) {
         return Err(
             table.error("previous: expected the hash of the version before, except in version 1")
@@ -54,7 +59,10 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
         .map(|item| number(&item, 1, MAX_MEMBERS as u64))
         .transpose()?
         .unwrap_or(DEFAULT_RELEASE_K);
-    let limits = table.take("limits").map(|item| item.table(limits)).transpose()?;
+    let limits = table
+        .take("limits")
+        .map(|item| item.table(limits))
+        .transpose()?;
     let limits = limits.unwrap_or_default();
     let pepper_epoch = number(&table.require("pepper_epoch")?, 1, MAX_VERSION)?;
     let pepper_check = table.require("pepper_check")?.parse()?;
@@ -67,7 +75,10 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
         )));
     }
     // A program that knows no newer rules does not know the type either, and refuses the charter.
-    let newer = policy.id_type_ceilings.keys().find(|id_type| id_type.since_rules() > rules);
+    let newer = policy
+        .id_type_ceilings
+        .keys()
+        .find(|id_type| id_type.since_rules() > rules);
     if let Some(id_type) = newer {
         return Err(policy_item.error(format!(
             "id_type.{id_type}: needs rules = {} in the charter, which has rules = {rules}",
@@ -101,7 +112,9 @@ fn rules(item: &Item<'_>) -> Read<u32> {
     let newest = u64::from(NEWEST_CHARTER_RULES);
     number(item, 1, newest).map_err(|mut error| {
         if item.whole(newest + 1..=MAX_VERSION).is_ok() {
-            error.message.push_str(": this program knows no newer rules, upgrade it");
+            error
+                .message
+                .push_str(": this program knows no newer rules, upgrade it");
         }
         error
     })
@@ -110,13 +123,19 @@ fn rules(item: &Item<'_>) -> Read<u32> {
 /// Reads `issued_at` and `effective_from`, which every version but the first must have. A version
 /// cannot take effect before it was issued: that would change past decisions.
 fn times(table: &mut Table<'_>, version: u32) -> Read<(Option<Time>, Option<Time>)> {
-    let issued = table.take("issued_at").map(|item| item.parse::<Time>()).transpose()?;
+    let issued = table
+        .take("issued_at")
+        .map(|item| item.parse::<Time>())
+        .transpose()?;
     if issued.is_some() != (version > 1) {
         return Err(table.error(
             "issued_at: expected the time at which this version was written, except in version 1",
         ));
     }
-    let from = table.take("effective_from").map(|item| item.parse::<Time>()).transpose()?;
+    let from = table
+        .take("effective_from")
+        .map(|item| item.parse::<Time>())
+        .transpose()?;
     if from.is_some() != (version > 1) {
         return Err(table.error(
             "effective_from: expected the record time from which policy and limits hold, except in version 1",
@@ -133,7 +152,9 @@ fn times(table: &mut Table<'_>, version: u32) -> Read<(Option<Time>, Option<Time
 }
 
 fn resolves(table: &mut Table<'_>, version: u32) -> Read<BTreeSet<Digest>> {
-    let Some(item) = table.take("resolves") else { return Ok(BTreeSet::new()) };
+    let Some(item) = table.take("resolves") else {
+        return Ok(BTreeSet::new());
+    };
     let rivals = item.list(MAX_RESOLVED)?;
     let rivals: BTreeSet<Digest> = rivals.iter().map(Item::parse).collect::<Read<_>>()?;
     if version == 1 || rivals.len() < 2 {
@@ -157,7 +178,9 @@ fn short_text(item: &Item<'_>) -> Read<String> {
 /// What was expected instead.
 pub fn check_text(text: &str) -> Result<String, String> {
     if text.is_empty() || text.len() > MAX_TEXT_BYTES || text.chars().any(char::is_control) {
-        return Err(format!("expected 1 to {MAX_TEXT_BYTES} bytes without control characters"));
+        return Err(format!(
+            "expected 1 to {MAX_TEXT_BYTES} bytes without control characters"
+        ));
     }
     Ok(text.to_owned())
 }
@@ -206,7 +229,10 @@ fn members(table: &mut Table<'_>, rules: u32) -> Read<BTreeMap<MemberId, Member>
     }
     // A key that signs for two members would be counted for both.
     for (id, member) in &members {
-        for key in [member.governance_key, member.recovery_key].into_iter().flatten() {
+        for key in [member.governance_key, member.recovery_key]
+            .into_iter()
+            .flatten()
+        {
             if !keys.insert(key) {
                 return Err(list.error(format!(
                     "expected governance and recovery keys that are used nowhere else, {id} has one that is"
@@ -245,11 +271,21 @@ fn member(
     })?;
     let address_item = table.require("address")?;
     let address = short_text(&address_item)?;
-    if address.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok()).is_none() {
+    if address
+        .rsplit_once(':')
+        .and_then(|(_, port)| port.parse::<u16>().ok())
+        .is_none()
+    {
         return Err(address_item.error(format!("expected host:port, got {address:?}")));
     }
-    let governance_key = table.take("governance_key").map(|item| item.parse()).transpose()?;
-    let recovery_key = table.take("recovery_key").map(|item| item.parse()).transpose()?;
+    let governance_key = table
+        .take("governance_key")
+        .map(|item| item.parse())
+        .transpose()?;
+    let recovery_key = table
+        .take("recovery_key")
+        .map(|item| item.parse())
+        .transpose()?;
     let status = table.take("status").map(|item| status(&item)).transpose()?;
     let status = status.unwrap_or(Status::Active);
     let feed_list = table.require("feed")?;
@@ -304,10 +340,22 @@ fn feed(table: &mut Table<'_>) -> Read<(FeedNumber, Feed)> {
             })
         })
         .transpose()?;
-    let allowance = table.take("allowance").map(|item| allowance(&item)).transpose()?;
+    let allowance = table
+        .take("allowance")
+        .map(|item| allowance(&item))
+        .transpose()?;
     let last = table.take("last").map(|item| last(&item)).transpose()?;
     let trustee = table.take("trustee").map(|item| item.parse()).transpose()?;
-    Ok((feed_number, Feed { key, quota, allowance, last, trustee }))
+    Ok((
+        feed_number,
+        Feed {
+            key,
+            quota,
+            allowance,
+            last,
+            trustee,
+        },
+    ))
 }
 
 fn allowance(item: &Item<'_>) -> Read<Allowance> {
@@ -327,8 +375,13 @@ fn allowance(item: &Item<'_>) -> Read<Allowance> {
 fn last(item: &Item<'_>) -> Read<LastHead> {
     let last = item.table(|table| {
         Ok(LastHead {
-            sequence: table.require("sequence")?.whole(0..=i64::MAX.unsigned_abs())?,
-            id: table.take("id").map(|item| item.parse::<RecordId>()).transpose()?,
+            sequence: table
+                .require("sequence")?
+                .whole(0..=i64::MAX.unsigned_abs())?,
+            id: table
+                .take("id")
+                .map(|item| item.parse::<RecordId>())
+                .transpose()?,
         })
     })?;
     if last.id.is_some() != (last.sequence > 0) {
@@ -344,7 +397,9 @@ fn status(item: &Item<'_>) -> Read<Status> {
         "active" => Ok(Status::Active),
         "suspended" => Ok(Status::Suspended),
         "removed" => Ok(Status::Removed),
-        other => Err(item.error(format!("expected active, suspended or removed, got {other:?}"))),
+        other => Err(item.error(format!(
+            "expected active, suspended or removed, got {other:?}"
+        ))),
     }
 }
 
@@ -376,7 +431,9 @@ fn policy(
     policy.groups = groups(members);
     if policy.peers.is_empty() {
         // Listed explicitly, so that the version in force determines who the peers are.
-        let active = members.iter().filter(|(_, member)| member.status == Status::Active);
+        let active = members
+            .iter()
+            .filter(|(_, member)| member.status == Status::Active);
         policy.peers = active.map(|(id, _)| *id).collect();
     }
     Ok(policy)

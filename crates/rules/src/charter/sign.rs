@@ -32,7 +32,9 @@ impl Role {
 
     /// The role of a name.
     pub fn from_name(name: &str) -> Option<Self> {
-        [Self::Governance, Self::Recovery].into_iter().find(|role| role.name() == name)
+        [Self::Governance, Self::Recovery]
+            .into_iter()
+            .find(|role| role.name() == name)
     }
 }
 
@@ -53,17 +55,28 @@ impl CharterSignature {
     /// Signs a charter's document.
     pub fn new(member: MemberId, role: Role, key: &SigningKey, document: &str) -> Self {
         let signature = key.sign(Domain::Charter, document.as_bytes());
-        Self { member, role, key: key.public(), signature }
+        Self {
+            member,
+            role,
+            key: key.public(),
+            signature,
+        }
     }
 
     /// Whether it is that key's signature of the document.
     pub fn is_valid(&self, document: &str) -> bool {
-        self.key.verify(Domain::Charter, document.as_bytes(), &self.signature).is_ok()
+        self.key
+            .verify(Domain::Charter, document.as_bytes(), &self.signature)
+            .is_ok()
     }
 
     /// Who made it.
     pub const fn signer(&self) -> SignerKey {
-        SignerKey { member: self.member, role: self.role, key: self.key }
+        SignerKey {
+            member: self.member,
+            role: self.role,
+            key: self.key,
+        }
     }
 }
 
@@ -81,7 +94,9 @@ pub struct SignerKey {
 impl SignerKey {
     /// Whether its signature of `next` counts towards either quorum.
     pub fn counts(&self, previous: &Charter, next: &Charter) -> bool {
-        [previous, next].into_iter().any(|of| self.group_in(of, previous, next).is_some())
+        [previous, next]
+            .into_iter()
+            .any(|of| self.group_in(of, previous, next).is_some())
     }
 
     /// The group of `of`, which is one of the two versions, for which it can sign `next`.
@@ -91,9 +106,16 @@ impl SignerKey {
         previous: &Charter,
         next: &Charter,
     ) -> Option<&'a str> {
-        let member = of.members.get(&self.member).filter(|it| it.status == Status::Active)?;
-        let key =
-            |charter: &Charter| charter.members.get(&self.member).and_then(|it| it.governance_key);
+        let member = of
+            .members
+            .get(&self.member)
+            .filter(|it| it.status == Status::Active)?;
+        let key = |charter: &Charter| {
+            charter
+                .members
+                .get(&self.member)
+                .and_then(|it| it.governance_key)
+        };
         let named = match self.role {
             Role::Governance => member.governance_key,
             // A recovery key may sign only a version that replaces the governance key; that version
@@ -181,7 +203,10 @@ pub(super) fn check(
     next: &Charter,
     signatures: &[CharterSignature],
 ) -> Result<(), MissingSignatures> {
-    match Signers::of(previous, next, signatures).iter().find(|it| !it.suffice()) {
+    match Signers::of(previous, next, signatures)
+        .iter()
+        .find(|it| !it.suffice())
+    {
         None => Ok(()),
         Some(short) => Err(MissingSignatures {
             version: next.version,

@@ -26,20 +26,31 @@ impl Signers {
         let valid = signatures
             .iter()
             .filter(|it| it.signer().counts(previous, next) && it.is_valid(&next.text));
-        Self::of_keys(previous, next, &valid.map(CharterSignature::signer).collect())
+        Self::of_keys(
+            previous,
+            next,
+            &valid.map(CharterSignature::signer).collect(),
+        )
     }
 
     /// The same, assuming that these keys have signed.
     pub fn of_keys(previous: &Charter, next: &Charter, keys: &BTreeSet<SignerKey>) -> [Self; 2] {
         [previous, next].map(|of| {
-            let groups: BTreeSet<&str> =
-                keys.iter().filter_map(|it| it.group_in(of, previous, next)).collect();
+            let groups: BTreeSet<&str> = keys
+                .iter()
+                .filter_map(|it| it.group_in(of, previous, next))
+                .collect();
             let (signed, missing): (BTreeSet<String>, BTreeSet<String>) = of
                 .groups()
                 .into_iter()
                 .map(str::to_owned)
                 .partition(|it| groups.contains(it.as_str()));
-            Self { of_version: of.version, needed: of.quorum, signed, missing }
+            Self {
+                of_version: of.version,
+                needed: of.quorum,
+                signed,
+                missing,
+            }
         })
     }
 
@@ -51,16 +62,28 @@ impl Signers {
 
 impl fmt::Display for Signers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { of_version, needed, signed, missing } = self;
+        let Self {
+            of_version,
+            needed,
+            signed,
+            missing,
+        } = self;
         let names = |groups: &BTreeSet<String>| {
             let groups: Vec<&str> = groups.iter().map(String::as_str).collect();
-            if groups.is_empty() { "nobody".to_owned() } else { groups.join(", ") }
+            if groups.is_empty() {
+                "nobody".to_owned()
+            } else {
+                groups.join(", ")
+            }
         };
         let needed = match needed {
             1 => "1 group needed has signed".to_owned(),
             more => format!("{more} groups needed have signed"),
         };
         let (count, signed, missing) = (signed.len(), names(signed), names(missing));
-        write!(f, "of version {of_version}: {count} of {needed} ({signed}), not yet: {missing}")
+        write!(
+            f,
+            "of version {of_version}: {count} of {needed} ({signed}), not yet: {missing}"
+        )
     }
 }

@@ -86,13 +86,20 @@ pub enum NotASuccessor {
 pub(super) fn check(previous: &Charter, next: &Charter) -> Result<(), NotASuccessor> {
     let expected = previous.version.saturating_add(1);
     if next.version != expected {
-        return Err(NotASuccessor::Version { expected, got: next.version });
+        return Err(NotASuccessor::Version {
+            expected,
+            got: next.version,
+        });
     }
     if next.previous != Some(previous.id()) {
-        return Err(NotASuccessor::Previous { expected: previous.id() });
+        return Err(NotASuccessor::Previous {
+            expected: previous.id(),
+        });
     }
     if next.effective_from <= previous.effective_from && next.rules < SUPERSEDE_RULES {
-        return Err(NotASuccessor::EffectiveEarlier { of: previous.version });
+        return Err(NotASuccessor::EffectiveEarlier {
+            of: previous.version,
+        });
     }
     let rising = [
         ("rules", previous.rules, next.rules),
@@ -107,21 +114,36 @@ pub(super) fn check(previous: &Charter, next: &Charter) -> Result<(), NotASucces
     if same_epoch != (next.pepper_check == previous.pepper_check) {
         return Err(NotASuccessor::Pepper);
     }
-    if next.issued_at.is_some_and(|at| previous.counter_is_undone_by(next, at)) {
+    if next
+        .issued_at
+        .is_some_and(|at| previous.counter_is_undone_by(next, at))
+    {
         return Err(NotASuccessor::CounterStarted);
     }
-    previous.members.keys().try_for_each(|id| check_member(*id, previous, next))
+    previous
+        .members
+        .keys()
+        .try_for_each(|id| check_member(*id, previous, next))
 }
 
 fn check_member(id: MemberId, previous: &Charter, next: &Charter) -> Result<(), NotASuccessor> {
     let before = &previous.members[&id];
-    let after = next.members.get(&id).ok_or(NotASuccessor::MemberMissing(id))?;
+    let after = next
+        .members
+        .get(&id)
+        .ok_or(NotASuccessor::MemberMissing(id))?;
     if before.status == Status::Removed && after.status != Status::Removed {
         return Err(NotASuccessor::MemberBack(id));
     }
     for (number, feed) in &before.feeds {
-        let id = FeedId { member: id, number: FeedNumber(number.0) };
-        let after = after.feeds.get(number).ok_or(NotASuccessor::FeedMissing(id))?;
+        let id = FeedId {
+            member: id,
+            number: FeedNumber(number.0),
+        };
+        let after = after
+            .feeds
+            .get(number)
+            .ok_or(NotASuccessor::FeedMissing(id))?;
         if after.key != feed.key {
             return Err(NotASuccessor::FeedKey(id));
         }

@@ -78,7 +78,16 @@ fn its_id_is_that_of_its_bytes() {
 
 #[test]
 fn the_quorum_is_two_thirds_unless_set() {
-    for (groups, expected) in [(1, 1), (2, 2), (3, 2), (4, 3), (5, 4), (6, 4), (7, 5), (10, 7)] {
+    for (groups, expected) in [
+        (1, 1),
+        (2, 2),
+        (3, 2),
+        (4, 3),
+        (5, 4),
+        (6, 4),
+        (7, 5),
+        (10, 7),
+    ] {
         let mut text = good().replace("quorum = 2\n", "");
         text = text[..text.find("[[member]]").expect("members")].to_owned();
         for number in 0..groups {
@@ -107,7 +116,11 @@ fn every_mistake_is_told_with_its_line() {
             "format = 2",
             "c.toml:1: format: expected a whole number from 1 to 1, got 2",
         ),
-        ("\"consortium\"", "\"\"", "c.toml:2: name: expected 1 to 256 bytes without control"),
+        (
+            "\"consortium\"",
+            "\"\"",
+            "c.toml:2: name: expected 1 to 256 bytes without control",
+        ),
         (
             "\"consortium\"",
             "\"a\\u0007b\"",
@@ -118,8 +131,16 @@ fn every_mistake_is_told_with_its_line() {
             "version = 2\nrules",
             "c.toml:1: previous: expected the hash of the version before",
         ),
-        ("rules = 1", "rules = 0", "c.toml:4: rules: expected a whole number from 1 to "),
-        ("rules = 1", "rules = 99", "c.toml:4: rules: expected a whole number from 1 to "),
+        (
+            "rules = 1",
+            "rules = 0",
+            "c.toml:4: rules: expected a whole number from 1 to ",
+        ),
+        (
+            "rules = 1",
+            "rules = 99",
+            "c.toml:4: rules: expected a whole number from 1 to ",
+        ),
         (
             "pepper_epoch = 1",
             "pepper_epoch = 4294967296",
@@ -135,17 +156,37 @@ fn every_mistake_is_told_with_its_line() {
             "quorum = 3",
             "c.toml:8: quorum: expected a whole number from 2 to 2, got 3",
         ),
-        ("quorum = 2", "release_k = 0", "c.toml:8: release_k: expected a whole number from 1 to"),
-        ("[limits]", "[limit]", "c.toml:9: limit: unknown key, expected one of "),
+        (
+            "quorum = 2",
+            "release_k = 0",
+            "c.toml:8: release_k: expected a whole number from 1 to",
+        ),
+        (
+            "[limits]",
+            "[limit]",
+            "c.toml:9: limit: unknown key, expected one of ",
+        ),
         ("\"500ms\"", "\"501ms\"", "c.toml:"),
-        ("\"500ms\"", "\"500\"", "c.toml:10: limits.max_clock_skew: expected a duration"),
+        (
+            "\"500ms\"",
+            "\"500\"",
+            "c.toml:10: limits.max_clock_skew: expected a duration",
+        ),
         (
             "\"acme\"",
             "\"beta\"",
             "c.toml:26: member[2]: expected each member once, beta is named twice",
         ),
-        ("\"acme\"", "\"default\"", "c.toml:12: member[0].id: expected another id"),
-        ("\"acme\"", "\"a/b\"", "c.toml:12: member[0].id: expected a member id"),
+        (
+            "\"acme\"",
+            "\"default\"",
+            "c.toml:12: member[0].id: expected another id",
+        ),
+        (
+            "\"acme\"",
+            "\"a/b\"",
+            "c.toml:12: member[0].id: expected a member id",
+        ),
         (
             "\"acme.example:7000\"",
             "\"acme.example\"",
@@ -174,7 +215,10 @@ fn every_mistake_is_told_with_its_line() {
         assert!(text.contains(good_part), "{good_part:?}");
         let error = Charter::parse("c.toml", &text.replacen(good_part, bad, 1));
         let error = error.expect_err(bad).to_string();
-        assert!(error.starts_with(expected), "{bad:?}\n  expected {expected}\n  got      {error}");
+        assert!(
+            error.starts_with(expected),
+            "{bad:?}\n  expected {expected}\n  got      {error}"
+        );
     }
 }
 
@@ -191,8 +235,16 @@ fn what_must_fit_together_is_told_what_it_must_be() {
             "\"501ms\"",
             "notice_delay: expected at least max_clock_skew + 1s = 1501000us",
         ),
-        ("\"1500ms\"", "\"1500ms\"\ngroups = [[\"acme\"]]", "groups: expected none here"),
-        ("rules = 1", "rules = 99", ", got 99: this program knows no newer rules, upgrade it"),
+        (
+            "\"1500ms\"",
+            "\"1500ms\"\ngroups = [[\"acme\"]]",
+            "groups: expected none here",
+        ),
+        (
+            "rules = 1",
+            "rules = 99",
+            ", got 99: this program knows no newer rules, upgrade it",
+        ),
         (
             "\"1500ms\"",
             "\"1500ms\"\n[policy.id_type.PASSPORT]\nceiling = \"LOCK\"",
@@ -214,12 +266,23 @@ fn what_must_fit_together_is_told_what_it_must_be() {
 #[test]
 fn a_key_serves_one_feed() {
     let twice = good().replace(&key(2), &key(1));
-    let error = Charter::parse("c.toml", &twice).expect_err("twice").to_string();
-    assert!(error.contains("expected a key of its own for each feed"), "{error}");
-    let second = format!("[[member.feed]]\nnumber = 1\nkey = \"{}\"\n[policy]", key(9));
+    let error = Charter::parse("c.toml", &twice)
+        .expect_err("twice")
+        .to_string();
+    assert!(
+        error.contains("expected a key of its own for each feed"),
+        "{error}"
+    );
+    let second = format!(
+        "[[member.feed]]\nnumber = 1\nkey = \"{}\"\n[policy]",
+        key(9)
+    );
     let error = Charter::parse("c.toml", &good().replace("[policy]", &second));
     let error = error.expect_err("twice").to_string();
-    assert!(error.contains("expected each feed once, 1 is named twice"), "{error}");
+    assert!(
+        error.contains("expected each feed once, 1 is named twice"),
+        "{error}"
+    );
 }
 
 proptest! {

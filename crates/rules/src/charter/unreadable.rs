@@ -70,11 +70,21 @@ impl UnreadableCharter {
         if text.len() > MAX_CHARTER_BYTES {
             return None;
         }
-        let Outline { version, rules, previous, issued_at } = Outline::read(text)?;
+        let Outline {
+            version,
+            rules,
+            previous,
+            issued_at,
+        } = Outline::read(text)?;
         let previous = known(&previous)?;
         let is_next = previous.version.checked_add(1) == Some(version);
         let holds = is_next && rules > NEWEST_CHARTER_RULES && has_quorum(previous, signed);
-        holds.then(|| Self { id: id_of(text), version, rules, issued_at })
+        holds.then(|| Self {
+            id: id_of(text),
+            version,
+            rules,
+            issued_at,
+        })
     }
 }
 

@@ -32,7 +32,10 @@ enum Target {
 /// concern one subject, in their order; what their issuer may not say means nothing.
 pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementId>) {
     let mut evidence = Evidence::default();
-    let mut ids = Ids { flags: Vec::with_capacity(statements.len()), activities: Vec::new() };
+    let mut ids = Ids {
+        flags: Vec::with_capacity(statements.len()),
+        activities: Vec::new(),
+    };
     // Of most subjects there are flags and nothing else.
     let others: Vec<&PositionedStatement> = statements
         .iter()
@@ -43,8 +46,11 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
     for placed in statements {
         if let Statement::Flag(flag) = &placed.statement {
             ids.flags.push(placed.id);
-            let Withdrawal { withdrawn_at, retracted_at, repaid_at } =
-                references.taken_back(placed, Some(flag));
+            let Withdrawal {
+                withdrawn_at,
+                retracted_at,
+                repaid_at,
+            } = references.taken_back(placed, Some(flag));
             evidence.flags.push(Flag {
                 position: placed.position,
                 id_type: flag.id_type,
@@ -72,14 +78,19 @@ pub fn assemble(statements: &[PositionedStatement]) -> (Evidence, Ids<StatementI
         }
     }
     if !others.is_empty() {
-        let mut places: BTreeMap<StatementId, Target> =
-            (0..).zip(&ids.flags).map(|(index, id)| (*id, Target::Flag(index))).collect();
+        let mut places: BTreeMap<StatementId, Target> = (0..)
+            .zip(&ids.flags)
+            .map(|(index, id)| (*id, Target::Flag(index)))
+            .collect();
         for placed in &others {
             if let Statement::Activity(activity) = &placed.statement {
                 places.insert(placed.id, Target::Activity(ids.activities.len()));
                 ids.activities.push(placed.id);
-                let Withdrawal { withdrawn_at, retracted_at, .. } =
-                    references.taken_back(placed, None);
+                let Withdrawal {
+                    withdrawn_at,
+                    retracted_at,
+                    ..
+                } = references.taken_back(placed, None);
                 evidence.activities.push(Activity {
                     position: placed.position,
                     id_type: activity.id_type,
@@ -111,11 +122,20 @@ fn add(
         Statement::Cure(cure) => {
             let withdrawn_at = references.taken_back(placed, None).withdrawn_at;
             let case = cure.case_ref.clone();
-            evidence.cures.push(Cure { position, kind: cure.kind, case, withdrawn_at });
+            evidence.cures.push(Cure {
+                position,
+                kind: cure.kind,
+                case,
+                withdrawn_at,
+            });
         }
         Statement::Dispute(dispute) => match places.get(&dispute.flag) {
             Some(Target::Flag(index)) => {
-                evidence.disputes.push(Dispute { position, flag: *index, ground: dispute.ground });
+                evidence.disputes.push(Dispute {
+                    position,
+                    flag: *index,
+                    ground: dispute.ground,
+                });
             }
             Some(Target::Activity(index)) => evidence.activities[*index].disputes.push(position),
             None => {}
@@ -124,7 +144,11 @@ fn add(
             Some(Target::Flag(index)) => {
                 let flag = &evidence.flags[*index];
                 if flag.position.member == position.member {
-                    let resolve = Resolve { position, flag: *index, outcome: resolve.outcome };
+                    let resolve = Resolve {
+                        position,
+                        flag: *index,
+                        outcome: resolve.outcome,
+                    };
                     evidence.resolves.push(resolve);
                 }
             }
@@ -140,13 +164,20 @@ fn add(
             let ground = if receipt.caused_by.is_empty() {
                 ReceiptBasis::Unnamed
             } else {
-                let known = receipt.caused_by.iter().filter_map(|id| match places.get(id) {
-                    Some(Target::Flag(index)) => Some(*index),
-                    Some(Target::Activity(_)) | None => None,
-                });
+                let known = receipt
+                    .caused_by
+                    .iter()
+                    .filter_map(|id| match places.get(id) {
+                        Some(Target::Flag(index)) => Some(*index),
+                        Some(Target::Activity(_)) | None => None,
+                    });
                 ReceiptBasis::Flags(known.collect())
             };
-            evidence.receipts.push(Receipt { position, measure: receipt.measure, ground });
+            evidence.receipts.push(Receipt {
+                position,
+                measure: receipt.measure,
+                ground,
+            });
         }
         Statement::Flag(_)
         | Statement::Withdraw(_)
@@ -164,7 +195,11 @@ impl<'a> References<'a> {
         for placed in others {
             match &placed.statement {
                 Statement::Withdraw(withdraw) => {
-                    references.withdrawals.entry(withdraw.statement).or_default().push(placed);
+                    references
+                        .withdrawals
+                        .entry(withdraw.statement)
+                        .or_default()
+                        .push(placed);
                 }
                 Statement::Recall(recall) => references.recalls.push((recall, placed)),
                 Statement::Release(release) => {
@@ -174,7 +209,9 @@ impl<'a> References<'a> {
                 _ => {}
             }
         }
-        references.recalls.sort_by_key(|(_, placed)| placed.position);
+        references
+            .recalls
+            .sort_by_key(|(_, placed)| placed.position);
         references
     }
 
@@ -191,14 +228,22 @@ impl<'a> References<'a> {
                     || !mutated(Mutant::WithdrawalOfOtherFeedIgnored))
         };
         let mut found = Withdrawal::default();
-        for placed in self.withdrawals.get(&target.id).into_iter().flatten().filter(by_issuer) {
+        for placed in self
+            .withdrawals
+            .get(&target.id)
+            .into_iter()
+            .flatten()
+            .filter(by_issuer)
+        {
             if let Statement::Withdraw(withdraw) = &placed.statement {
                 found.add(placed.position.time, Some(withdraw.cause));
             }
         }
         let recalled = flag.and_then(|flag| {
             let version = flag.rule_version.as_deref();
-            let later = self.recalls.partition_point(|(_, placed)| placed.position <= at);
+            let later = self
+                .recalls
+                .partition_point(|(_, placed)| placed.position <= at);
             // The first that names it is the earliest.
             let first = self.recalls[later..].iter().find(|(recall, placed)| {
                 by_issuer(&placed) && recalls(recall, at.time, flag.reason, version)
@@ -214,8 +259,16 @@ impl<'a> References<'a> {
     /// Who released the flag's record, and when.
     fn releases(&self, target: &PositionedStatement) -> Vec<(Time, MemberId)> {
         let at = target.position;
-        let record = (FeedId { member: at.member, number: at.feed }, at.sequence);
+        let record = (
+            FeedId {
+                member: at.member,
+                number: at.feed,
+            },
+            at.sequence,
+        );
         let releases = self.releases.get(&record).into_iter().flatten();
-        releases.map(|placed| (placed.position.time, placed.position.member)).collect()
+        releases
+            .map(|placed| (placed.position.time, placed.position.member))
+            .collect()
     }
 }

@@ -110,7 +110,8 @@ impl EvidenceFile {
             lines.push(line);
         }
         let read = Self { lines, named };
-        read.check_references().map_err(|(number, message)| at(number, message))?;
+        read.check_references()
+            .map_err(|(number, message)| at(number, message))?;
         Ok(read)
     }
 
@@ -124,7 +125,11 @@ impl EvidenceFile {
                 Kind::Release { flag } => ("flag", flag, Expected::Flag),
                 _ => continue,
             };
-            if !self.named.get(id).is_some_and(|named| expected.includes(*named)) {
+            if !self
+                .named
+                .get(id)
+                .is_some_and(|named| expected.includes(*named))
+            {
                 let message =
                     format!("{field:?}: expected the id of {expected} in this file, got {id:?}");
                 return Err((line.number, message));
@@ -141,7 +146,9 @@ impl EvidenceFile {
     /// The evidence on every subject that the file names, lines of non-members left out.
     pub fn subjects(&self, members: &BTreeSet<MemberId>) -> BTreeMap<String, SubjectEvidence> {
         let subjects = self.each_subject(members);
-        subjects.map(|(subject, evidence)| (subject.to_owned(), evidence)).collect()
+        subjects
+            .map(|(subject, evidence)| (subject.to_owned(), evidence))
+            .collect()
     }
 
     /// The same in byte order, one subject at a time.

@@ -41,22 +41,45 @@ impl Evidence {
                 && (cure.case.is_none() || cure.case == flag.case)
                 && cure.withdrawn_at.is_none_or(|end| at < end)
         });
-        cures.map(|it| it.position.time).chain(flag.repaid_at).filter(|time| *time <= at).min()
+        cures
+            .map(|it| it.position.time)
+            .chain(flag.repaid_at)
+            .filter(|time| *time <= at)
+            .min()
     }
 
     /// What a member would know if it acted alone: its own flags and cures, and the disputes of those flags.
     /// Receipts and activity count only between lenders, and the breaker protects only the other members.
     #[must_use]
     pub fn alone(&self, member: MemberId) -> Self {
-        let own: Vec<usize> =
-            (0..self.flags.len()).filter(|it| self.flags[*it].position.member == member).collect();
+        let own: Vec<usize> = (0..self.flags.len())
+            .filter(|it| self.flags[*it].position.member == member)
+            .collect();
         let new_index = |flag: usize| own.binary_search(&flag).ok();
-        let dispute = |it: &Dispute| Some(Dispute { flag: new_index(it.flag)?, ..*it });
-        let resolve = |it: &Resolve| Some(Resolve { flag: new_index(it.flag)?, ..*it });
-        let unheld = |it: &usize| Flag { hold: Hold::Free, ..self.flags[*it].clone() };
+        let dispute = |it: &Dispute| {
+            Some(Dispute {
+                flag: new_index(it.flag)?,
+                ..*it
+            })
+        };
+        let resolve = |it: &Resolve| {
+            Some(Resolve {
+                flag: new_index(it.flag)?,
+                ..*it
+            })
+        };
+        let unheld = |it: &usize| Flag {
+            hold: Hold::Free,
+            ..self.flags[*it].clone()
+        };
         Self {
             flags: own.iter().map(unheld).collect(),
-            cures: self.cures.iter().filter(|it| it.position.member == member).cloned().collect(),
+            cures: self
+                .cures
+                .iter()
+                .filter(|it| it.position.member == member)
+                .cloned()
+                .collect(),
             disputes: self.disputes.iter().filter_map(dispute).collect(),
             resolves: self.resolves.iter().filter_map(resolve).collect(),
             ..Self::default()
@@ -75,7 +98,10 @@ pub struct Ids<T> {
 
 impl<T> Default for Ids<T> {
     fn default() -> Self {
-        Self { flags: Vec::new(), activities: Vec::new() }
+        Self {
+            flags: Vec::new(),
+            activities: Vec::new(),
+        }
     }
 }
 
@@ -232,7 +258,10 @@ pub const fn is_mistake(cause: WithdrawCause) -> bool {
 
 /// When a statement was first withdrawn, first retracted, and first withdrawn as repaid.
 #[derive(Debug, Clone, Copy, Default)]
-#[expect(clippy::struct_field_names, reason = "named after the fields of a flag")]
+#[expect(
+    clippy::struct_field_names,
+    reason = "named after the fields of a flag"
+)]
 struct Withdrawal {
     withdrawn_at: Option<Time>,
     retracted_at: Option<Time>,
@@ -259,7 +288,10 @@ pub fn recalls(recall: &Recall, time: Time, reason: Reason, rule_version: Option
     recall.from.is_none_or(|from| from <= time)
         && recall.to.is_none_or(|to| time < to)
         && recall.reason.is_none_or(|wanted| wanted == reason)
-        && recall.rule_version.as_deref().is_none_or(|wanted| rule_version == Some(wanted))
+        && recall
+            .rule_version
+            .as_deref()
+            .is_none_or(|wanted| rule_version == Some(wanted))
 }
 
 #[cfg(test)]

@@ -11,19 +11,23 @@ use crate::evidence::PositionedStatement;
 pub fn orphans(statements: &[PositionedStatement]) -> impl Iterator<Item = &PositionedStatement> {
     let ids: BTreeSet<_> = statements.iter().map(|it| it.id).collect();
     let flags = || {
-        statements.iter().filter_map(|placed| match &placed.statement {
-            Statement::Flag(flag) => Some((placed.position, flag)),
-            _ => None,
-        })
+        statements
+            .iter()
+            .filter_map(|placed| match &placed.statement {
+                Statement::Flag(flag) => Some((placed.position, flag)),
+                _ => None,
+            })
     };
-    statements.iter().filter(move |placed| match &placed.statement {
-        Statement::Recall(recall) => !flags().any(|(at, flag)| {
-            (at.member == placed.position.member && at < placed.position)
-                && recalls(recall, at.time, flag.reason, flag.rule_version.as_deref())
-        }),
-        Statement::Release(Release { feed, sequence }) => !flags().any(|(at, _)| {
-            (at.member, at.feed, at.sequence) == (feed.member, feed.number, *sequence)
-        }),
-        other => other.target().is_some_and(|target| !ids.contains(&target)),
-    })
+    statements
+        .iter()
+        .filter(move |placed| match &placed.statement {
+            Statement::Recall(recall) => !flags().any(|(at, flag)| {
+                (at.member == placed.position.member && at < placed.position)
+                    && recalls(recall, at.time, flag.reason, flag.rule_version.as_deref())
+            }),
+            Statement::Release(Release { feed, sequence }) => !flags().any(|(at, _)| {
+                (at.member, at.feed, at.sequence) == (feed.member, feed.number, *sequence)
+            }),
+            other => other.target().is_some_and(|target| !ids.contains(&target)),
+        })
 }

@@ -27,9 +27,22 @@ fn evidence(issuers: &[&str], hold: &Hold) -> Evidence {
             retracted_at: None,
             repaid_at: None,
         });
-        all.cures.push(Cure { position, kind: CureKind::Repaid, case: None, withdrawn_at: None });
-        all.disputes.push(Dispute { position: by("cato"), flag, ground: None });
-        all.resolves.push(Resolve { position, flag, outcome: Outcome::Upheld });
+        all.cures.push(Cure {
+            position,
+            kind: CureKind::Repaid,
+            case: None,
+            withdrawn_at: None,
+        });
+        all.disputes.push(Dispute {
+            position: by("cato"),
+            flag,
+            ground: None,
+        });
+        all.resolves.push(Resolve {
+            position,
+            flag,
+            outcome: Outcome::Upheld,
+        });
     }
     all
 }
@@ -42,6 +55,9 @@ fn a_member_alone_has_its_own_flags_unheld_and_everyones_disputes_of_them() {
         measure: Measure::Lock,
         ground: ReceiptBasis::Unnamed,
     });
-    assert_eq!(all.alone(by("bolt").member), evidence(&["bolt"], &Hold::Free));
+    assert_eq!(
+        all.alone(by("bolt").member),
+        evidence(&["bolt"], &Hold::Free)
+    );
     assert_eq!(all.alone(by("cato").member), Evidence::default());
 }

@@ -146,7 +146,10 @@ pub struct ActivityRule {
 impl ActivityRule {
     /// Whether the policy's ceilings let it count activity under an identifier of this type.
     pub fn covers(&self, id_type: IdType, policy: &Policy) -> bool {
-        policy.id_type_ceilings.get(&id_type).is_none_or(|ceiling| *ceiling >= self.measure)
+        policy
+            .id_type_ceilings
+            .get(&id_type)
+            .is_none_or(|ceiling| *ceiling >= self.measure)
     }
 }
 
@@ -199,13 +202,18 @@ impl Policy {
     /// The severity of a loan that is `days` overdue; `None` below the threshold for `LOW`.
     pub fn overdue_severity(&self, days: u32) -> Option<Severity> {
         let mut thresholds = Severity::ALL.iter().zip(self.overdue_days);
-        thresholds.rfind(|(_, from)| *from <= days).map(|(severity, _)| *severity)
+        thresholds
+            .rfind(|(_, from)| *from <= days)
+            .map(|(severity, _)| *severity)
     }
 
     /// The first and last day overdue that `severity` stands for; `CRITICAL` has no last day.
     pub fn overdue_range(&self, severity: Severity) -> (u32, Option<u32>) {
         let index = usize::from(severity.number() - 1);
-        (self.overdue_days[index], self.overdue_days.get(index + 1).map(|next| next - 1))
+        (
+            self.overdue_days[index],
+            self.overdue_days.get(index + 1).map(|next| next - 1),
+        )
     }
 
     /// Whether a flag for `reason` whose ground was observed at `observed_at` has outlived its `max_life` at `at`.
@@ -243,7 +251,10 @@ impl Policy {
 
     /// Trust in an issuer, in percent.
     pub fn trust_in(&self, issuer: MemberId) -> u64 {
-        self.trust.get(&issuer).copied().unwrap_or(self.default_trust)
+        self.trust
+            .get(&issuer)
+            .copied()
+            .unwrap_or(self.default_trust)
     }
 
     /// The one that stands for the group of `member`: the same for all members of a group.
@@ -259,15 +270,27 @@ impl Policy {
     /// The greatest measure that a flag can support: by the ceilings of its reason and of its kind of identifier, and by
     /// what its issuer did itself.
     pub fn supported(&self, reason: Reason, id_type: IdType, applied: Measure) -> Measure {
-        let Some(reason) = self.reasons.get(&reason) else { return Measure::None };
-        let of_id_type = self.id_type_ceilings.get(&id_type).copied().unwrap_or(Measure::Close);
-        let by_issuer = if self.skin_in_game { applied } else { Measure::Close };
+        let Some(reason) = self.reasons.get(&reason) else {
+            return Measure::None;
+        };
+        let of_id_type = self
+            .id_type_ceilings
+            .get(&id_type)
+            .copied()
+            .unwrap_or(Measure::Close);
+        let by_issuer = if self.skin_in_game {
+            applied
+        } else {
+            Measure::Close
+        };
         reason.ceiling.min(of_id_type).min(by_issuer)
     }
 
     /// What it takes to enter `measure`, where the policy says anything of it.
     pub fn rules_of(&self, measure: Measure) -> &[Rule] {
-        self.measures.get(&measure).map_or(&[], |policy| &policy.rules)
+        self.measures
+            .get(&measure)
+            .map_or(&[], |policy| &policy.rules)
     }
 
     /// Whether `measure` waits for a person. `CLOSE` always does.
@@ -275,14 +298,20 @@ impl Policy {
         if measure == Measure::Close {
             return Confirm::Manual;
         }
-        self.measures.get(&measure).map_or(Confirm::Auto, |policy| policy.confirm)
+        self.measures
+            .get(&measure)
+            .map_or(Confirm::Auto, |policy| policy.confirm)
     }
 }
 
 impl ReasonPolicy {
     /// The percentage that is left at `age`.
     pub fn decay_at(&self, age: Span) -> u64 {
-        self.decay.iter().rev().find(|step| step.after <= age).map_or(100, |step| step.percent)
+        self.decay
+            .iter()
+            .rev()
+            .find(|step| step.after <= age)
+            .map_or(100, |step| step.percent)
     }
 
     /// The age at which a flag first loses points, by decay or by expiry.

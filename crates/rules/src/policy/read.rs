@@ -39,21 +39,29 @@ type Read<T> = Result<T, FileError>;
 
 pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
     let version = table.require("version")?.whole(1..=NEWEST)?;
-    let (default_trust, trust) =
-        table.optional("trust", trust)?.unwrap_or((DEFAULT_TRUST_PERCENT, BTreeMap::new()));
+    let (default_trust, trust) = table
+        .optional("trust", trust)?
+        .unwrap_or((DEFAULT_TRUST_PERCENT, BTreeMap::new()));
     let mut overdue_days = DEFAULT_OVERDUE_DAYS;
     Ok(Policy {
         version,
-        notice_delay: table.optional("notice_delay", duration)?.unwrap_or(DEFAULT_NOTICE_DELAY),
+        notice_delay: table
+            .optional("notice_delay", duration)?
+            .unwrap_or(DEFAULT_NOTICE_DELAY),
         issuer_cap: whole(table, "issuer_cap", 0..=MAX_THRESHOLD)?.unwrap_or(DEFAULT_ISSUER_CAP),
         witness_points: whole(table, "witness_points", 1..=MAX_THRESHOLD)?
             .unwrap_or(DEFAULT_WITNESS_POINTS),
         exit_percent: whole(table, "exit_percent", 1..=100)?.unwrap_or(DEFAULT_EXIT_PERCENT),
-        skin_in_game: table.optional("skin_in_game", Item::boolean)?.unwrap_or(true),
+        skin_in_game: table
+            .optional("skin_in_game", Item::boolean)?
+            .unwrap_or(true),
         peer_receipts: table
             .choice(
                 "peer_receipts",
-                &[("ignore", PeerReceipts::Ignore), ("count", PeerReceipts::Count)],
+                &[
+                    ("ignore", PeerReceipts::Ignore),
+                    ("count", PeerReceipts::Count),
+                ],
             )?
             .unwrap_or(PeerReceipts::Ignore),
         peers: table.optional("peers", members)?.unwrap_or_default(),
@@ -61,7 +69,9 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
         dispute_deadline: table
             .optional("dispute_deadline", duration)?
             .unwrap_or(DEFAULT_DISPUTE_DEADLINE),
-        dispute_rest: table.optional("dispute_rest", duration)?.unwrap_or(DEFAULT_DISPUTE_REST),
+        dispute_rest: table
+            .optional("dispute_rest", duration)?
+            .unwrap_or(DEFAULT_DISPUTE_REST),
         default_trust,
         trust,
         id_type_ceilings: named::<IdType, _>(table, "id_type", |_, table| {
@@ -85,7 +95,9 @@ pub(super) fn policy(table: &mut Table<'_>) -> Read<Policy> {
 }
 
 fn duration(item: &Item<'_>) -> Read<Span> {
-    item.text()?.parse().map_err(|error| item.error(error).with(SettingFault::NotDuration))
+    item.text()?
+        .parse()
+        .map_err(|error| item.error(error).with(SettingFault::NotDuration))
 }
 
 fn whole(
@@ -169,8 +181,9 @@ fn trust(item: &Item<'_>) -> Read<(u64, BTreeMap<MemberId, u64>)> {
 
 fn require_version(required: u32, version: u64, locate: impl Fn(String) -> FileError) -> Read<()> {
     if version < u64::from(required) {
-        let error =
-            locate(format!("expected version = {required} with it, got version = {version}"));
+        let error = locate(format!(
+            "expected version = {required} with it, got version = {version}"
+        ));
         return Err(error.with(SettingFault::NeedsNewerVersion));
     }
     Ok(())
@@ -186,7 +199,11 @@ fn reason(name: Reason, table: &mut Table<'_>, version: u64) -> Read<ReasonPolic
         Ok(points)
     })?;
     // A dispute neither clears a fraudster nor leaves an innocent person locked.
-    let disputed = if name == Reason::FraudSuspected { Measure::Freeze } else { Measure::Review };
+    let disputed = if name == Reason::FraudSuspected {
+        Measure::Freeze
+    } else {
+        Measure::Review
+    };
     Ok(ReasonPolicy {
         points,
         max_life: duration(&table.require("max_life")?)?,
@@ -194,7 +211,9 @@ fn reason(name: Reason, table: &mut Table<'_>, version: u64) -> Read<ReasonPolic
         propagates: table.optional("propagates", Item::boolean)?.unwrap_or(true),
         decay: table.optional("decay", decay)?.unwrap_or_default(),
         criteria: table.optional("criteria", criteria)?.unwrap_or_default(),
-        disputed_ceiling: table.optional("disputed_ceiling", Item::parse)?.unwrap_or(disputed),
+        disputed_ceiling: table
+            .optional("disputed_ceiling", Item::parse)?
+            .unwrap_or(disputed),
     })
 }
 
@@ -237,7 +256,10 @@ fn decay(item: &Item<'_>) -> Read<Vec<DecayStep>> {
             let message = "expected `after` to rise from step to step";
             return Err(entry.error(message).with(SettingFault::StepsOutOfOrder));
         }
-        if steps.last().is_some_and(|last| last.percent <= step.percent) {
+        if steps
+            .last()
+            .is_some_and(|last| last.percent <= step.percent)
+        {
             let message = "expected `percent` to fall from step to step";
             return Err(entry.error(message).with(SettingFault::StepsOutOfOrder));
         }
@@ -268,7 +290,10 @@ fn measures(table: &mut Table<'_>) -> Read<BTreeMap<Measure, MeasurePolicy>> {
     named::<Measure, _>(table, "measure", |_, table| {
         let policy = MeasurePolicy {
             confirm: table
-                .choice("confirm", &[("auto", Confirm::Auto), ("manual", Confirm::Manual)])?
+                .choice(
+                    "confirm",
+                    &[("auto", Confirm::Auto), ("manual", Confirm::Manual)],
+                )?
                 .unwrap_or(Confirm::Auto),
             rules: table.optional("rule", rules)?.unwrap_or_default(),
         };
@@ -277,7 +302,10 @@ fn measures(table: &mut Table<'_>) -> Read<BTreeMap<Measure, MeasurePolicy>> {
     .and_then(|measures| {
         if measures.contains_key(&Measure::None) {
             let error = table.error("measure.NONE: expected a measure above NONE");
-            return Err(FileError { setting: "measure.NONE".into(), ..error });
+            return Err(FileError {
+                setting: "measure.NONE".into(),
+                ..error
+            });
         }
         Ok(measures)
     })
@@ -307,7 +335,9 @@ fn rule(item: &Item<'_>) -> Read<Rule> {
 }
 
 fn activities(table: &mut Table<'_>, version: u64) -> Read<Vec<ActivityRule>> {
-    let Some(item) = table.take("activity") else { return Ok(Vec::new()) };
+    let Some(item) = table.take("activity") else {
+        return Ok(Vec::new());
+    };
     require_version(2, version, |error| item.key_error(error))?;
     item.list(MAX_RULES)?.iter().map(activity).collect()
 }
@@ -329,7 +359,12 @@ fn activity(item: &Item<'_>) -> Read<ActivityRule> {
             let message = "expected OBSERVE, REVIEW or REDUCE_LIMIT: activity alone locks nobody";
             return Err(measure_item.error(message).with(SettingFault::OverLimit));
         }
-        Ok(ActivityRule { kind, within, lenders, measure })
+        Ok(ActivityRule {
+            kind,
+            within,
+            lenders,
+            measure,
+        })
     })
 }
 
@@ -351,5 +386,9 @@ fn cure(table: &mut Table<'_>, version: u64) -> Read<CurePolicy> {
             return Err(scope.error(format!("expected \"own\" or \"any\", got {other:?}")));
         }
     };
-    Ok(CurePolicy { reasons, scope, percent: table.require("percent")?.whole(0..=100)? })
+    Ok(CurePolicy {
+        reasons,
+        scope,
+        percent: table.require("percent")?.whole(0..=100)?,
+    })
 }

@@ -16,8 +16,17 @@ fn both_samples_are_good_and_one_lender_alone_takes_no_credit_away() {
         for measure in [Measure::Freeze, Measure::Lock] {
             assert!(!policy.rules_of(measure).is_empty(), "{measure}");
         }
-        for measure in Measure::ALL.iter().filter(|measure| **measure > Measure::ReduceLimit) {
-            assert!(policy.rules_of(*measure).iter().all(|rule| rule.issuers >= 2), "{measure}");
+        for measure in Measure::ALL
+            .iter()
+            .filter(|measure| **measure > Measure::ReduceLimit)
+        {
+            assert!(
+                policy
+                    .rules_of(*measure)
+                    .iter()
+                    .all(|rule| rule.issuers >= 2),
+                "{measure}"
+            );
         }
     }
 }
@@ -26,10 +35,24 @@ fn both_samples_are_good_and_one_lender_alone_takes_no_credit_away() {
 fn in_the_reviewed_sample_all_that_takes_credit_away_waits_and_nothing_else_is_different() {
     let (automatic, mut reviewed) = (policy(AUTOMATIC), policy(REVIEWED));
     for measure in Measure::ALL.iter().copied() {
-        let manual = |expected| if expected { Confirm::Manual } else { Confirm::Auto };
-        assert_eq!(automatic.confirm_of(measure), manual(measure == Measure::Close), "{measure}");
+        let manual = |expected| {
+            if expected {
+                Confirm::Manual
+            } else {
+                Confirm::Auto
+            }
+        };
+        assert_eq!(
+            automatic.confirm_of(measure),
+            manual(measure == Measure::Close),
+            "{measure}"
+        );
         let takes_credit = measure >= Measure::ZeroLimit;
-        assert_eq!(reviewed.confirm_of(measure), manual(takes_credit), "{measure}");
+        assert_eq!(
+            reviewed.confirm_of(measure),
+            manual(takes_credit),
+            "{measure}"
+        );
     }
     for measure in [Measure::Freeze, Measure::Lock] {
         let found = reviewed.measures.get_mut(&measure).expect("it has rules");

@@ -28,7 +28,10 @@ pub enum BadSchedule {
 impl Schedule {
     /// One policy for all time.
     pub fn constant(policy: Policy) -> Self {
-        Self { first: Arc::new(policy), later: Vec::new() }
+        Self {
+            first: Arc::new(policy),
+            later: Vec::new(),
+        }
     }
 
     /// The same schedule with another policy from `from` on.
@@ -69,7 +72,11 @@ impl Schedule {
     /// The policy that governs `at`.
     pub fn at(&self, at: Time) -> &Policy {
         let next = self.later.partition_point(|(from, _)| *from <= at);
-        if next == 0 { &self.first } else { &self.later[next - 1].1 }
+        if next == 0 {
+            &self.first
+        } else {
+            &self.later[next - 1].1
+        }
     }
 
     /// Every policy, in order of time.
@@ -87,7 +94,10 @@ impl Schedule {
     pub fn periods(&self) -> impl Iterator<Item = (&Policy, Time, Option<Time>)> {
         let from = std::iter::once(Time::MIN).chain(self.switches());
         let until = self.switches().map(Some).chain([None]);
-        self.all().zip(from).zip(until).map(|((policy, from), until)| (policy, from, until))
+        self.all()
+            .zip(from)
+            .zip(until)
+            .map(|((policy, from), until)| (policy, from, until))
     }
 
     /// The instants at which the policy changes.

@@ -31,13 +31,37 @@ percent = 0
 /// A change of the good policy: what stands there, what stands there instead, and how the error
 /// begins. The line is that of the change.
 const MISTAKES: &[(&str, &str, &str)] = &[
-    ("version = 1\n", "", "p.toml:1: version: required, but not given"),
-    ("version = 1", "version = 4", "p.toml:1: version: expected a whole number from 1 to 3, got 4"),
-    ("version = 1", "version = \"1\"", "p.toml:1: version: expected a whole number"),
+    (
+        "version = 1\n",
+        "",
+        "p.toml:1: version: required, but not given",
+    ),
+    (
+        "version = 1",
+        "version = 4",
+        "p.toml:1: version: expected a whole number from 1 to 3, got 4",
+    ),
+    (
+        "version = 1",
+        "version = \"1\"",
+        "p.toml:1: version: expected a whole number",
+    ),
     ("version = 1", "version = = 1", "p.toml:1: expected TOML: "),
-    ("version = 1", "version = 1\nversion = 1", "p.toml:2: expected TOML: duplicate key"),
-    ("issuer_cap = 100", "isuer_cap = 100", "p.toml:2: isuer_cap: unknown key, expected one of "),
-    ("issuer_cap = 100", "issuer_cap = 100.0", "p.toml:2: issuer_cap: expected a whole number"),
+    (
+        "version = 1",
+        "version = 1\nversion = 1",
+        "p.toml:2: expected TOML: duplicate key",
+    ),
+    (
+        "issuer_cap = 100",
+        "isuer_cap = 100",
+        "p.toml:2: isuer_cap: unknown key, expected one of ",
+    ),
+    (
+        "issuer_cap = 100",
+        "issuer_cap = 100.0",
+        "p.toml:2: issuer_cap: expected a whole number",
+    ),
     (
         "issuer_cap = 100",
         "issuer_cap = -1",
@@ -48,7 +72,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "issuer_cap = 1000000001",
         "p.toml:2: issuer_cap: expected a whole number",
     ),
-    ("issuer_cap = 100", "issuer_cap = 99999999999999999999999999", "p.toml:2: "),
+    (
+        "issuer_cap = 100",
+        "issuer_cap = 99999999999999999999999999",
+        "p.toml:2: ",
+    ),
     (
         "issuer_cap = 100",
         "witness_points = 0",
@@ -59,7 +87,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "exit_percent = 0",
         "p.toml:2: exit_percent: expected a whole number from 1 to 100, got 0",
     ),
-    ("issuer_cap = 100", "exit_percent = 101", "p.toml:2: exit_percent: expected"),
+    (
+        "issuer_cap = 100",
+        "exit_percent = 101",
+        "p.toml:2: exit_percent: expected",
+    ),
     (
         "issuer_cap = 100",
         "skin_in_game = 1",
@@ -70,10 +102,26 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "peer_receipts = \"some\"",
         "p.toml:2: peer_receipts: expected \"ignore\" or \"count\", got \"some\"",
     ),
-    ("issuer_cap = 100", "notice_delay = \"2 s\"", "p.toml:2: notice_delay: expected a duration"),
-    ("issuer_cap = 100", "notice_delay = \"1h30m\"", "p.toml:2: notice_delay: expected a duration"),
-    ("issuer_cap = 100", "notice_delay = \"-2s\"", "p.toml:2: notice_delay: expected a duration"),
-    ("issuer_cap = 100", "notice_delay = \"1.5s\"", "p.toml:2: notice_delay: expected a duration"),
+    (
+        "issuer_cap = 100",
+        "notice_delay = \"2 s\"",
+        "p.toml:2: notice_delay: expected a duration",
+    ),
+    (
+        "issuer_cap = 100",
+        "notice_delay = \"1h30m\"",
+        "p.toml:2: notice_delay: expected a duration",
+    ),
+    (
+        "issuer_cap = 100",
+        "notice_delay = \"-2s\"",
+        "p.toml:2: notice_delay: expected a duration",
+    ),
+    (
+        "issuer_cap = 100",
+        "notice_delay = \"1.5s\"",
+        "p.toml:2: notice_delay: expected a duration",
+    ),
     (
         "issuer_cap = 100",
         "notice_delay = 2",
@@ -89,20 +137,56 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "trust.acme = 201",
         "p.toml:3: trust.acme: expected a whole number from 0 to 200, got 201",
     ),
-    ("trust.acme = 50", "trust.\"a b\" = 50", "p.toml:3: trust.a b: expected a member id"),
-    ("trust.acme = 50", "trust = 50", "p.toml:3: trust: expected a table, got 50"),
-    ("[\"acme\"]\n", "[\"acme\", \"acme\"]\n", "p.toml:4: peers[1]: expected each member once"),
-    ("peers = [\"acme\"]", "peers = \"acme\"", "p.toml:4: peers: expected a list, got \"acme\""),
+    (
+        "trust.acme = 50",
+        "trust.\"a b\" = 50",
+        "p.toml:3: trust.a b: expected a member id",
+    ),
+    (
+        "trust.acme = 50",
+        "trust = 50",
+        "p.toml:3: trust: expected a table, got 50",
+    ),
+    (
+        "[\"acme\"]\n",
+        "[\"acme\", \"acme\"]\n",
+        "p.toml:4: peers[1]: expected each member once",
+    ),
+    (
+        "peers = [\"acme\"]",
+        "peers = \"acme\"",
+        "p.toml:4: peers: expected a list, got \"acme\"",
+    ),
     (
         "[\"beta\"]]",
         "[\"acme\"]]",
         "p.toml:5: groups[1]: expected each member in one group, acme is in two",
     ),
-    ("[\"beta\"]]", "[]]", "p.toml:5: groups[1]: expected at least one member"),
-    ("id_type.PHONE", "id_type.FAX", "p.toml:6: id_type.FAX: expected "),
-    ("ceiling = \"REVIEW\"\n", "", "p.toml:6: id_type.PHONE.ceiling: required, but not given"),
-    ("reason.OVERDUE", "reason.LATE", "p.toml:8: reason.LATE: expected "),
-    (", CRITICAL = 80", "", "p.toml:9: reason.OVERDUE.points.CRITICAL: required, but not given"),
+    (
+        "[\"beta\"]]",
+        "[]]",
+        "p.toml:5: groups[1]: expected at least one member",
+    ),
+    (
+        "id_type.PHONE",
+        "id_type.FAX",
+        "p.toml:6: id_type.FAX: expected ",
+    ),
+    (
+        "ceiling = \"REVIEW\"\n",
+        "",
+        "p.toml:6: id_type.PHONE.ceiling: required, but not given",
+    ),
+    (
+        "reason.OVERDUE",
+        "reason.LATE",
+        "p.toml:8: reason.LATE: expected ",
+    ),
+    (
+        ", CRITICAL = 80",
+        "",
+        "p.toml:9: reason.OVERDUE.points.CRITICAL: required, but not given",
+    ),
     (
         "CRITICAL = 80",
         "CRITICAL = 1000001",
@@ -113,8 +197,16 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "CRITICAL = 80, DIRE = 9",
         "p.toml:9: reason.OVERDUE.points.DIRE: unknown key, expected one of LOW, MEDIUM, HIGH, CRITICAL",
     ),
-    ("max_life = \"180d\"\n", "", "p.toml:8: reason.OVERDUE.max_life: required, but not given"),
-    ("\"LOCK\"", "\"lock\"", "p.toml:11: reason.OVERDUE.ceiling: expected "),
+    (
+        "max_life = \"180d\"\n",
+        "",
+        "p.toml:8: reason.OVERDUE.max_life: required, but not given",
+    ),
+    (
+        "\"LOCK\"",
+        "\"lock\"",
+        "p.toml:11: reason.OVERDUE.ceiling: expected ",
+    ),
     (
         "\"LOCK\"",
         "\"LOCK\"\npropagates = \"no\"",
@@ -140,7 +232,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "percent = 101",
         "p.toml:12: reason.OVERDUE.decay[0].percent: expected a whole number from 0 to 100, got 101",
     ),
-    ("criteria = { LOW", "criteria = { NONE", "p.toml:13: reason.OVERDUE.criteria.NONE: expected "),
+    (
+        "criteria = { LOW",
+        "criteria = { NONE",
+        "p.toml:13: reason.OVERDUE.criteria.NONE: expected ",
+    ),
     (
         "points = 60\nissuers = 2",
         "points = 0",
@@ -162,14 +258,26 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "p.toml:15: measure.FREEZE.rule[0].weight: unknown key, expected one of points, issuers, peer_permille",
     ),
     ("measure.CLOSE", "measure.NONE", "p.toml:"),
-    ("measure.CLOSE", "measure.BAN", "p.toml:17: measure.BAN: expected "),
+    (
+        "measure.CLOSE",
+        "measure.BAN",
+        "p.toml:17: measure.BAN: expected ",
+    ),
     (
         "\"manual\"",
         "\"never\"",
         "p.toml:18: measure.CLOSE.confirm: expected \"auto\" or \"manual\", got \"never\"",
     ),
-    ("cure.REPAID", "cure.PAID", "p.toml:19: cure.PAID: expected "),
-    ("reasons = [\"OVERDUE\"]\n", "", "p.toml:19: cure.REPAID.reasons: required, but not given"),
+    (
+        "cure.REPAID",
+        "cure.PAID",
+        "p.toml:19: cure.PAID: expected ",
+    ),
+    (
+        "reasons = [\"OVERDUE\"]\n",
+        "",
+        "p.toml:19: cure.REPAID.reasons: required, but not given",
+    ),
     (
         "[\"OVERDUE\"]",
         "[\"OVERDUE\", \"OVERDUE\"]",
@@ -180,7 +288,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "\"mine\"",
         "p.toml:21: cure.REPAID.scope: expected \"own\" or \"any\", got \"mine\"",
     ),
-    ("scope = \"own\"\n", "", "p.toml:19: cure.REPAID.scope: required, but not given"),
+    (
+        "scope = \"own\"\n",
+        "",
+        "p.toml:19: cure.REPAID.scope: required, but not given",
+    ),
     (
         "percent = 0\n",
         "percent = 101\n",
@@ -195,16 +307,26 @@ fn the_good_policy_is_read() {
     assert_eq!(policy.trust_in("acme".parse().expect("an id")), 50);
     assert_eq!(policy.rules_of(Measure::Freeze)[0].issuers, 2);
     assert_eq!(policy.confirm_of(Measure::Close), Confirm::Manual);
-    assert_eq!(policy.reasons[&Reason::Overdue].disputed_ceiling, Measure::Review);
+    assert_eq!(
+        policy.reasons[&Reason::Overdue].disputed_ceiling,
+        Measure::Review
+    );
 }
 
 #[test]
 fn every_mistake_is_told_with_its_line() {
     for (good, bad, expected) in MISTAKES {
-        assert_eq!(GOOD.matches(good).count(), 1, "{good:?} must stand there once");
+        assert_eq!(
+            GOOD.matches(good).count(),
+            1,
+            "{good:?} must stand there once"
+        );
         let error = Policy::from_toml("p.toml", &GOOD.replacen(good, bad, 1));
         let error = error.expect_err(bad).to_string();
-        assert!(error.starts_with(expected), "{bad:?}\n  expected {expected}\n  got      {error}");
+        assert!(
+            error.starts_with(expected),
+            "{bad:?}\n  expected {expected}\n  got      {error}"
+        );
         assert!(!error.contains('\n'), "{error}");
     }
 }
@@ -222,8 +344,14 @@ fn rules_about_activities_are_read_within_their_limits() {
     assert!(Policy::from_toml("p", &rule("GRANTED", "1100d", "9", "REDUCE_LIMIT")).is_ok());
     let older = good.replace("version = 2", "version = 1");
     for (text, expected) in [
-        (older, "p.toml:2: activity: expected version = 2 with it, got version = 1"),
-        (rule("APPLIED", "61d", "2", "OBSERVE"), "p.toml:4: activity[0].within: expected at most "),
+        (
+            older,
+            "p.toml:2: activity: expected version = 2 with it, got version = 1",
+        ),
+        (
+            rule("APPLIED", "61d", "2", "OBSERVE"),
+            "p.toml:4: activity[0].within: expected at most ",
+        ),
         (
             rule("GRANTED", "1101d", "2", "OBSERVE"),
             "p.toml:4: activity[0].within: expected at most ",
@@ -245,7 +373,9 @@ fn rules_about_activities_are_read_within_their_limits() {
             "p.toml:2: activity[0].lenders: required",
         ),
     ] {
-        let error = Policy::from_toml("p.toml", &text).expect_err(&text).to_string();
+        let error = Policy::from_toml("p.toml", &text)
+            .expect_err(&text)
+            .to_string();
         assert!(error.starts_with(expected), "{text}\n{error}");
     }
 }
@@ -269,9 +399,17 @@ fn limits_are_inclusive() {
 
 #[test]
 fn a_file_too_long_or_too_deep_is_refused() {
-    let long = format!("version = 1\n#{}", "x".repeat(crate::limits::MAX_POLICY_BYTES));
-    let error = Policy::from_toml("p.toml", &long).expect_err("too long").to_string();
-    assert!(error.starts_with("p.toml:1: expected at most 262144 bytes of policy"), "{error}");
+    let long = format!(
+        "version = 1\n#{}",
+        "x".repeat(crate::limits::MAX_POLICY_BYTES)
+    );
+    let error = Policy::from_toml("p.toml", &long)
+        .expect_err("too long")
+        .to_string();
+    assert!(
+        error.starts_with("p.toml:1: expected at most 262144 bytes of policy"),
+        "{error}"
+    );
     for open in ["[", "{a=", "[[", "a.", "{a=["] {
         let deep = format!("version = 1\nx = {}", open.repeat(20_000));
         assert!(Policy::from_toml("p.toml", &deep).is_err());
@@ -312,7 +450,10 @@ const DAYS: &str = "days = { LOW = 3, MEDIUM = 10, HIGH = 20, CRITICAL = 21 }";
 
 fn with_reason(version: u32, reason: &str, rest: &str) -> Result<Policy, FileError> {
     let points = "points = { LOW = 1, MEDIUM = 1, HIGH = 1, CRITICAL = 1 }\nmax_life = \"1d\"";
-    Policy::from_toml("p", &format!("version = {version}\n[reason.{reason}]\n{points}\n{rest}"))
+    Policy::from_toml(
+        "p",
+        &format!("version = {version}\n[reason.{reason}]\n{points}\n{rest}"),
+    )
 }
 
 #[test]
@@ -326,7 +467,10 @@ fn days_overdue_map_to_severities() {
             below = Some(*severity);
             assert_eq!(policy.overdue_severity(from), below);
             let (first, last) = policy.overdue_range(*severity);
-            assert_eq!((first, policy.overdue_severity(last.unwrap_or(u32::MAX))), (from, below));
+            assert_eq!(
+                (first, policy.overdue_severity(last.unwrap_or(u32::MAX))),
+                (from, below)
+            );
         }
     }
 }
@@ -342,12 +486,36 @@ fn the_additions_of_version_3_are_validated() {
         (2, "OVERDUE", "LOCK", &cure, 7, "expected version = 3"),
         (2, "OVERDUE", "LOCK", DAYS, 6, "days: expected version = 3"),
         (3, "OTHER", "LOCK", DAYS, 6, "days: unknown key"),
-        (3, "OVERDUE", "LOCK", &DAYS.replace('3', "0"), 6, "LOW: expected a whole number from 1"),
-        (3, "OVERDUE", "LOCK", &DAYS.replace("21", "20"), 6, "CRITICAL: expected more than"),
-        (3, "OVERDUE", "LOCK", &DAYS.replace("LOW = 3,", ""), 6, "LOW: required"),
+        (
+            3,
+            "OVERDUE",
+            "LOCK",
+            &DAYS.replace('3', "0"),
+            6,
+            "LOW: expected a whole number from 1",
+        ),
+        (
+            3,
+            "OVERDUE",
+            "LOCK",
+            &DAYS.replace("21", "20"),
+            6,
+            "CRITICAL: expected more than",
+        ),
+        (
+            3,
+            "OVERDUE",
+            "LOCK",
+            &DAYS.replace("LOW = 3,", ""),
+            6,
+            "LOW: required",
+        ),
     ] {
         let rest = format!("ceiling = \"{ceiling}\"\n{rest}");
         let error = with_reason(version, reason, &rest).expect_err(expected);
-        assert!(error.line == line && error.message.contains(expected), "{error}");
+        assert!(
+            error.line == line && error.message.contains(expected),
+            "{error}"
+        );
     }
 }

@@ -34,7 +34,10 @@ pub fn warnings(policy: &Policy) -> Vec<Warning> {
         }
     }
     for (kind, cure) in &policy.cures {
-        let named = cure.reasons.iter().any(|reason| policy.reasons.contains_key(reason));
+        let named = cure
+            .reasons
+            .iter()
+            .any(|reason| policy.reasons.contains_key(reason));
         if !named {
             found.push(Warning::CureWithoutReasons(*kind));
         } else if cure.percent == 100 {
@@ -60,7 +63,10 @@ fn whole(policy: &Policy, found: &mut Vec<Warning>) {
     if policy.reasons.is_empty() {
         found.push(Warning::NoReasons);
     }
-    if Measure::ALL.iter().all(|measure| policy.rules_of(*measure).is_empty()) {
+    if Measure::ALL
+        .iter()
+        .all(|measure| policy.rules_of(*measure).is_empty())
+    {
         found.push(Warning::NoRules);
     }
     if policy.peer_receipts == PeerReceipts::Ignore && !policy.peers.is_empty() {
@@ -98,7 +104,11 @@ fn of_reason(policy: &Policy, name: Reason, reason: &ReasonPolicy) -> Vec<Reason
     {
         found.push(ReasonWarning::DisputeHasNoEffect(reason.disputed_ceiling));
     }
-    if let Some(step) = reason.decay.iter().find(|step| step.after >= reason.max_life) {
+    if let Some(step) = reason
+        .decay
+        .iter()
+        .find(|step| step.after >= reason.max_life)
+    {
         found.push(ReasonWarning::DecayAfterExpiry(step.after));
     }
     found
@@ -106,7 +116,9 @@ fn of_reason(policy: &Policy, name: Reason, reason: &ReasonPolicy) -> Vec<Reason
 
 fn of_measure(policy: &Policy, measure: Measure) -> Vec<MeasureWarning> {
     let mut found = Vec::new();
-    let Some(written) = policy.measures.get(&measure) else { return found };
+    let Some(written) = policy.measures.get(&measure) else {
+        return found;
+    };
     if written.rules.is_empty() && !waits_with_graver(policy, measure) {
         found.push(MeasureWarning::NoRules);
     }
@@ -151,14 +163,22 @@ fn of_measure(policy: &Policy, measure: Measure) -> Vec<MeasureWarning> {
 
 fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<ActivityWarning> {
     let mut found = Vec::new();
-    let ActivityRule { kind, within, lenders, measure } = *rule;
+    let ActivityRule {
+        kind,
+        within,
+        lenders,
+        measure,
+    } = *rule;
     if within == Span::ZERO {
         found.push(ActivityWarning::ZeroWindow);
     }
     if lenders > MAX_MEMBERS as u64 {
         found.push(ActivityWarning::TooManyLenders(lenders));
     }
-    if IdType::ALL.iter().all(|id_type| ceiling_of(policy, *id_type) < measure) {
+    if IdType::ALL
+        .iter()
+        .all(|id_type| ceiling_of(policy, *id_type) < measure)
+    {
         found.push(ActivityWarning::AboveCeilings(measure));
     }
     if kind == ActivityKind::Applied && lenders == 2 {
@@ -167,10 +187,14 @@ fn of_activity(policy: &Policy, rule: &ActivityRule) -> Vec<ActivityWarning> {
     let as_grave = policy.activities.iter().filter(|other| {
         *other != rule && other.kind == kind && other.measure >= measure && other.within >= within
     });
-    if let Some(easier) =
-        as_grave.min_by_key(|other| other.lenders).filter(|other| other.lenders <= lenders)
+    if let Some(easier) = as_grave
+        .min_by_key(|other| other.lenders)
+        .filter(|other| other.lenders <= lenders)
     {
-        found.push(ActivityWarning::Redundant { rule: *rule, easier: *easier });
+        found.push(ActivityWarning::Redundant {
+            rule: *rule,
+            easier: *easier,
+        });
     }
     found
 }
@@ -191,7 +215,11 @@ fn harder_to_reach(policy: &Policy, measure: Measure, rule: &Rule) -> Option<(Me
             && other.issuers >= rule.issuers
             && other.peer_permille >= rule.peer_permille
     };
-    let mut milder = Measure::ALL.iter().copied().filter(|milder| *milder < measure).rev();
+    let mut milder = Measure::ALL
+        .iter()
+        .copied()
+        .filter(|milder| *milder < measure)
+        .rev();
     milder.find_map(|milder| Some((milder, policy.rules_of(milder).iter().find(harder)?.points)))
 }
 
@@ -213,7 +241,12 @@ pub fn reach(policy: &Policy, measure: Measure, rule: &Rule) -> Result<u64, Unre
             witness_points: policy.witness_points,
         });
     }
-    let groups = if rule.points == 0 { 0 } else { rule.points.div_ceil(group) }.max(rule.issuers);
+    let groups = if rule.points == 0 {
+        0
+    } else {
+        rule.points.div_ceil(group)
+    }
+    .max(rule.issuers);
     if groups > MAX_MEMBERS as u64 {
         return Err(Unreachable::TooManyGroups(groups));
     }
@@ -222,18 +255,38 @@ pub fn reach(policy: &Policy, measure: Measure, rule: &Rule) -> Result<u64, Unre
 
 /// The greatest measure for subjects of this kind.
 fn ceiling_of(policy: &Policy, id_type: IdType) -> Measure {
-    policy.id_type_ceilings.get(&id_type).copied().unwrap_or(Measure::Close)
+    policy
+        .id_type_ceilings
+        .get(&id_type)
+        .copied()
+        .unwrap_or(Measure::Close)
 }
 
 /// The most points that the flags of one group bring together for a measure.
 fn most_of_one_group(policy: &Policy, measure: Measure) -> u64 {
-    if IdType::ALL.iter().all(|id_type| ceiling_of(policy, *id_type) < measure) {
+    if IdType::ALL
+        .iter()
+        .all(|id_type| ceiling_of(policy, *id_type) < measure)
+    {
         return 0;
     }
-    let trust = policy.trust.values().copied().chain([policy.default_trust]).max().unwrap_or(0);
-    let members = policy.groups.iter().map(|group| group.len() as u64).max().unwrap_or(1);
-    let supporting =
-        policy.reasons.values().filter(|reason| reason.propagates && reason.ceiling >= measure);
+    let trust = policy
+        .trust
+        .values()
+        .copied()
+        .chain([policy.default_trust])
+        .max()
+        .unwrap_or(0);
+    let members = policy
+        .groups
+        .iter()
+        .map(|group| group.len() as u64)
+        .max()
+        .unwrap_or(1);
+    let supporting = policy
+        .reasons
+        .values()
+        .filter(|reason| reason.propagates && reason.ceiling >= measure);
     let of_member: u64 = supporting
         .map(|reason| reason.points.iter().max().copied().unwrap_or(0) * trust / 100)
         .sum();

@@ -29,7 +29,10 @@ struct LenderCount<'a> {
 impl<'a> LenderCount<'a> {
     fn add(&mut self, activity: &'a Activity, policy: &Policy) {
         *self.lenders.entry(lender(activity, policy)).or_default() += 1;
-        *self.groups.entry(policy.group_of(activity.position.member)).or_default() += 1;
+        *self
+            .groups
+            .entry(policy.group_of(activity.position.member))
+            .or_default() += 1;
     }
 
     fn remove(&mut self, activity: &'a Activity, policy: &Policy) {
@@ -39,7 +42,11 @@ impl<'a> LenderCount<'a> {
 
     fn get(&self, policy: &Policy) -> u64 {
         let (lenders, groups) = (self.lenders.len() as u64, self.groups.len() as u64);
-        if policy.counts_lender_once() { lenders.min(groups) } else { lenders }
+        if policy.counts_lender_once() {
+            lenders.min(groups)
+        } else {
+            lenders
+        }
     }
 }
 
@@ -86,8 +93,15 @@ const TOLD_WITHIN: Span = Span::from_days(7);
 impl<'a> Activities<'a> {
     pub(super) fn new(setting: &'a EvaluationContext<'a>, evidence: &'a Evidence) -> Self {
         let known = &evidence.activities;
-        let ends = known.iter().map(|activity| end(setting.policies, activity)).collect();
-        Self { setting, known, ends }
+        let ends = known
+            .iter()
+            .map(|activity| end(setting.policies, activity))
+            .collect();
+        Self {
+            setting,
+            known,
+            ends,
+        }
     }
 
     /// Every change of the measure that the activities bring about, in order of time.
@@ -110,7 +124,11 @@ impl<'a> Activities<'a> {
         for (at, changes) in changes {
             for (number, is_met) in changes {
                 let rule = (measures[number], number);
-                _ = if is_met { met.insert(rule) } else { met.remove(&rule) };
+                _ = if is_met {
+                    met.insert(rule)
+                } else {
+                    met.remove(&rule)
+                };
             }
             let measure = met.last().map_or(Measure::None, |(measure, _)| *measure);
             if steps.last().map_or(Measure::None, |(_, last)| *last) != measure {
@@ -133,7 +151,11 @@ impl<'a> Activities<'a> {
                 continue;
             }
             let begin = activity.position.time.max(from);
-            let end = self.counts_until(index, rule).into_iter().chain(until).min();
+            let end = self
+                .counts_until(index, rule)
+                .into_iter()
+                .chain(until)
+                .min();
             if end.is_none_or(|end| begin < end) {
                 changes.entry(begin).or_default().push((activity, true));
                 if let Some(end) = end {
@@ -170,7 +192,10 @@ impl<'a> Activities<'a> {
     /// The activities that rules of at least `measure` count at `at`, where they are met.
     pub(super) fn counted(&self, at: Time, measure: Measure) -> BTreeSet<usize> {
         let policy = self.setting.policies.at(at);
-        let rules = policy.activities.iter().filter(|rule| rule.measure >= measure);
+        let rules = policy
+            .activities
+            .iter()
+            .filter(|rule| rule.measure >= measure);
         let counted = rules.map(|rule| self.counted_by(rule, policy, at));
         let met = counted.filter(|(lenders, rule, _)| *lenders >= rule.lenders);
         met.flat_map(|(.., counted)| counted).collect()
@@ -210,7 +235,11 @@ impl<'a> Activities<'a> {
                 remaining.add(&self.known[*index], policy);
                 remaining.get(policy) >= rule.lenders
             });
-            ActivityAccount { rule: *rule, lenders, until: last_needed.map(end) }
+            ActivityAccount {
+                rule: *rule,
+                lenders,
+                until: last_needed.map(end),
+            }
         });
         accounts.collect()
     }
@@ -218,17 +247,29 @@ impl<'a> Activities<'a> {
     /// How many lenders have seen the subject.
     pub(super) fn counts(&self, at: Time) -> ActivityCounts {
         let policy = self.setting.policies.at(at);
-        let applied = policy.activities.iter().filter(|rule| rule.kind == ActivityKind::Applied);
+        let applied = policy
+            .activities
+            .iter()
+            .filter(|rule| rule.kind == ActivityKind::Applied);
         let within = applied.map(|rule| rule.within).max().unwrap_or(TOLD_WITHIN);
         let counted = |kind, within| {
             // Any measure will do.
-            let rule = ActivityRule { kind, within, lenders: 0, measure: Measure::None };
+            let rule = ActivityRule {
+                kind,
+                within,
+                lenders: 0,
+                measure: Measure::None,
+            };
             let (lenders, _, counted) = self.counted_by(&rule, policy, at);
             (lenders, counted.len() as u64)
         };
         let (lenders, _) = counted(ActivityKind::Applied, within);
         let (_, loans) = counted(ActivityKind::Granted, Span::MAX);
-        ActivityCounts { lenders, within, loans }
+        ActivityCounts {
+            lenders,
+            within,
+            loans,
+        }
     }
 
     /// The lenders with an activity observed `within` this time, including ones that have ended since.
@@ -252,8 +293,14 @@ impl<'a> Activities<'a> {
     pub(super) fn over_at(&self, at: Time) -> Vec<bool> {
         let is_over = |(activity, end): (&Activity, &Option<Time>)| {
             let age = at.since(activity.observed_at);
-            let longest = self.setting.policies.from(at).flat_map(|policy| &policy.activities);
-            let longest = longest.filter(|rule| rule.kind == activity.kind).map(|rule| rule.within);
+            let longest = self
+                .setting
+                .policies
+                .from(at)
+                .flat_map(|policy| &policy.activities);
+            let longest = longest
+                .filter(|rule| rule.kind == activity.kind)
+                .map(|rule| rule.within);
             end.is_some_and(|end| end <= at) || age >= longest.max().unwrap_or(Span::ZERO)
         };
         self.known.iter().zip(&self.ends).map(is_over).collect()
@@ -276,16 +323,24 @@ fn lender<'a>(activity: &'a Activity, policy: &Policy) -> Lender<'a> {
 
 /// When an activity ends: withdrawn, or settled by a dispute.
 fn end(policies: &Schedule, activity: &Activity) -> Option<Time> {
-    disproved_at(policies, activity).into_iter().chain(activity.withdrawn_at).min()
+    disproved_at(policies, activity)
+        .into_iter()
+        .chain(activity.withdrawn_at)
+        .min()
 }
 
 /// When a dispute ends an activity.
 fn disproved_at(policies: &Schedule, activity: &Activity) -> Option<Time> {
     match dispute_of(policies, activity)? {
-        ActivityDispute { answer: Some((at, Outcome::Upheld | Outcome::Corrected)), .. } => {
-            Some(at)
-        }
-        ActivityDispute { answer: None, deadline, .. } => Some(deadline),
+        ActivityDispute {
+            answer: Some((at, Outcome::Upheld | Outcome::Corrected)),
+            ..
+        } => Some(at),
+        ActivityDispute {
+            answer: None,
+            deadline,
+            ..
+        } => Some(deadline),
         ActivityDispute { .. } => None,
     }
 }
@@ -322,11 +377,24 @@ pub struct ActivityDispute {
 /// The dispute of an activity, if there is one that counts: the first.
 pub fn dispute_of(policies: &Schedule, activity: &Activity) -> Option<ActivityDispute> {
     let may = |by: MemberId, at: Time| policies.at(at).may_dispute(by, activity.position.member);
-    let first = activity.disputes.iter().filter(|at| may(at.member, at.time)).min()?;
+    let first = activity
+        .disputes
+        .iter()
+        .filter(|at| may(at.member, at.time))
+        .min()?;
     let deadline = first.time.plus(policies.at(first.time).dispute_deadline);
-    let answers = activity.answers.iter().filter(|(at, _)| at > first && at.time < deadline);
-    let answer = answers.min_by_key(|(at, _)| at).map(|(at, outcome)| (at.time, *outcome));
-    Some(ActivityDispute { since: first.time, deadline, answer })
+    let answers = activity
+        .answers
+        .iter()
+        .filter(|(at, _)| at > first && at.time < deadline);
+    let answer = answers
+        .min_by_key(|(at, _)| at)
+        .map(|(at, outcome)| (at.time, *outcome));
+    Some(ActivityDispute {
+        since: first.time,
+        deadline,
+        answer,
+    })
 }
 
 /// Whether a dispute of the activity by `member` would open at `at`.
@@ -337,6 +405,8 @@ pub fn may_dispute_activity(
     at: Time,
 ) -> bool {
     activity.withdrawn_at.is_none_or(|end| at < end)
-        && policies.at(at).may_dispute(member, activity.position.member)
+        && policies
+            .at(at)
+            .may_dispute(member, activity.position.member)
         && dispute_of(policies, activity).is_none()
 }

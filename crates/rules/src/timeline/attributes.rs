@@ -100,9 +100,14 @@ pub fn attributes(
     for evidence in tags {
         found.add_tag(&Scales::new(setting, evidence), at);
     }
-    let of_documents =
-        tags.iter().flat_map(|it| &it.activities).filter(|it| it.id_type.is_document());
-    let merged = Evidence { activities: of_documents.cloned().collect(), ..Evidence::default() };
+    let of_documents = tags
+        .iter()
+        .flat_map(|it| &it.activities)
+        .filter(|it| it.id_type.is_document());
+    let merged = Evidence {
+        activities: of_documents.cloned().collect(),
+        ..Evidence::default()
+    };
     let activities = Activities::new(setting, &merged);
     let lenders = |kind, days: u16| {
         let within = Span::from_days(days);
@@ -112,7 +117,11 @@ pub fn attributes(
             partial: at.since(coverage.activities) < within,
         }
     };
-    let in_arrears = found.history.iter().map(|it| calendar_month(at.minus(it.age))).collect();
+    let in_arrears = found
+        .history
+        .iter()
+        .map(|it| calendar_month(at.minus(it.age)))
+        .collect();
     let overdue = |months: u16| {
         let within = Span::from_days(months * 30);
         let reports = || found.history.iter().filter(|it| it.age < within);
@@ -138,8 +147,12 @@ pub fn attributes(
         days_since_overdue: youngest.map(|age| count(age.micros() / DAY.micros())),
         repaid_lenders: repaid_lenders(&found.history),
         overdue: OVERDUE_MONTHS.map(overdue).into(),
-        applied: APPLIED_DAYS.map(|days| lenders(ActivityKind::Applied, days)).into(),
-        granted: GRANTED_DAYS.map(|days| lenders(ActivityKind::Granted, days)).into(),
+        applied: APPLIED_DAYS
+            .map(|days| lenders(ActivityKind::Applied, days))
+            .into(),
+        granted: GRANTED_DAYS
+            .map(|days| lenders(ActivityKind::Granted, days))
+            .into(),
     }
 }
 
@@ -150,9 +163,15 @@ fn repaid_lenders(history: &[Arrears]) -> u32 {
         // A history flag is never cured, and may only copy a repaid flag to a new document.
         let order = |it: &Arrears| (it.age, it.is_only_history);
         let last = reports().map(order).min();
-        reports().filter(|it| it.is_current || Some(order(it)) == last).all(|it| it.is_repaid)
+        reports()
+            .filter(|it| it.is_current || Some(order(it)) == last)
+            .all(|it| it.is_repaid)
     };
-    let groups: BTreeSet<_> = history.iter().filter(|it| it.is_repaid).map(|it| it.group).collect();
+    let groups: BTreeSet<_> = history
+        .iter()
+        .filter(|it| it.is_repaid)
+        .map(|it| it.group)
+        .collect();
     count(groups.into_iter().filter(has_repayment).count())
 }
 
@@ -161,8 +180,16 @@ fn repaid_lenders(history: &[Arrears]) -> u32 {
 /// before the next list arrives, and the count would dip.
 fn calendar_months(in_arrears: &BTreeSet<i32>, months: u16, at: Time) -> u32 {
     let last_due = calendar_month(at.minus(REPORTING_DELAY)) - 1;
-    let ending_with = |last: i32| in_arrears.range(last + 1 - i32::from(months)..=last).count();
-    count((last_due..=calendar_month(at)).map(ending_with).fold(0, usize::max))
+    let ending_with = |last: i32| {
+        in_arrears
+            .range(last + 1 - i32::from(months)..=last)
+            .count()
+    };
+    count(
+        (last_due..=calendar_month(at))
+            .map(ending_with)
+            .fold(0, usize::max),
+    )
 }
 
 fn calendar_month(at: Time) -> i32 {
@@ -194,7 +221,11 @@ impl Findings {
     fn add_tag(&mut self, scales: &Scales<'_>, at: Time) {
         let (policy, flags) = (scales.setting.policies.at(at), &scales.evidence.flags);
         let mut tally = Tally::default();
-        for (index, flag) in flags.iter().enumerate().filter(|(_, it)| it.id_type.is_document()) {
+        for (index, flag) in flags
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| it.id_type.is_document())
+        {
             let group = policy.group_of(flag.position.member);
             let weight = scales.is_live(index, at).then(|| scales.weigh(index, at));
             let is_current = weight
@@ -221,7 +252,9 @@ impl Findings {
             }
         }
         let peers = Peers::at(scales, policy, at);
-        self.points = self.points.max(tally.sum(policy, Measure::Observe, &peers).points);
+        self.points = self
+            .points
+            .max(tally.sum(policy, Measure::Observe, &peers).points);
 
         let mut open = BTreeMap::new();
         let disputes = scales
@@ -229,10 +262,13 @@ impl Findings {
             .disputes
             .all()
             .filter(|it| it.is_open(at) && moot_until(scales, it.opened_by.flag, at).is_none());
-        for flag in
-            disputes.map(|it| &flags[it.opened_by.flag]).filter(|it| it.id_type.is_document())
+        for flag in disputes
+            .map(|it| &flags[it.opened_by.flag])
+            .filter(|it| it.id_type.is_document())
         {
-            *open.entry((identity(flag), flag.is_only_history())).or_insert(0) += 1;
+            *open
+                .entry((identity(flag), flag.is_only_history()))
+                .or_insert(0) += 1;
         }
         for ((identity, _), open) in open {
             let known = self.disputes.entry(identity).or_default();
@@ -284,20 +320,29 @@ fn moot_until(scales: &Scales<'_>, flag: usize, at: Time) -> Option<Time> {
 /// Whether a flag had counted by `at`, and nothing had put it in doubt. It may have ended since.
 fn is_history(scales: &Scales<'_>, index: usize, at: Time) -> bool {
     was_true(scales, index, at)
-        && scales.fates.disputes.open_for(&scales.evidence.flags[index], at).is_none()
+        && scales
+            .fates
+            .disputes
+            .open_for(&scales.evidence.flags[index], at)
+            .is_none()
 }
 
 /// As [`is_history`], leaving aside an open dispute.
 fn was_true(scales: &Scales<'_>, index: usize, at: Time) -> bool {
     let (flag, fate): (&Flag, _) = (&scales.evidence.flags[index], &scales.fates.flags[index]);
     let (policy, disputes) = (scales.setting.policies.at(at), &scales.fates.disputes);
-    let mut untrue_from =
-        disputes.covering(flag).filter_map(|it| it.ends(flag)).chain(flag.retracted_at);
+    let mut untrue_from = disputes
+        .covering(flag)
+        .filter_map(|it| it.ends(flag))
+        .chain(flag.retracted_at);
     fate.counts_from.is_some_and(|from| from <= at)
         && flag.origin == Origin::FirstHand
         && !fate.settled
         && policy.trust_in(flag.position.member) > 0
-        && policy.reasons.get(&flag.reason).is_some_and(|it| it.propagates)
+        && policy
+            .reasons
+            .get(&flag.reason)
+            .is_some_and(|it| it.propagates)
         && untrue_from.all(|from| at < from)
 }
 

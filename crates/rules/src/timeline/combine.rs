@@ -35,9 +35,18 @@ fn combine(
     flags: Vec<FlagTransition>,
 ) -> Vec<Transition> {
     let activities = Activities::new(setting, evidence);
-    let steps = if evidence.activities.is_empty() { Vec::new() } else { activities.steps() };
+    let steps = if evidence.activities.is_empty() {
+        Vec::new()
+    } else {
+        activities.steps()
+    };
     if steps.is_empty() {
-        let of_flags = |FlagTransition { at, from, to, because }| Transition {
+        let of_flags = |FlagTransition {
+                            at,
+                            from,
+                            to,
+                            because,
+                        }| Transition {
             at,
             from,
             to,
@@ -47,7 +56,9 @@ fn combine(
         return flags.into_iter().map(of_flags).collect();
     }
     let done = steps.partition_point(|(at, _)| after.is_some_and(|after| *at <= after));
-    let mut by_activities = done.checked_sub(1).map_or(Measure::None, |last| steps[last].1);
+    let mut by_activities = done
+        .checked_sub(1)
+        .map_or(Measure::None, |last| steps[last].1);
     let steps: BTreeMap<Time, Measure> = steps[done..].iter().copied().collect();
     let mut flags: BTreeMap<Time, FlagTransition> =
         flags.into_iter().map(|step| (step.at, step)).collect();
@@ -66,13 +77,25 @@ fn combine(
             (by_flags == to, (by_activities == to).then_some(at))
         } else {
             let before = Time::from_micros(at.micros() - 1);
-            (flags_before == from, before.filter(|_| activities_before == from))
+            (
+                flags_before == from,
+                before.filter(|_| activities_before == from),
+            )
         };
         if to != from {
-            let because = step.filter(|_| reached).map(|step| step.because).unwrap_or_default();
+            let because = step
+                .filter(|_| reached)
+                .map(|step| step.because)
+                .unwrap_or_default();
             let counted = counted.map(|at| activities.counted(at, to.max(from)));
             let activities = counted.unwrap_or_default().into_iter().collect();
-            transitions.push(Transition { at, from, to, because, activities });
+            transitions.push(Transition {
+                at,
+                from,
+                to,
+                because,
+                activities,
+            });
         }
     }
     transitions

@@ -97,7 +97,9 @@ pub fn closed_disputes(
         .map(|dispute| ClosedDispute {
             at: dispute.closes_at(),
             outcome: dispute.outcome(),
-            names_case: dispute.statements().any(|it| evidence.flags[it.flag].case == flag.case),
+            names_case: dispute
+                .statements()
+                .any(|it| evidence.flags[it.flag].case == flag.case),
         })
         .collect()
 }
@@ -129,7 +131,8 @@ impl<'a> FlagDispute<'a> {
 
     /// The time of its answer, or else its deadline.
     pub fn closes_at(&self) -> Time {
-        self.answer.map_or(self.deadline, |answer| answer.position.time)
+        self.answer
+            .map_or(self.deadline, |answer| answer.position.time)
     }
 
     /// The answer; `None` if it lapses.
@@ -167,11 +170,15 @@ impl<'a> FlagDispute<'a> {
 
     /// Whether a flag in its scope came after it was upheld, but was observed before.
     pub(super) fn settles(&self, flag: &Flag) -> bool {
-        self.answer.is_some_and(|Resolve { position, outcome, .. }| {
-            *outcome == Outcome::Upheld
-                && *position < flag.position
-                && flag.observed_at <= position.time
-        })
+        self.answer.is_some_and(
+            |Resolve {
+                 position, outcome, ..
+             }| {
+                *outcome == Outcome::Upheld
+                    && *position < flag.position
+                    && flag.observed_at <= position.time
+            },
+        )
     }
 }
 
@@ -183,11 +190,19 @@ enum Step<'a> {
 impl<'a> Disputes<'a> {
     /// Replays the `Dispute` and `Resolve` statements of the evidence.
     pub fn new(policies: &Schedule, evidence: &'a Evidence) -> Self {
-        let disputes = evidence.disputes.iter().map(|it| (it.position, Step::Dispute(it)));
-        let resolves = evidence.resolves.iter().map(|it| (it.position, Step::Resolve(it)));
+        let disputes = evidence
+            .disputes
+            .iter()
+            .map(|it| (it.position, Step::Dispute(it)));
+        let resolves = evidence
+            .resolves
+            .iter()
+            .map(|it| (it.position, Step::Resolve(it)));
         let mut steps: Vec<(Position, Step<'a>)> = disputes.chain(resolves).collect();
         steps.sort_unstable_by_key(|(position, _)| *position);
-        let mut this = Self { by_identity: BTreeMap::new() };
+        let mut this = Self {
+            by_identity: BTreeMap::new(),
+        };
         for (_, step) in steps {
             match step {
                 Step::Dispute(it) => this.open(policies, it, &evidence.flags[it.flag]),
@@ -204,28 +219,42 @@ impl<'a> Disputes<'a> {
 
     /// The disputes whose scope contains `flag`, oldest first. At most one is open at a time.
     pub fn covering(&self, flag: &Flag) -> impl Iterator<Item = &FlagDispute<'a>> {
-        self.of_identity(flag).iter().filter(|dispute| dispute.scope.contains(flag))
+        self.of_identity(flag)
+            .iter()
+            .filter(|dispute| dispute.scope.contains(flag))
     }
 
     /// The dispute that is open at `at` and whose scope contains `flag`.
     pub fn open_for(&self, flag: &Flag, at: Time) -> Option<&FlagDispute<'a>> {
-        self.of_identity(flag).iter().rfind(|it| it.is_open(at) && it.scope.contains(flag))
+        self.of_identity(flag)
+            .iter()
+            .rfind(|it| it.is_open(at) && it.scope.contains(flag))
     }
 
     /// What keeps a new dispute of `flag` from opening at `at`. After a return to an older policy
     /// version, that can be the dispute of another case.
     pub fn blocking(&self, policies: &Schedule, flag: &Flag, at: Time) -> DisputeState {
         let scope = DisputeScope::of(policies, flag, at);
-        state_of(self.of_identity(flag).iter().rev().filter(|it| it.scope.overlaps(scope)), at)
+        state_of(
+            self.of_identity(flag)
+                .iter()
+                .rev()
+                .filter(|it| it.scope.overlaps(scope)),
+            at,
+        )
     }
 
     fn of_identity(&self, flag: &Flag) -> &[FlagDispute<'a>] {
-        self.by_identity.get(&identity(flag)).map_or(&[], Vec::as_slice)
+        self.by_identity
+            .get(&identity(flag))
+            .map_or(&[], Vec::as_slice)
     }
 
     fn open_for_mut(&mut self, flag: &Flag, at: Time) -> Option<&mut FlagDispute<'a>> {
         let disputes = self.by_identity.get_mut(&identity(flag))?;
-        disputes.iter_mut().rfind(|it| it.is_open(at) && it.scope.contains(flag))
+        disputes
+            .iter_mut()
+            .rfind(|it| it.is_open(at) && it.scope.contains(flag))
     }
 
     fn open(&mut self, policies: &Schedule, dispute: &'a Dispute, flag: &'a Flag) {
@@ -237,14 +266,17 @@ impl<'a> Disputes<'a> {
         if let Some(open) = self.open_for_mut(flag, at) {
             open.repeated_by.push(dispute);
         } else if self.blocking(policies, flag, at) == DisputeState::Quiet {
-            self.by_identity.entry(identity(flag)).or_default().push(FlagDispute {
-                opened_by: dispute,
-                repeated_by: Vec::new(),
-                scope: DisputeScope::of(policies, flag, at),
-                deadline: at.plus(policy.dispute_deadline),
-                answer: None,
-                rests_until: None,
-            });
+            self.by_identity
+                .entry(identity(flag))
+                .or_default()
+                .push(FlagDispute {
+                    opened_by: dispute,
+                    repeated_by: Vec::new(),
+                    scope: DisputeScope::of(policies, flag, at),
+                    deadline: at.plus(policy.dispute_deadline),
+                    answer: None,
+                    rests_until: None,
+                });
         }
     }
 
@@ -265,9 +297,14 @@ fn state_of<'b, 'a: 'b>(
 ) -> DisputeState {
     let state = disputes.find_map(|dispute| {
         if dispute.is_open(at) {
-            return Some(DisputeState::Open { since: dispute.since(), deadline: dispute.deadline });
+            return Some(DisputeState::Open {
+                since: dispute.since(),
+                deadline: dispute.deadline,
+            });
         }
-        let until = dispute.rests_until.filter(|until| dispute.closes_at() <= at && at < *until)?;
+        let until = dispute
+            .rests_until
+            .filter(|until| dispute.closes_at() <= at && at < *until)?;
         Some(DisputeState::Resting { until })
     });
     state.unwrap_or(DisputeState::Quiet)

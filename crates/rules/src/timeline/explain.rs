@@ -79,7 +79,11 @@ pub fn explain(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -
             factors: weight.factors,
             points: weight.points,
             supports: weight.top,
-            dispute: scales.fates.disputes.open_for(flag, at).map(|it| (it.since(), it.deadline)),
+            dispute: scales
+                .fates
+                .disputes
+                .open_for(flag, at)
+                .map(|it| (it.since(), it.deadline)),
         });
     }
     let peers = Peers::at(&scales, policy, at);
@@ -99,9 +103,18 @@ pub fn explain(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -
             rules: rules.collect(),
         }
     };
-    let ruled = Measure::ALL.iter().rev().copied().filter(|m| !policy.rules_of(*m).is_empty());
+    let ruled = Measure::ALL
+        .iter()
+        .rev()
+        .copied()
+        .filter(|m| !policy.rules_of(*m).is_empty());
     let measures = ruled.map(account).collect();
     let activities = Activities::new(setting, evidence);
     let (counts, activities) = (activities.counts(at), activities.accounts(at));
-    Explanation { flags, measures, activities, counts }
+    Explanation {
+        flags,
+        measures,
+        activities,
+        counts,
+    }
 }

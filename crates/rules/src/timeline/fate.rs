@@ -143,7 +143,9 @@ pub(super) fn is_live(policies: &Schedule, flag: &Flag, fate: &Fate, at: Time) -
 pub(super) fn is_over(policies: &Schedule, flag: &Flag, fate: &Fate, at: Time) -> bool {
     // Under a later policy it may live longer.
     let outlived = || {
-        policies.from(at).all(|policy| policy.outlived(flag.reason, flag.observed_at, at))
+        policies
+            .from(at)
+            .all(|policy| policy.outlived(flag.reason, flag.observed_at, at))
             && !mutated(Mutant::FlagsNeverAge)
     };
     fate.settled || fate.end.is_some_and(|end| end <= at) || outlived()

@@ -61,12 +61,20 @@ impl<'a> EvaluationContext<'a> {
     /// The consortium's view of evidence under these charters.
     pub const fn consortium(charters: &'a Charters) -> Self {
         let (policies, members) = (charters.policies(), charters.member_ids());
-        Self { policies, members, view: Perspective::Consortium }
+        Self {
+            policies,
+            members,
+            view: Perspective::Consortium,
+        }
     }
 
     /// One member's view, under policies that may include its own settings.
     pub const fn member(member: MemberId, policies: &'a Schedule, charters: &'a Charters) -> Self {
-        Self { policies, members: charters.member_ids(), view: Perspective::Member(member) }
+        Self {
+            policies,
+            members: charters.member_ids(),
+            view: Perspective::Member(member),
+        }
     }
 }
 
@@ -99,10 +107,12 @@ impl Transition {
     pub fn named<'a, T>(&self, evidence: &Evidence, ids: &'a Ids<T>) -> Vec<&'a T> {
         let flags = self.because.iter();
         let flags = flags.map(|index| (evidence.flags[*index].position, &ids.flags[*index]));
-        let activities = self
-            .activities
-            .iter()
-            .map(|index| (evidence.activities[*index].position, &ids.activities[*index]));
+        let activities = self.activities.iter().map(|index| {
+            (
+                evidence.activities[*index].position,
+                &ids.activities[*index],
+            )
+        });
         let mut named: Vec<_> = flags.chain(activities).collect();
         named.sort_by_key(|(position, _)| *position);
         named.into_iter().map(|(_, id)| id).collect()
@@ -123,7 +133,9 @@ pub fn timeline(setting: &EvaluationContext<'_>, evidence: &Evidence) -> Timelin
     } else {
         Vec::new()
     };
-    Timeline { transitions: combine::all(setting, evidence, flags) }
+    Timeline {
+        transitions: combine::all(setting, evidence, flags),
+    }
 }
 
 /// What [`timeline`] says of the time after `at`, where the flags had brought about `flags` by then. Flags and
@@ -134,7 +146,9 @@ pub fn timeline_after(
     (at, flags): (Time, Measure),
 ) -> Timeline {
     let later = walk::transitions(setting, evidence, Start::After(at, flags));
-    Timeline { transitions: combine::after(setting, evidence, (at, flags), later) }
+    Timeline {
+        transitions: combine::after(setting, evidence, (at, flags), later),
+    }
 }
 
 /// The measure that the flags alone have brought about at `at`; `known` says the same of an earlier time, from which
@@ -147,8 +161,13 @@ pub fn flags_at(
 ) -> Measure {
     let start = known.map_or(Start::Beginning, |(at, flags)| Start::After(at, flags));
     let transitions = walk::transitions(setting, evidence, start);
-    let last = transitions.iter().rev().find(|step| step.at <= at).map(|step| step.to);
-    last.or(known.map(|(_, flags)| flags)).unwrap_or(Measure::None)
+    let last = transitions
+        .iter()
+        .rev()
+        .find(|step| step.at <= at)
+        .map(|step| step.to);
+    last.or(known.map(|(_, flags)| flags))
+        .unwrap_or(Measure::None)
 }
 
 /// For each flag, whether it is live neither at `at` nor later, whatever is said after `at`; then the same for each
@@ -156,8 +175,13 @@ pub fn flags_at(
 pub fn over_at(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -> Ids<bool> {
     let fates = Fates::of(setting, evidence);
     let flags = evidence.flags.iter().zip(&fates.flags);
-    let flags = flags.map(|(flag, fate)| is_over(setting.policies, flag, fate, at)).collect();
-    Ids { flags, activities: Activities::new(setting, evidence).over_at(at) }
+    let flags = flags
+        .map(|(flag, fate)| is_over(setting.policies, flag, fate, at))
+        .collect();
+    Ids {
+        flags,
+        activities: Activities::new(setting, evidence).over_at(at),
+    }
 }
 
 /// When a flag that is live at `at` ends if nothing more is said; none: never.
@@ -168,18 +192,32 @@ pub fn planned_end(
     at: Time,
 ) -> Option<Time> {
     let flag = &evidence.flags[index];
-    let outlived = setting.policies.periods().filter_map(|(policy, from, until)| {
-        let end = flag.observed_at.plus(policy.reasons.get(&flag.reason)?.max_life).max(from);
-        until.is_none_or(|until| end.max(at) < until).then_some(end)
-    });
-    outlived.chain(Fates::of(setting, evidence).flags[index].end).min()
+    let outlived = setting
+        .policies
+        .periods()
+        .filter_map(|(policy, from, until)| {
+            let end = flag
+                .observed_at
+                .plus(policy.reasons.get(&flag.reason)?.max_life)
+                .max(from);
+            until.is_none_or(|until| end.max(at) < until).then_some(end)
+        });
+    outlived
+        .chain(Fates::of(setting, evidence).flags[index].end)
+        .min()
 }
 
 impl Timeline {
     /// The measure announced at `at`.
     pub fn announced(&self, at: Time) -> Measure {
-        let next = self.transitions.partition_point(|transition| transition.at <= at);
-        if next == 0 { Measure::None } else { self.transitions[next - 1].to }
+        let next = self
+            .transitions
+            .partition_point(|transition| transition.at <= at);
+        if next == 0 {
+            Measure::None
+        } else {
+            self.transitions[next - 1].to
+        }
     }
 
     /// The measure in force at `at`: the least announced within the notice delay before it.
@@ -189,7 +227,9 @@ impl Timeline {
 
     /// When the announced measure next changes after `at`.
     pub fn until(&self, at: Time) -> Option<Time> {
-        let next = self.transitions.partition_point(|transition| transition.at <= at);
+        let next = self
+            .transitions
+            .partition_point(|transition| transition.at <= at);
         self.transitions.get(next).map(|transition| transition.at)
     }
 
@@ -199,7 +239,10 @@ impl Timeline {
     }
 
     fn steps(&self) -> Vec<(Time, Measure)> {
-        self.transitions.iter().map(|step| (step.at, step.to)).collect()
+        self.transitions
+            .iter()
+            .map(|step| (step.at, step.to))
+            .collect()
     }
 }
 
@@ -221,7 +264,10 @@ pub fn effective_changes(
     }
     let mut last = after.map_or(Measure::None, |after| in_force(steps, policies, after));
     let mut changes = Vec::new();
-    for at in instants.into_iter().filter(|at| after.is_none_or(|after| *at > after)) {
+    for at in instants
+        .into_iter()
+        .filter(|at| after.is_none_or(|after| *at > after))
+    {
         let measure = in_force(steps, policies, at);
         if measure != last {
             changes.push((at, measure));
@@ -234,7 +280,13 @@ pub fn effective_changes(
 /// The measure in force at `at`: the least announced within the notice delay before it.
 fn in_force(steps: &[(Time, Measure)], policies: &Schedule, at: Time) -> Measure {
     let until = |at: Time| steps.partition_point(|(step, _)| *step <= at);
-    let announced = |next: usize| if next == 0 { Measure::None } else { steps[next - 1].1 };
+    let announced = |next: usize| {
+        if next == 0 {
+            Measure::None
+        } else {
+            steps[next - 1].1
+        }
+    };
     if mutated(Mutant::NoticeSkipped) {
         return announced(until(at));
     }

@@ -34,7 +34,11 @@ pub fn periods(
     // For each flag, the index of its unfinished period.
     let mut unfinished: Vec<Option<usize>> = vec![None; evidence.flags.len()];
     for (at, touched) in breakpoints(&scales) {
-        let touched = if touched.everything { &all } else { &touched.flags };
+        let touched = if touched.everything {
+            &all
+        } else {
+            &touched.flags
+        };
         for flag in touched.iter().copied().filter(has_reason) {
             if scales.weigh(flag, at).points == 0 {
                 if let Some(period) = unfinished[flag].take() {
@@ -42,7 +46,11 @@ pub fn periods(
                 }
             } else if unfinished[flag].is_none() {
                 unfinished[flag] = Some(periods.len());
-                periods.push(Period { flag, from: at, until: Time::MAX });
+                periods.push(Period {
+                    flag,
+                    from: at,
+                    until: Time::MAX,
+                });
             }
         }
     }

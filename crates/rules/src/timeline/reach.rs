@@ -15,15 +15,24 @@ pub(super) fn can_announce(policies: &Schedule, evidence: &Evidence) -> bool {
             issuers += u64::from(most > 0);
         }
         let peers = policy.peer_receipts == PeerReceipts::Count && !evidence.receipts.is_empty();
-        policy.measures.values().flat_map(|measure| &measure.rules).any(|rule| {
-            rule.points <= points && rule.issuers <= issuers && (rule.peer_permille == 0 || peers)
-        })
+        policy
+            .measures
+            .values()
+            .flat_map(|measure| &measure.rules)
+            .any(|rule| {
+                rule.points <= points
+                    && rule.issuers <= issuers
+                    && (rule.peer_permille == 0 || peers)
+            })
     })
 }
 
 /// The points of a flag that is neither old nor cured: neither age nor a cure ever adds any.
 fn most_points(policy: &Policy, flag: &Flag) -> u64 {
-    let base = policy.reasons.get(&flag.reason).map_or(0, |reason| reason.base(flag.severity));
+    let base = policy
+        .reasons
+        .get(&flag.reason)
+        .map_or(0, |reason| reason.base(flag.severity));
     base * u64::from(flag.confidence) * policy.trust_in(flag.position.member) / 10_000
 }
 

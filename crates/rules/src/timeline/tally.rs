@@ -54,7 +54,10 @@ pub fn entered(policy: &Policy, measure: Measure, sum: &MeasureTotals) -> bool {
 pub fn peer_permille(policy: &Policy, acting: u64, peers: u64) -> u64 {
     match policy.peer_receipts {
         PeerReceipts::Ignore => 0,
-        PeerReceipts::Count => 1_000_u64.saturating_mul(acting).checked_div(peers).unwrap_or(0),
+        PeerReceipts::Count => 1_000_u64
+            .saturating_mul(acting)
+            .checked_div(peers)
+            .unwrap_or(0),
     }
 }
 
@@ -121,7 +124,9 @@ impl Tally {
         threshold: Threshold,
     ) -> bool {
         !policy.rules_of(measure).is_empty()
-            && self.sum(policy, measure, peers).meets_any(policy, measure, threshold)
+            && self
+                .sum(policy, measure, peers)
+                .meets_any(policy, measure, threshold)
     }
 }
 
@@ -146,7 +151,10 @@ fn weightiest(cases: &[(Measure, u64)]) -> ByMeasure {
 
 impl MeasureTotals {
     fn meets_any(&self, policy: &Policy, measure: Measure, threshold: Threshold) -> bool {
-        policy.rules_of(measure).iter().any(|rule| self.meets(rule, policy, threshold))
+        policy
+            .rules_of(measure)
+            .iter()
+            .any(|rule| self.meets(rule, policy, threshold))
     }
 
     pub(super) fn meets(&self, rule: &Rule, policy: &Policy, threshold: Threshold) -> bool {
@@ -172,7 +180,10 @@ pub(super) struct Peers {
 impl Peers {
     pub(super) fn at(scales: &Scales<'_>, policy: &Policy, at: Time) -> Self {
         if policy.peer_receipts == PeerReceipts::Ignore {
-            return Self { count: 0, measures: Vec::new() };
+            return Self {
+                count: 0,
+                measures: Vec::new(),
+            };
         }
         let peers: BTreeSet<MemberId> = scales
             .setting
@@ -196,11 +207,18 @@ impl Peers {
             })
             .map(|receipt| receipt.measure)
             .collect();
-        Self { count: peers.len() as u64, measures }
+        Self {
+            count: peers.len() as u64,
+            measures,
+        }
     }
 
     fn permille(&self, policy: &Policy, measure: Measure) -> u64 {
-        let acting = self.measures.iter().filter(|acted| **acted >= measure).count() as u64;
+        let acting = self
+            .measures
+            .iter()
+            .filter(|acted| **acted >= measure)
+            .count() as u64;
         peer_permille(policy, acting, self.count)
     }
 }

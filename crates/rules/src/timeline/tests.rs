@@ -70,7 +70,10 @@ fn ceilings_bound_what_a_flag_supports() {
         ),
         (
             "of the kind of identifier",
-            ("[reason.OVERDUE]", "[id_type.PHONE]\nceiling = \"REVIEW\"\n[reason.OVERDUE]"),
+            (
+                "[reason.OVERDUE]",
+                "[id_type.PHONE]\nceiling = \"REVIEW\"\n[reason.OVERDUE]",
+            ),
             "1 acme flag a HIGH id_type=PHONE\n 1 beta flag b HIGH",
             "1 REVIEW a+b, 31 NONE a+b",
         ),
@@ -106,7 +109,10 @@ fn nobody_is_two_witnesses() {
         ),
         (
             "nor are two members of a group",
-            ("exit_percent", "groups = [[\"acme\", \"beta\"]]\nexit_percent"),
+            (
+                "exit_percent",
+                "groups = [[\"acme\", \"beta\"]]\nexit_percent",
+            ),
             TWO,
             "1 REVIEW a, 32 NONE b",
         ),
@@ -146,7 +152,12 @@ fn nobody_is_two_witnesses() {
 #[test]
 fn a_flag_lives_until_the_earliest_of_its_ends() {
     check(&[
-        ("its own expiry", AS_IT_IS, "1 acme flag a HIGH expires_at=4", "1 REVIEW a, 4 NONE a"),
+        (
+            "its own expiry",
+            AS_IT_IS,
+            "1 acme flag a HIGH expires_at=4",
+            "1 REVIEW a, 4 NONE a",
+        ),
         (
             "its age counts from what was observed",
             AS_IT_IS,
@@ -233,7 +244,10 @@ fn cures_and_disputes_and_holds() {
         ),
         (
             "a suspected fraud stays frozen while it is disputed",
-            ("points = 20\n", "points = 20\n[[measure.FREEZE.rule]]\npoints = 50\n"),
+            (
+                "points = 20\n",
+                "points = 20\n[[measure.FREEZE.rule]]\npoints = 50\n",
+            ),
             "1 acme flag a HIGH reason=FRAUD_SUSPECTED\n 1 beta flag b HIGH reason=FRAUD_SUSPECTED\n 3 beta dispute d a",
             "1 LOCK a+b, 3 FREEZE a, 91 NONE b",
         ),
@@ -250,7 +264,10 @@ fn cures_and_disputes_and_holds() {
 fn what_peers_did_counts_only_where_the_policy_says_so() {
     let counting = POLICY
         .replace("exit_percent", "peer_receipts = \"count\"\nexit_percent")
-        .replace("points = 100\nissuers = 2", "points = 50\npeer_permille = 500");
+        .replace(
+            "points = 100\nissuers = 2",
+            "points = 50\npeer_permille = 500",
+        );
     let story = "1 acme flag a HIGH\n 2 beta receipt LOCK\n 3 ceto receipt LOCK for=a\n 4 beta receipt NONE";
     // Of acme, beta and ceto 333, 666 and 333 in a thousand act.
     assert_eq!(
@@ -263,14 +280,23 @@ fn what_peers_did_counts_only_where_the_policy_says_so() {
         "1 REVIEW a, 2 LOCK a, 21 REVIEW a, 31 NONE a"
     );
     let ignoring = counting.replace("\"count\"", "\"ignore\"");
-    assert_eq!(example(&ignoring, story).transitions(), "1 REVIEW a, 31 NONE a");
+    assert_eq!(
+        example(&ignoring, story).transitions(),
+        "1 REVIEW a, 31 NONE a"
+    );
 }
 
 #[test]
 fn what_does_not_propagate_counts_for_its_issuer_alone() {
     let story = "1 acme flag a HIGH reason=POLICY_CHANGE\n 2 beta flag b HIGH";
-    assert_eq!(example(POLICY, story).transitions(), "2 REVIEW b, 32 NONE b");
-    assert_eq!(example(POLICY, story).seen_by("beta").transitions(), "2 REVIEW b, 32 NONE b");
+    assert_eq!(
+        example(POLICY, story).transitions(),
+        "2 REVIEW b, 32 NONE b"
+    );
+    assert_eq!(
+        example(POLICY, story).seen_by("beta").transitions(),
+        "2 REVIEW b, 32 NONE b"
+    );
     assert_eq!(
         example(POLICY, story).seen_by("acme").transitions(),
         "1 REVIEW a, 2 LOCK a+b, 22 REVIEW b, 91 NONE a"
@@ -281,13 +307,19 @@ fn what_does_not_propagate_counts_for_its_issuer_alone() {
 fn the_policy_of_an_instant_governs_it() {
     let stricter = POLICY.replace("points = 100\nissuers = 2", "points = 200\nissuers = 2");
     assert_eq!(
-        example(POLICY, TWO).then("4", &stricter).then("6", POLICY).transitions(),
+        example(POLICY, TWO)
+            .then("4", &stricter)
+            .then("6", POLICY)
+            .transitions(),
         "1 REVIEW a, 2 LOCK a+b, 21 REVIEW a, 32 NONE b",
         "half of 200 keeps it, and it may be entered again from day 6 on"
     );
     let harsher = stricter.replace("exit_percent = 50", "exit_percent = 51");
     assert_eq!(
-        example(POLICY, TWO).then("4", &harsher).then("6", POLICY).transitions(),
+        example(POLICY, TWO)
+            .then("4", &harsher)
+            .then("6", POLICY)
+            .transitions(),
         "1 REVIEW a, 2 LOCK a+b, 4 REVIEW , 6 LOCK a+b, 21 REVIEW a, 32 NONE b"
     );
 }
@@ -295,13 +327,28 @@ fn the_policy_of_an_instant_governs_it() {
 #[test]
 fn what_is_announced_comes_into_force_a_notice_delay_later_and_ends_at_once() {
     for (story, expected) in [
-        ("1 acme flag a HIGH\n 1 beta flag b HIGH", "2 LOCK, 21 REVIEW, 31 NONE"),
-        ("1 acme flag a HIGH\n 1.5 beta flag b HIGH", "2 REVIEW, 2.5 LOCK, 21 REVIEW, 31.5 NONE"),
-        ("1 acme flag a HIGH expires_at=2\n 1 beta flag b HIGH", "2 REVIEW, 31 NONE"),
-        ("1 acme flag a HIGH expires_at=2.1\n 1 beta flag b HIGH", "2 LOCK, 2.1 REVIEW, 31 NONE"),
+        (
+            "1 acme flag a HIGH\n 1 beta flag b HIGH",
+            "2 LOCK, 21 REVIEW, 31 NONE",
+        ),
+        (
+            "1 acme flag a HIGH\n 1.5 beta flag b HIGH",
+            "2 REVIEW, 2.5 LOCK, 21 REVIEW, 31.5 NONE",
+        ),
+        (
+            "1 acme flag a HIGH expires_at=2\n 1 beta flag b HIGH",
+            "2 REVIEW, 31 NONE",
+        ),
+        (
+            "1 acme flag a HIGH expires_at=2.1\n 1 beta flag b HIGH",
+            "2 LOCK, 2.1 REVIEW, 31 NONE",
+        ),
         ("1 acme flag a HIGH\n 1.9 acme withdraw a", ""),
         ("1 acme flag a HIGH\n 2 acme withdraw a", ""),
-        ("1 acme flag a HIGH\n 2.1 acme withdraw a", "2 REVIEW, 2.1 NONE"),
+        (
+            "1 acme flag a HIGH\n 2.1 acme withdraw a",
+            "2 REVIEW, 2.1 NONE",
+        ),
         // Taken back for a moment, it waits anew.
         (
             "1 acme flag a HIGH expires_at=3\n 3.5 acme flag b HIGH",
@@ -315,10 +362,19 @@ fn what_is_announced_comes_into_force_a_notice_delay_later_and_ends_at_once() {
 #[test]
 fn until_is_when_the_announced_measure_next_changes() {
     let timeline = example(POLICY, TWO).timeline();
-    let expected =
-        [("0", Some("1")), ("1", Some("2")), ("1.9", Some("2")), ("2", Some("21")), ("32", None)];
+    let expected = [
+        ("0", Some("1")),
+        ("1", Some("2")),
+        ("1.9", Some("2")),
+        ("2", Some("21")),
+        ("32", None),
+    ];
     for (at, until) in expected {
-        assert_eq!(timeline.until(day(at)).map(day_of).as_deref(), until, "{at}");
+        assert_eq!(
+            timeline.until(day(at)).map(day_of).as_deref(),
+            until,
+            "{at}"
+        );
     }
 }
 

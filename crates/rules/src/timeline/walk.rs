@@ -55,7 +55,10 @@ pub(super) fn transitions(
         Start::Beginning => walk.regroup(setting.policies.at(Time::MIN)),
         Start::After(at, announced) => {
             // Nothing changes between breakpoints, so the weights are those after the last one.
-            let everything = Touched { everything: true, ..Touched::default() };
+            let everything = Touched {
+                everything: true,
+                ..Touched::default()
+            };
             walk.reweigh(setting.policies.at(at), at, &everything);
             walk.current = announced;
             points = points.split_off(&at);
@@ -70,7 +73,11 @@ pub(super) fn transitions(
 
 /// Every instant at which anything may change, and what.
 pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
-    let Scales { setting, evidence, fates } = scales;
+    let Scales {
+        setting,
+        evidence,
+        fates,
+    } = scales;
     let mut points: BTreeMap<Time, Touched> = BTreeMap::new();
     for at in setting.policies.switches() {
         points.entry(at).or_default().everything = true;
@@ -85,7 +92,11 @@ pub(super) fn breakpoints(scales: &Scales<'_>) -> BTreeMap<Time, Touched> {
         touch(Some(flag.position.time));
         touch(fate.counts_from);
         touch(fate.end);
-        for reason in setting.policies.all().filter_map(|policy| policy.reasons.get(&flag.reason)) {
+        for reason in setting
+            .policies
+            .all()
+            .filter_map(|policy| policy.reasons.get(&flag.reason))
+        {
             touch(after(flag.observed_at, reason.max_life));
             for step in &reason.decay {
                 touch(after(flag.observed_at, step.after));
@@ -132,7 +143,10 @@ impl Walk<'_> {
         let peers = Peers::at(self.scales, policy, at);
         let entered =
             |measure: &Measure| self.tally.meets(policy, *measure, &peers, Threshold::Enter);
-        let up = above(Measure::None).rev().find(entered).unwrap_or(Measure::None);
+        let up = above(Measure::None)
+            .rev()
+            .find(entered)
+            .unwrap_or(Measure::None);
         let next = if up >= self.current {
             up
         } else {
@@ -141,14 +155,25 @@ impl Walk<'_> {
                 .filter_map(|(index, weight)| self.scales.lost(*index, weight, at))
                 .collect();
             let stands = |measure: &Measure| {
-                !lost.iter().any(|(above, top)| above < measure && measure <= top)
+                !lost
+                    .iter()
+                    .any(|(above, top)| above < measure && measure <= top)
                     && self.tally.meets(policy, *measure, &peers, Threshold::Keep)
             };
-            above(up).rev().skip_while(|measure| *measure > self.current).find(stands).unwrap_or(up)
+            above(up)
+                .rev()
+                .skip_while(|measure| *measure > self.current)
+                .find(stands)
+                .unwrap_or(up)
         };
         if next != self.current {
             let because = self.because(&before, next);
-            self.transitions.push(FlagTransition { at, from: self.current, to: next, because });
+            self.transitions.push(FlagTransition {
+                at,
+                from: self.current,
+                to: next,
+                because,
+            });
             self.current = next;
         }
     }
@@ -184,7 +209,10 @@ impl Walk<'_> {
     /// Forms the groups of `policy` and adds everything up anew.
     fn regroup(&mut self, policy: &Policy) {
         let flags = &self.scales.evidence.flags;
-        self.groups = flags.iter().map(|flag| policy.group_of(flag.position.member)).collect();
+        self.groups = flags
+            .iter()
+            .map(|flag| policy.group_of(flag.position.member))
+            .collect();
         self.tally = Tally::default();
         for ((group, flag), weight) in self.groups.iter().zip(flags).zip(&self.weights) {
             self.tally.add(*group, flag, weight);
@@ -207,5 +235,8 @@ impl Walk<'_> {
 
 /// The measures above `measure`, ascending.
 fn above(measure: Measure) -> impl DoubleEndedIterator<Item = Measure> {
-    Measure::ALL.iter().copied().filter(move |other| *other > measure)
+    Measure::ALL
+        .iter()
+        .copied()
+        .filter(move |other| *other > measure)
 }

@@ -35,7 +35,10 @@ pub enum FlagStatus {
 impl FlagStatus {
     /// Whether the flag has ended, for whatever reason.
     pub const fn has_ended(self) -> bool {
-        matches!(self, Self::Expired | Self::TakenBack | Self::Replaced | Self::Settled)
+        matches!(
+            self,
+            Self::Expired | Self::TakenBack | Self::Replaced | Self::Settled
+        )
     }
 }
 
@@ -75,7 +78,13 @@ pub(super) struct Weight {
 impl Weight {
     pub(super) const NOTHING: Self = Self {
         standing: FlagStatus::NotYet,
-        factors: Factors { base: 0, confidence: 0, trust: 0, decay: 0, cured: 0 },
+        factors: Factors {
+            base: 0,
+            confidence: 0,
+            trust: 0,
+            decay: 0,
+            cured: 0,
+        },
         points: 0,
         top: Measure::None,
     };
@@ -96,12 +105,21 @@ pub(super) struct Scales<'a> {
 
 impl<'a> Scales<'a> {
     pub(super) fn new(setting: &'a EvaluationContext<'a>, evidence: &'a Evidence) -> Self {
-        Self { setting, evidence, fates: Fates::of(setting, evidence) }
+        Self {
+            setting,
+            evidence,
+            fates: Fates::of(setting, evidence),
+        }
     }
 
     pub(super) fn is_live(&self, flag: usize, at: Time) -> bool {
         let policies = self.setting.policies;
-        is_live(policies, &self.evidence.flags[flag], &self.fates.flags[flag], at)
+        is_live(
+            policies,
+            &self.evidence.flags[flag],
+            &self.fates.flags[flag],
+            at,
+        )
     }
 
     /// What flag `index` weighs at `at`.
@@ -110,7 +128,10 @@ impl<'a> Scales<'a> {
         let policy = self.setting.policies.at(at);
         let standing = self.standing(index, at);
         let Some(reason) = policy.reasons.get(&flag.reason) else {
-            return Weight { standing, ..Weight::NOTHING };
+            return Weight {
+                standing,
+                ..Weight::NOTHING
+            };
         };
         let factors = Factors {
             base: reason.base(flag.severity),
@@ -119,9 +140,22 @@ impl<'a> Scales<'a> {
             decay: reason.decay_at(at.since(flag.observed_at)),
             cured: self.cured(policy, flag, |cure| in_force(cure, at)),
         };
-        let points = if standing == FlagStatus::Counts { factors.points() } else { 0 };
-        let top = if points == 0 { Measure::None } else { self.top(policy, flag, at) };
-        Weight { standing, factors, points, top }
+        let points = if standing == FlagStatus::Counts {
+            factors.points()
+        } else {
+            0
+        };
+        let top = if points == 0 {
+            Measure::None
+        } else {
+            self.top(policy, flag, at)
+        };
+        Weight {
+            standing,
+            factors,
+            points,
+            top,
+        }
     }
 
     fn standing(&self, index: usize, at: Time) -> FlagStatus {
@@ -157,7 +191,9 @@ impl<'a> Scales<'a> {
 
     /// The greatest measure that a flag with points supports.
     fn top(&self, policy: &Policy, flag: &Flag, at: Time) -> Measure {
-        let Some(reason) = policy.reasons.get(&flag.reason) else { return Measure::None };
+        let Some(reason) = policy.reasons.get(&flag.reason) else {
+            return Measure::None;
+        };
         let mut top = policy.supported(flag.reason, flag.id_type, flag.applied_measure);
         if self.fates.disputes.open_for(flag, at).is_some() {
             top = top.min(reason.disputed_ceiling);
@@ -192,8 +228,17 @@ impl<'a> Scales<'a> {
         }
         let policy = self.setting.policies.at(at);
         let new_cures = |cure: &Cure| cure.position.time == at && in_force(cure, at);
-        let cured = before.factors.cured.min(self.cured(policy, flag, new_cures));
-        if (Factors { cured, ..before.factors }).points() < before.points {
+        let cured = before
+            .factors
+            .cured
+            .min(self.cured(policy, flag, new_cures));
+        if (Factors {
+            cured,
+            ..before.factors
+        })
+        .points()
+            < before.points
+        {
             return Some((Measure::None, before.top));
         }
         let dispute = self.fates.disputes.open_for(flag, at)?;
@@ -210,7 +255,11 @@ fn in_force(cure: &Cure, at: Time) -> bool {
 pub fn cured_at(policy: &Policy, cures: &[Cure], flag: &Flag, at: Time) -> Option<Time> {
     let reduces =
         |cure: &&Cure| in_force(cure, at) && left_by(policy, cure, flag).is_some_and(|it| it < 100);
-    cures.iter().filter(reduces).map(|cure| cure.position.time).min()
+    cures
+        .iter()
+        .filter(reduces)
+        .map(|cure| cure.position.time)
+        .min()
 }
 
 /// The percentage of a flag's points that a cure leaves, if it applies to that flag.

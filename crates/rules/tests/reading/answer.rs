@@ -78,7 +78,9 @@ fn moments<'a>(
     policies: &[(Time, policy::Policy)],
     timelines: impl Iterator<Item = &'a Timeline<'a>>,
 ) -> BTreeSet<Time> {
-    let transitions = timelines.flat_map(|timeline| &timeline.transitions).map(|it| it.at);
+    let transitions = timelines
+        .flat_map(|timeline| &timeline.transitions)
+        .map(|it| it.at);
     let switches = policies.iter().map(|(from, _)| *from);
     let delays = policies.iter().map(|(_, policy)| policy.notice_delay);
     let delays: Vec<Span> = delays.chain([Span(0)]).collect();
@@ -102,7 +104,10 @@ fn of_reading(timeline: &Timeline<'_>, moments: &BTreeSet<Time>) -> Answer {
         effective: timeline.effective(*at).name().to_owned(),
         until: timeline.until(*at),
     });
-    Answer { transitions: transitions.collect(), moments: moments.collect() }
+    Answer {
+        transitions: transitions.collect(),
+        moments: moments.collect(),
+    }
 }
 
 /// The engine's answers: its transitions only.
@@ -116,9 +121,9 @@ fn of_engine(case: &Case, moments: &BTreeSet<Time>) -> Result<Answers, String> {
         let policy = Policy::from_toml("policy.toml", text).map_err(|error| error.to_string())?;
         schedule = Some(match schedule {
             None => Schedule::constant(policy),
-            Some(schedule) => {
-                schedule.then(time(*from), policy).map_err(|error| error.to_string())?
-            }
+            Some(schedule) => schedule
+                .then(time(*from), policy)
+                .map_err(|error| error.to_string())?,
         });
     }
     let policies = schedule.expect("every case has a policy");
@@ -128,8 +133,14 @@ fn of_engine(case: &Case, moments: &BTreeSet<Time>) -> Result<Answers, String> {
     let view = case
         .view
         .as_ref()
-        .map_or(Perspective::Consortium, |member| Perspective::Member(id(member)));
-    let setting = EvaluationContext { policies: &policies, members: &members, view };
+        .map_or(Perspective::Consortium, |member| {
+            Perspective::Member(id(member))
+        });
+    let setting = EvaluationContext {
+        policies: &policies,
+        members: &members,
+        view,
+    };
     let subjects = file.subjects(&members);
     let answers = subjects.into_iter().map(|(name, subject)| {
         let answer = of_engine_on(&setting, &subject, moments);
@@ -148,7 +159,11 @@ fn of_engine_on(
         at: Time(transition.at.micros()),
         from: transition.from.to_string(),
         to: transition.to.to_string(),
-        because: transition.named(&subject.evidence, &subject.ids).into_iter().cloned().collect(),
+        because: transition
+            .named(&subject.evidence, &subject.ids)
+            .into_iter()
+            .cloned()
+            .collect(),
     });
     let moments = moments.iter().map(|at| Moment {
         at: *at,
@@ -156,7 +171,10 @@ fn of_engine_on(
         effective: timeline.effective(setting.policies, time(*at)).to_string(),
         until: timeline.until(time(*at)).map(|until| Time(until.micros())),
     });
-    Answer { transitions: transitions.collect(), moments: moments.collect() }
+    Answer {
+        transitions: transitions.collect(),
+        moments: moments.collect(),
+    }
 }
 
 fn time(time: Time) -> record::Time {
@@ -175,14 +193,36 @@ impl Answers {
 
 impl fmt::Display for Answers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (subject, Answer { transitions, moments }) in &self.0 {
+        for (
+            subject,
+            Answer {
+                transitions,
+                moments,
+            },
+        ) in &self.0
+        {
             writeln!(f, "{subject}")?;
-            for Transition { at, from, to, because } in transitions {
+            for Transition {
+                at,
+                from,
+                to,
+                because,
+            } in transitions
+            {
                 writeln!(f, "  {at} {from} -> {to} because of {}", because.join(" "))?;
             }
-            for Moment { at, announced, effective, until } in moments {
+            for Moment {
+                at,
+                announced,
+                effective,
+                until,
+            } in moments
+            {
                 let until = until.map_or("ever".to_owned(), |until| until.to_string());
-                writeln!(f, "    at {at} {announced}, effective {effective}, until {until}")?;
+                writeln!(
+                    f,
+                    "    at {at} {announced}, effective {effective}, until {until}"
+                )?;
             }
         }
         Ok(())

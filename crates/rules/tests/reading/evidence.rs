@@ -201,11 +201,19 @@ impl Evidence {
         lines.retain(|line| members.contains(&line.issuer));
         // Stable: where time and issuer are equal, the lines keep their order.
         lines.sort_by_key(|line| (line.time, line.issuer.clone()));
-        let mut evidence = Self { subjects, ..Self::default() };
+        let mut evidence = Self {
+            subjects,
+            ..Self::default()
+        };
         for (order, Line { issuer, time, says }) in lines.into_iter().enumerate() {
             macro_rules! put {
                 ($list:ident, $says:expr) => {
-                    evidence.$list.push(Statement { order, issuer, time, says: $says })
+                    evidence.$list.push(Statement {
+                        order,
+                        issuer,
+                        time,
+                        says: $says,
+                    })
                 };
             }
             match says {

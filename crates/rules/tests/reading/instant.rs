@@ -83,12 +83,18 @@ impl TryFrom<String> for Time {
             .map(str::parse)
             .collect::<Result<_, _>>()
             .map_err(|_| wrong())?;
-        let [year, month, day, hour, minute, second] = numbers[..] else { return Err(wrong()) };
+        let [year, month, day, hour, minute, second] = numbers[..] else {
+            return Err(wrong());
+        };
         let micros: i64 = format!("{decimals:0<6}").parse().map_err(|_| wrong())?;
         let days = (1970..year).map(days_of_year).sum::<i64>()
-            + (1..month).map(|month| days_of_month(year, month)).sum::<i64>()
+            + (1..month)
+                .map(|month| days_of_month(year, month))
+                .sum::<i64>()
             + (day - 1);
-        Ok(Self(days * DAY + ((hour * 60 + minute) * 60 + second) * SECOND + micros))
+        Ok(Self(
+            days * DAY + ((hour * 60 + minute) * 60 + second) * SECOND + micros,
+        ))
     }
 }
 
@@ -107,7 +113,11 @@ impl fmt::Display for Time {
         }
         let (seconds, micros) = (micros / SECOND, micros % SECOND);
         let (hour, minute, second) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
-        write!(f, "{year}-{month:02}-{:02}T{hour:02}:{minute:02}:{second:02}", days + 1)?;
+        write!(
+            f,
+            "{year}-{month:02}-{:02}T{hour:02}:{minute:02}:{second:02}",
+            days + 1
+        )?;
         if micros > 0 {
             write!(f, ".{}", format!("{micros:06}").trim_end_matches('0'))?;
         }
@@ -130,6 +140,9 @@ impl TryFrom<String> for Span {
             "d" => DAY,
             _ => return Err(wrong()),
         };
-        text[..digits].parse::<i64>().map(|number| Self(number * unit)).map_err(|_| wrong())
+        text[..digits]
+            .parse::<i64>()
+            .map(|number| Self(number * unit))
+            .map_err(|_| wrong())
     }
 }

@@ -15,17 +15,25 @@ use answer::{Answers, both};
 use cases::Case;
 
 fn number(variable: &str) -> Option<u64> {
-    env::var(variable).ok().map(|text| text.parse().expect("a whole number"))
+    env::var(variable)
+        .ok()
+        .map(|text| text.parse().expect("a whole number"))
 }
 
 /// Both answers, where they differ.
 fn difference(case: &Case) -> Option<(Answers, Answers)> {
-    both(case).ok().filter(|(engine, reading)| engine != reading)
+    both(case)
+        .ok()
+        .filter(|(engine, reading)| engine != reading)
 }
 
 /// Leaves out whatever lines of evidence and policies the answers still differ without.
 fn shrunk(mut case: Case) -> Case {
-    while let Some(smaller) = case.smaller().into_iter().find(|it| difference(it).is_some()) {
+    while let Some(smaller) = case
+        .smaller()
+        .into_iter()
+        .find(|it| difference(it).is_some())
+    {
         case = smaller;
     }
     case
@@ -50,7 +58,10 @@ fn compare(first: u64, cases: u64) {
 
 #[test]
 fn the_engine_decides_as_the_rules_say() {
-    compare(number("READING_SEED").unwrap_or(0), number("READING_CASES").unwrap_or(300));
+    compare(
+        number("READING_SEED").unwrap_or(0),
+        number("READING_CASES").unwrap_or(300),
+    );
 }
 
 /// That is why a charter version with the same policy needs no new decisions.
@@ -60,13 +71,24 @@ fn a_change_to_the_same_policy_changes_no_decision() {
         let case = Case::random(seed);
         let expected = answer::of_engine_alone(&case).expect("a valid case");
         for other in 0..4 {
-            let (from, _) = Case::random(seed * 4 + other).policies.pop().expect("a policy");
+            let (from, _) = Case::random(seed * 4 + other)
+                .policies
+                .pop()
+                .expect("a policy");
             let mut longer = case.clone();
-            let place = longer.policies.partition_point(|(since, _)| *since <= from).max(1);
-            longer.policies.insert(place, (from, longer.policies[place - 1].1.clone()));
+            let place = longer
+                .policies
+                .partition_point(|(since, _)| *since <= from)
+                .max(1);
+            longer
+                .policies
+                .insert(place, (from, longer.policies[place - 1].1.clone()));
             // It is refused if another policy begins at the same instant.
             if let Ok(answers) = answer::of_engine_alone(&longer) {
-                assert!(answers == expected, "seed {seed}\n{longer}\n{answers}\n{expected}");
+                assert!(
+                    answers == expected,
+                    "seed {seed}\n{longer}\n{answers}\n{expected}"
+                );
             }
         }
     }

@@ -160,19 +160,31 @@ impl Policy {
 
     /// The group of a member, named after the first in it. Anyone else is a group alone.
     pub(crate) fn group<'a>(&'a self, member: &'a str) -> &'a str {
-        let group = self.groups.iter().find(|group| group.iter().any(|name| name == member));
+        let group = self
+            .groups
+            .iter()
+            .find(|group| group.iter().any(|name| name == member));
         group.map_or(member, |group| &group[0])
     }
 
     /// Whether subjects of this type of identifier may be brought to `measure`.
     pub(crate) fn id_type_allows(&self, id_type: &str, measure: Measure) -> bool {
-        self.id_type.get(id_type).is_none_or(|id_type| measure <= id_type.ceiling)
+        self.id_type
+            .get(id_type)
+            .is_none_or(|id_type| measure <= id_type.ceiling)
     }
 
     /// Whether flags of this reason support `measure` while they are disputed.
     pub(crate) fn dispute_allows(&self, reason: &str, measure: Measure) -> bool {
-        let default = if reason == "FRAUD_SUSPECTED" { Measure::Freeze } else { Measure::Review };
-        let ceiling = self.reason.get(reason).and_then(|reason| reason.disputed_ceiling);
+        let default = if reason == "FRAUD_SUSPECTED" {
+            Measure::Freeze
+        } else {
+            Measure::Review
+        };
+        let ceiling = self
+            .reason
+            .get(reason)
+            .and_then(|reason| reason.disputed_ceiling);
         measure <= ceiling.unwrap_or(default)
     }
 }

@@ -67,7 +67,13 @@ impl Applicant {
         };
         // Whoever is in other groups changes nothing for this one.
         let dice = dice(seed, Stream::Applicant, number as u64, u64::from(in_group));
-        Some(Self::draw(scenario, borrower, (number, group), scenario.start, dice))
+        Some(Self::draw(
+            scenario,
+            borrower,
+            (number, group),
+            scenario.start,
+            dice,
+        ))
     }
 
     /// Somebody who applies as `group` says, whose onset is counted from `start`.
@@ -119,16 +125,30 @@ impl Applicant {
             && let Some(&platform) = lenders.last()
         {
             // Trying again does not change the result of a request for proof.
-            let review = (scenario.review.after.draw(&mut dice), happens(&mut dice, refused_ppm));
+            let review = (
+                scenario.review.after.draw(&mut dice),
+                happens(&mut dice, refused_ppm),
+            );
             for _ in 0..line.drawdowns.draw(&mut dice) {
                 let after = line.after.draw(&mut dice);
                 let drawn = request(platform, after, line.amount, &mut dice);
-                applications.push(Application { kind: RequestKind::Drawdown, review, ..drawn });
+                applications.push(Application {
+                    kind: RequestKind::Drawdown,
+                    review,
+                    ..drawn
+                });
             }
         }
         applications.sort_by_key(|application| application.at);
         let takes = usize::try_from(takes).unwrap_or(usize::MAX);
-        Self { borrower, group: number, applications, is_one_journey, takes, repays_after }
+        Self {
+            borrower,
+            group: number,
+            applications,
+            is_one_journey,
+            takes,
+            repays_after,
+        }
     }
 }
 

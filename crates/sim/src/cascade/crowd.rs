@@ -44,7 +44,11 @@ impl Crowd {
             standing.is_some_and(|it| it != FlagStatus::NotYet && !it.has_ended())
         };
         let mut measures = vec![None; world.members.len()];
-        for receipt in evidence.receipts.iter().filter(|receipt| receipt.position.time <= now) {
+        for receipt in evidence
+            .receipts
+            .iter()
+            .filter(|receipt| receipt.position.time <= now)
+        {
             let counts = match &receipt.ground {
                 ReceiptBasis::Unnamed => true,
                 ReceiptBasis::Flags(flags) => flags.iter().any(live),
@@ -64,7 +68,11 @@ impl Crowd {
 
     /// The answers to what `asked` asks, over all its peers and without regard to who evaluates.
     pub(super) fn counts(&self, asked: &PeerRule) -> Vec<u64> {
-        asked.thresholds.iter().map(|(measure, _)| self.acting(&asked.peers, *measure)).collect()
+        asked
+            .thresholds
+            .iter()
+            .map(|(measure, _)| self.acting(&asked.peers, *measure))
+            .collect()
     }
 
     /// Which thresholds are met for a platform, given the counts over all peers.
@@ -88,7 +96,9 @@ impl PeerRule {
     /// What the policies of a schedule ask, one after another.
     pub(super) fn of(schedule: &Schedule, members: &[MemberId]) -> Vec<Self> {
         let from = std::iter::once(Time::MIN).chain(schedule.switches());
-        from.zip(schedule.all()).map(|(from, policy)| Self::policy(from, policy, members)).collect()
+        from.zip(schedule.all())
+            .map(|(from, policy)| Self::policy(from, policy, members))
+            .collect()
     }
 
     fn policy(from: Time, policy: &Policy, members: &[MemberId]) -> Self {
@@ -98,13 +108,20 @@ impl PeerRule {
             .filter(|(_, member)| policy.peers.is_empty() || policy.peers.contains(member))
             .map(|(platform, _)| platform);
         let rules = policy.measures.iter().flat_map(|(measure, some)| {
-            some.rules.iter().map(move |rule| (*measure, rule.peer_permille))
+            some.rules
+                .iter()
+                .map(move |rule| (*measure, rule.peer_permille))
         });
-        let mut thresholds: Vec<(Measure, u64)> =
-            rules.filter(|(_, permille)| counts && *permille > 0).collect();
+        let mut thresholds: Vec<(Measure, u64)> = rules
+            .filter(|(_, permille)| counts && *permille > 0)
+            .collect();
         thresholds.sort_unstable();
         thresholds.dedup();
-        Self { from, peers: peers.collect(), thresholds }
+        Self {
+            from,
+            peers: peers.collect(),
+            thresholds,
+        }
     }
 
     /// Whether a platform's receipts count.
@@ -129,12 +146,18 @@ pub(super) fn ends(world: &World<'_>, plan: &Plan) -> Vec<Time> {
         match &act.placed.statement {
             Statement::Flag(flag) => {
                 ends.extend(flag.expires_at);
-                let lives = policies.all().filter_map(|policy| policy.reasons.get(&flag.reason));
+                let lives = policies
+                    .all()
+                    .filter_map(|policy| policy.reasons.get(&flag.reason));
                 ends.extend(lives.map(|reason| flag.observed_at.plus(reason.max_life)));
             }
             Statement::Dispute(_) => {
                 let at = act.placed.position.time;
-                ends.extend(policies.all().map(|policy| at.plus(policy.dispute_deadline)));
+                ends.extend(
+                    policies
+                        .all()
+                        .map(|policy| at.plus(policy.dispute_deadline)),
+                );
             }
             _ => {}
         }

@@ -46,7 +46,11 @@ pub(super) fn dice(seed: u64, stream: Stream, one: u64, two: u64) -> Dice {
 
 /// The seed of the `run`-th of several runs: the first has the seed that was given.
 pub fn seed_of_run(seed: u64, run: u32) -> u64 {
-    if run == 0 { seed } else { dice(seed, Stream::Run, u64::from(run), 0).next() }
+    if run == 0 {
+        seed
+    } else {
+        dice(seed, Stream::Run, u64::from(run), 0).next()
+    }
 }
 
 /// Whether something happens that happens so many times in a million.

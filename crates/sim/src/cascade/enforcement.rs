@@ -46,8 +46,18 @@ pub(super) struct Enforcement {
 
 impl Enforcement {
     pub(super) fn new(seed: u64, borrower: u32, platform: u32) -> Self {
-        let dice = dice(seed, Stream::Enforcement, u64::from(borrower), u64::from(platform));
-        Self { dice, intended: Measure::None, due: Vec::new(), decisions: 0 }
+        let dice = dice(
+            seed,
+            Stream::Enforcement,
+            u64::from(borrower),
+            u64::from(platform),
+        );
+        Self {
+            dice,
+            intended: Measure::None,
+            due: Vec::new(),
+            decisions: 0,
+        }
     }
 
     /// A decision takes effect. What was due before it has been done by then.
@@ -56,19 +66,38 @@ impl Enforcement {
         let policy = world.kind(platform).schedule.at(at);
         let free = without_person(policy, measure);
         let delays = world.scenario.delays.of(platform);
-        let delay = if free >= self.intended { delays.react } else { delays.reopen };
+        let delay = if free >= self.intended {
+            delays.react
+        } else {
+            delays.reopen
+        };
         let put = at.plus(delay.draw(&mut self.dice));
         let decision = self.decisions;
         self.decisions += 1;
-        self.due.retain(|due| due.task == Task::PutInForce && due.change.at < put);
-        let change = Change { at: put, measure: free };
-        self.due.push(Due { change, task: Task::PutInForce, decision });
+        self.due
+            .retain(|due| due.task == Task::PutInForce && due.change.at < put);
+        let change = Change {
+            at: put,
+            measure: free,
+        };
+        self.due.push(Due {
+            change,
+            task: Task::PutInForce,
+            decision,
+        });
         self.intended = free;
         if measure > free {
             let (answer, confirms) = answer(world, plan, new, &mut self.dice);
             if confirms {
-                let change = Change { at: answer.max(put), measure };
-                self.due.push(Due { change, task: Task::Confirm, decision });
+                let change = Change {
+                    at: answer.max(put),
+                    measure,
+                };
+                self.due.push(Due {
+                    change,
+                    task: Task::Confirm,
+                    decision,
+                });
             }
         }
     }
@@ -80,12 +109,18 @@ impl Enforcement {
 
     /// Does the first thing that is due at `until` or before; says by which decision, counted from 0.
     pub(super) fn act(&mut self, until: Time) -> Option<(Change, usize)> {
-        let first = self.due.iter().enumerate().min_by_key(|(index, due)| (due.change.at, *index));
+        let first = self
+            .due
+            .iter()
+            .enumerate()
+            .min_by_key(|(index, due)| (due.change.at, *index));
         let (index, due) = first?;
         if due.change.at > until {
             return None;
         }
-        let Due { change, decision, .. } = *due;
+        let Due {
+            change, decision, ..
+        } = *due;
         self.due.remove(index);
         self.intended = change.measure;
         Some((change, decision))
@@ -101,13 +136,21 @@ pub(super) fn answer(
 ) -> (Time, bool) {
     let review = &world.scenario.review;
     let deserved = plan.deserves(at) >= measure;
-    let chance = if deserved { review.confirms_true_ppm } else { review.confirms_false_ppm };
+    let chance = if deserved {
+        review.confirms_true_ppm
+    } else {
+        review.confirms_false_ppm
+    };
     (at.plus(review.after.draw(dice)), happens(dice, chance))
 }
 
 /// The greatest measure up to `measure` that needs no person.
 pub(super) fn without_person(policy: &Policy, measure: Measure) -> Measure {
-    let up_to = Measure::ALL.iter().copied().rev().filter(|lesser| *lesser <= measure);
+    let up_to = Measure::ALL
+        .iter()
+        .copied()
+        .rev()
+        .filter(|lesser| *lesser <= measure);
     let mut free = up_to.filter(|lesser| policy.confirm_of(*lesser) == Confirm::Auto);
     free.next().unwrap_or(Measure::None)
 }
@@ -145,7 +188,9 @@ pub(super) fn push(changes: &mut Vec<Change>, new: Change) {
 
 /// The measure after all changes.
 pub(super) fn measure_after(changes: &[Change]) -> Measure {
-    changes.last().map_or(Measure::None, |change| change.measure)
+    changes
+        .last()
+        .map_or(Measure::None, |change| change.measure)
 }
 
 /// The measure at an instant.
@@ -157,7 +202,11 @@ pub(super) fn measure_at(changes: &[Change], at: Time) -> Measure {
 /// The greater of two at every instant.
 pub(super) fn greater(one: &[Change], other: &[Change]) -> Vec<Change> {
     if one.is_empty() || other.is_empty() {
-        return if one.is_empty() { other.to_vec() } else { one.to_vec() };
+        return if one.is_empty() {
+            other.to_vec()
+        } else {
+            one.to_vec()
+        };
     }
     let mut instants: Vec<Time> = one.iter().chain(other).map(|change| change.at).collect();
     instants.sort_unstable();

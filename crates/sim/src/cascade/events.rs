@@ -78,8 +78,10 @@ impl Log {
 
     /// Adds what came of somebody's applications.
     pub(super) fn applicant(&mut self, world: &World<'_>, applicant: &Applicant, course: &Course) {
-        let (borrower, group) =
-            (applicant.borrower, &world.scenario.applicants[applicant.group].name);
+        let (borrower, group) = (
+            applicant.borrower,
+            &world.scenario.applicants[applicant.group].name,
+        );
         let mut lines = Vec::new();
         for (asked, answer) in applicant.applications.iter().zip(&course.answers) {
             let platform = world.members[asked.platform as usize];
@@ -125,7 +127,9 @@ impl Log {
 /// Which lock brought about the one that begins here.
 fn begun_as(world: &World<'_>, begun: &LockOrigin) -> String {
     let after = begun.after.map(|whose| world.members[whose as usize]);
-    let after = after.map(|whose| format!(r#","after":"{whose}""#)).unwrap_or_default();
+    let after = after
+        .map(|whose| format!(r#","after":"{whose}""#))
+        .unwrap_or_default();
     format!(r#","generation":{}{after}"#, begun.generation)
 }
 
@@ -143,7 +147,9 @@ fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
     let more = match &act.placed.statement {
         Statement::Flag(flag) => {
             let truth = act.flag;
-            let cause = truth.map_or("", |truth| &world.scenario.causes[truth.cause as usize].name);
+            let cause = truth.map_or("", |truth| {
+                &world.scenario.causes[truth.cause as usize].name
+            });
             let mistaken = truth.is_some_and(|truth| truth.rightness == Rightness::Mistaken);
             let derived = flag.derived_from.first().map(&ordinal);
             let mut more = format!(
@@ -157,17 +163,28 @@ fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
             more
         }
         Statement::Withdraw(withdraw) => {
-            format!(r#","target":{},"cause":"{}""#, ordinal(&withdraw.statement), withdraw.cause)
+            format!(
+                r#","target":{},"cause":"{}""#,
+                ordinal(&withdraw.statement),
+                withdraw.cause
+            )
         }
         Statement::Recall(recall) => format!(r#","cause":"{}""#, recall.cause),
         Statement::Dispute(dispute) => format!(r#","target":{}"#, ordinal(&dispute.flag)),
         Statement::Resolve(resolve) => {
-            format!(r#","target":{},"outcome":"{}""#, ordinal(&resolve.flag), resolve.outcome)
+            format!(
+                r#","target":{},"outcome":"{}""#,
+                ordinal(&resolve.flag),
+                resolve.outcome
+            )
         }
         Statement::Cure(cure) => format!(r#","cure":"{}""#, cure.kind),
         Statement::Activity(activity) => format!(r#","activity":"{}""#, activity.kind),
         Statement::Release(release) => {
-            format!(r#","of":"{}","sequence":{}"#, release.feed.member, release.sequence)
+            format!(
+                r#","of":"{}","sequence":{}"#,
+                release.feed.member, release.sequence
+            )
         }
         Statement::Receipt(_) | Statement::Seen(_) | Statement::Erase(_) => String::new(),
     };

@@ -135,7 +135,15 @@ pub(super) fn stories(
     alone: &[Vec<Change>],
 ) -> Result<Stories, NoConvergence> {
     let (alone, taken) = (alone_of(world, viewers, alone), said_by(plan));
-    let mut table = Table::new(Evaluation::WhereItMatters, world, eyes, plan, own, &alone, &taken);
+    let mut table = Table::new(
+        Evaluation::WhereItMatters,
+        world,
+        eyes,
+        plan,
+        own,
+        &alone,
+        &taken,
+    );
     table.play()?;
     Ok(table.told())
 }
@@ -154,15 +162,31 @@ pub(super) fn decisions(
     let viewers = viewers(world, plan);
     let alone = in_force(world, plan, &viewers);
     let (own, alone) = (own(world, plan), alone_of(world, &viewers, &alone));
-    let mut table = Table::new(Evaluation::WhereItMatters, world, eyes, plan, &own, &alone, taken);
+    let mut table = Table::new(
+        Evaluation::WhereItMatters,
+        world,
+        eyes,
+        plan,
+        &own,
+        &alone,
+        taken,
+    );
     table.play()?;
-    let Table { seats, receipts, .. } = table;
-    Ok((seats.into_iter().map(|seat| seat.decided).collect(), receipts))
+    let Table {
+        seats, receipts, ..
+    } = table;
+    Ok((
+        seats.into_iter().map(|seat| seat.decided).collect(),
+        receipts,
+    ))
 }
 
 /// When platforms speak in a plan.
 fn said_by(plan: &Plan) -> UsedInstants {
-    plan.acts.iter().map(|act| (act.platform, act.placed.position.time)).collect()
+    plan.acts
+        .iter()
+        .map(|act| (act.platform, act.placed.position.time))
+        .collect()
 }
 
 /// What would be decided by each platform if receipts counted for nothing.
@@ -176,7 +200,10 @@ pub(super) fn alone_of<'a>(
             viewer.alone == Some(platform)
                 || (viewer.alone.is_none() && viewer.kind == world.kind_of[platform as usize])
         };
-        viewers.iter().rposition(mine).map_or(&[][..], |index| &alone[index])
+        viewers
+            .iter()
+            .rposition(mine)
+            .map_or(&[][..], |index| &alone[index])
     };
     (0..world.scenario.platforms.count).map(of).collect()
 }
@@ -226,7 +253,9 @@ impl<'a> Table<'a> {
         loop {
             let planned = self.known.next(self.plan);
             let queued = self.queue.peek().map(|Reverse((at, _))| *at);
-            let Some(now) = planned.into_iter().chain(queued).min() else { break };
+            let Some(now) = planned.into_iter().chain(queued).min() else {
+                break;
+            };
             if now > end {
                 break;
             }
@@ -255,7 +284,9 @@ impl<'a> Table<'a> {
                 Event::Arrives(index) => {
                     let whose = self.arrive(index);
                     hearing.extend(
-                        self.eyes.followers[whose as usize].iter().filter(|p| **p != whose),
+                        self.eyes.followers[whose as usize]
+                            .iter()
+                            .filter(|p| **p != whose),
                     );
                 }
                 Event::Turns(platform) => {
@@ -290,10 +321,16 @@ impl<'a> Table<'a> {
             }
             let its = self.locks.iter().filter(|(whose, _)| *whose == platform);
             let begun = Some(its.map(|(_, begun)| *begun).collect());
-            stories.platforms.push(Story { platform, done, begun });
+            stories.platforms.push(Story {
+                platform,
+                done,
+                begun,
+            });
         }
-        stories.decisions =
-            alike.into_iter().map(|(changes, (first, count))| (first, count, changes)).collect();
+        stories.decisions = alike
+            .into_iter()
+            .map(|(changes, (first, count))| (first, count, changes))
+            .collect();
         stories.decisions.sort_by_key(|(first, ..)| *first);
         stories
     }
@@ -314,7 +351,12 @@ impl<'a> Seat<'a> {
             receipted: (Time::MIN, Measure::None),
             met: Vec::new(),
             settles: Time::MIN,
-            dice: dice(seed, Stream::Receipts, u64::from(borrower), u64::from(platform)),
+            dice: dice(
+                seed,
+                Stream::Receipts,
+                u64::from(borrower),
+                u64::from(platform),
+            ),
         }
     }
 }

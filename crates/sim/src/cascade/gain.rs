@@ -47,8 +47,11 @@ pub struct GainTally {
 impl GainTally {
     /// The figures of one borrower.
     pub(super) fn of(world: &World<'_>, plan: &Plan, stories: &Stories, loans: &LoanTally) -> Self {
-        let mut gain =
-            Self { at_risk: loans.alone.lent, lost: loans.together.lent, ..Self::default() };
+        let mut gain = Self {
+            at_risk: loans.alone.lent,
+            lost: loans.together.lent,
+            ..Self::default()
+        };
         for draw in &plan.draws {
             gain.at_risk += draw.amount;
             gain.lost += paid(world, plan, stories, draw);
@@ -63,7 +66,10 @@ impl GainTally {
                 if applicant.repays_after.is_none() {
                     gain.count_bad_attempt(answer.measure);
                 } else if answer.measure >= Measure::Review {
-                    let change = Change { at: application.at, measure: answer.measure };
+                    let change = Change {
+                        at: application.at,
+                        measure: answer.measure,
+                    };
                     imposed.push((application.platform, change));
                 }
             }
@@ -137,9 +143,18 @@ pub(super) fn paid(world: &World<'_>, plan: &Plan, stories: &Stories, draw: &Dra
     let scenario = world.scenario;
     let measure = measure_at(stories.done_by(draw.platform), draw.at);
     if scenario.effects.is_none() {
-        return if measure >= Measure::Freeze { 0 } else { draw.amount };
+        return if measure >= Measure::Freeze {
+            0
+        } else {
+            draw.amount
+        };
     }
-    let mut dice = dice(world.seed, Stream::Proof, plan.borrower.into(), draw.platform.into());
+    let mut dice = dice(
+        world.seed,
+        Stream::Proof,
+        plan.borrower.into(),
+        draw.platform.into(),
+    );
     if scenario.asks_for_proof(measure) && happens(&mut dice, scenario.proof_stops_ppm()) {
         return 0;
     }
@@ -148,7 +163,10 @@ pub(super) fn paid(world: &World<'_>, plan: &Plan, stories: &Stories, draw: &Dra
 
 /// What lenders that had flagged the borrower themselves refused of loans that are never repaid.
 pub(super) fn refused_by_issuers(plan: &Plan) -> u64 {
-    let bad = plan.answered.iter().filter(|(applicant, _)| applicant.repays_after.is_none());
+    let bad = plan
+        .answered
+        .iter()
+        .filter(|(applicant, _)| applicant.repays_after.is_none());
     bad.flat_map(|(applicant, course)| applicant.applications.iter().zip(&course.answers))
         .filter(|(application, _)| has_flagged(plan, application.platform, application.at))
         .map(|(application, answer)| application.amount - answer.offer)
@@ -190,7 +208,10 @@ fn is_cut_off(plan: &Plan, stories: &Stories, duration: Span, end: Time) -> bool
 
 /// Whether every lender asked refused the borrower, who then had no account to draw on either.
 fn is_refused_everywhere(plan: &Plan, stories: &Stories) -> bool {
-    let refused = plan.answered.iter().filter(|(_, course)| course.loans.is_empty());
+    let refused = plan
+        .answered
+        .iter()
+        .filter(|(_, course)| course.loans.is_empty());
     refused
         .filter_map(|(_, course)| course.answers.iter().map(|it| it.at).max())
         .any(|at| mildest_on_accounts(plan, stories, at).is_none_or(|it| it >= Measure::ZeroLimit))
@@ -199,5 +220,6 @@ fn is_refused_everywhere(plan: &Plan, stories: &Stories) -> bool {
 /// The mildest measure on the borrower's accounts, or `None` if there are none yet.
 fn mildest_on_accounts(plan: &Plan, stories: &Stories, at: Time) -> Option<Measure> {
     let open = plan.accounts().filter(|(_, opened)| *opened <= at);
-    open.map(|(platform, _)| measure_at(stories.done_by(platform), at)).min()
+    open.map(|(platform, _)| measure_at(stories.done_by(platform), at))
+        .min()
 }

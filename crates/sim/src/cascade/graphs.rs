@@ -36,9 +36,10 @@ fn draw(kind: &GraphKind, seed: u64, followed: &mut [Vec<u32>]) -> Result<(), Gr
             graph::erdos_renyi(count, Chance::of(*mean_degree_milli, pairs), &mut dice)?
         }
         GraphKind::Preferential { links } => graph::barabasi_albert(count, *links, &mut dice)?,
-        GraphKind::SmallWorld { degree, rewired_ppm } => {
-            graph::watts_strogatz(count, *degree, Chance::of(*rewired_ppm, PPM), &mut dice)?
-        }
+        GraphKind::SmallWorld {
+            degree,
+            rewired_ppm,
+        } => graph::watts_strogatz(count, *degree, Chance::of(*rewired_ppm, PPM), &mut dice)?,
         GraphKind::Degrees(degrees) => graph::configuration(degrees, &mut dice)?,
         GraphKind::Given(edges) => {
             for (from, to) in edges {

@@ -74,8 +74,10 @@ impl Harm {
         let mut wrongful = None::<(Time, Time)>;
         let is_deserved = |at| plan.deserves(at) >= scenario.watch;
         for story in &stories.platforms {
-            let unasked =
-                story.done.iter().take_while(|it| !has_flagged(plan, story.platform, it.at));
+            let unasked = story
+                .done
+                .iter()
+                .take_while(|it| !has_flagged(plan, story.platform, it.at));
             elsewhere = elsewhere.max(gravest(&story.done[..unasked.count()]));
             let locks = spans(&story.done, scenario);
             platforms += usize::from(!locks.is_empty());
@@ -93,20 +95,32 @@ impl Harm {
                 }
             }
         }
-        let deserved = plan.truths.iter().map(|it| it.deserves).max().unwrap_or(Measure::None);
+        let deserved = plan
+            .truths
+            .iter()
+            .map(|it| it.deserves)
+            .max()
+            .unwrap_or(Measure::None);
         harm.elsewhere[usize::from(elsewhere.number())][usize::from(deserved < elsewhere)] += 1;
         if let Some((locked, lifted)) = wrongful {
             let micros = |from: Time, until: Time| until.since(from).micros().unsigned_abs();
             let rules = &scenario.policies.at(locked).activities;
             let evidence =
-                plan.acts.iter().map(|act| &act.placed).filter(|it| match &it.statement {
-                    Statement::Activity(activity) => rules
-                        .iter()
-                        .any(|rule| rule.kind == activity.kind && rule.measure >= scenario.watch),
-                    other => matches!(other, Statement::Flag(_)),
-                });
-            let flagged = evidence.map(|it| it.position.time).filter(|at| *at <= locked).max();
-            harm.spread_after.extend(flagged.map(|at| micros(at, locked)));
+                plan.acts
+                    .iter()
+                    .map(|act| &act.placed)
+                    .filter(|it| match &it.statement {
+                        Statement::Activity(activity) => rules.iter().any(|rule| {
+                            rule.kind == activity.kind && rule.measure >= scenario.watch
+                        }),
+                        other => matches!(other, Statement::Flag(_)),
+                    });
+            let flagged = evidence
+                .map(|it| it.position.time)
+                .filter(|at| *at <= locked)
+                .max();
+            harm.spread_after
+                .extend(flagged.map(|at| micros(at, locked)));
             if lifted < scenario.end() {
                 harm.lifted_after.push(micros(locked, lifted));
             } else {
@@ -116,7 +130,12 @@ impl Harm {
         let is_mistake = tally.persons_locked_true == 0
             && (tally.persons_flagged_mistaken > 0 || deserved < elsewhere);
         is_lifted &= tally.flags_taken_back == tally.flags_mistaken;
-        let example = Example { platforms, elsewhere, is_lifted, borrower: Reverse(plan.borrower) };
+        let example = Example {
+            platforms,
+            elsewhere,
+            is_lifted,
+            borrower: Reverse(plan.borrower),
+        };
         harm.examples[usize::from(is_mistake)] = example.if_restricted();
         harm
     }
@@ -124,17 +143,27 @@ impl Harm {
     /// The example that one person of a scenario with applicants gives.
     pub(super) fn of_applicant(borrower: u32, loans: &LoanTally, course: &Course) -> Self {
         let mut harm = Self::default();
-        let elsewhere = course.answers.iter().map(|it| it.measure).max().unwrap_or(Measure::None);
+        let elsewhere = course
+            .answers
+            .iter()
+            .map(|it| it.measure)
+            .max()
+            .unwrap_or(Measure::None);
         let platforms = course.answers.iter().filter(|it| it.offer == 0).count();
-        let example =
-            Example { platforms, elsewhere, is_lifted: false, borrower: Reverse(borrower) };
+        let example = Example {
+            platforms,
+            elsewhere,
+            is_lifted: false,
+            borrower: Reverse(borrower),
+        };
         harm.examples[usize::from(loans.honest > 0)] = example.if_restricted();
         harm
     }
 
     pub(super) fn add(&mut self, other: Self) {
         let sums = self.elsewhere.as_flattened_mut().iter_mut();
-        sums.zip(other.elsewhere.as_flattened()).for_each(|(sum, more)| *sum += more);
+        sums.zip(other.elsewhere.as_flattened())
+            .for_each(|(sum, more)| *sum += more);
         self.rightly_locked_elsewhere += other.rightly_locked_elsewhere;
         self.wrongful_micros += other.wrongful_micros;
         self.outlasting_micros += other.outlasting_micros;

@@ -54,7 +54,10 @@ impl HeldStatements {
     /// were written.
     pub(super) fn mark(&self, borrower: u32, acts: &mut [Act]) {
         let first = self.0.partition_point(|(earlier, _)| *earlier < borrower);
-        for (_, ordinal) in self.0[first..].iter().take_while(|(whose, _)| *whose == borrower) {
+        for (_, ordinal) in self.0[first..]
+            .iter()
+            .take_while(|(whose, _)| *whose == borrower)
+        {
             if let Some(act) = acts.get_mut(*ordinal as usize) {
                 act.placed.held = true;
             }

@@ -138,12 +138,20 @@ impl Course {
         }
         let mut loans = lending.loans;
         loans.sort_by_key(|loan| loan.at);
-        Self { answers: lending.answers.into_iter().flatten().collect(), loans, seen: lending.seen }
+        Self {
+            answers: lending.answers.into_iter().flatten().collect(),
+            loans,
+            seen: lending.seen,
+        }
     }
 
     /// When a lender first refused.
     pub(super) fn first_refusal(&self) -> Option<Time> {
-        self.answers.iter().filter(|answer| answer.offer == 0).map(|answer| answer.at).min()
+        self.answers
+            .iter()
+            .filter(|answer| answer.offer == 0)
+            .map(|answer| answer.at)
+            .min()
     }
 }
 
@@ -175,7 +183,13 @@ impl Lending<'_> {
 
     /// A lender is asked, records the request if it is an application, and decides.
     fn applies(&mut self, index: usize, now: Time) -> Answer {
-        let Application { kind, platform, amount, gossip, .. } = self.applicant.applications[index];
+        let Application {
+            kind,
+            platform,
+            amount,
+            gossip,
+            ..
+        } = self.applicant.applications[index];
         let measure = match kind {
             RequestKind::NewLoan => {
                 self.see(platform, ActivityKind::Applied, now, gossip.0);
@@ -191,14 +205,24 @@ impl Lending<'_> {
         if self.world.scenario.asks_for_proof(measure) {
             return self.asks(index, measure, offer, now);
         }
-        Answer { at: now, is_asked: false, measure, offer }
+        Answer {
+            at: now,
+            is_asked: false,
+            measure,
+            offer,
+        }
     }
 
     /// Somebody at a lender looks before it offers so much.
     fn asks(&self, index: usize, measure: Measure, offer: u64, now: Time) -> Answer {
         let (after, is_refused) = self.applicant.applications[index].review;
         let offer = if is_refused { 0 } else { offer };
-        Answer { at: now.plus(after), measure, is_asked: true, offer }
+        Answer {
+            at: now.plus(after),
+            measure,
+            is_asked: true,
+            offer,
+        }
     }
 
     /// A lender's answer is there.
@@ -241,7 +265,13 @@ impl Lending<'_> {
 
     /// Takes what a lender offers, if it still offers anything.
     fn take(&mut self, index: usize, now: Time) -> Payout {
-        let Application { at, platform, amount, gossip, .. } = self.applicant.applications[index];
+        let Application {
+            at,
+            platform,
+            amount,
+            gossip,
+            ..
+        } = self.applicant.applications[index];
         let Some(mut answer) = self.answers[index].filter(|answer| answer.offer > 0) else {
             return Payout::Refused;
         };
@@ -252,16 +282,29 @@ impl Lending<'_> {
                 self.answers[index] = Some(answer);
                 return Payout::Asked(answer.at);
             }
-            let lends = self.world.scenario.payable(measure, amount).min(answer.offer);
+            let lends = self
+                .world
+                .scenario
+                .payable(measure, amount)
+                .min(answer.offer);
             if lends < answer.offer {
-                answer = Answer { at: now, measure, offer: lends, ..answer };
+                answer = Answer {
+                    at: now,
+                    measure,
+                    offer: lends,
+                    ..answer
+                };
                 self.answers[index] = Some(answer);
             }
             if lends == 0 {
                 return Payout::Refused;
             }
         }
-        self.loans.push(Loan { at: now, platform, amount: answer.offer });
+        self.loans.push(Loan {
+            at: now,
+            platform,
+            amount: answer.offer,
+        });
         self.see(platform, ActivityKind::Granted, now, gossip.1);
         Payout::Paid
     }
@@ -269,7 +312,11 @@ impl Lending<'_> {
     /// A lender records what it sees.
     fn see(&mut self, platform: u32, kind: ActivityKind, now: Time, gossip: Span) {
         let is_loan = kind == ActivityKind::Granted;
-        let ends = self.applicant.repays_after.filter(|_| is_loan).map(|after| now.plus(after));
+        let ends = self
+            .applicant
+            .repays_after
+            .filter(|_| is_loan)
+            .map(|after| now.plus(after));
         let position = Position {
             time: now,
             member: self.world.members[platform as usize],
@@ -290,7 +337,12 @@ impl Lending<'_> {
             answers: Vec::new(),
         };
         let end_arrives = ends.map(|ends| ends.plus(gossip));
-        self.seen.push(Seen { platform, arrives: now.plus(gossip), activity, end_arrives });
+        self.seen.push(Seen {
+            platform,
+            arrives: now.plus(gossip),
+            activity,
+            end_arrives,
+        });
     }
 
     /// The measure that a lender enforces on an application: what is announced at once, as far as it needs no
@@ -312,20 +364,38 @@ impl Lending<'_> {
             let is_own = act.platform == platform && act.placed.position.time <= now;
             is_own || act.arrives <= now
         };
-        let acts: Vec<_> = self.acts.iter().filter(is_known).map(|it| it.placed.clone()).collect();
+        let acts: Vec<_> = self
+            .acts
+            .iter()
+            .filter(is_known)
+            .map(|it| it.placed.clone())
+            .collect();
         let (mut evidence, _) = assemble(&acts);
         let has_others = !evidence.activities.is_empty();
         evidence.activities.extend(known);
         if has_others {
-            evidence.activities.sort_by_key(|activity| activity.position);
+            evidence
+                .activities
+                .sort_by_key(|activity| activity.position);
         }
         let evidence = self.scope.select(own_view, Cow::Owned(evidence));
         let policies = &self.world.kind(platform).schedule;
         let (view, own) = match self.world.scenario.effects {
-            Some(_) => (own_view, measure_at(&own_changes(self.world, self.acts, platform), now)),
+            Some(_) => (
+                own_view,
+                measure_at(&own_changes(self.world, self.acts, platform), now),
+            ),
             None => (Perspective::Consortium, Measure::None),
         };
-        let setting = EvaluationContext { policies, members: &self.world.all, view };
-        without_person(policies.at(now), timeline(&setting, &evidence).announced(now)).max(own)
+        let setting = EvaluationContext {
+            policies,
+            members: &self.world.all,
+            view,
+        };
+        without_person(
+            policies.at(now),
+            timeline(&setting, &evidence).announced(now),
+        )
+        .max(own)
     }
 }

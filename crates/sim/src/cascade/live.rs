@@ -50,7 +50,10 @@ impl KnownStatements {
     pub(super) fn nothing(plan: &Plan) -> Self {
         let mut waiting: Vec<usize> = (0..plan.acts.len()).collect();
         waiting.sort_by_key(|index| std::cmp::Reverse((plan.acts[*index].arrives, *index)));
-        Self { placed: Vec::with_capacity(plan.acts.len()), waiting }
+        Self {
+            placed: Vec::with_capacity(plan.acts.len()),
+            waiting,
+        }
     }
 
     /// When something arrives next.
@@ -67,7 +70,9 @@ impl KnownStatements {
                 break;
             }
             self.waiting.pop();
-            let place = self.placed.partition_point(|other| other.position < act.placed.position);
+            let place = self
+                .placed
+                .partition_point(|other| other.position < act.placed.position);
             self.placed.insert(place, act.placed.clone());
         }
         self.waiting.len() < before
@@ -80,7 +85,11 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
     let kinds = world.kinds.iter().enumerate();
     let mut viewers: Vec<Viewer> = kinds
         .filter(|(_, kind)| !kind.platforms.is_empty())
-        .map(|(kind, _)| Viewer { kind, view: Perspective::Consortium, alone: None })
+        .map(|(kind, _)| Viewer {
+            kind,
+            view: Perspective::Consortium,
+            alone: None,
+        })
         .collect();
     let private: BTreeSet<u32> = plan
         .acts
@@ -97,7 +106,11 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
     for platform in private {
         let view = Perspective::Member(world.members[platform as usize]);
         let kind = world.kind_of[platform as usize];
-        viewers.push(Viewer { kind, view, alone: Some(platform) });
+        viewers.push(Viewer {
+            kind,
+            view,
+            alone: Some(platform),
+        });
     }
     viewers
 }
@@ -113,9 +126,15 @@ pub(super) fn in_force(world: &World<'_>, plan: &Plan, viewers: &[Viewer]) -> Ve
         let (all, _) = assemble(&known.placed);
         for (viewer, changes) in viewers.iter().zip(&mut changes) {
             let schedule = &world.kinds[viewer.kind].schedule;
-            let setting =
-                EvaluationContext { policies: schedule, members: &world.all, view: viewer.view };
-            let evidence = world.scenario.scope.select(viewer.view, Cow::Borrowed(&all));
+            let setting = EvaluationContext {
+                policies: schedule,
+                members: &world.all,
+                view: viewer.view,
+            };
+            let evidence = world
+                .scenario
+                .scope
+                .select(viewer.view, Cow::Borrowed(&all));
             let timeline = timeline(&setting, &evidence);
             within(&timeline, schedule, (now, until.min(end)), changes);
         }
@@ -131,10 +150,22 @@ fn within(
     changes: &mut Vec<Change>,
 ) {
     if timeline.transitions.is_empty() {
-        push(changes, Change { at: now, measure: interlock_record::Measure::None });
+        push(
+            changes,
+            Change {
+                at: now,
+                measure: interlock_record::Measure::None,
+            },
+        );
         return;
     }
-    push(changes, Change { at: now, measure: timeline.effective(schedule, now) });
+    push(
+        changes,
+        Change {
+            at: now,
+            measure: timeline.effective(schedule, now),
+        },
+    );
     for (at, measure) in timeline.effective_changes(schedule) {
         if now < at && at < until {
             push(changes, Change { at, measure });
@@ -144,16 +175,26 @@ fn within(
 
 /// What each platform that flagged the borrower does on the ground of its own flags, held or not.
 pub(super) fn own(world: &World<'_>, plan: &Plan) -> Vec<(u32, Vec<Change>)> {
-    let mut platforms: Vec<u32> =
-        plan.acts.iter().filter(|act| is_first_hand(act)).map(|act| act.platform).collect();
+    let mut platforms: Vec<u32> = plan
+        .acts
+        .iter()
+        .filter(|act| is_first_hand(act))
+        .map(|act| act.platform)
+        .collect();
     platforms.sort_unstable();
     platforms.dedup();
-    platforms.into_iter().map(|it| (it, own_changes(world, &plan.acts, it))).collect()
+    platforms
+        .into_iter()
+        .map(|it| (it, own_changes(world, &plan.acts, it)))
+        .collect()
 }
 
 /// The measures that one platform applies because of its own flags among `acts`.
 pub(super) fn own_changes(world: &World<'_>, acts: &[Act], platform: u32) -> Vec<Change> {
-    if !acts.iter().any(|act| act.platform == platform && is_first_hand(act)) {
+    if !acts
+        .iter()
+        .any(|act| act.platform == platform && is_first_hand(act))
+    {
         return Vec::new();
     }
     let view = Perspective::Member(world.members[platform as usize]);
@@ -167,11 +208,20 @@ pub(super) fn own_changes(world: &World<'_>, acts: &[Act], platform: u32) -> Vec
     for flag in &mut evidence.flags {
         flag.hold = Hold::Free;
     }
-    let setting = EvaluationContext { policies: &world.own, members: &world.all, view };
+    let setting = EvaluationContext {
+        policies: &world.own,
+        members: &world.all,
+        view,
+    };
     let timeline = timeline(&setting, &evidence);
     let end = world.scenario.end();
     let changes = timeline.transitions.iter().filter(|step| step.at <= end);
-    changes.map(|step| Change { at: step.at, measure: step.to }).collect()
+    changes
+        .map(|step| Change {
+            at: step.at,
+            measure: step.to,
+        })
+        .collect()
 }
 
 fn is_first_hand(act: &Act) -> bool {

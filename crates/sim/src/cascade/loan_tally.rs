@@ -49,8 +49,10 @@ pub struct LoanTally {
 impl LoanTally {
     /// What came of one person's applications.
     pub(super) fn of(applicant: &Applicant, alone: &Course, together: &Course) -> Self {
-        let mut tally =
-            Self { applications: applicant.new_loans().count() as u64, ..Self::default() };
+        let mut tally = Self {
+            applications: applicant.new_loans().count() as u64,
+            ..Self::default()
+        };
         if applicant.repays_after.is_none() {
             tally.ring = 1;
             tally.alone = Lost::by(alone);

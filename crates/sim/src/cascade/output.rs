@@ -85,7 +85,10 @@ impl Row {
             seed: run.seed,
             settings: settings.to_vec(),
             topic: scenario.topic(),
-            values: columns.iter().map(|column| column.of(&run.tally, scenario)).collect(),
+            values: columns
+                .iter()
+                .map(|column| column.of(&run.tally, scenario))
+                .collect(),
             columns,
         }
     }
@@ -112,7 +115,11 @@ pub fn header(columns: &[&Column], keys: &[&str]) -> Vec<String> {
 pub fn write_rows(rows: &[Row], to: impl Write) -> Result<(), BadRows> {
     let mut csv = csv::Writer::from_writer(to);
     for row in rows {
-        let first = [row.scenario.clone(), row.run.to_string(), row.seed.to_string()];
+        let first = [
+            row.scenario.clone(),
+            row.run.to_string(),
+            row.seed.to_string(),
+        ];
         let settings = row.settings.iter().map(|setting| setting.value.clone());
         let values = row.values.iter().map(|value| text(*value));
         csv.write_record(first.into_iter().chain(settings).chain(values))?;
@@ -145,13 +152,23 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
         .collect();
     let keys_ref: Vec<&str> = keys.iter().map(String::as_str).collect();
     let start = FIRST_COLUMNS.len() + keys.len();
-    let named: Vec<_> = found.iter().skip(start).filter_map(|name| column(name)).collect();
+    let named: Vec<_> = found
+        .iter()
+        .skip(start)
+        .filter_map(|name| column(name))
+        .collect();
     let basic = |topic: Topic| columns(topic).iter().collect::<Vec<_>>();
-    let topic = [Topic::Locks, Topic::Loans].into_iter().find(|it| named.starts_with(&basic(*it)));
+    let topic = [Topic::Locks, Topic::Loans]
+        .into_iter()
+        .find(|it| named.starts_with(&basic(*it)));
     let Some(topic) = topic.filter(|_| header(&named, &keys_ref) == found) else {
         let expected = header(&basic(Topic::Locks), &keys_ref).join(",");
         let got = found.join(",").chars().take(MAX_QUOTED_CHARS).collect();
-        return Err(BadRows::Line { line: 1, expected, got });
+        return Err(BadRows::Line {
+            line: 1,
+            expected,
+            got,
+        });
     };
     csv.get_mut().set_limit(u64::MAX);
     csv.records()
@@ -174,7 +191,9 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
             });
             Ok(Row {
                 scenario: field(0).to_owned(),
-                run: field(1).parse().map_err(|_| bad("the number of a run", field(1)))?,
+                run: field(1)
+                    .parse()
+                    .map_err(|_| bad("the number of a run", field(1)))?,
                 seed: field(2).parse().map_err(|_| bad("a seed", field(2)))?,
                 settings: settings.collect(),
                 topic,

@@ -153,8 +153,13 @@ impl Plan {
 
     /// What the borrower deserves at `at`.
     pub fn deserves(&self, at: Time) -> Measure {
-        let then = self.truths.iter().filter(|truth| truth.from <= at && at < truth.until);
-        then.map(|truth| truth.deserves).max().unwrap_or(Measure::None)
+        let then = self
+            .truths
+            .iter()
+            .filter(|truth| truth.from <= at && at < truth.until);
+        then.map(|truth| truth.deserves)
+            .max()
+            .unwrap_or(Measure::None)
     }
 
     /// The platforms at which the borrower has an account, and since when. A loan opens one.
@@ -168,7 +173,9 @@ impl Plan {
 
     /// The flags, with what is true of them.
     pub fn flags(&self) -> impl Iterator<Item = (&Act, FlagTruth)> {
-        self.acts.iter().filter_map(|act| act.flag.map(|truth| (act, truth)))
+        self.acts
+            .iter()
+            .filter_map(|act| act.flag.map(|truth| (act, truth)))
     }
 }
 
@@ -191,7 +198,9 @@ pub(super) fn statement_id(borrower: u32, ordinal: u32) -> StatementId {
 pub(super) fn place(id: &StatementId) -> (u32, u32) {
     let number = |from: usize| {
         let bytes = &id.0[from..from + 4];
-        bytes.iter().fold(0, |number, byte| number << 8 | u32::from(*byte))
+        bytes
+            .iter()
+            .fold(0, |number, byte| number << 8 | u32::from(*byte))
     };
     (number(24), number(28))
 }
@@ -209,7 +218,11 @@ fn lenders(scenario: &Scenario, seed: u64, borrower: u32) -> Vec<u32> {
 
 /// So many lenders, all different.
 pub(super) fn different_lenders(all: &Platforms, count: u64, dice: &mut Dice) -> Vec<u32> {
-    let Platforms { count: platforms, sizes, .. } = *all;
+    let Platforms {
+        count: platforms,
+        sizes,
+        ..
+    } = *all;
     let mut lenders: Vec<u32> = Vec::new();
     for _ in 0..count {
         let mut lender = lender(sizes, platforms, dice);
@@ -275,8 +288,18 @@ impl Script<'_> {
             index: 0,
         };
         let arrives = time.plus(self.scenario.delays.of(platform).gossip.draw(dice));
-        let placed = PositionedStatement { position, id, statement, held: false };
-        self.plan.acts.push(Act { placed, platform, arrives, flag: None });
+        let placed = PositionedStatement {
+            position,
+            id,
+            statement,
+            held: false,
+        };
+        self.plan.acts.push(Act {
+            placed,
+            platform,
+            arrives,
+            flag: None,
+        });
         (index, id)
     }
 
@@ -291,7 +314,11 @@ impl Script<'_> {
             Observers::OneLender => {
                 let lenders = lenders();
                 let pick = dice.below(lenders.len() as u64);
-                lenders.get(usize::try_from(pick).unwrap_or(0)).copied().into_iter().collect()
+                lenders
+                    .get(usize::try_from(pick).unwrap_or(0))
+                    .copied()
+                    .into_iter()
+                    .collect()
             }
             Observers::Platforms => (0..self.scenario.platforms.count).collect(),
             Observers::One(platform) => vec![platform],
@@ -300,7 +327,9 @@ impl Script<'_> {
 
     /// Releases held records, as other groups do.
     fn release(&mut self, which: Releases, dice: &mut Dice) {
-        let Some(breaker) = &self.scenario.platforms.breaker else { return };
+        let Some(breaker) = &self.scenario.platforms.breaker else {
+            return;
+        };
         let held: Vec<(Position, u32)> = self
             .plan
             .flags()
@@ -310,7 +339,10 @@ impl Script<'_> {
             .collect();
         for (position, platform) in held {
             let time = position.time.plus(breaker.released_after.draw(dice));
-            let feed = FeedId { member: position.member, number: FEED };
+            let feed = FeedId {
+                member: position.member,
+                number: FEED,
+            };
             let policy = self.scenario.policies.at(time);
             let mut groups = vec![policy.group_of(position.member)];
             for step in 1..self.scenario.platforms.count {
@@ -321,7 +353,10 @@ impl Script<'_> {
                 let group = policy.group_of(self.members[other as usize]);
                 if !groups.contains(&group) {
                     groups.push(group);
-                    let release = Release { feed, sequence: position.sequence };
+                    let release = Release {
+                        feed,
+                        sequence: position.sequence,
+                    };
                     self.say(other, time, Statement::Release(release), dice);
                 }
             }
@@ -332,7 +367,8 @@ impl Script<'_> {
 impl Cause {
     /// Whether it befalls a borrower with these lenders.
     fn befalls(&self, lenders: &[u32], dice: &mut Dice) -> bool {
-        self.customers_of.is_none_or(|platform| lenders.contains(&platform))
+        self.customers_of
+            .is_none_or(|platform| lenders.contains(&platform))
             && happens(dice, self.share_ppm)
     }
 }

@@ -96,19 +96,37 @@ impl Play {
         let mut scenario = scenario.clone();
         let at_once = Spread::fixed(Span::ZERO);
         scenario.delays.usual.gossip = at_once;
-        scenario.delays.differing.values_mut().for_each(|delay| delay.gossip = at_once);
+        scenario
+            .delays
+            .differing
+            .values_mut()
+            .for_each(|delay| delay.gossip = at_once);
         let world = World::new(&scenario, seed)?;
-        let mut plans: Vec<Plan> = planned(&world).filter(|plan| !plan.acts.is_empty()).collect();
+        let mut plans: Vec<Plan> = planned(&world)
+            .filter(|plan| !plan.acts.is_empty())
+            .collect();
         let mut lines = layout::lay_out(&scenario, &mut plans);
         let mut taken: UsedInstants = lines.iter().map(|line| (line.platform, line.at)).collect();
         let mut decided = Vec::with_capacity(plans.len());
         let mut answers = Vec::new();
         for plan in &plans {
             let (platforms, receipts) = platforms(&world, plan, &taken)?;
-            taken.extend(receipts.iter().map(|said| (said.platform, said.position.time)));
-            let receipts: Vec<(u32, PositionedStatement)> =
-                (0u32..).zip(&receipts).map(|(index, said)| placed(plan, index, said)).collect();
-            decided.push(Decided::of(&world, plan, &receipts, platforms, &mut answers));
+            taken.extend(
+                receipts
+                    .iter()
+                    .map(|said| (said.platform, said.position.time)),
+            );
+            let receipts: Vec<(u32, PositionedStatement)> = (0u32..)
+                .zip(&receipts)
+                .map(|(index, said)| placed(plan, index, said))
+                .collect();
+            decided.push(Decided::of(
+                &world,
+                plan,
+                &receipts,
+                platforms,
+                &mut answers,
+            ));
             lines.extend(receipts.into_iter().map(|(platform, receipt)| Line {
                 at: receipt.position.time,
                 platform,
@@ -121,7 +139,13 @@ impl Play {
         lines.sort_by_key(|line| line.at);
         answers.sort_by_key(|answer| (answer.at, answer.platform, answer.borrower));
         let overlays = overlays::of(&world);
-        Ok(Self { lines, answers, decided, overlays, end: scenario.end() })
+        Ok(Self {
+            lines,
+            answers,
+            decided,
+            overlays,
+            end: scenario.end(),
+        })
     }
 
     /// The borrower whose story shows most: the most severe measure in force, the most members that apply
@@ -129,7 +153,11 @@ impl Play {
     pub fn example(&self) -> Option<&Decided> {
         self.decided.iter().rev().max_by_key(|it| {
             let severest = gravest(&it.in_force);
-            let members = it.applied.iter().filter(|changes| gravest(changes) >= severest).count();
+            let members = it
+                .applied
+                .iter()
+                .filter(|changes| gravest(changes) >= severest)
+                .count();
             (severest, members, measure_after(&it.in_force) < severest)
         })
     }
@@ -137,7 +165,9 @@ impl Play {
     /// Whether a line is about this borrower. A recall is one line for all borrowers.
     pub fn concerns(&self, line: &Line, borrower: u32) -> bool {
         let is_about = |line: &Line| place(&line.id).0 == borrower;
-        let Statement::Recall(recall) = &line.statement else { return is_about(line) };
+        let Statement::Recall(recall) = &line.statement else {
+            return is_about(line);
+        };
         self.lines.iter().filter(|it| is_about(it) && it.platform == line.platform).any(
             |it| matches!(&it.statement, Statement::Flag(flag) if flag.rule_version == recall.rule_version),
         )
@@ -179,7 +209,15 @@ fn placed(plan: &Plan, index: u32, said: &ReceiptSent) -> (u32, PositionedStatem
     // Plans number what is in them from 0, and have far fewer statements than that.
     let id = statement_id(plan.borrower, u32::MAX - index);
     let statement = Statement::Receipt(receipt);
-    (said.platform, PositionedStatement { position: said.position, id, statement, held: false })
+    (
+        said.platform,
+        PositionedStatement {
+            position: said.position,
+            id,
+            statement,
+            held: false,
+        },
+    )
 }
 
 impl Decided {
@@ -192,13 +230,17 @@ impl Decided {
     ) -> Self {
         let end = world.scenario.end();
         let acts = plan.acts.iter().map(|act| act.placed.clone());
-        let mut said: Vec<PositionedStatement> =
-            acts.chain(receipts.iter().map(|(_, receipt)| receipt.clone())).collect();
+        let mut said: Vec<PositionedStatement> = acts
+            .chain(receipts.iter().map(|(_, receipt)| receipt.clone()))
+            .collect();
         said.sort_by_key(|placed| placed.position);
         let (evidence, ids) = assemble(&said);
         let policies = &world.scenario.policies;
-        let setting =
-            EvaluationContext { policies, members: &world.all, view: Perspective::Consortium };
+        let setting = EvaluationContext {
+            policies,
+            members: &world.all,
+            view: Perspective::Consortium,
+        };
         let timeline = timeline(&setting, &evidence);
         let steps = timeline.transitions.iter().filter(|step| step.at <= end);
         let announced = steps.map(|step| Announced {
@@ -215,7 +257,9 @@ impl Decided {
         let applied = (0u32..).zip(platforms).map(|(platform, decided)| {
             let schedule = &world.kind(platform).schedule;
             let waits = |policy: &Policy| {
-                Measure::ALL.iter().any(|measure| policy.confirm_of(*measure) == Confirm::Manual)
+                Measure::ALL
+                    .iter()
+                    .any(|measure| policy.confirm_of(*measure) == Confirm::Manual)
             };
             if world.eyes.is_none() && schedule.all().any(waits) {
                 let known = (&evidence, &ids);

@@ -27,8 +27,11 @@ impl Point {
 
     /// Its settings in one line, those whose key `is_told`.
     pub fn label(&self, is_told: impl Fn(&str) -> bool) -> String {
-        let settings =
-            self.settings.iter().filter(|setting| is_told(&setting.key)).map(|setting| {
+        let settings = self
+            .settings
+            .iter()
+            .filter(|setting| is_told(&setting.key))
+            .map(|setting| {
                 let short = setting.key.rsplit('.').next().unwrap_or(&setting.key);
                 format!("{short} {}", setting.value)
             });
@@ -45,7 +48,10 @@ pub fn points(rows: &[Row]) -> Vec<Point> {
     for row in rows {
         match groups.last_mut() {
             Some((settings, group)) if *settings == row.settings.as_slice() => group.push(row),
-            _ => match groups.iter_mut().find(|(settings, _)| *settings == row.settings) {
+            _ => match groups
+                .iter_mut()
+                .find(|(settings, _)| *settings == row.settings)
+            {
                 Some((_, group)) => group.push(row),
                 None => groups.push((&row.settings, vec![row])),
             },
@@ -55,13 +61,20 @@ pub fn points(rows: &[Row]) -> Vec<Point> {
         .into_iter()
         .map(|(settings, group)| {
             let column = |index: usize| {
-                let values: Vec<f64> =
-                    group.iter().filter_map(|row| row.values.get(index)?.number()).collect();
+                let values: Vec<f64> = group
+                    .iter()
+                    .filter_map(|row| row.values.get(index)?.number())
+                    .collect();
                 Summary::of(&values)
             };
             let columns = group[0].columns.clone();
             let summaries = (0..columns.len()).map(column).collect();
-            Point { settings: settings.to_vec(), runs: group.len(), columns, summaries }
+            Point {
+                settings: settings.to_vec(),
+                runs: group.len(),
+                columns,
+                summaries,
+            }
         })
         .collect()
 }
@@ -70,7 +83,10 @@ pub fn points(rows: &[Row]) -> Vec<Point> {
 /// `contained` and `wrongful` are the columns that are compared, by their means.
 pub fn best(points: &[Point], contained: &str, wrongful: &str) -> Vec<usize> {
     let of = |point: &Point| {
-        Some((point.summary(contained)?.mean.value, point.summary(wrongful)?.mean.value))
+        Some((
+            point.summary(contained)?.mean.value,
+            point.summary(wrongful)?.mean.value,
+        ))
     };
     let places: Vec<Option<(f64, f64)>> = points.iter().map(of).collect();
     let beaten = |(contained, wrongful): (f64, f64)| {

@@ -76,15 +76,28 @@ impl Column {
         about: &'static str,
         value: fn(&Tally, &Scenario) -> Value,
     ) -> Self {
-        Self { name, unit, about, value, events: None, is_modelled: |_| true }
+        Self {
+            name,
+            unit,
+            about,
+            value,
+            events: None,
+            is_modelled: |_| true,
+        }
     }
 
     const fn resting_on(self, events: fn(&Tally) -> u64) -> Self {
-        Self { events: Some(events), ..self }
+        Self {
+            events: Some(events),
+            ..self
+        }
     }
 
     const fn modelled_if(self, is_modelled: fn(&Scenario) -> bool) -> Self {
-        Self { is_modelled, ..self }
+        Self {
+            is_modelled,
+            ..self
+        }
     }
 }
 
@@ -103,16 +116,20 @@ impl Value {
 const HOUR_MICROS: f64 = 3_600_000_000.0;
 
 // These two are settings, which chance does not affect.
-const PLATFORMS: Column =
-    Column::new("platforms", "platforms", "how many platforms there are", |_, scenario| {
-        Value::Count(u64::from(scenario.platforms.count))
-    })
-    .resting_on(|_| u64::MAX);
-const BORROWERS: Column =
-    Column::new("borrowers", "persons", "how many borrowers there are", |_, scenario| {
-        Value::Count(u64::from(scenario.borrowers.count))
-    })
-    .resting_on(|_| u64::MAX);
+const PLATFORMS: Column = Column::new(
+    "platforms",
+    "platforms",
+    "how many platforms there are",
+    |_, scenario| Value::Count(u64::from(scenario.platforms.count)),
+)
+.resting_on(|_| u64::MAX);
+const BORROWERS: Column = Column::new(
+    "borrowers",
+    "persons",
+    "how many borrowers there are",
+    |_, scenario| Value::Count(u64::from(scenario.borrowers.count)),
+)
+.resting_on(|_| u64::MAX);
 
 /// The basic columns, with which every row about this topic begins. Programs rely on their order.
 pub const fn columns(topic: Topic) -> &'static [Column] {
@@ -124,8 +141,13 @@ pub const fn columns(topic: Topic) -> &'static [Column] {
 
 /// Every figure of a topic, beginning with its basic [`columns`]. Those of locks include those of loans.
 pub fn all_columns(topic: Topic) -> impl Iterator<Item = &'static Column> {
-    let of_loans = loans::COLUMNS.iter().filter(|it| ![PLATFORMS, BORROWERS].contains(*it));
-    let further = harm::COLUMNS.iter().chain(of_loans).filter(move |_| topic == Topic::Locks);
+    let of_loans = loans::COLUMNS
+        .iter()
+        .filter(|it| ![PLATFORMS, BORROWERS].contains(*it));
+    let further = harm::COLUMNS
+        .iter()
+        .chain(of_loans)
+        .filter(move |_| topic == Topic::Locks);
     columns(topic).iter().chain(gain::COLUMNS).chain(further)
 }
 
@@ -163,7 +185,9 @@ fn has_losses(scenario: &Scenario) -> bool {
 
 /// A ratio in parts of `whole`, such as 100 for percent.
 fn share(some: u64, all: u64, whole: f64) -> Value {
-    ratio(some, all).number().map_or(Value::Missing, |it| Value::Real(it * whole))
+    ratio(some, all)
+        .number()
+        .map_or(Value::Missing, |it| Value::Real(it * whole))
 }
 
 #[allow(clippy::cast_precision_loss)]
@@ -173,7 +197,11 @@ fn days(micros: u128) -> Value {
 
 #[allow(clippy::cast_precision_loss)]
 fn ratio(some: u64, all: u64) -> Value {
-    if all == 0 { Value::Missing } else { Value::Real(some as f64 / all as f64) }
+    if all == 0 {
+        Value::Missing
+    } else {
+        Value::Real(some as f64 / all as f64)
+    }
 }
 
 #[allow(clippy::cast_precision_loss)]

@@ -91,13 +91,29 @@ impl Runs {
         let jobs = self.jobs.get();
         // Many small runs go side by side, a large one is divided.
         let chunks = scenario.borrowers.count.div_ceil(CHUNK) as usize;
-        let (across, within) = if chunks >= 4 * jobs { (1, jobs) } else { (jobs, 1) };
+        let (across, within) = if chunks >= 4 * jobs {
+            (1, jobs)
+        } else {
+            (jobs, 1)
+        };
         let one = |number: usize| {
             let number = u32::try_from(number).unwrap_or(u32::MAX);
             let logged = self.logged == Logged::First && number == 0;
-            run(scenario, number, seed_of_run(self.seed, number), within, logged)
+            run(
+                scenario,
+                number,
+                seed_of_run(self.seed, number),
+                within,
+                logged,
+            )
         };
-        in_order(across, self.reps as usize, || (), |(), number| one(number), |run| take(run?))
+        in_order(
+            across,
+            self.reps as usize,
+            || (),
+            |(), number| one(number),
+            |run| take(run?),
+        )
     }
 }
 
@@ -113,7 +129,9 @@ fn run(
     let count = scenario.borrowers.count;
     let chunks = count.div_ceil(CHUNK) as usize;
     let chunk = |chunk: usize| {
-        let first = u32::try_from(chunk).unwrap_or(u32::MAX).saturating_mul(CHUNK);
+        let first = u32::try_from(chunk)
+            .unwrap_or(u32::MAX)
+            .saturating_mul(CHUNK);
         let mut tally = Tally::default();
         let mut log = logged.then(Log::default);
         for borrower in first..count.min(first.saturating_add(CHUNK)) {
@@ -124,8 +142,12 @@ fn run(
                     log.applicant(&world, &applicant, &together);
                 }
                 let loans = LoanTally::of(&applicant, &alone, &together);
-                tally.harm.add(Harm::of_applicant(borrower, &loans, &together));
-                tally.gain.add(GainTally::of_applicant(&world, applicant, together, &loans));
+                tally
+                    .harm
+                    .add(Harm::of_applicant(borrower, &loans, &together));
+                tally
+                    .gain
+                    .add(GainTally::of_applicant(&world, applicant, together, &loans));
                 tally.loans.add(loans);
                 continue;
             }
@@ -139,7 +161,12 @@ fn run(
         }
         Ok::<_, RunError>((tally, log))
     };
-    let mut run = Run { number, seed, tally: Tally::default(), log: logged.then(Log::default) };
+    let mut run = Run {
+        number,
+        seed,
+        tally: Tally::default(),
+        log: logged.then(Log::default),
+    };
     in_order(
         jobs,
         chunks,
@@ -156,7 +183,12 @@ fn run(
     )?;
     if scenario.effects.is_some() {
         // Sums over people miss those who took a larger loan after a refusal.
-        let Tally { amount_contained, harm, gain, .. } = &mut run.tally;
+        let Tally {
+            amount_contained,
+            harm,
+            gain,
+            ..
+        } = &mut run.tally;
         let excess = amount_contained.saturating_sub(gain.prevented);
         *amount_contained -= excess;
         harm.amount_contained = harm.amount_contained.saturating_sub(excess);
@@ -167,14 +199,21 @@ fn run(
 /// What the breaker holds in this world.
 pub(super) fn held(world: &World<'_>, jobs: usize) -> HeldStatements {
     let scenario = world.scenario;
-    let Some(breaker) = &scenario.platforms.breaker else { return HeldStatements::nothing() };
+    let Some(breaker) = &scenario.platforms.breaker else {
+        return HeldStatements::nothing();
+    };
     let count = scenario.borrowers.count;
     let nothing = HeldStatements::nothing();
     let chunk = |chunk: usize| {
-        let first = u32::try_from(chunk).unwrap_or(u32::MAX).saturating_mul(CHUNK);
+        let first = u32::try_from(chunk)
+            .unwrap_or(u32::MAX)
+            .saturating_mul(CHUNK);
         let plans = first..count.min(first.saturating_add(CHUNK));
         let plan = |borrower| Plan::of(scenario, &world.members, world.seed, borrower, &nothing);
-        plans.map(plan).flat_map(|plan| seen(&plan).collect::<Vec<_>>()).collect::<Vec<_>>()
+        plans
+            .map(plan)
+            .flat_map(|plan| seen(&plan).collect::<Vec<_>>())
+            .collect::<Vec<_>>()
     };
     let mut flags = Vec::new();
     let taken: Result<(), std::convert::Infallible> = in_order(
@@ -251,19 +290,39 @@ pub fn sweep<E: From<SweepError>>(
         let rows = |scenario: &Scenario| {
             let run = run(scenario, number, seed_of_run(runs.seed, number), 1, false);
             let run = run.map_err(|error| SweepError::Run {
-                point: point.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
+                point: point
+                    .iter()
+                    .map(ToString::to_string)
+                    .collect::<Vec<_>>()
+                    .join(" "),
                 error,
             })?;
             let row = Row::with_columns(columns.to_vec(), scenario, point, &run);
-            let counts = columns.iter().map(|it| Value::Count(it.events(&run.tally, scenario)));
-            let events = Row { values: counts.collect(), ..row.clone() };
+            let counts = columns
+                .iter()
+                .map(|it| Value::Count(it.events(&run.tally, scenario)));
+            let events = Row {
+                values: counts.collect(),
+                ..row.clone()
+            };
             Ok::<_, SweepError>((row, events))
         };
         let scenario = read(point)?;
         let (sharing, sharing_events) = rows(&scenario)?;
         let (alone, alone_events) = rows(&scenario.alone())?;
-        Ok::<_, SweepError>(SweepRows { sharing, sharing_events, alone, alone_events })
+        Ok::<_, SweepError>(SweepRows {
+            sharing,
+            sharing_events,
+            alone,
+            alone_events,
+        })
     };
     let left = (points.len() * reps).saturating_sub(done);
-    in_order(runs.jobs.get(), left, || (), |(), number| one(number), |rows| take(rows?))
+    in_order(
+        runs.jobs.get(),
+        left,
+        || (),
+        |(), number| one(number),
+        |rows| take(rows?),
+    )
 }

@@ -248,7 +248,11 @@ impl Scenario {
 
     /// What it is about.
     pub const fn topic(&self) -> Topic {
-        if self.applicants.is_empty() { Topic::Locks } else { Topic::Loans }
+        if self.applicants.is_empty() {
+            Topic::Locks
+        } else {
+            Topic::Loans
+        }
     }
 
     /// Whether anybody applies for loans.
@@ -258,7 +262,9 @@ impl Scenario {
 
     /// Whether any flagged borrower tries to draw money.
     pub fn has_draws(&self) -> bool {
-        self.causes.iter().any(|cause| cause.share_ppm > 0 && cause.draws.is_some())
+        self.causes
+            .iter()
+            .any(|cause| cause.share_ppm > 0 && cause.draws.is_some())
     }
 
     /// The consortium's first policy, as it was read.
@@ -271,7 +277,10 @@ impl Scenario {
     pub fn later_policies(&self) -> impl Iterator<Item = (Time, &str, &str)> {
         // They are the files that a scenario names next.
         let files = self.texts.iter().skip(2);
-        self.policies.switches().zip(files).map(|(from, (name, text))| (from, &**name, &**text))
+        self.policies
+            .switches()
+            .zip(files)
+            .map(|(from, (name, text))| (from, &**name, &**text))
     }
 
     /// The name of a platform.
@@ -294,20 +303,28 @@ impl Scenario {
 /// The name of the `platform`-th of `count` platforms, counted from 0.
 fn member(count: u32, platform: u32) -> MemberId {
     let width = count.to_string().len();
-    format!("p{:0width$}", platform + 1).parse().expect("a letter and digits make a member id")
+    format!("p{:0width$}", platform + 1)
+        .parse()
+        .expect("a letter and digits make a member id")
 }
 
 impl Spread {
     /// Always the same.
     pub const fn fixed(span: Span) -> Self {
-        Self { least: span, most: span }
+        Self {
+            least: span,
+            most: span,
+        }
     }
 
     /// One of them.
     pub(super) fn draw(&self, dice: &mut Dice) -> Span {
         let room = self.most.micros() - self.least.micros();
         let more = dice.below(u64::try_from(room).unwrap_or(0).saturating_add(1));
-        let micros = self.least.micros().saturating_add(i64::try_from(more).unwrap_or(0));
+        let micros = self
+            .least
+            .micros()
+            .saturating_add(i64::try_from(more).unwrap_or(0));
         Span::from_micros(micros).unwrap_or(Span::MAX)
     }
 }

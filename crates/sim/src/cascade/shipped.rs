@@ -20,7 +20,10 @@ pub(crate) const SAMPLE_POLICY: &str = include_str!("../../../../node-config/pol
 /// The scenario of a directory, with the policy in that directory unless another is given.
 macro_rules! shipped {
     ($name:literal) => {
-        shipped!($name, include_str!(concat!("../../scenarios/", $name, "/policy.toml")))
+        shipped!(
+            $name,
+            include_str!(concat!("../../scenarios/", $name, "/policy.toml"))
+        )
     };
     ($name:literal, $policy:expr) => {
         Shipped {
@@ -56,7 +59,10 @@ pub const SHIPPED: &[Shipped] = &[
     shipped!("cut-after-repayment", SAMPLE_POLICY),
     shipped!("shared-vendor", SAMPLE_POLICY),
     shipped!("stacking-ring", SAMPLE_POLICY),
-    shipped!("credit-lines", include_str!("../../../../node-config/policy-cautious.toml")),
+    shipped!(
+        "credit-lines",
+        include_str!("../../../../node-config/policy-cautious.toml")
+    ),
 ];
 
 impl Shipped {
@@ -72,7 +78,10 @@ impl Shipped {
 
     /// The text of one of its files.
     pub fn file(&self, name: &str) -> Option<&'static str> {
-        self.files.iter().find(|(file, _)| *file == name).map(|(_, text)| *text)
+        self.files
+            .iter()
+            .find(|(file, _)| *file == name)
+            .map(|(_, text)| *text)
     }
 
     /// Reads it, with settings.
@@ -83,11 +92,17 @@ impl Shipped {
         let text_of = |name: &str| {
             self.file(name).map(ToOwned::to_owned).ok_or_else(|| {
                 let names: Vec<&str> = self.files.iter().map(|(file, _)| *file).collect();
-                format!("expected a file of the scenario {}: {}", self.name, names.join(", "))
+                format!(
+                    "expected a file of the scenario {}: {}",
+                    self.name,
+                    names.join(", ")
+                )
             })
         };
         let file = format!("{}/scenario.toml", self.name);
         let text = text_of("scenario.toml").unwrap_or_default();
-        Scenario::parse(&file, &text, settings, &|name: &str, _: usize| text_of(name))
+        Scenario::parse(&file, &text, settings, &|name: &str, _: usize| {
+            text_of(name)
+        })
     }
 }

@@ -39,7 +39,11 @@ impl Summary {
         for (slot, q) in quantiles.iter_mut().zip(QUANTILES) {
             *slot = quantile_estimate(&sorted, q)?;
         }
-        Some(Self { runs: sorted.len(), mean, quantiles })
+        Some(Self {
+            runs: sorted.len(),
+            mean,
+            quantiles,
+        })
     }
 }
 
@@ -77,7 +81,11 @@ fn quantile_estimate(sorted: &[f64], q: f64) -> Option<Estimate> {
             found_high = true;
         }
     }
-    Some(Estimate { value, low: sorted[low], high: sorted[high] })
+    Some(Estimate {
+        value,
+        low: sorted[low],
+        high: sorted[high],
+    })
 }
 
 /// The chances of 0 to `n` successes.
@@ -102,11 +110,19 @@ fn mean(values: &[f64]) -> Option<Estimate> {
     let n = values.len() as f64;
     let value = values.iter().sum::<f64>() / n;
     if values.len() == 1 {
-        return Some(Estimate { value, low: value, high: value });
+        return Some(Estimate {
+            value,
+            low: value,
+            high: value,
+        });
     }
     let squares: f64 = values.iter().map(|one| (one - value) * (one - value)).sum();
     let half = student(values.len() - 1) * (squares / (n - 1.0) / n).sqrt();
-    Some(Estimate { value, low: value - half, high: value + half })
+    Some(Estimate {
+        value,
+        low: value - half,
+        high: value + half,
+    })
 }
 
 /// The 97.5 % point of Student's t for so many degrees of freedom: a table up to 30, and above it the
@@ -120,7 +136,10 @@ fn student(freedom: usize) -> f64 {
     const NORMAL: f64 = 1.959_964;
     let z = NORMAL;
     let expansion = z + (z.powi(3) + z) / (4.0 * freedom as f64);
-    TABLE.get(freedom.saturating_sub(1)).copied().unwrap_or(expansion)
+    TABLE
+        .get(freedom.saturating_sub(1))
+        .copied()
+        .unwrap_or(expansion)
 }
 
 #[cfg(test)]
@@ -157,7 +176,9 @@ mod tests {
     #[test]
     fn the_mean_has_students_interval() {
         // Mean 3, standard deviation sqrt(2.5), t = 2.776 for four degrees of freedom.
-        let five = Summary::of(&[1.0, 2.0, 3.0, 4.0, 5.0]).expect("there are values").mean;
+        let five = Summary::of(&[1.0, 2.0, 3.0, 4.0, 5.0])
+            .expect("there are values")
+            .mean;
         assert!((five.high - 4.963).abs() < 0.001, "{five:?}");
         assert!((student(100) - 1.984).abs() < 0.001);
     }

@@ -41,7 +41,11 @@ impl Stories {
     /// The measures of a platform at which the borrower has an account or draws. They may be left
     /// out if all are below `REVIEW`.
     pub(super) fn done_by(&self, platform: u32) -> &[Change] {
-        let story = self.platforms.iter().chain(&self.warned).find(|it| it.platform == platform);
+        let story = self
+            .platforms
+            .iter()
+            .chain(&self.warned)
+            .find(|it| it.platform == platform);
         story.map_or(&[][..], |it| it.done.as_slice())
     }
 }
@@ -70,7 +74,11 @@ pub(super) struct LockOrigin {
 impl Story {
     /// How the lock began that the platform put in force at `at`.
     pub(super) fn begun_at(&self, at: Time) -> Option<&LockOrigin> {
-        self.begun.as_ref()?.iter().rev().find(|begun| begun.at == at)
+        self.begun
+            .as_ref()?
+            .iter()
+            .rev()
+            .find(|begun| begun.at == at)
     }
 }
 
@@ -94,7 +102,9 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
     }
     let mut stories = Stories::nothing();
     let accounts = plan.accounts().map(|(platform, _)| platform);
-    let used: BTreeSet<u32> = accounts.chain(plan.draws.iter().map(|it| it.platform)).collect();
+    let used: BTreeSet<u32> = accounts
+        .chain(plan.draws.iter().map(|it| it.platform))
+        .collect();
     let lone: BTreeSet<u32> = viewers.iter().filter_map(|viewer| viewer.alone).collect();
     for (viewer, changes) in viewers.iter().zip(decided) {
         let kind = &world.kinds[viewer.kind];
@@ -116,11 +126,18 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
                 continue;
             };
             let put = puts(world, plan, *platform, &changes);
-            list.push(Story { platform: *platform, done: greater(&put, own), begun: None });
+            list.push(Story {
+                platform: *platform,
+                done: greater(&put, own),
+                begun: None,
+            });
         }
         if gravest < kind.floor {
             stories.others = stories.others.max(gravest);
-            if platforms.iter().any(|it| plan.flags().all(|(act, _)| act.platform != *it)) {
+            if platforms
+                .iter()
+                .any(|it| plan.flags().all(|(act, _)| act.platform != *it))
+            {
                 stories.shared = stories.shared.max(gravest);
             }
         }
@@ -133,5 +150,9 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
 
 /// The gravest of all measures.
 pub(super) fn gravest(changes: &[Change]) -> Measure {
-    changes.iter().map(|change| change.measure).max().unwrap_or(Measure::None)
+    changes
+        .iter()
+        .map(|change| change.measure)
+        .max()
+        .unwrap_or(Measure::None)
 }

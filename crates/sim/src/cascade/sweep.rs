@@ -53,8 +53,10 @@ impl Axis {
             }
             let quoted = part.starts_with(['"', '\'', '[', '{']);
             if !quoted && part.matches(':').count() == 2 {
-                let range = range(part)
-                    .ok_or_else(|| BadAxis::Range { key: key.clone(), got: part.to_owned() })?;
+                let range = range(part).ok_or_else(|| BadAxis::Range {
+                    key: key.clone(),
+                    got: part.to_owned(),
+                })?;
                 values.extend(range);
             } else {
                 values.push(part.to_owned());
@@ -84,7 +86,10 @@ impl Axis {
                 .flat_map(|point: Vec<Setting>| {
                     axis.values.iter().map(move |value| {
                         let mut point = point.clone();
-                        point.push(Setting { key: axis.key.clone(), value: value.clone() });
+                        point.push(Setting {
+                            key: axis.key.clone(),
+                            value: value.clone(),
+                        });
                         point
                     })
                 })
@@ -126,12 +131,18 @@ fn range(text: &str) -> Option<Vec<String>> {
         return None;
     }
     let count = (to.0 - from.0) / step.0;
-    Some((0..=count).map(|index| format!("{}{}", from.0 + index * step.0, from.1)).collect())
+    Some(
+        (0..=count)
+            .map(|index| format!("{}{}", from.0 + index * step.0, from.1))
+            .collect(),
+    )
 }
 
 /// A whole number and the unit after it.
 fn number(text: &str) -> Option<(u64, &str)> {
-    let end = text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len());
+    let end = text
+        .find(|letter: char| !letter.is_ascii_digit())
+        .unwrap_or(text.len());
     let unit = &text[end..];
     let letters = unit.bytes().all(|byte| byte.is_ascii_lowercase());
     letters.then(|| text[..end].parse().ok().map(|number| (number, unit)))?
@@ -162,7 +173,13 @@ mod tests {
 
     #[test]
     fn what_is_no_range_is_refused() {
-        for bad in ["a=1:7:0", "a=7:1:1", "a=1d:7h:1d", "a=1:x:2", "a=0:100001:1"] {
+        for bad in [
+            "a=1:7:0",
+            "a=7:1:1",
+            "a=1d:7h:1d",
+            "a=1:x:2",
+            "a=0:100001:1",
+        ] {
             assert!(matches!(axis(bad), Err(BadAxis::Range { .. })), "{bad}");
         }
         assert_eq!(axis("a=1,,2"), Err(BadAxis::Empty("a".to_owned())));

@@ -147,7 +147,11 @@ impl Tally {
     pub(super) fn of(world: &World<'_>, plan: &Plan, stories: &Stories, loans: LoanTally) -> Self {
         let scenario = world.scenario;
         let gain = GainTally::of(world, plan, stories, &loans);
-        let mut tally = Self { loans, gain, ..Self::default() };
+        let mut tally = Self {
+            loans,
+            gain,
+            ..Self::default()
+        };
         let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0) + 2;
         tally.statements(plan);
         let mut worst = stories.others;
@@ -195,8 +199,9 @@ impl Tally {
             self.persons_flagged_mistaken |= u64::from(mistaken);
         }
         let disputes = plan.acts.iter().map(|act| &act.placed.statement);
-        self.disputes =
-            disputes.filter(|statement| matches!(statement, Statement::Dispute(_))).count() as u64;
+        self.disputes = disputes
+            .filter(|statement| matches!(statement, Statement::Dispute(_)))
+            .count() as u64;
     }
 
     /// Counts the times that a platform locked the borrower.
@@ -231,8 +236,10 @@ impl Tally {
 
     /// How far wrongful locks went, and how long.
     fn persons(&mut self, scenario: &Scenario, plan: &Plan, wrongful: &[(Time, Time)]) {
-        let mut steps: Vec<(Time, i64)> =
-            wrongful.iter().flat_map(|(from, until)| [(*from, 1), (*until, -1)]).collect();
+        let mut steps: Vec<(Time, i64)> = wrongful
+            .iter()
+            .flat_map(|(from, until)| [(*from, 1), (*until, -1)])
+            .collect();
         // At one instant what ends goes first.
         steps.sort_unstable();
         let (mut now, mut peak, mut since) = (0_i64, 0_i64, Time::MIN);
@@ -257,19 +264,28 @@ impl Tally {
 
     /// How long it took until everything was open again.
     fn reopening(&mut self, scenario: &Scenario, plan: &Plan, wrongful: &[(Time, Time)]) {
-        let mistaken = plan.flags().filter(|(_, truth)| truth.rightness == Rightness::Mistaken);
+        let mistaken = plan
+            .flags()
+            .filter(|(_, truth)| truth.rightness == Rightness::Mistaken);
         let ends: Option<Vec<Time>> = mistaken.map(|(_, truth)| truth.taken_back).collect();
-        let Some(last) = ends.and_then(|ends| ends.into_iter().max()) else { return };
+        let Some(last) = ends.and_then(|ends| ends.into_iter().max()) else {
+            return;
+        };
         // Locks that had opened by themselves before, or came after, say nothing.
-        let then = wrongful.iter().filter(|(from, until)| *from <= last && last <= *until);
-        let Some(open) = then.map(|(_, until)| *until).max() else { return };
+        let then = wrongful
+            .iter()
+            .filter(|(from, until)| *from <= last && last <= *until);
+        let Some(open) = then.map(|(_, until)| *until).max() else {
+            return;
+        };
         if last > scenario.end() {
             return;
         }
         if open >= scenario.end() {
             self.persons_still_locked = 1;
         } else {
-            self.reopened.push(u64::try_from(micros(last, open)).unwrap_or(u64::MAX));
+            self.reopened
+                .push(u64::try_from(micros(last, open)).unwrap_or(u64::MAX));
         }
     }
 
@@ -280,8 +296,10 @@ impl Tally {
         if (locked.len() as u64) < needed {
             return;
         }
-        let mut steps: Vec<(Time, i64)> =
-            locked.into_iter().flat_map(|(from, until)| [(from, 1), (until, -1)]).collect();
+        let mut steps: Vec<(Time, i64)> = locked
+            .into_iter()
+            .flat_map(|(from, until)| [(from, 1), (until, -1)])
+            .collect();
         steps.sort_unstable();
         let mut now = 0_i64;
         for (at, step) in steps {
@@ -303,7 +321,11 @@ impl Tally {
         let (alone, together) = (self.loans.alone.lent, self.loans.together.lent);
         self.amount_tried += alone;
         self.amount_contained += alone.saturating_sub(together);
-        let own = if world.scenario.effects.is_some() { refused_by_issuers(plan) } else { 0 };
+        let own = if world.scenario.effects.is_some() {
+            refused_by_issuers(plan)
+        } else {
+            0
+        };
         self.harm.amount_contained += alone.saturating_sub(together + own);
         for draw in &plan.draws {
             self.draws += 1;
@@ -360,15 +382,27 @@ pub(super) fn spans(done: &[Change], scenario: &Scenario) -> Vec<(Time, Time)> {
 fn pieces(scenario: &Scenario, plan: &Plan, story: &Story) -> Vec<Piece> {
     let mut pieces = Vec::new();
     for (from, until) in spans(&story.done, scenario) {
-        let ends = plan.truths.iter().flat_map(|truth| [truth.from, truth.until]);
+        let ends = plan
+            .truths
+            .iter()
+            .flat_map(|truth| [truth.from, truth.until]);
         let mut cuts: Vec<Time> = ends.filter(|cut| from < *cut && *cut < until).collect();
         cuts.extend([from, until]);
         cuts.sort_unstable();
         cuts.dedup();
         for pair in cuts.windows(2) {
             let deserved = plan.deserves(pair[0]) >= scenario.watch;
-            let deserved = if deserved { Deserved::Yes } else { Deserved::No };
-            pieces.push(Piece { began: from, from: pair[0], until: pair[1], deserved });
+            let deserved = if deserved {
+                Deserved::Yes
+            } else {
+                Deserved::No
+            };
+            pieces.push(Piece {
+                began: from,
+                from: pair[0],
+                until: pair[1],
+                deserved,
+            });
         }
     }
     pieces
@@ -376,7 +410,8 @@ fn pieces(scenario: &Scenario, plan: &Plan, story: &Story) -> Vec<Piece> {
 
 /// Whether the platform had flagged the borrower itself by then.
 pub(super) fn has_flagged(plan: &Plan, platform: u32, at: Time) -> bool {
-    plan.flags().any(|(act, _)| act.platform == platform && act.placed.position.time <= at)
+    plan.flags()
+        .any(|(act, _)| act.platform == platform && act.placed.position.time <= at)
 }
 
 fn micros(from: Time, until: Time) -> u128 {

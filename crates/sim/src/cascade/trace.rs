@@ -29,9 +29,10 @@ impl Trace {
     pub fn of(scenario: &Scenario, seed: u64, borrower: u32) -> Result<Self, RunError> {
         let world = World::new(scenario, seed)?;
         let mut plan = match Applicant::of(scenario, seed, borrower) {
-            Some(applicant) => {
-                Plan { applicants: vec![applicant], ..Plan::new(borrower, Vec::new()) }
-            }
+            Some(applicant) => Plan {
+                applicants: vec![applicant],
+                ..Plan::new(borrower, Vec::new())
+            },
             None => Plan::of(scenario, &world.members, seed, borrower, &held(&world, 1)),
         };
         plan.lend(&world);
@@ -39,16 +40,15 @@ impl Trace {
         let viewers = viewers(&world, &plan);
         let decided = in_force(&world, &plan, &viewers);
         let decided = (0..).zip(alone_of(&world, &viewers, &decided));
-        let mut applied: Vec<_> =
-            decided
-                .map(|(platform, it)| {
-                    if world.eyes.is_none() {
-                        puts(&world, &plan, platform, it)
-                    } else {
-                        Vec::new()
-                    }
-                })
-                .collect();
+        let mut applied: Vec<_> = decided
+            .map(|(platform, it)| {
+                if world.eyes.is_none() {
+                    puts(&world, &plan, platform, it)
+                } else {
+                    Vec::new()
+                }
+            })
+            .collect();
         for story in stories::of(&world, &plan)?.platforms {
             applied[story.platform as usize] = story.done;
         }
@@ -57,6 +57,9 @@ impl Trace {
 
     /// Each platform's measure at a time.
     pub fn measures_at(&self, at: Time) -> Vec<Measure> {
-        self.applied.iter().map(|changes| measure_at(changes, at)).collect()
+        self.applied
+            .iter()
+            .map(|changes| measure_at(changes, at))
+            .collect()
     }
 }

@@ -64,8 +64,9 @@ impl<'a> World<'a> {
     /// # Errors
     /// [`GraphError`] where there is no such graph of who follows whom.
     pub(super) fn new(scenario: &'a Scenario, seed: u64) -> Result<Self, GraphError> {
-        let members: Vec<MemberId> =
-            (0..scenario.platforms.count).map(|platform| scenario.member(platform)).collect();
+        let members: Vec<MemberId> = (0..scenario.platforms.count)
+            .map(|platform| scenario.member(platform))
+            .collect();
         let all: BTreeSet<MemberId> = members.iter().copied().collect();
         let mut kind_of = vec![0; members.len()];
         let mut schedules = vec![scenario.policies.clone()];
@@ -85,7 +86,16 @@ impl<'a> World<'a> {
             })
             .collect();
         let own = own_schedule(&scenario.policies);
-        let mut world = Self { scenario, seed, members, all, kinds, kind_of, own, eyes: None };
+        let mut world = Self {
+            scenario,
+            seed,
+            members,
+            all,
+            kinds,
+            kind_of,
+            own,
+            eyes: None,
+        };
         if scenario.counts_receipts() {
             world.eyes = Some(world.eyes()?);
         }
@@ -120,14 +130,17 @@ impl<'a> World<'a> {
             for other in followed {
                 eyes.followers[*other as usize].push(platform);
             }
-            let mut peers: BTreeSet<MemberId> =
-                followed.iter().map(|other| self.members[*other as usize]).collect();
+            let mut peers: BTreeSet<MemberId> = followed
+                .iter()
+                .map(|other| self.members[*other as usize])
+                .collect();
             // Its own receipts never count: alone in the list it stands for nobody, since an empty
             // one would mean everybody.
             peers.insert(self.members[platform as usize]);
             let kind = &self.kinds[self.kind_of[platform as usize]];
             eyes.schedule_of[platform as usize] = eyes.schedules.len();
-            eyes.schedules.push(kind.schedule.map(|policy| with_peers(policy, &peers)));
+            eyes.schedules
+                .push(kind.schedule.map(|policy| with_peers(policy, &peers)));
             eyes.members.push(peers);
         }
         eyes.ask(&self.members);
@@ -142,8 +155,11 @@ impl<'a> World<'a> {
 
 impl ReceiptViews {
     fn ask(&mut self, members: &[MemberId]) {
-        self.asked =
-            self.schedules.iter().map(|schedule| PeerRule::of(schedule, members)).collect();
+        self.asked = self
+            .schedules
+            .iter()
+            .map(|schedule| PeerRule::of(schedule, members))
+            .collect();
     }
 }
 
@@ -156,11 +172,22 @@ impl Kind {
             .map(|(reason, _)| *reason)
             .collect();
         let manual = |measure: &Measure| {
-            schedule.all().any(|policy| policy.confirm_of(*measure) == Confirm::Manual)
+            schedule
+                .all()
+                .any(|policy| policy.confirm_of(*measure) == Confirm::Manual)
         };
-        let waits = Measure::ALL.iter().copied().find(manual).unwrap_or(Measure::Close);
+        let waits = Measure::ALL
+            .iter()
+            .copied()
+            .find(manual)
+            .unwrap_or(Measure::Close);
         let floor = watch.min(Measure::Freeze).min(waits);
-        Self { schedule, platforms, private, floor }
+        Self {
+            schedule,
+            platforms,
+            private,
+            floor,
+        }
     }
 }
 
@@ -186,9 +213,21 @@ fn own_schedule(policies: &Schedule) -> Schedule {
         // A platform's own people closed the account, if it says so.
         *measure > Measure::None
     });
-    let rule = Rule { points: 1, issuers: 0, peer_permille: 0 };
+    let rule = Rule {
+        points: 1,
+        issuers: 0,
+        peer_permille: 0,
+    };
     let measures: Vec<(Measure, MeasurePolicy)> = graver
-        .map(|measure| (measure, MeasurePolicy { confirm: Confirm::Auto, rules: vec![rule] }))
+        .map(|measure| {
+            (
+                measure,
+                MeasurePolicy {
+                    confirm: Confirm::Auto,
+                    rules: vec![rule],
+                },
+            )
+        })
         .collect();
     policies.map(|policy| {
         let mut own = policy.clone();

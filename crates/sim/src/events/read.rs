@@ -80,22 +80,46 @@ const BATCH: usize = 8;
 pub const FLAG_COLUMNS: [Column; 4] = [
     column("reason", &["原因", "事由"], false),
     column("severity", &["严重程度", "级别"], false),
-    column("confidence", &["机构把握", "机构确信度", "置信度", "可信度"], false),
+    column(
+        "confidence",
+        &["机构把握", "机构确信度", "置信度", "可信度"],
+        false,
+    ),
     column("measure", &["appliedmeasure", "措施", "处置措施"], false),
 ];
 
 const COLUMNS: [Column; 9] = [
     column(
         "time",
-        &["date", "datetime", "timestamp", "时间", "日期", "发生时间", "发生日期"],
+        &[
+            "date",
+            "datetime",
+            "timestamp",
+            "时间",
+            "日期",
+            "发生时间",
+            "发生日期",
+        ],
         true,
     ),
     column(
         "issuer",
-        &["lender", "member", "platform", "机构", "机构名称", "平台", "贷款机构"],
+        &[
+            "lender",
+            "member",
+            "platform",
+            "机构",
+            "机构名称",
+            "平台",
+            "贷款机构",
+        ],
         true,
     ),
-    column("op", &["operation", "action", "操作", "操作类型", "动作"], true),
+    column(
+        "op",
+        &["operation", "action", "操作", "操作类型", "动作"],
+        true,
+    ),
     column(
         "subject",
         &[
@@ -120,13 +144,22 @@ const COLUMNS: [Column; 9] = [
 ];
 
 const fn column(name: &'static str, titles: &'static [&'static str], is_required: bool) -> Column {
-    Column { name, titles, is_required }
+    Column {
+        name,
+        titles,
+        is_required,
+    }
 }
 
 /// What each kind of event is called.
 const OPS: [(Op, &[&str]); 3] = [
     (Op::Add, &["add", "flag", "新增", "添加", "标记"]),
-    (Op::Del, &["del", "delete", "remove", "withdraw", "删除", "撤回", "撤销"]),
+    (
+        Op::Del,
+        &[
+            "del", "delete", "remove", "withdraw", "删除", "撤回", "撤销",
+        ],
+    ),
     (Op::Repay, &["repay", "repaid", "还款", "已还款", "结清"]),
 ];
 
@@ -178,7 +211,10 @@ pub fn read(file: &str, bytes: Vec<u8>, reading: &Reading<'_>) -> Result<EventFi
         // Stable: what one issuer did at one instant keeps its order.
         of_issuer.sort_by_key(|event| event.at);
     }
-    mistakes.or(EventFile { events, assumptions })
+    mistakes.or(EventFile {
+        events,
+        assumptions,
+    })
 }
 
 /// Whether a file begins with what happened last.
@@ -220,7 +256,9 @@ impl Reader<'_> {
         let issuer = self.issuer(&row.required(ISSUER)?)?;
         let subject = self.subject(row.line, row.required(SUBJECT)?)?;
         let op = row.required(OP)?;
-        let named = OPS.iter().find(|(_, names)| names.contains(&op.to_lowercase().as_str()));
+        let named = OPS
+            .iter()
+            .find(|(_, names)| names.contains(&op.to_lowercase().as_str()));
         let op = named
             .map(|(op, _)| *op)
             .ok_or(format!("op: expected add, del or repay, got {op:?}"))?;
@@ -255,7 +293,14 @@ impl Reader<'_> {
                 .ok_or_else(|| format!("batch: expected a whole number, got {text:?}"))?,
             _ => 1,
         };
-        let event = Event { line: row.line, at: time.at, op, subject, said, batch };
+        let event = Event {
+            line: row.line,
+            at: time.at,
+            op,
+            subject,
+            said,
+            batch,
+        };
         self.events.entry(issuer).or_default().push(event);
         Ok(time.at)
     }
@@ -266,25 +311,42 @@ impl Reader<'_> {
         let issuers = match self.reading.purpose {
             Purpose::Sending { issuers, .. } => issuers,
             Purpose::LookingAt => {
-                text.parse::<MemberId>().map_err(|error| format!("issuer: {error}"))?;
-                return Ok(self.names.entry(folded).or_insert_with(|| text.to_owned()).clone());
+                text.parse::<MemberId>()
+                    .map_err(|error| format!("issuer: {error}"))?;
+                return Ok(self
+                    .names
+                    .entry(folded)
+                    .or_insert_with(|| text.to_owned())
+                    .clone());
             }
         };
         if issuers.contains(text) {
             return Ok(text.to_owned());
         }
-        let mut alike = issuers.iter().filter(|issuer| issuer.to_lowercase() == folded);
+        let mut alike = issuers
+            .iter()
+            .filter(|issuer| issuer.to_lowercase() == folded);
         match (alike.next(), alike.next()) {
             (Some(issuer), None) => Ok(issuer.clone()),
-            _ => Err(format!("issuer: {text:?} has no node, expected --map {text}=ADDR")),
+            _ => Err(format!(
+                "issuer: {text:?} has no node, expected --map {text}=ADDR"
+            )),
         }
     }
 
     /// An error says what is wrong, never the identifier.
     fn subject(&mut self, line: u64, text: String) -> Result<String, String> {
         let (id_type, countries) = match self.reading.purpose {
-            Purpose::Sending { id_type: Some(id_type), countries, .. } => (id_type, countries),
-            Purpose::Sending { id_type: None, countries, .. } => {
+            Purpose::Sending {
+                id_type: Some(id_type),
+                countries,
+                ..
+            } => (id_type, countries),
+            Purpose::Sending {
+                id_type: None,
+                countries,
+                ..
+            } => {
                 if let Some(looks_like) = countries.iter().find_map(|it| resembles(&text, *it)) {
                     return Err(format!(
                         "subject: this looks like a {looks_like}: say --id-type {looks_like}, or --id-type DEVICE if it is a device"
@@ -303,13 +365,15 @@ impl Reader<'_> {
             }
         };
         // Whether the consortium knows this kind is for the node to say.
-        let readings =
-            countries.iter().map(|it| normalise_in(*it, id_type, &text, id_type.since_rules()));
-        let readings: Vec<_> =
-            readings.collect::<Result<_, _>>().map_err(|error| format!("subject: {error}"))?;
+        let readings = countries
+            .iter()
+            .map(|it| normalise_in(*it, id_type, &text, id_type.since_rules()));
+        let readings: Vec<_> = readings
+            .collect::<Result<_, _>>()
+            .map_err(|error| format!("subject: {error}"))?;
         if readings.windows(2).any(|pair| pair[0] != pair[1]) {
             return Err(
-                "subject: the nodes differ in `country`, so it must name its own".to_owned()
+                "subject: the nodes differ in `country`, so it must name its own".to_owned(),
             );
         }
         if id_type == IdType::IdNumber {
@@ -326,9 +390,12 @@ impl Reader<'_> {
             (CONFIDENCE, said.confidence.to_string()),
             (MEASURE, said.measure.to_string()),
         ];
-        let left_out = options.into_iter().filter(|(column, _)| self.left_out[*column]);
-        let taken: Vec<String> =
-            left_out.map(|(column, value)| format!("{} {value}", COLUMNS[column].name)).collect();
+        let left_out = options
+            .into_iter()
+            .filter(|(column, _)| self.left_out[*column]);
+        let taken: Vec<String> = left_out
+            .map(|(column, value)| format!("{} {value}", COLUMNS[column].name))
+            .collect();
         let mut assumptions = Vec::new();
         if self.incomplete > 0 {
             assumptions.push(format!(
@@ -384,7 +451,9 @@ fn resembles(text: &str, country: Country) -> Option<IdType> {
     let is_number = country != Country::CHINA
         && country.has_scheme()
         && normalise_in(country, IdType::IdNumber, text, 1).is_ok();
-    is_number.then_some(IdType::IdNumber).or_else(|| find_identifier(text))
+    is_number
+        .then_some(IdType::IdNumber)
+        .or_else(|| find_identifier(text))
 }
 
 #[cfg(test)]

@@ -16,7 +16,11 @@ impl Chance {
 
     /// So many times out of so many; always where the first is not the smaller one.
     pub const fn of(times: u64, out_of: u64) -> Self {
-        if times >= out_of { Self::ALWAYS } else { Self(((times as u128) << 64) / out_of as u128) }
+        if times >= out_of {
+            Self::ALWAYS
+        } else {
+            Self(((times as u128) << 64) / out_of as u128)
+        }
     }
 
     /// Whether it happens this time.
@@ -36,18 +40,24 @@ pub(super) struct Gaps {
 
 impl Gaps {
     pub(super) fn new(chance: Chance) -> Self {
-        let Ok(mut not) = u64::try_from(ONE - chance.0) else { return Self { not_in_a_row: None } };
+        let Ok(mut not) = u64::try_from(ONE - chance.0) else {
+            return Self { not_in_a_row: None };
+        };
         let mut not_in_a_row = Vec::new();
         while not > 0 && not_in_a_row.len() < 63 {
             not_in_a_row.push(not);
             not = upper(u128::from(not) * u128::from(not));
         }
-        Self { not_in_a_row: Some(not_in_a_row) }
+        Self {
+            not_in_a_row: Some(not_in_a_row),
+        }
     }
 
     /// How many times it does not happen before it does.
     pub(super) fn next(&self, dice: &mut Dice) -> u64 {
-        let Some(not_in_a_row) = &self.not_in_a_row else { return u64::MAX };
+        let Some(not_in_a_row) = &self.not_in_a_row else {
+            return u64::MAX;
+        };
         let roll = dice.next();
         // The longest run whose chance is still greater than the roll, put together bit by bit. It
         // begins with a chance of one, less the smallest step; both ways of a bit take the same time.
@@ -90,7 +100,10 @@ mod tests {
         let draws = 100_000_u64;
         for _ in 0..draws {
             let gap = gaps.next(&mut dice);
-            if let Some(count) = usize::try_from(gap).ok().and_then(|gap| counts.get_mut(gap)) {
+            if let Some(count) = usize::try_from(gap)
+                .ok()
+                .and_then(|gap| counts.get_mut(gap))
+            {
                 *count += 1;
             }
         }

@@ -47,7 +47,10 @@ fn paired(degrees: &[u32], dice: &mut Dice) -> Vec<(u32, u32)> {
         let other = usize::try_from(dice.below(left as u64 + 1)).unwrap_or(0);
         stubs.swap(left, other);
     }
-    stubs.chunks_exact(2).map(|pair| ordered(pair[0], pair[1])).collect()
+    stubs
+        .chunks_exact(2)
+        .map(|pair| ordered(pair[0], pair[1]))
+        .collect()
 }
 
 fn ordered(one: u32, other: u32) -> (u32, u32) {
@@ -65,7 +68,10 @@ fn switched(one: (u32, u32), two: (u32, u32), dice: &mut Dice) -> [(u32, u32); 2
 
 /// Whether these two can be added to the edges that are there.
 fn are_new(edges: [(u32, u32); 2], there: &BTreeSet<(u32, u32)>) -> bool {
-    edges[0] != edges[1] && edges.iter().all(|edge| edge.0 != edge.1 && !there.contains(edge))
+    edges[0] != edges[1]
+        && edges
+            .iter()
+            .all(|edge| edge.0 != edge.1 && !there.contains(edge))
 }
 
 /// Switches ends until there is neither a loop nor a double edge; whether that was reached.
@@ -100,8 +106,12 @@ fn make_simple(edges: &mut [(u32, u32)], dice: &mut Dice) -> bool {
 /// that lack most (V. Havel, Časopis pro pěstování matematiky 80, 1955; S. L. Hakimi, Journal of the
 /// Society for Industrial and Applied Mathematics 10, 1962).
 fn some_graph(degrees: &[u32]) -> Vec<(u32, u32)> {
-    let mut lacking: BinaryHeap<(u32, u32)> =
-        degrees.iter().copied().zip(0..).filter(|(degree, _)| *degree > 0).collect();
+    let mut lacking: BinaryHeap<(u32, u32)> = degrees
+        .iter()
+        .copied()
+        .zip(0..)
+        .filter(|(degree, _)| *degree > 0)
+        .collect();
     let mut edges = Vec::new();
     while let Some((degree, node)) = lacking.pop() {
         let others: Vec<(u32, u32)> = (0..degree).filter_map(|_| lacking.pop()).collect();
@@ -203,7 +213,11 @@ mod tests {
         }
         for number in 0..6_u32.pow(5) {
             let degrees = [0, 1, 2, 3, 4].map(|place| number / 6_u32.pow(place) % 6);
-            assert_eq!(is_graphical(&degrees), had.contains(&degrees), "{degrees:?}");
+            assert_eq!(
+                is_graphical(&degrees),
+                had.contains(&degrees),
+                "{degrees:?}"
+            );
         }
         for degrees in had {
             let of = |graph: &Graph| [0, 1, 2, 3, 4].map(|node| graph.degree(node));
@@ -213,7 +227,10 @@ mod tests {
             }
             let mut edges = some_graph(&degrees);
             shuffle(&mut edges, &mut Dice::new(1));
-            assert_eq!(of(&Graph::new(5, edges, Direction::Both).expect("no loops")), degrees);
+            assert_eq!(
+                of(&Graph::new(5, edges, Direction::Both).expect("no loops")),
+                degrees
+            );
         }
     }
 }

@@ -20,21 +20,39 @@ pub fn read_edge_list(
         FileError::new(file, u32::try_from(line).unwrap_or(u32::MAX), message)
     };
     if text.len() > MAX_GRAPH_FILE_BYTES {
-        let message = format!("expected at most {MAX_GRAPH_FILE_BYTES} bytes, got {}", text.len());
+        let message = format!(
+            "expected at most {MAX_GRAPH_FILE_BYTES} bytes, got {}",
+            text.len()
+        );
         return Err(at(1, message));
     }
     let mut draft = Draft::default();
-    for (line, text) in text.lines().enumerate().map(|(index, text)| (index + 1, text.trim())) {
+    for (line, text) in text
+        .lines()
+        .enumerate()
+        .map(|(index, text)| (index + 1, text.trim()))
+    {
         if text.is_empty() || text.starts_with(['#', '%']) {
             continue;
         }
-        let mut names = text.split([' ', '\t', ',', ';']).filter(|name| !name.is_empty());
+        let mut names = text
+            .split([' ', '\t', ',', ';'])
+            .filter(|name| !name.is_empty());
         let (Some(from), Some(to), None) = (names.next(), names.next(), names.next()) else {
-            let got = text.split([' ', '\t', ',', ';']).filter(|name| !name.is_empty()).count();
-            return Err(at(line, format!("expected the names of two nodes, got {got}")));
+            let got = text
+                .split([' ', '\t', ',', ';'])
+                .filter(|name| !name.is_empty())
+                .count();
+            return Err(at(
+                line,
+                format!("expected the names of two nodes, got {got}"),
+            ));
         };
         if from == to {
-            return Err(at(line, format!("expected two different nodes, got {from:?} twice")));
+            return Err(at(
+                line,
+                format!("expected two different nodes, got {from:?} twice"),
+            ));
         }
         let edge = draft.node(from).and_then(|from| {
             let to = draft.node(to)?;
@@ -45,5 +63,7 @@ pub fn read_edge_list(
     if draft.is_empty() {
         return Err(at(1, "expected at least one edge, got none".to_owned()));
     }
-    draft.finish(direction).map_err(|error| at(1, error.to_string()))
+    draft
+        .finish(direction)
+        .map_err(|error| at(1, error.to_string()))
 }

@@ -19,7 +19,10 @@ const PASSED_OVER: [&str; 4] = ["key", "desc", "data", "default"];
 /// [`FileError`] with line and what was expected, for anything that is not understood.
 pub fn read_graphml(file: &str, text: &str) -> Result<NamedGraph, FileError> {
     if text.len() > MAX_GRAPH_FILE_BYTES {
-        let message = format!("expected at most {MAX_GRAPH_FILE_BYTES} bytes, got {}", text.len());
+        let message = format!(
+            "expected at most {MAX_GRAPH_FILE_BYTES} bytes, got {}",
+            text.len()
+        );
         return Err(FileError::new(file, 1, message));
     }
     let mut walk = Walk::default();
@@ -42,7 +45,8 @@ pub fn read_graphml(file: &str, text: &str) -> Result<NamedGraph, FileError> {
         let message = format!("expected edges between nodes of the graph, got {name:?}");
         return Err(error(message, line_at(at)));
     }
-    walk.finish(direction).map_err(|what| error(what.to_string(), 1))
+    walk.finish(direction)
+        .map_err(|what| error(what.to_string(), 1))
 }
 
 /// Where the reader is among the elements.
@@ -108,7 +112,9 @@ impl Walk {
             (Place::Graph, "edge") => self.edge(element),
             (Place::Document, _) => Err("expected <graphml>".to_owned()),
             (_, name) if PASSED_OVER.contains(&name) => Ok(Place::PassedOver),
-            (_, name) => Err(format!("expected one graph of nodes and edges, got <{name}>")),
+            (_, name) => Err(format!(
+                "expected one graph of nodes and edges, got <{name}>"
+            )),
         }
     }
 
@@ -160,7 +166,9 @@ impl Walk {
     /// A name that an edge has and no node, and where.
     fn unknown(&self) -> Option<(&str, u64)> {
         self.edges.iter().find_map(|(from, to, at)| {
-            let name = [from, to].into_iter().find(|name| self.draft.known(name).is_none())?;
+            let name = [from, to]
+                .into_iter()
+                .find(|name| self.draft.known(name).is_none())?;
             Some((name.as_str(), *at))
         })
     }
@@ -191,5 +199,7 @@ fn attribute(element: &BytesStart<'_>, name: &str) -> Result<Option<String>, Str
         .try_get_attribute(name)
         .map_err(|error| format!("expected attributes like {name}=\"...\": {error}"))?;
     let value = found.map(|attribute| unescape(&attribute.value).map(std::borrow::Cow::into_owned));
-    value.transpose().map_err(|error| format!("{name}: expected text: {error}"))
+    value
+        .transpose()
+        .map_err(|error| format!("{name}: expected text: {error}"))
 }

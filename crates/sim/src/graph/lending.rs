@@ -14,20 +14,33 @@ impl Lending {
     /// # Errors
     /// [`GraphError`] for a pair that names nobody, or for too many.
     pub fn new(lenders: u32, borrowers: u32, loans: &[(u32, u32)]) -> Result<Self, GraphError> {
-        check_size(u64::from(lenders) + u64::from(borrowers), loans.len() as u64)?;
+        check_size(
+            u64::from(lenders) + u64::from(borrowers),
+            loans.len() as u64,
+        )?;
         for (lender, borrower) in loans {
             if *lender >= lenders {
-                return Err(GraphError::NoSuchNode { node: *lender, nodes: lenders });
+                return Err(GraphError::NoSuchNode {
+                    node: *lender,
+                    nodes: lenders,
+                });
             }
             if *borrower >= borrowers {
-                return Err(GraphError::NoSuchNode { node: *borrower, nodes: borrowers });
+                return Err(GraphError::NoSuchNode {
+                    node: *borrower,
+                    nodes: borrowers,
+                });
             }
         }
-        let mut edges: Vec<(u32, u32)> =
-            loans.iter().map(|(lender, borrower)| (*borrower, *lender)).collect();
+        let mut edges: Vec<(u32, u32)> = loans
+            .iter()
+            .map(|(lender, borrower)| (*borrower, *lender))
+            .collect();
         edges.sort_unstable();
         edges.dedup();
-        Ok(Self { borrowers: Graph::of_sorted(borrowers, &edges, Direction::OneWay) })
+        Ok(Self {
+            borrowers: Graph::of_sorted(borrowers, &edges, Direction::OneWay),
+        })
     }
 
     /// How many borrowers there are.

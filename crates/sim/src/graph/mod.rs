@@ -148,7 +148,11 @@ impl Graph {
                 put(*to, *from);
             }
         }
-        Self { starts, neighbours, direction }
+        Self {
+            starts,
+            neighbours,
+            direction,
+        }
     }
 
     /// How many nodes there are.
@@ -160,7 +164,11 @@ impl Graph {
     /// How many edges there are.
     pub fn edges(&self) -> u64 {
         let arcs = self.neighbours.len() as u64;
-        if self.direction == Direction::Both { arcs / 2 } else { arcs }
+        if self.direction == Direction::Both {
+            arcs / 2
+        } else {
+            arcs
+        }
     }
 
     /// Whether edges lead both ways.
@@ -190,7 +198,11 @@ impl Graph {
     pub fn pairs(&self) -> impl Iterator<Item = (u32, u32)> {
         let both = self.direction == Direction::Both;
         (0..self.nodes())
-            .flat_map(|node| self.neighbours(node).iter().map(move |other| (node, *other)))
+            .flat_map(|node| {
+                self.neighbours(node)
+                    .iter()
+                    .map(move |other| (node, *other))
+            })
             .filter(move |(node, other)| !both || node < other)
     }
 }

@@ -52,6 +52,9 @@ impl Draft {
     pub(super) fn finish(self, direction: Direction) -> Result<NamedGraph, GraphError> {
         let nodes = u32::try_from(self.names.len()).unwrap_or(u32::MAX);
         let graph = Graph::new(nodes, self.edges, direction)?;
-        Ok(NamedGraph { graph, names: self.names })
+        Ok(NamedGraph {
+            graph,
+            names: self.names,
+        })
     }
 }

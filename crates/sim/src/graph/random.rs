@@ -25,7 +25,9 @@ pub fn erdos_renyi(nodes: u32, joined: Chance, dice: &mut Dice) -> Result<Graph,
             below -= node;
             node += 1;
         }
-        let (Ok(from), Ok(to)) = (u32::try_from(node), u32::try_from(below)) else { break };
+        let (Ok(from), Ok(to)) = (u32::try_from(node), u32::try_from(below)) else {
+            break;
+        };
         if from >= nodes {
             break;
         }

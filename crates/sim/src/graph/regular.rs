@@ -9,7 +9,8 @@ use super::{Direction, Graph, GraphError, check_size};
 pub fn complete(nodes: u32) -> Result<Graph, GraphError> {
     let all = u64::from(nodes);
     check_size(all, all * all.saturating_sub(1) / 2)?;
-    let edges: Vec<(u32, u32)> =
-        (0..nodes).flat_map(|node| (0..node).map(move |other| (node, other))).collect();
+    let edges: Vec<(u32, u32)> = (0..nodes)
+        .flat_map(|node| (0..node).map(move |other| (node, other)))
+        .collect();
     Ok(Graph::of_sorted(nodes, &edges, Direction::Both))
 }

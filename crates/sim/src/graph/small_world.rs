@@ -19,7 +19,10 @@ pub fn watts_strogatz(
     if neighbours >= nodes || !neighbours.is_multiple_of(2) {
         return Err(GraphError::Ring { neighbours, nodes });
     }
-    check_size(u64::from(nodes), u64::from(nodes) * u64::from(neighbours / 2))?;
+    check_size(
+        u64::from(nodes),
+        u64::from(nodes) * u64::from(neighbours / 2),
+    )?;
     let mut joined: Vec<Vec<u32>> = vec![Vec::with_capacity(neighbours as usize); nodes as usize];
     let step = |node: u32, by: u32| {
         let far = u64::from(node) + u64::from(by);
@@ -48,7 +51,10 @@ pub fn watts_strogatz(
         }
     }
     let edges = (0..nodes).flat_map(|node| {
-        joined[node as usize].iter().filter(move |far| **far < node).map(move |far| (node, *far))
+        joined[node as usize]
+            .iter()
+            .filter(move |far| **far < node)
+            .map(move |far| (node, *far))
     });
     Graph::new(nodes, edges, Direction::Both)
 }

@@ -13,10 +13,16 @@ fn check_simple(graph: &Graph) {
     for node in 0..graph.nodes() {
         let neighbours = graph.neighbours(node);
         assert_eq!(neighbours.len(), graph.degree(node) as usize);
-        assert!(neighbours.windows(2).all(|pair| pair[0] < pair[1]), "{neighbours:?}");
+        assert!(
+            neighbours.windows(2).all(|pair| pair[0] < pair[1]),
+            "{neighbours:?}"
+        );
         for other in neighbours {
             assert_ne!(*other, node, "a loop");
-            assert!(graph.neighbours(*other).binary_search(&node).is_ok(), "both ways");
+            assert!(
+                graph.neighbours(*other).binary_search(&node).is_ok(),
+                "both ways"
+            );
         }
         arcs += neighbours.len() as u64;
     }
@@ -94,7 +100,10 @@ fn a_random_graph_has_as_many_edges_as_chance_says() {
     let graph = erdos_renyi(20_000, Chance::of(4, 19_999), &mut Dice::new(7)).expect("small");
     assert!(graph.edges().abs_diff(40_000) < 1_000, "{}", graph.edges());
     // Degrees are those of a Poisson distribution: e^-4 of the nodes, 366, are alone.
-    let alone = degrees(&graph).iter().filter(|degree| **degree == 0).count();
+    let alone = degrees(&graph)
+        .iter()
+        .filter(|degree| **degree == 0)
+        .count();
     assert!(alone.abs_diff(366) < 100, "{alone}");
 }
 
@@ -118,42 +127,90 @@ fn in_a_complete_graph_all_are_joined() {
 fn limits_are_refused_before_anything_is_made() {
     assert_eq!(check_size(MAX_NODES - 1, MAX_EDGES - 1), Ok(()));
     assert_eq!(check_size(MAX_NODES, MAX_EDGES), Ok(()));
-    assert_eq!(check_size(MAX_NODES + 1, 0), Err(GraphError::TooManyNodes(MAX_NODES + 1)));
-    assert_eq!(check_size(0, MAX_EDGES + 1), Err(GraphError::TooManyEdges(MAX_EDGES + 1)));
+    assert_eq!(
+        check_size(MAX_NODES + 1, 0),
+        Err(GraphError::TooManyNodes(MAX_NODES + 1))
+    );
+    assert_eq!(
+        check_size(0, MAX_EDGES + 1),
+        Err(GraphError::TooManyEdges(MAX_EDGES + 1))
+    );
     let mut dice = Dice::new(1);
     let dice = &mut dice;
     let many = u32::try_from(MAX_NODES + 1).expect("32 bits");
     let too_many = GraphError::TooManyNodes(MAX_NODES + 1);
-    assert_eq!(erdos_renyi(many, Chance::NEVER, dice), Err(too_many.clone()));
+    assert_eq!(
+        erdos_renyi(many, Chance::NEVER, dice),
+        Err(too_many.clone())
+    );
     assert_eq!(barabasi_albert(many, 1, dice), Err(too_many.clone()));
-    assert_eq!(watts_strogatz(many, 2, Chance::NEVER, dice), Err(too_many.clone()));
+    assert_eq!(
+        watts_strogatz(many, 2, Chance::NEVER, dice),
+        Err(too_many.clone())
+    );
     assert_eq!(complete(many), Err(too_many.clone()));
     assert_eq!(Lending::new(1, many - 1, &[]), Err(too_many));
-    assert!(matches!(complete(100_000), Err(GraphError::TooManyEdges(_))));
-    assert!(matches!(barabasi_albert(1_000_000, 200, dice), Err(GraphError::TooManyEdges(_))));
-    assert!(matches!(configuration(&[u32::MAX; 3], dice), Err(GraphError::TooManyEdges(_))));
+    assert!(matches!(
+        complete(100_000),
+        Err(GraphError::TooManyEdges(_))
+    ));
+    assert!(matches!(
+        barabasi_albert(1_000_000, 200, dice),
+        Err(GraphError::TooManyEdges(_))
+    ));
+    assert!(matches!(
+        configuration(&[u32::MAX; 3], dice),
+        Err(GraphError::TooManyEdges(_))
+    ));
 }
 
 #[test]
 fn shapes_that_no_graph_has_are_refused() {
     let dice = &mut Dice::new(1);
-    assert_eq!(barabasi_albert(5, 0, dice), Err(GraphError::Links { links: 0, nodes: 5 }));
-    assert_eq!(barabasi_albert(5, 5, dice), Err(GraphError::Links { links: 5, nodes: 5 }));
+    assert_eq!(
+        barabasi_albert(5, 0, dice),
+        Err(GraphError::Links { links: 0, nodes: 5 })
+    );
+    assert_eq!(
+        barabasi_albert(5, 5, dice),
+        Err(GraphError::Links { links: 5, nodes: 5 })
+    );
     assert!(barabasi_albert(5, 4, dice).is_ok());
     for neighbours in [3, 5, 6] {
         let error = watts_strogatz(5, neighbours, Chance::NEVER, dice);
-        assert_eq!(error, Err(GraphError::Ring { neighbours, nodes: 5 }));
+        assert_eq!(
+            error,
+            Err(GraphError::Ring {
+                neighbours,
+                nodes: 5
+            })
+        );
     }
-    assert_eq!(configuration(&[1, 1, 1], dice), Err(GraphError::NotGraphical));
+    assert_eq!(
+        configuration(&[1, 1, 1], dice),
+        Err(GraphError::NotGraphical)
+    );
     assert_eq!(
         Graph::new(2, [(0, 2)], Direction::Both),
         Err(GraphError::NoSuchNode { node: 2, nodes: 2 })
     );
-    assert_eq!(Graph::new(2, [(1, 1)], Direction::Both), Err(GraphError::Loop(1)));
+    assert_eq!(
+        Graph::new(2, [(1, 1)], Direction::Both),
+        Err(GraphError::Loop(1))
+    );
     let lending = Lending::new(3, 2, &[(2, 1), (0, 1), (2, 1)]).expect("good");
-    assert_eq!((lending.lenders_of(0), lending.lenders_of(1)), (&[][..], &[0, 2][..]));
-    assert_eq!(Lending::new(1, 1, &[(1, 0)]), Err(GraphError::NoSuchNode { node: 1, nodes: 1 }));
-    assert_eq!(Lending::new(1, 1, &[(0, 1)]), Err(GraphError::NoSuchNode { node: 1, nodes: 1 }));
+    assert_eq!(
+        (lending.lenders_of(0), lending.lenders_of(1)),
+        (&[][..], &[0, 2][..])
+    );
+    assert_eq!(
+        Lending::new(1, 1, &[(1, 0)]),
+        Err(GraphError::NoSuchNode { node: 1, nodes: 1 })
+    );
+    assert_eq!(
+        Lending::new(1, 1, &[(0, 1)]),
+        Err(GraphError::NoSuchNode { node: 1, nodes: 1 })
+    );
 }
 
 #[test]
@@ -167,9 +224,15 @@ fn lists_of_edges_are_read() {
     assert_eq!(read.graph.neighbours(1), [0, 2]);
     for (text, expected) in [
         ("", "x.txt:1: expected at least one edge, got none"),
-        ("a b\nc\n", "x.txt:2: expected the names of two nodes, got 1"),
+        (
+            "a b\nc\n",
+            "x.txt:2: expected the names of two nodes, got 1",
+        ),
         ("a b 3\n", "x.txt:1: expected the names of two nodes, got 3"),
-        ("a b\n\na a\n", "x.txt:3: expected two different nodes, got \"a\" twice"),
+        (
+            "a b\n\na a\n",
+            "x.txt:3: expected two different nodes, got \"a\" twice",
+        ),
     ] {
         let error = read_edge_list("x.txt", text, Direction::Both).expect_err(expected);
         assert_eq!(error.to_string(), expected);
@@ -200,8 +263,14 @@ fn graphml_is_read() {
 fn mistakes_in_graphml_are_told_with_their_line() {
     let two = "<node id=\"a\"/><node id=\"b\"/>";
     for (inner, expected) in [
-        ("<node/>".to_owned(), "4: expected the attribute \"id\" of <node>"),
-        (format!("{two}\n<node id=\"a\"/>"), "5: expected a unique id, but \"a\" occurs twice"),
+        (
+            "<node/>".to_owned(),
+            "4: expected the attribute \"id\" of <node>",
+        ),
+        (
+            format!("{two}\n<node id=\"a\"/>"),
+            "5: expected a unique id, but \"a\" occurs twice",
+        ),
         (
             format!("{two}\n\n<edge source=\"a\" target=\"c\"/>"),
             "6: expected edges between nodes of the graph, got \"c\"",
@@ -214,16 +283,23 @@ fn mistakes_in_graphml_are_told_with_their_line() {
             format!("{two}<edge source=\"a\" target=\"b\" directed=\"true\"/>"),
             "4: directed: expected edges as edgedefault says, got \"true\"",
         ),
-        ("<hyperedge/>".to_owned(), "4: expected one graph of nodes and edges, got <hyperedge>"),
+        (
+            "<hyperedge/>".to_owned(),
+            "4: expected one graph of nodes and edges, got <hyperedge>",
+        ),
         (
             "<node id=\"a\">\n<graph edgedefault=\"directed\"/></node>".to_owned(),
             "5: expected one graph of nodes and edges, got <graph>",
         ),
         ("<node id=\"a\"></edge>".to_owned(), "4: expected XML"),
     ] {
-        let error =
-            read_graphml("x", &graphml("undirected", &inner)).expect_err(expected).to_string();
-        assert!(error.starts_with(&format!("x:{expected}")), "{error}, not {expected}");
+        let error = read_graphml("x", &graphml("undirected", &inner))
+            .expect_err(expected)
+            .to_string();
+        assert!(
+            error.starts_with(&format!("x:{expected}")),
+            "{error}, not {expected}"
+        );
     }
     for (text, expected) in [
         ("<graphml/>".to_owned(), "x:1: expected a graph, got none"),
@@ -233,7 +309,10 @@ fn mistakes_in_graphml_are_told_with_their_line() {
             "x:3: edgedefault: expected \"directed\" or \"undirected\", got \"both\"",
         ),
         ("<graphml>\n<graph".to_owned(), "x:2: expected XML"),
-        ("<graphml>\n".to_owned(), "x:2: expected every element to be closed"),
+        (
+            "<graphml>\n".to_owned(),
+            "x:2: expected every element to be closed",
+        ),
     ] {
         let error = read_graphml("x", &text).expect_err(expected).to_string();
         assert!(error.starts_with(expected), "{error}, not {expected}");

@@ -12,7 +12,11 @@
 /// function, from which it comes, is a sum over them.
 pub(super) fn nats(observed: f64, expected: f64) -> f64 {
     let above = observed - expected;
-    if above > 0.0 { above * above / (4.0 * expected + 2.0 * above) } else { 0.0 }
+    if above > 0.0 {
+        above * above / (4.0 * expected + 2.0 * above)
+    } else {
+        0.0
+    }
 }
 
 /// The probabilities `exp(-nats)`, each corrected for there being so many, after S. Holm, "A simple
@@ -54,8 +58,14 @@ mod tests {
         let corrected = holm(&[of(0.04), of(0.001), of(0.03)]);
         assert!(near(corrected[1], 0.003));
         assert!(near(corrected[2], 0.06));
-        assert!(near(corrected[0], 0.06), "never below one that is less probable");
+        assert!(
+            near(corrected[0], 0.06),
+            "never below one that is less probable"
+        );
         assert!(holm(&[]).is_empty());
-        assert!(near(holm(&[0.0, 0.1])[0], 1.0), "a probability is at most 1");
+        assert!(
+            near(holm(&[0.0, 0.1])[0], 1.0),
+            "a probability is at most 1"
+        );
     }
 }

@@ -88,8 +88,10 @@ impl Report {
     /// Looks at every ordered pair.
     pub fn of(observed: &Observed) -> Self {
         let members = observed.members();
-        let sources: Vec<Source> =
-            members.iter().map(|member| Source::new(member, observed.subjects())).collect();
+        let sources: Vec<Source> = members
+            .iter()
+            .map(|member| Source::new(member, observed.subjects()))
+            .collect();
         let mut pairs = BTreeMap::new();
         for (source, of_source) in sources.iter().enumerate() {
             for (follower, member) in members.iter().enumerate() {
@@ -99,11 +101,22 @@ impl Report {
                 }
             }
         }
-        let tested: Vec<(usize, usize)> =
-            pairs.iter().filter(|(_, pair)| is_enough(pair)).map(|(of, _)| *of).collect();
-        let corrected = holm(&tested.iter().map(|of| improbable(&pairs[of])).collect::<Vec<_>>());
+        let tested: Vec<(usize, usize)> = pairs
+            .iter()
+            .filter(|(_, pair)| is_enough(pair))
+            .map(|(of, _)| *of)
+            .collect();
+        let corrected = holm(
+            &tested
+                .iter()
+                .map(|of| improbable(&pairs[of]))
+                .collect::<Vec<_>>(),
+        );
         let probabilities: BTreeMap<_, _> = tested.iter().copied().zip(corrected).collect();
-        let usual = Baseline::of(members.len(), tested.iter().map(|of| (*of, share(&pairs[of]))));
+        let usual = Baseline::of(
+            members.len(),
+            tested.iter().map(|of| (*of, share(&pairs[of]))),
+        );
         let mut findings: BTreeMap<(usize, usize), Finding> = pairs
             .iter()
             .map(|(of, pair)| {
@@ -115,12 +128,18 @@ impl Report {
         for follower in 0..members.len() {
             explain_away(follower, &members, &sources, &usual, &mut findings);
         }
-        Self { members, findings: findings.into_values().collect(), tested: tested.len() as u64 }
+        Self {
+            members,
+            findings: findings.into_values().collect(),
+            tested: tested.len() as u64,
+        }
     }
 
     /// The pairs of which one follows the other.
     pub fn following(&self) -> impl Iterator<Item = &Finding> {
-        self.findings.iter().filter(|finding| finding.verdict == Verdict::Follows)
+        self.findings
+            .iter()
+            .filter(|finding| finding.verdict == Verdict::Follows)
     }
 
     /// The members that would be one witness if all that is found were acted on.
@@ -128,8 +147,9 @@ impl Report {
         let mut groups: Vec<BTreeSet<String>> = Vec::new();
         for finding in self.following() {
             let pair = BTreeSet::from([finding.follower.clone(), finding.source.clone()]);
-            let (joined, apart): (Vec<_>, Vec<_>) =
-                groups.into_iter().partition(|group| !group.is_disjoint(&pair));
+            let (joined, apart): (Vec<_>, Vec<_>) = groups
+                .into_iter()
+                .partition(|group| !group.is_disjoint(&pair));
             groups = apart;
             groups.push(joined.into_iter().flatten().chain(pair).collect());
         }
@@ -143,7 +163,10 @@ fn is_enough(pair: &Comparison) -> bool {
 }
 
 fn improbable(pair: &Comparison) -> f64 {
-    nats(whole(pair.led_occasions), whole(pair.led_occasions_by_chance))
+    nats(
+        whole(pair.led_occasions),
+        whole(pair.led_occasions_by_chance),
+    )
 }
 
 #[allow(clippy::cast_precision_loss)] // Far below 2^52 occasions.
@@ -195,7 +218,11 @@ fn finding(
     if probability.is_none() {
         finding.verdict = Verdict::TooFew;
     } else if is_too_faithful(&finding) {
-        finding.verdict = if others.is_some() { Verdict::Follows } else { Verdict::Unclear };
+        finding.verdict = if others.is_some() {
+            Verdict::Follows
+        } else {
+            Verdict::Unclear
+        };
     }
     finding
 }
@@ -221,7 +248,9 @@ fn explain_away(
             finding.is_some_and(|finding| finding.verdict == Verdict::Follows)
         })
         .collect();
-    let Some(first) = likeliest(&left, |source| &findings[&(follower, source)]) else { return };
+    let Some(first) = likeliest(&left, |source| &findings[&(follower, source)]) else {
+        return;
+    };
     let mut confirmed = vec![first];
     left.retain(|source| *source != first);
     left.sort_by_key(|source| std::cmp::Reverse(findings[&(follower, *source)].led));
@@ -229,7 +258,9 @@ fn explain_away(
         let unexplained = |flag: &&First| !confirmed.iter().any(|one| sources[*one].leads(flag));
         let flags = members[follower].firsts.iter().filter(unexplained);
         let rest = compare(flags, &sources[source]);
-        let Some(found) = findings.get_mut(&(follower, source)) else { continue };
+        let Some(found) = findings.get_mut(&(follower, source)) else {
+            continue;
+        };
         let others = usual.expected((follower, source));
         // It was tested with all others before; here it is one of the few that passed.
         let probability = is_enough(&rest).then(|| (-improbable(&rest)).exp());
@@ -246,8 +277,12 @@ fn explain_away(
 /// the lag is steadiest: who copies a copy adds up the unsteadiness of both lags.
 fn likeliest<'a>(sources: &[usize], of: impl Fn(usize) -> &'a Finding) -> Option<usize> {
     let most = sources.iter().map(|source| of(*source).led).max()?;
-    let about = sources.iter().filter(|source| of(**source).led * 1_000 >= most * ALIKE_PERMILLE);
-    about.copied().min_by_key(|source| of(*source).lags.map(Lags::spread_micros))
+    let about = sources
+        .iter()
+        .filter(|source| of(**source).led * 1_000 >= most * ALIKE_PERMILLE);
+    about
+        .copied()
+        .min_by_key(|source| of(*source).lags.map(Lags::spread_micros))
 }
 
 #[cfg(test)]

@@ -74,7 +74,10 @@ impl Observed {
 
     /// The members, by id.
     pub fn members(&self) -> Vec<Member> {
-        self.issuers.iter().map(|(issuer, firsts)| member(issuer, firsts)).collect()
+        self.issuers
+            .iter()
+            .map(|(issuer, firsts)| member(issuer, firsts))
+            .collect()
     }
 }
 
@@ -88,12 +91,23 @@ fn member(issuer: &str, firsts: &BTreeMap<u32, (Time, u64)>) -> Member {
         .map(|(subject, (at, batch))| {
             let at = at.micros();
             let at_once = on_occasion[&occasion(at)].max(*batch);
-            let dated = if at_once > MAX_OCCASION_FLAGS { Dated::Imported } else { Dated::Yes };
-            First { subject: *subject, at, dated }
+            let dated = if at_once > MAX_OCCASION_FLAGS {
+                Dated::Imported
+            } else {
+                Dated::Yes
+            };
+            First {
+                subject: *subject,
+                at,
+                dated,
+            }
         })
         .collect();
     firsts.sort_by_key(|first| (first.at, first.subject));
-    let imported = firsts.iter().filter(|first| first.dated == Dated::Imported).count();
+    let imported = firsts
+        .iter()
+        .filter(|first| first.dated == Dated::Imported)
+        .count();
     Member {
         issuer: issuer.to_owned(),
         subjects: firsts.len() as u64,
@@ -125,7 +139,11 @@ mod tests {
                 observed.flag("acme", b"s", at(micros), batch);
             }
             let members = observed.members();
-            let expected = First { subject: 0, at: 5, dated: Dated::Imported };
+            let expected = First {
+                subject: 0,
+                at: 5,
+                dated: Dated::Imported,
+            };
             assert_eq!(members[0].firsts, [expected], "turned by {turn}");
         }
     }
@@ -144,7 +162,10 @@ mod tests {
             }
             observed.flag("acme", b"later", at(OCCASION.micros()), 1);
             let members = observed.members();
-            assert_eq!((members[0].subjects, members[0].imported), (flags + 1, imported));
+            assert_eq!(
+                (members[0].subjects, members[0].imported),
+                (flags + 1, imported)
+            );
         }
     }
 }

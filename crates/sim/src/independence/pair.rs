@@ -25,7 +25,10 @@ impl Source {
             firsts[first.subject as usize] = Some((first.at, first.dated));
         }
         let ends = member.firsts.first().zip(member.firsts.last());
-        Self { firsts, active: ends.map(|(first, last)| (first.at, last.at)) }
+        Self {
+            firsts,
+            active: ends.map(|(first, last)| (first.at, last.at)),
+        }
     }
 
     fn first(&self, subject: u32) -> Option<(i64, Dated)> {
@@ -47,7 +50,9 @@ impl Source {
     /// Whether the flag can be compared: it is no import, came while the source was active, and its
     /// subject is not one that the source imported.
     fn comparable(&self, flag: &First) -> bool {
-        let imported = self.first(flag.subject).is_some_and(|(_, dated)| dated != Dated::Yes);
+        let imported = self
+            .first(flag.subject)
+            .is_some_and(|(_, dated)| dated != Dated::Yes);
         flag.dated == Dated::Yes
             && !imported
             && self.active.is_some_and(|(from, to)| {
@@ -96,7 +101,11 @@ impl Lags {
     fn of(mut lags: Vec<i64>) -> Option<Self> {
         lags.sort_unstable();
         let at = |quarter: usize| Span::from_micros(*lags.get(lags.len() * quarter / 4)?);
-        Some(Self { lower_quartile: at(1)?, median: at(2)?, upper_quartile: at(3)? })
+        Some(Self {
+            lower_quartile: at(1)?,
+            median: at(2)?,
+            upper_quartile: at(3)?,
+        })
     }
 
     /// How much the middle half differs.
@@ -115,11 +124,20 @@ pub(super) fn compare<'a>(flags: impl Iterator<Item = &'a First>, source: &Sourc
         comparison.trailed += u64::from(source.trails(flag));
         if source.leads(flag) {
             comparison.led += 1;
-            lags.extend(source.first(flag.subject).map(|(before, _)| flag.at - before));
+            lags.extend(
+                source
+                    .first(flag.subject)
+                    .map(|(before, _)| flag.at - before),
+            );
         }
         let occasion = occasion(flag.at);
         let span = flag.at.div_euclid(SHUFFLE_SPAN.micros());
-        spans.entry(span).or_default().entry(occasion).or_default().push(*flag);
+        spans
+            .entry(span)
+            .or_default()
+            .entry(occasion)
+            .or_default()
+            .push(*flag);
     }
     comparison.lags = Lags::of(lags);
     comparison.occasions = spans.values().map(|occasions| occasions.len() as u64).sum();
@@ -134,14 +152,21 @@ pub(super) fn compare<'a>(flags: impl Iterator<Item = &'a First>, source: &Sourc
 /// Adds what one span gives: what was, and the average over all orders of its occasions. That is
 /// exact, so nothing is drawn: each occasion is as often in the place of any other.
 fn shuffle(occasions: &BTreeMap<i64, Vec<First>>, source: &Source, sum: &mut Comparison) {
-    let starts: Vec<i64> =
-        occasions.values().filter_map(|flags| flags.first()).map(|flag| flag.at).collect();
+    let starts: Vec<i64> = occasions
+        .values()
+        .filter_map(|flags| flags.first())
+        .map(|flag| flag.at)
+        .collect();
     let places = starts.len() as u64;
     for flags in occasions.values() {
-        let Some(start) = flags.first().map(|flag| flag.at) else { continue };
+        let Some(start) = flags.first().map(|flag| flag.at) else {
+            continue;
+        };
         let (mut led, mut led_places) = (0, 0);
         for flag in flags {
-            let Some((before, Dated::Yes)) = source.first(flag.subject) else { continue };
+            let Some((before, Dated::Yes)) = source.first(flag.subject) else {
+                continue;
+            };
             led += u64::from(leads(before, flag.at));
             // Places at which this flag, as long after the occasion's start as it was, is led.
             let offset = flag.at - start;

@@ -33,7 +33,9 @@ impl Baseline {
         let others = || (0..self.shares.len()).filter(apart);
         let by_source = median(others().filter_map(|other| self.shares[other][source]))?;
         let of_follower = median(others().filter_map(|other| self.shares[follower][other]));
-        let product = of_follower.zip(self.all).map(|(row, all)| multiplied(by_source, row, all));
+        let product = of_follower
+            .zip(self.all)
+            .map(|(row, all)| multiplied(by_source, row, all));
         Some(product.unwrap_or(0).max(by_source))
     }
 }
@@ -61,7 +63,11 @@ mod tests {
     #[test]
     fn odds_multiply() {
         assert_eq!(multiplied(500, 500, 500), 500);
-        assert_eq!(multiplied(200, 300, 200), 300, "a usual source changes nothing");
+        assert_eq!(
+            multiplied(200, 300, 200),
+            300,
+            "a usual source changes nothing"
+        );
         // 1 in 3, times 3 in 1, by 1 in 3: 3 in 1.
         assert_eq!(multiplied(250, 750, 250), 750);
         assert_eq!(multiplied(0, 0, 0), 1);
@@ -77,12 +83,17 @@ mod tests {
             (0, _) | (_, 4) => 500,
             _ => 200,
         };
-        let pairs = (0..6).flat_map(|a| (0..6).map(move |b| (a, b))).filter(|(a, b)| a != b);
+        let pairs = (0..6)
+            .flat_map(|a| (0..6).map(move |b| (a, b)))
+            .filter(|(a, b)| a != b);
         let usual = Baseline::of(6, pairs.clone().map(|of| (of, share(of.0, of.1))));
         assert_eq!(usual.expected((0, 4)), Some(800));
         assert_eq!(usual.expected((3, 4)), Some(500));
         assert_eq!(usual.expected((1, 2)), Some(200));
-        let few = Baseline::of(4, pairs.filter(|(a, b)| *a < 4 && *b < 4).map(|of| (of, 200)));
+        let few = Baseline::of(
+            4,
+            pairs.filter(|(a, b)| *a < 4 && *b < 4).map(|of| (of, 200)),
+        );
         assert_eq!(few.expected((0, 1)), None, "two others are not enough");
     }
 }

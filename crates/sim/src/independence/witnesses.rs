@@ -32,11 +32,17 @@ pub fn locks(told: &LogEvidence, witnesses: u64, groups: &[Group]) -> Result<Loc
     policy.groups = groups.to_vec();
     // Every flag is a witness, whatever it says.
     let any = policy.reasons[&Reason::Other].clone();
-    policy.reasons = Reason::ALL.iter().map(|reason| (*reason, any.clone())).collect();
+    policy.reasons = Reason::ALL
+        .iter()
+        .map(|reason| (*reason, any.clone()))
+        .collect();
     policy.witness_points = 1;
     policy.skin_in_game = false;
     let outcome = told.outcome(&Schedule::constant(policy), Measure::Lock);
-    Ok(Locks { ever: outcome.ever, at_end: outcome.at_end })
+    Ok(Locks {
+        ever: outcome.ever,
+        at_end: outcome.at_end,
+    })
 }
 
 #[cfg(test)]
@@ -86,7 +92,11 @@ mod tests {
         let groups = [Group::from([member("acme"), member("bolt")])];
         assert_eq!(locks(2, &groups), Locks { ever: 2, at_end: 2 });
         assert_eq!(locks(3, &groups), Locks { ever: 0, at_end: 0 });
-        let all = [Group::from([member("acme"), member("bolt"), member("cask")])];
+        let all = [Group::from([
+            member("acme"),
+            member("bolt"),
+            member("cask"),
+        ])];
         assert_eq!(locks(2, &all), Locks { ever: 0, at_end: 0 });
     }
 

@@ -35,7 +35,9 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
     for (line, fields) in records(daily) {
         let expected = "run,day,locks_true,locks_wrongful";
         let bad = PlotError::Line { line, expected };
-        let [_, day, deserved, undeserved] = fields.as_slice() else { return Err(bad) };
+        let [_, day, deserved, undeserved] = fields.as_slice() else {
+            return Err(bad);
+        };
         let (Ok(day), Ok(deserved), Ok(undeserved)) =
             (day.parse(), deserved.parse(), undeserved.parse())
         else {
@@ -46,7 +48,9 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
         runs.1.push(undeserved);
     }
     if days.is_empty() {
-        return Err(PlotError::Nothing("daily.csv: expected at least one day".to_owned()));
+        return Err(PlotError::Nothing(
+            "daily.csv: expected at least one day".to_owned(),
+        ));
     }
     let curve = |which: fn(&OfRuns) -> &Vec<f64>, q: f64| -> Vec<(f64, f64)> {
         days.iter()
@@ -59,7 +63,12 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
     };
     let deserved: Vec<_> = [0.05, 0.5, 0.95].map(|q| curve(|runs| &runs.0, q)).into();
     let undeserved: Vec<_> = [0.05, 0.5, 0.95].map(|q| curve(|runs| &runs.1, q)).into();
-    let top = deserved.iter().chain(&undeserved).flatten().map(|(_, y)| *y).fold(1.0, f64::max);
+    let top = deserved
+        .iter()
+        .chain(&undeserved)
+        .flatten()
+        .map(|(_, y)| *y)
+        .fold(1.0, f64::max);
     let last = days.keys().next_back().copied().unwrap_or(1) as f64;
     sheet(|sheet| {
         let (upper, lower) = sheet.split_vertically(above_legend(2));
@@ -74,7 +83,11 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
         };
         let mut chart = frame.chart(&upper)?;
         let kinds = [
-            (&deserved, "deserved (median of runs; thin: 5 % and 95 %)", Look::SolidRound),
+            (
+                &deserved,
+                "deserved (median of runs; thin: 5 % and 95 %)",
+                Look::SolidRound,
+            ),
             (&undeserved, "undeserved (the same)", Look::DashedCross),
         ];
         for (row, (curves, label, look)) in (0..).zip(kinds) {
@@ -95,8 +108,13 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
 pub fn lags(lags: &str) -> Result<String, PlotError> {
     let mut kinds: BTreeMap<String, Vec<f64>> = BTreeMap::new();
     for (line, fields) in records(lags) {
-        let bad = PlotError::Line { line, expected: "run,kind,lag_s" };
-        let [_, kind, lag] = fields.as_slice() else { return Err(bad) };
+        let bad = PlotError::Line {
+            line,
+            expected: "run,kind,lag_s",
+        };
+        let [_, kind, lag] = fields.as_slice() else {
+            return Err(bad);
+        };
         let lag: f64 = lag.parse().map_err(|_| bad)?;
         kinds.entry((*kind).to_owned()).or_default().push(lag);
     }
@@ -105,7 +123,10 @@ pub fn lags(lags: &str) -> Result<String, PlotError> {
             "lags.csv: no lock became collective, and none opened after a withdrawal".to_owned(),
         ));
     }
-    let most = kinds.values().flatten().fold(FIRST_SECONDS * 10.0, |most: f64, lag| most.max(*lag));
+    let most = kinds
+        .values()
+        .flatten()
+        .fold(FIRST_SECONDS * 10.0, |most: f64, lag| most.max(*lag));
     let words = DURATIONS.map(|(seconds, word): (f64, &str)| (seconds.log10(), word.to_owned()));
     let least = FIRST_SECONDS.log10();
     sheet(|sheet| {
@@ -124,9 +145,10 @@ pub fn lags(lags: &str) -> Result<String, PlotError> {
             lags.sort_unstable_by(f64::total_cmp);
             let (label, look) = match kind.as_str() {
                 "collective_true" => ("first flag to collective lock, deserved", Look::SolidRound),
-                "collective_wrongful" => {
-                    ("first flag to collective lock, undeserved", Look::DashedCross)
-                }
+                "collective_wrongful" => (
+                    "first flag to collective lock, undeserved",
+                    Look::DashedCross,
+                ),
                 _ => ("last mistake taken back to all open", Look::DottedTriangle),
             };
             let count = lags.len() as f64;

@@ -83,7 +83,9 @@ impl Frame<'_> {
         words: &[(f64, String)],
     ) -> Drawn<()> {
         let (bottom, top) = self.y;
-        let seen = words.iter().filter(|(x, _)| (self.x.0..=self.x.1).contains(x));
+        let seen = words
+            .iter()
+            .filter(|(x, _)| (self.x.0..=self.x.1).contains(x));
         for (x, word) in seen {
             let line = PathElement::new(vec![(*x, bottom), (*x, top)], BLACK.mix(0.15));
             chart.draw_series([line])?;
@@ -121,9 +123,12 @@ fn line() -> ShapeStyle {
 pub(super) fn curve_on(chart: &mut Chart<'_>, curve: &[(f64, f64)], look: Look) -> Drawn<()> {
     match look.dashes() {
         None => chart.draw_series(LineSeries::new(curve.iter().copied(), line()))?,
-        Some((dash, gap)) => {
-            chart.draw_series(DashedLineSeries::new(curve.iter().copied(), dash, gap, line()))?
-        }
+        Some((dash, gap)) => chart.draw_series(DashedLineSeries::new(
+            curve.iter().copied(),
+            dash,
+            gap,
+            line(),
+        ))?,
     };
     let every = curve.len().div_ceil(MARKS).max(1);
     let marks = curve.iter().copied().skip(every / 2).step_by(every);
@@ -145,7 +150,12 @@ pub(super) fn curve_on(chart: &mut Chart<'_>, curve: &[(f64, f64)], look: Look) 
 pub(super) fn thin_on(chart: &mut Chart<'_>, curve: &[(f64, f64)], look: Look) -> Drawn<()> {
     let (dash, gap) = look.dashes().unwrap_or((1_000_000, 1));
     let line = BLACK.mix(0.4).stroke_width(1);
-    chart.draw_series(DashedLineSeries::new(curve.iter().copied(), dash, gap, line))?;
+    chart.draw_series(DashedLineSeries::new(
+        curve.iter().copied(),
+        dash,
+        gap,
+        line,
+    ))?;
     Ok(())
 }
 
@@ -165,7 +175,11 @@ pub(super) fn legend(sheet: &Sheet<'_>, row: i32, label: &str, look: Look) -> Dr
         Look::DashedCross => sheet.draw(&Cross::new(middle, 5, line()))?,
         Look::DottedTriangle => sheet.draw(&TriangleMarker::new(middle, 6, BLACK.filled()))?,
     }
-    let text = Text::new(label.to_owned(), (SAMPLE.1 + 12, y - 8), (FONT, 15).into_font());
+    let text = Text::new(
+        label.to_owned(),
+        (SAMPLE.1 + 12, y - 8),
+        (FONT, 15).into_font(),
+    );
     sheet.draw(&text)?;
     Ok(())
 }

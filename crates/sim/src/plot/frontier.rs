@@ -23,7 +23,11 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
         .iter()
         .enumerate()
         .filter_map(|(index, point)| {
-            Some((index, point.summary(wrongful)?.mean, point.summary(contained)?.mean))
+            Some((
+                index,
+                point.summary(wrongful)?.mean,
+                point.summary(contained)?.mean,
+            ))
         })
         .collect();
     if places.is_empty() {
@@ -62,11 +66,17 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
                 vec![(x.value, y.low.max(0.0)), (x.value, y.high)],
             ];
             chart.draw_series(bars.map(|bar| PathElement::new(bar, BLACK.mix(0.4))))?;
-            let style = if best.contains(index) { BLACK.filled() } else { BLACK.stroke_width(1) };
+            let style = if best.contains(index) {
+                BLACK.filled()
+            } else {
+                BLACK.stroke_width(1)
+            };
             chart.draw_series([Circle::new((x.value, y.value), 5, style)])?;
         }
         let pixel = |(x, y): (f64, f64)| chart.backend_coord(&(x, y));
-        let spots = places.iter().map(|(index, x, y)| (*index, pixel((x.value, y.value))));
+        let spots = places
+            .iter()
+            .map(|(index, x, y)| (*index, pixel((x.value, y.value))));
         for ((x, y), names) in marks(spots) {
             // Below and to the right: the best points' line runs up from left to right.
             upper.draw(&Text::new(names, (x + 9, y + 5), (FONT, 14).into_font()))?;

@@ -17,13 +17,18 @@ pub struct Growing {
 /// # Errors
 /// [`PlotError`]: there must be some cost.
 pub fn growth(curves: &[Growing]) -> Result<String, PlotError> {
-    let all: Vec<(f64, f64)> = curves.iter().flat_map(|curve| curve.costs.clone()).collect();
+    let all: Vec<(f64, f64)> = curves
+        .iter()
+        .flat_map(|curve| curve.costs.clone())
+        .collect();
     if all.is_empty() {
         return Err(PlotError::Nothing("expected at least one cost".to_owned()));
     }
     let most = |which: fn(&(f64, f64)) -> f64| all.iter().map(which).fold(1.0, f64::max).log10();
     let (x, y) = (most(|at| at.0), most(|at| at.1));
-    let powers = (0..=12_u8).map(f64::from).filter(|power| *power <= x.ceil());
+    let powers = (0..=12_u8)
+        .map(f64::from)
+        .filter(|power| *power <= x.ceil());
     let words: Vec<(f64, String)> = powers.map(|power| (power, count(power))).collect();
     sheet(|sheet| {
         let (upper, lower) = sheet.split_vertically(above_legend(curves.len()));
@@ -34,12 +39,22 @@ pub fn growth(curves: &[Growing]) -> Result<String, PlotError> {
             x_desc: "how many there are",
             y_desc: "microseconds a flag",
             x_label: XLabel::Words(&words),
-            y_label: &|power| if power.fract().abs() < 1e-9 { count(power) } else { String::new() },
+            y_label: &|power| {
+                if power.fract().abs() < 1e-9 {
+                    count(power)
+                } else {
+                    String::new()
+                }
+            },
         };
         let mut chart = frame.chart(&upper)?;
         let looks = [Look::SolidRound, Look::DashedCross, Look::DottedTriangle];
         for (row, (curve, look)) in (0..).zip(curves.iter().zip(looks)) {
-            let costs: Vec<_> = curve.costs.iter().map(|(x, y)| (x.log10(), y.log10())).collect();
+            let costs: Vec<_> = curve
+                .costs
+                .iter()
+                .map(|(x, y)| (x.log10(), y.log10()))
+                .collect();
             curve_on(&mut chart, &costs, look)?;
             legend(&lower, row, curve.what, look)?;
         }

@@ -49,9 +49,11 @@ type Lent = BTreeMap<i64, [f64; 2]>;
 /// [`PlotError`].
 pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
     let lent = mean(lent)?;
-    let (Some((first, _)), Some((last, ends)), Some(point)) =
-        (lent.first_key_value(), lent.last_key_value(), points.first())
-    else {
+    let (Some((first, _)), Some((last, ends)), Some(point)) = (
+        lent.first_key_value(),
+        lent.last_key_value(),
+        points.first(),
+    ) else {
         return Err(PlotError::Nothing(
             "lent.csv: nobody who never pays back got a loan".to_owned(),
         ));
@@ -59,14 +61,22 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
     let [alone, together] = *ends;
     let top = alone.max(together).max(1.0) * 1.14;
     let (first, last) = (*first as f64, *last as f64);
-    let step = STEPS.into_iter().find(|step| (last - first) / step <= MOST_TIMES);
+    let step = STEPS
+        .into_iter()
+        .find(|step| (last - first) / step <= MOST_TIMES);
     let step = step.unwrap_or(365.0 * DAY);
     let from = (first / step).floor() * step;
     let until = ((last / step).ceil() * step).max(from + step);
     let times = (0..).map(|number| from + f64::from(number) * step);
-    let words: Vec<(f64, String)> =
-        times.take_while(|at| *at <= until).map(|at| (at, clock(at, step))).collect();
-    let column = |name: &str| point.summary(name).map_or(0.0, |summary| summary.mean.value);
+    let words: Vec<(f64, String)> = times
+        .take_while(|at| *at <= until)
+        .map(|at| (at, clock(at, step)))
+        .collect();
+    let column = |name: &str| {
+        point
+            .summary(name)
+            .map_or(0.0, |summary| summary.mean.value)
+    };
     let caption = match whole(column("ring_persons")).as_str() {
         "1" => "Money lent to somebody who never pays it back".to_owned(),
         count => format!("Money lent to {count} people who never pay it back"),
@@ -77,10 +87,24 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
             caption: &caption,
             x: (from, until),
             y: (0.0, top),
-            x_desc: if step < DAY { "time of day" } else { "month and day" },
-            y_desc: if top >= 1e6 { "lent so far, in millions" } else { "lent so far" },
+            x_desc: if step < DAY {
+                "time of day"
+            } else {
+                "month and day"
+            },
+            y_desc: if top >= 1e6 {
+                "lent so far, in millions"
+            } else {
+                "lent so far"
+            },
             x_label: XLabel::Words(&words),
-            y_label: &|amount| if top >= 1e6 { short(amount / 1e6) } else { whole(amount) },
+            y_label: &|amount| {
+                if top >= 1e6 {
+                    short(amount / 1e6)
+                } else {
+                    whole(amount)
+                }
+            },
         };
         let (left, _) = upper.split_horizontally(SIZE.0 - BESIDE);
         let mut chart = frame.chart(&left)?;
@@ -126,18 +150,31 @@ fn labels(
         for (row, (line, size)) in (0..).zip(lines.into_iter().zip([21, 15])) {
             let side = Pos::new(HPos::Left, VPos::Center);
             let font = (FONT, size).into_font().color(&BLACK).pos(side);
-            sheet.draw(&Text::new(line.to_owned(), (right + 14, y - 10 + 20 * row), font))?;
+            sheet.draw(&Text::new(
+                line.to_owned(),
+                (right + 14, y - 10 + 20 * row),
+                font,
+            ))?;
         }
         Drawn::Ok(())
     };
     // Labels of curves that end close together stand one below the other.
     let apart = (LABEL - (low - high)).max(0);
-    write(high - apart / 2, [&money(alone), "if every lender is alone"])?;
-    write(low + apart / 2, [&money(together), "if lenders inform each other"])?;
+    write(
+        high - apart / 2,
+        [&money(alone), "if every lender is alone"],
+    )?;
+    write(
+        low + apart / 2,
+        [&money(together), "if lenders inform each other"],
+    )?;
     if low - high >= 2 * LABEL {
         let share = 100.0 * (alone - together) / alone;
         let less = format!("{} less", money(alone - together));
-        write(i32::midpoint(low, high), [&less, &format!("({share:.0} %)")])?;
+        write(
+            i32::midpoint(low, high),
+            [&less, &format!("({share:.0} %)")],
+        )?;
     }
     Ok(())
 }
@@ -146,21 +183,31 @@ fn labels(
 fn mean(text: &str) -> Result<Lent, PlotError> {
     let mut runs: BTreeMap<&str, Lent> = BTreeMap::new();
     for (line, fields) in records(text) {
-        let bad = PlotError::Line { line, expected: "run,time,ring_lent_alone,ring_lent" };
-        let [run, time, alone, together] = fields.as_slice() else { return Err(bad) };
+        let bad = PlotError::Line {
+            line,
+            expected: "run,time,ring_lent_alone,ring_lent",
+        };
+        let [run, time, alone, together] = fields.as_slice() else {
+            return Err(bad);
+        };
         let (Ok(time), Ok(alone), Ok(together)) =
             (time.parse::<Time>(), alone.parse(), together.parse())
         else {
             return Err(bad);
         };
-        runs.entry(run).or_default().insert(time.micros() / 1_000_000, [alone, together]);
+        runs.entry(run)
+            .or_default()
+            .insert(time.micros() / 1_000_000, [alone, together]);
     }
     let times: BTreeSet<i64> = runs.values().flat_map(|run| run.keys().copied()).collect();
     let count = runs.len().max(1) as f64;
     let at = |time: i64| {
-        let until = runs.values().filter_map(|run| run.range(..=time).next_back());
-        until
-            .fold([0.0, 0.0], |sum, (_, lent)| [sum[0] + lent[0] / count, sum[1] + lent[1] / count])
+        let until = runs
+            .values()
+            .filter_map(|run| run.range(..=time).next_back());
+        until.fold([0.0, 0.0], |sum, (_, lent)| {
+            [sum[0] + lent[0] / count, sum[1] + lent[1] / count]
+        })
     };
     Ok(times.into_iter().map(|time| (time, at(time))).collect())
 }
@@ -181,13 +228,21 @@ fn steps(lent: &Lent, which: usize, (from, until): (f64, f64)) -> Vec<(f64, f64)
 fn clock(second: f64, step: f64) -> String {
     let time = Time::from_micros((second * 1e6) as i64).map(|time| time.to_string());
     let text = time.unwrap_or_default();
-    let part = if step < DAY { text.get(11..16) } else { text.get(5..10) };
+    let part = if step < DAY {
+        text.get(11..16)
+    } else {
+        text.get(5..10)
+    };
     part.unwrap_or_default().to_owned()
 }
 
 /// Money as people read it.
 fn money(amount: f64) -> String {
-    if amount >= 1e6 { format!("{:.1} million", amount / 1e6) } else { whole(amount) }
+    if amount >= 1e6 {
+        format!("{:.1} million", amount / 1e6)
+    } else {
+        whole(amount)
+    }
 }
 
 /// A whole number with a comma between thousands.

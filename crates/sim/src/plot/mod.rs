@@ -62,9 +62,13 @@ fn sheet_of(
     let mut svg = String::new();
     {
         let sheet = SVGBackend::with_string(&mut svg, size).into_drawing_area();
-        sheet.fill(&WHITE).map_err(|error| PlotError::Drawing(error.to_string()))?;
+        sheet
+            .fill(&WHITE)
+            .map_err(|error| PlotError::Drawing(error.to_string()))?;
         draw(&sheet).map_err(|error| PlotError::Drawing(error.to_string()))?;
-        sheet.present().map_err(|error| PlotError::Drawing(error.to_string()))?;
+        sheet
+            .present()
+            .map_err(|error| PlotError::Drawing(error.to_string()))?;
     }
     Ok(svg)
 }
@@ -90,6 +94,10 @@ fn unit(name: &str) -> &'static str {
 
 /// The lines of a CSV file without quotes, but for its header, with their numbers from 1.
 fn records(text: &str) -> impl Iterator<Item = (usize, Vec<&str>)> {
-    let lines = text.lines().enumerate().skip(1).filter(|(_, line)| !line.is_empty());
+    let lines = text
+        .lines()
+        .enumerate()
+        .skip(1)
+        .filter(|(_, line)| !line.is_empty());
     lines.map(|(index, line)| (index + 1, line.split(',').collect()))
 }

@@ -22,7 +22,13 @@ const DARK: f64 = 0.6;
 pub fn phase(points: &[Point], column: &str) -> Result<String, PlotError> {
     let keys: Vec<&str> = points
         .first()
-        .map(|point| point.settings.iter().map(|setting| setting.key.as_str()).collect())
+        .map(|point| {
+            point
+                .settings
+                .iter()
+                .map(|setting| setting.key.as_str())
+                .collect()
+        })
         .unwrap_or_default();
     let axes: Vec<(&str, Vec<&str>)> = keys
         .iter()
@@ -58,7 +64,10 @@ fn values<'a>(points: &'a [Point], key: &str) -> Vec<&'a str> {
 }
 
 fn place(point: &Point, axis: &(&str, Vec<&str>)) -> Option<usize> {
-    let setting = point.settings.iter().find(|setting| setting.key == axis.0)?;
+    let setting = point
+        .settings
+        .iter()
+        .find(|setting| setting.key == axis.0)?;
     axis.1.iter().position(|value| *value == setting.value)
 }
 
@@ -68,12 +77,18 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
         .filter_map(|point| Some((place(point, axis)? as f64, point.summary(column)?.mean)))
         .collect();
     if found.is_empty() {
-        return Err(PlotError::Nothing(format!("no run has a value of {column}")));
+        return Err(PlotError::Nothing(format!(
+            "no run has a value of {column}"
+        )));
     }
     let top = found.iter().map(|(_, mean)| mean.high).fold(1e-9, f64::max) * 1.1;
     let last = (axis.1.len() - 1) as f64;
-    let names: Vec<(f64, String)> =
-        axis.1.iter().enumerate().map(|(index, name)| (index as f64, (*name).to_owned())).collect();
+    let names: Vec<(f64, String)> = axis
+        .1
+        .iter()
+        .enumerate()
+        .map(|(index, name)| (index as f64, (*name).to_owned()))
+        .collect();
     sheet(|sheet| {
         let frame = Frame {
             caption: &format!("{column} by {}", axis.0),
@@ -86,7 +101,10 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
         };
         let mut chart = frame.chart(sheet)?;
         let bars = found.iter().map(|(x, mean)| {
-            PathElement::new(vec![(*x, mean.low.max(0.0)), (*x, mean.high)], BLACK.mix(0.5))
+            PathElement::new(
+                vec![(*x, mean.low.max(0.0)), (*x, mean.high)],
+                BLACK.mix(0.5),
+            )
         });
         chart.draw_series(bars)?;
         let curve: Vec<(f64, f64)> = found.iter().map(|(x, mean)| (*x, mean.value)).collect();
@@ -108,9 +126,14 @@ fn field(
         })
         .collect();
     if found.is_empty() {
-        return Err(PlotError::Nothing(format!("no run has a value of {column}")));
+        return Err(PlotError::Nothing(format!(
+            "no run has a value of {column}"
+        )));
     }
-    let most = found.iter().map(|(.., value)| value.abs()).fold(1e-9, f64::max);
+    let most = found
+        .iter()
+        .map(|(.., value)| value.abs())
+        .fold(1e-9, f64::max);
     let (left, top, right, bottom) = (170, 60, pixels(SIZE.0) - 30, pixels(SIZE.1) - 80);
     let (rows, columns) = (down.1.len(), across.1.len());
     let edge = |from: i32, to: i32, index: usize, count: usize| {
@@ -126,11 +149,20 @@ fn field(
         sheet.draw(&Text::new(caption, (left, 20), font(22)))?;
         for (row, at, value) in &found {
             let corners = [
-                (edge(left, right, *at, columns), edge(top, bottom, *row, rows)),
-                (edge(left, right, at + 1, columns), edge(top, bottom, row + 1, rows)),
+                (
+                    edge(left, right, *at, columns),
+                    edge(top, bottom, *row, rows),
+                ),
+                (
+                    edge(left, right, at + 1, columns),
+                    edge(top, bottom, row + 1, rows),
+                ),
             ];
             let share = value.abs() / most;
-            sheet.draw(&Rectangle::new(corners, BLACK.mix(share * DARKEST).filled()))?;
+            sheet.draw(&Rectangle::new(
+                corners,
+                BLACK.mix(share * DARKEST).filled(),
+            ))?;
             sheet.draw(&Rectangle::new(corners, BLACK.stroke_width(1)))?;
             let ink = if share > DARK { WHITE } else { BLACK };
             let style = font(15).color(&ink).pos(middle);
@@ -141,18 +173,33 @@ fn field(
             sheet.draw(&Text::new(short(*value), center, style))?;
         }
         for (row, value) in down.1.iter().enumerate() {
-            let y = i32::midpoint(edge(top, bottom, row, rows), edge(top, bottom, row + 1, rows));
-            let style = font(15).color(&BLACK).pos(Pos::new(HPos::Right, VPos::Center));
+            let y = i32::midpoint(
+                edge(top, bottom, row, rows),
+                edge(top, bottom, row + 1, rows),
+            );
+            let style = font(15)
+                .color(&BLACK)
+                .pos(Pos::new(HPos::Right, VPos::Center));
             sheet.draw(&Text::new((*value).to_owned(), (left - 8, y), style))?;
         }
         for (at, value) in across.1.iter().enumerate() {
-            let x =
-                i32::midpoint(edge(left, right, at, columns), edge(left, right, at + 1, columns));
+            let x = i32::midpoint(
+                edge(left, right, at, columns),
+                edge(left, right, at + 1, columns),
+            );
             let style = font(15).color(&BLACK).pos(middle);
             sheet.draw(&Text::new((*value).to_owned(), (x, bottom + 16), style))?;
         }
-        sheet.draw(&Text::new(format!("down: {}", down.0), (left, bottom + 34), font(15)))?;
-        sheet.draw(&Text::new(format!("across: {}", across.0), (left, bottom + 54), font(15)))?;
+        sheet.draw(&Text::new(
+            format!("down: {}", down.0),
+            (left, bottom + 34),
+            font(15),
+        ))?;
+        sheet.draw(&Text::new(
+            format!("across: {}", across.0),
+            (left, bottom + 54),
+            font(15),
+        ))?;
         Ok(())
     })
 }

@@ -25,7 +25,9 @@ pub struct Series {
 /// [`PlotError`]: there must be some series.
 pub fn over_years(all: &[Series]) -> Result<String, PlotError> {
     if all.is_empty() {
-        return Err(PlotError::Nothing("expected at least one series".to_owned()));
+        return Err(PlotError::Nothing(
+            "expected at least one series".to_owned(),
+        ));
     }
     let rows = all.len().div_ceil(COLUMNS);
     let pixels = |charts: usize, each: u32| u32::try_from(charts).unwrap_or(1) * each;
@@ -40,7 +42,11 @@ pub fn over_years(all: &[Series]) -> Result<String, PlotError> {
                 x_desc: "years",
                 y_desc: series.unit,
                 x_label: XLabel::Numbers(&|x| {
-                    if x.fract() == 0.0 { short(x) } else { String::new() }
+                    if x.fract() == 0.0 {
+                        short(x)
+                    } else {
+                        String::new()
+                    }
                 }),
                 y_label: &short,
             };

@@ -18,26 +18,44 @@ use crate::plain::{member, position, second};
 pub fn lock_waves(policies: &[Policy], issuers: &[u32], waves: &[Option<u32>]) -> Vec<Option<u32>> {
     let numbers = || 0_u32..;
     let members: BTreeSet<MemberId> = numbers().take(policies.len()).map(member).collect();
-    let flags: Vec<Flag> =
-        issuers.iter().map(|number| crate::plain::flag(position(*number, 0))).collect();
+    let flags: Vec<Flag> = issuers
+        .iter()
+        .map(|number| crate::plain::flag(position(*number, 0)))
+        .collect();
     let mut receipts: Vec<Receipt> = numbers()
         .zip(waves)
         .filter_map(|(number, wave)| {
             let position = position(number, (*wave)? + 1);
-            Some(Receipt { position, measure: Measure::Lock, ground: ReceiptBasis::Unnamed })
+            Some(Receipt {
+                position,
+                measure: Measure::Lock,
+                ground: ReceiptBasis::Unnamed,
+            })
         })
         .collect();
     receipts.sort_unstable_by_key(|receipt| receipt.position);
-    let evidence = Evidence { flags, receipts, ..Evidence::default() };
+    let evidence = Evidence {
+        flags,
+        receipts,
+        ..Evidence::default()
+    };
     let last = waves.iter().flatten().max().map_or(0, |last| last + 2);
     let wave_of = |(number, policy): (u32, &Policy)| {
         let policies = Schedule::constant(policy.clone());
         let view = Perspective::Member(member(number));
         let timeline = timeline(
-            &EvaluationContext { policies: &policies, members: &members, view },
+            &EvaluationContext {
+                policies: &policies,
+                members: &members,
+                view,
+            },
             &evidence,
         );
-        let locks = timeline.transitions.into_iter().find(|step| step.to >= Measure::Lock)?.at;
+        let locks = timeline
+            .transitions
+            .into_iter()
+            .find(|step| step.to >= Measure::Lock)?
+            .at;
         (0..=last).find(|wave| second(*wave) == locks)
     };
     numbers().zip(policies).map(wave_of).collect()

@@ -36,7 +36,10 @@ impl Thresholds {
             entered(
                 policy,
                 Measure::Lock,
-                &MeasureTotals { peer_permille, ..MeasureTotals::default() },
+                &MeasureTotals {
+                    peer_permille,
+                    ..MeasureTotals::default()
+                },
             )
         };
         // More peers that act never make a rule unmet, so the first number that does is found by halves.
@@ -47,11 +50,17 @@ impl Thresholds {
             let (mut from, mut to) = (0, peers);
             while from < to {
                 let middle = from + (to - from) / 2;
-                if locks(middle, peers) { to = middle } else { from = middle + 1 }
+                if locks(middle, peers) {
+                    to = middle
+                } else {
+                    from = middle + 1
+                }
             }
             from
         };
-        Self { by_peers: (0..=most).map(least).collect() }
+        Self {
+            by_peers: (0..=most).map(least).collect(),
+        }
     }
 
     /// Where peers count by flags of their own, one each: the policy's `issuers` and `points`. For up
@@ -73,7 +82,9 @@ impl Thresholds {
             }
         }
         Self {
-            by_peers: (0..=most).map(|peers| if least <= peers { least } else { NEVER }).collect(),
+            by_peers: (0..=most)
+                .map(|peers| if least <= peers { least } else { NEVER })
+                .collect(),
         }
     }
 
@@ -104,7 +115,11 @@ impl Spread {
     /// # Panics
     /// If `first` names who is not in the graph.
     pub fn run(&mut self, followers: &Graph, needed: impl Fn(u32) -> u32, first: &[u32]) -> usize {
-        let Self { left, locked, waves } = self;
+        let Self {
+            left,
+            locked,
+            waves,
+        } = self;
         left.clear();
         left.extend((0..followers.nodes()).map(needed));
         locked.clear();
@@ -137,8 +152,16 @@ impl Spread {
     /// Who locked in the last run, in waves: each consists of those that lock by what the waves
     /// before it did.
     pub fn waves(&self) -> impl Iterator<Item = &[u32]> {
-        let ends = self.waves.iter().skip(1).copied().chain([self.locked.len()]);
-        self.waves.iter().zip(ends).map(|(from, to)| &self.locked[*from..to])
+        let ends = self
+            .waves
+            .iter()
+            .skip(1)
+            .copied()
+            .chain([self.locked.len()]);
+        self.waves
+            .iter()
+            .zip(ends)
+            .map(|(from, to)| &self.locked[*from..to])
     }
 }
 

@@ -25,7 +25,9 @@ fn overlaid(policy: &Policy, peers: &Graph) -> Vec<Policy> {
         } else {
             format!("version = 1\npeers = [{}]\n", names.join(", "))
         };
-        Overlay::parse("o.toml", &text).expect("an overlay").over(policy)
+        Overlay::parse("o.toml", &text)
+            .expect("an overlay")
+            .over(policy)
     };
     (0..peers.nodes()).map(overlay).collect()
 }
@@ -34,7 +36,11 @@ fn waves_of(spread: &Spread, nodes: u32) -> Vec<Option<u32>> {
     let mut waves = vec![None; nodes as usize];
     for (wave, members) in (0..).zip(spread.waves()) {
         for member in members {
-            assert_eq!(waves[*member as usize].replace(wave), None, "each locks once");
+            assert_eq!(
+                waves[*member as usize].replace(wave),
+                None,
+                "each locks once"
+            );
         }
     }
     waves
@@ -82,7 +88,10 @@ fn flags_of_distinct_issuers_are_counted_by_the_engine() {
     let three = Thresholds::of_flags(&policy("", "issuers = 3"), 5);
     let needed: Vec<u32> = (0..=6).map(|peers| three.of_peers(peers)).collect();
     assert_eq!(needed, [NEVER, NEVER, NEVER, 3, 3, 3, NEVER]);
-    assert_eq!(Thresholds::of_flags(&policy("", "points = 101"), 5).of_peers(5), 2);
+    assert_eq!(
+        Thresholds::of_flags(&policy("", "points = 101"), 5).of_peers(5),
+        2
+    );
 }
 
 #[test]
@@ -98,6 +107,9 @@ fn a_run_leaves_nothing_to_the_next() {
     assert_eq!(spread.run(&graph, |_| 1, &[3, 3]), 10);
     assert_eq!(spread.waves().map(<[u32]>::len).collect::<Vec<_>>(), [1, 9]);
     assert_eq!(spread.run(&graph, |_| 2, &[3]), 1);
-    assert_eq!(spread.run(&graph, |member| if member == 0 { 0 } else { NEVER }, &[0]), 1);
+    assert_eq!(
+        spread.run(&graph, |member| if member == 0 { 0 } else { NEVER }, &[0]),
+        1
+    );
     assert_eq!(spread.waves().flatten().collect::<Vec<_>>(), [&0]);
 }

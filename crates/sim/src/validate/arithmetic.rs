@@ -29,7 +29,11 @@ pub(super) fn share_that_locks(z: f64, first: f64, needed: impl Fn(u32) -> u32, 
     // The probability that of `peers`, each of which has locked with chance `q`, enough have.
     let enough = |peers: u32, of: u32, q: f64| {
         let needed = needed(of);
-        if needed > peers { 0.0 } else { binomial_at_least(peers, q, needed) }
+        if needed > peers {
+            0.0
+        } else {
+            binomial_at_least(peers, q, needed)
+        }
     };
     let sum = |term: &dyn Fn(u32) -> f64| {
         let mut probability = (-z).exp();
@@ -74,7 +78,11 @@ pub(super) fn crossings(from: f64, to: f64, f: impl Fn(f64) -> f64) -> Vec<f64> 
 fn crossing(mut left: f64, mut right: f64, f: &impl Fn(f64) -> f64) -> f64 {
     for _ in 0..50 {
         let middle = f64::midpoint(left, right);
-        if (f(left) > 0.0) == (f(middle) > 0.0) { left = middle } else { right = middle }
+        if (f(left) > 0.0) == (f(middle) > 0.0) {
+            left = middle
+        } else {
+            right = middle
+        }
     }
     left
 }

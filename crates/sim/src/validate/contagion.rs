@@ -22,23 +22,41 @@ pub(super) fn from_a_share(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
     let thresholds = watts_thresholds(180);
     let wider = (f64::from(FULL_RUNS) / f64::from(repeat.runs)).sqrt();
     let mut rows = Vec::new();
-    for (z, first_permille, size) in
-        [(4, 10, Some(0.98039)), (7, 5, Some(0.99909)), (8, 5, None), (8, 10, Some(0.99967))]
-    {
+    for (z, first_permille, size) in [
+        (4, 10, Some(0.98039)),
+        (7, 5, Some(0.99909)),
+        (8, 5, None),
+        (8, 10, Some(0.99967)),
+    ] {
         let sizes = sizes(z, first_permille * NODES / 1_000, &thresholds, repeat)?;
-        let of =
-            format!("z = {z}, φ = 0.18, a share of {} first", f64::from(first_permille) / 1_000.0);
+        let of = format!(
+            "z = {z}, φ = 0.18, a share of {} first",
+            f64::from(first_permille) / 1_000.0
+        );
         let mean = sizes.iter().sum::<f64>() / f64::from(repeat.runs);
         let greatest = sizes.into_iter().fold(0.0, f64::max);
         let (what, expected, found) = match size {
             Some(value) => {
-                let expected = Expected::Near { value, within: 0.003 * wider };
+                let expected = Expected::Near {
+                    value,
+                    within: 0.003 * wider,
+                };
                 (format!("{of}: mean share that locks"), expected, mean)
             }
-            None => (format!("{of}: greatest share that locks"), Expected::Below(0.1), greatest),
+            None => (
+                format!("{of}: greatest share that locks"),
+                Expected::Below(0.1),
+                greatest,
+            ),
         };
         let found = Some(found);
-        rows.push(Row { case: Case::GleesonCahalane, what, expected, found, runs: repeat.runs });
+        rows.push(Row {
+            case: Case::GleesonCahalane,
+            what,
+            expected,
+            found,
+            runs: repeat.runs,
+        });
         let needed = |peers| thresholds.of_peers(peers);
         let first = f64::from(first_permille) / 1_000.0;
         let solved = share_that_locks(f64::from(z), first, needed, MOST_PEERS);
@@ -46,7 +64,10 @@ pub(super) fn from_a_share(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
             case: Case::GleesonCahalane,
             what: format!("{of}: by the equations"),
             expected: match size {
-                Some(value) => Expected::Near { value, within: 0.000_005 },
+                Some(value) => Expected::Near {
+                    value,
+                    within: 0.000_005,
+                },
                 None => Expected::Below(0.1),
             },
             found: Some(solved),
@@ -75,7 +96,13 @@ pub(super) fn by_issuers(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
             let what =
                 format!("c = {PEERS}, k = {k}, a share of {first} first: {word} share that locks");
             let found = Some(found);
-            rows.push(Row { case: Case::Bootstrap, what, expected, found, runs: repeat.runs });
+            rows.push(Row {
+                case: Case::Bootstrap,
+                what,
+                expected,
+                found,
+                runs: repeat.runs,
+            });
         }
     }
     Ok(rows)
@@ -94,7 +121,10 @@ fn sizes(
         let graph = erdos_renyi(NODES, joined, dice)?;
         let first = some_of(NODES, first, dice);
         let needed = |member| thresholds.of_peers(graph.degree(member));
-        Ok(share(spread.run(&graph, needed, &first) as u64, u64::from(NODES)))
+        Ok(share(
+            spread.run(&graph, needed, &first) as u64,
+            u64::from(NODES),
+        ))
     });
     runs.into_iter().collect()
 }

@@ -15,16 +15,27 @@ const ISSUER: u32 = 0;
 pub(super) fn rows() -> Result<Vec<Row>, GraphError> {
     let mut thresholds: Vec<u32> = (0..MEMBERS).collect();
     let mut rows = Vec::new();
-    for (of, expected) in
-        [("thresholds 0, 1, 2 ... 99", 100.0), ("the threshold 1 changed to 2", 1.0)]
-    {
+    for (of, expected) in [
+        ("thresholds 0, 1, 2 ... 99", 100.0),
+        ("the threshold 1 changed to 2", 1.0),
+    ] {
         let (locked, timelines_agree) = run(&thresholds)?;
         let row = |what: &str, expected, found: u32| {
-            exact(Case::Granovetter, format!("{of}: {what}"), expected, f64::from(found), 1)
+            exact(
+                Case::Granovetter,
+                format!("{of}: {what}"),
+                expected,
+                f64::from(found),
+                1,
+            )
         };
         rows.push(row("members locked", expected, locked));
         let all = f64::from(MEMBERS);
-        rows.push(row("members whose full timeline locks when it did", all, timelines_agree));
+        rows.push(row(
+            "members whose full timeline locks when it did",
+            all,
+            timelines_agree,
+        ));
         thresholds[1] = 2;
     }
     Ok(rows)
@@ -33,7 +44,10 @@ pub(super) fn rows() -> Result<Vec<Row>, GraphError> {
 /// How many lock, and how many members' full timelines say when they do.
 fn run(thresholds: &[u32]) -> Result<(u32, u32), GraphError> {
     let mesh = complete(MEMBERS)?;
-    let policies: Vec<Policy> = thresholds.iter().map(|threshold| overlaid(*threshold)).collect();
+    let policies: Vec<Policy> = thresholds
+        .iter()
+        .map(|threshold| overlaid(*threshold))
+        .collect();
     let needed: Vec<u32> = policies
         .iter()
         .map(|policy| Thresholds::of_receipts(policy, MEMBERS - 1).of_peers(MEMBERS - 1))
@@ -47,7 +61,11 @@ fn run(thresholds: &[u32]) -> Result<(u32, u32), GraphError> {
         }
     }
     let by_timelines = lock_waves(&policies, &[ISSUER], &waves);
-    let alike = waves.iter().zip(&by_timelines).filter(|(one, other)| one == other).count();
+    let alike = waves
+        .iter()
+        .zip(&by_timelines)
+        .filter(|(one, other)| one == other)
+        .count();
     let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
     Ok((count(locked), count(alike)))
 }

@@ -47,18 +47,36 @@ pub(super) fn rows(means: &Means<'_>) -> Vec<Row> {
                 let mut locking = 0;
                 for earlier in 0..MEMBERS {
                     let sign = dice.permille(right) == harmful;
-                    let nerve = if dice.below(2) == 0 { Nerve::Timid } else { Nerve::Bold };
+                    let nerve = if dice.below(2) == 0 {
+                        Nerve::Timid
+                    } else {
+                        Nerve::Bold
+                    };
                     let locks = decisions.of(earlier, locking, sign, nerve);
                     locking += u32::from(locks);
                     did.push(locks);
                 }
-                did[did.len() - HERD..].iter().all(|locks| *locks != harmful)
+                did[did.len() - HERD..]
+                    .iter()
+                    .all(|locks| *locks != harmful)
             },
         );
-        let what = format!("p = {}: share of wrong cascades, receipts counted", p(right));
-        let expected = Expected::Near { value: wrong, within: WITHIN * wider };
+        let what = format!(
+            "p = {}: share of wrong cascades, receipts counted",
+            p(right)
+        );
+        let expected = Expected::Near {
+            value: wrong,
+            within: WITHIN * wider,
+        };
         let found = Some(share(herds, u64::from(repeat.runs)));
-        rows.push(Row { case: Case::Herding, what, expected, found, runs: repeat.runs });
+        rows.push(Row {
+            case: Case::Herding,
+            what,
+            expected,
+            found,
+            runs: repeat.runs,
+        });
     }
     rows.push(first_hand(repeat));
     rows
@@ -81,8 +99,14 @@ fn first_hand(repeat: Repeat) -> Row {
     let value = binomial_at_least(JURY, 1.0 - p(RIGHT), majority);
     Row {
         case: Case::Herding,
-        what: format!("p = {}, n = {JURY}: share of wrong locks, first hand only", p(RIGHT)),
-        expected: Expected::Near { value, within: three_sigma(value, repeat.runs) },
+        what: format!(
+            "p = {}, n = {JURY}: share of wrong locks, first hand only",
+            p(RIGHT)
+        ),
+        expected: Expected::Near {
+            value,
+            within: three_sigma(value, repeat.runs),
+        },
         found: Some(share(wrong, u64::from(repeat.runs))),
         runs: repeat.runs,
     }
@@ -127,7 +151,9 @@ impl Decisions {
             };
             (0..=earlier).map(of).collect()
         };
-        Self { locks: (0..MEMBERS).map(of).collect() }
+        Self {
+            locks: (0..MEMBERS).map(of).collect(),
+        }
     }
 
     fn of(&self, earlier: u32, locking: u32, sign: bool, nerve: Nerve) -> bool {
@@ -140,21 +166,34 @@ impl Decisions {
 fn overlaid(earlier: u32, nerve: Nerve) -> Policy {
     // Naming no peer would mean all members.
     let receipts = if earlier == 0 { "ignore" } else { "count" };
-    let peers: Vec<String> = (0..earlier).map(|number| format!("\"{}\"", member(number))).collect();
+    let peers: Vec<String> = (0..earlier)
+        .map(|number| format!("\"{}\"", member(number)))
+        .collect();
     let mut overlay = vec![format!("version = 1\npeers = [{}]", peers.join(", "))];
     // Locking less not locking, of the members before: with a sign of its own a bold member needs at
     // least -1 and a timid one 0, without one 1 and 2.
-    let (with_sign, without) = if nerve == Nerve::Bold { (-1, 1) } else { (0, 2) };
+    let (with_sign, without) = if nerve == Nerve::Bold {
+        (-1, 1)
+    } else {
+        (0, 2)
+    };
     for (sign, lead) in [("points = 100\n", with_sign), ("", without)] {
         let needed = (i64::from(earlier) + lead + 1).div_euclid(2).max(0);
-        let permille = (1_000 * needed).checked_div(i64::from(earlier)).unwrap_or(0);
+        let permille = (1_000 * needed)
+            .checked_div(i64::from(earlier))
+            .unwrap_or(0);
         if needed > i64::from(earlier) || (permille == 0 && sign.is_empty()) {
             continue;
         }
-        overlay.push(format!("[[measure.LOCK.rule]]\n{sign}peer_permille = {permille}"));
+        overlay.push(format!(
+            "[[measure.LOCK.rule]]\n{sign}peer_permille = {permille}"
+        ));
     }
     let text = plain::policy(&format!("peer_receipts = \"{receipts}\""), &[]);
-    let text = text.replace("ceiling = \"LOCK\"", "ceiling = \"LOCK\"\npropagates = false");
+    let text = text.replace(
+        "ceiling = \"LOCK\"",
+        "ceiling = \"LOCK\"\npropagates = false",
+    );
     let policy = Policy::from_toml("policy", &text).expect("what is written here is a policy");
     Overlay::parse("overlay", &overlay.join("\n"))
         .expect("what is written here is an overlay")
@@ -166,8 +205,16 @@ fn engine_locks(policy: &Policy, earlier: u32, locking: u32, sign: bool) -> bool
     let members: BTreeSet<MemberId> = (0..=earlier).map(member).collect();
     let receipt = |number: u32| {
         // Who locked stands first: in which order makes no difference.
-        let measure = if number < locking { Measure::Lock } else { Measure::None };
-        Receipt { position: position(number, number), measure, ground: ReceiptBasis::Unnamed }
+        let measure = if number < locking {
+            Measure::Lock
+        } else {
+            Measure::None
+        };
+        Receipt {
+            position: position(number, number),
+            measure,
+            ground: ReceiptBasis::Unnamed,
+        }
     };
     let own = plain::flag(position(earlier, earlier));
     let evidence = Evidence {
@@ -177,7 +224,11 @@ fn engine_locks(policy: &Policy, earlier: u32, locking: u32, sign: bool) -> bool
     };
     let policies = Schedule::constant(policy.clone());
     let view = Perspective::Member(member(earlier));
-    let setting = EvaluationContext { policies: &policies, members: &members, view };
+    let setting = EvaluationContext {
+        policies: &policies,
+        members: &members,
+        view,
+    };
     timeline(&setting, &evidence).announced(plain::second(earlier)) >= Measure::Lock
 }
 

@@ -183,7 +183,13 @@ pub fn figure(value: f64) -> String {
 
 /// A row with a count or a share that has to be just this.
 fn exact(case: Case, what: impl Into<String>, value: f64, found: f64, runs: u32) -> Row {
-    Row { case, what: what.into(), expected: Expected::Exactly(value), found: Some(found), runs }
+    Row {
+        case,
+        what: what.into(),
+        expected: Expected::Exactly(value),
+        found: Some(found),
+        runs,
+    }
 }
 
 /// A policy of this house's own making.

@@ -14,8 +14,12 @@ pub const COPIER: &str = "nikolaischunk";
 pub const SOURCE: &str = "discord_antiscam";
 
 /// Events, issuers and subjects.
-const COUNTS: [(&str, u32); 4] =
-    [("flags", 82_193), ("withdrawals", 8_573), ("issuers", 12), ("subjects", 33_568)];
+const COUNTS: [(&str, u32); 4] = [
+    ("flags", 82_193),
+    ("withdrawals", 8_573),
+    ("issuers", 12),
+    ("subjects", 33_568),
+];
 /// For so many distinct issuers: subjects ever locked, and those of them that opened when a flag was
 /// taken back; with the copier as a member like any other, and with its flags derived.
 const LOCKED: [(u32, [u32; 2], [u32; 2]); 3] = [
@@ -42,20 +46,36 @@ pub(super) fn rows(log: Option<(&LogEvidence, &LogEvidence)>) -> Vec<Row> {
         .iter()
         .enumerate()
         .map(|(place, (what, expected))| {
-            row((*what).to_owned(), *expected, counted.map(|counted| counted[place]))
+            row(
+                (*what).to_owned(),
+                *expected,
+                counted.map(|counted| counted[place]),
+            )
         })
         .collect();
     for (k, apart, derived) in LOCKED {
         let policies = Schedule::constant(policy("", &[&format!("issuers = {k}")]));
         for (what, told, [ever, opened]) in [
             ("all lists apart", log.map(|(apart, _)| apart), apart),
-            ("the copier's derived", log.map(|(_, derived)| derived), derived),
+            (
+                "the copier's derived",
+                log.map(|(_, derived)| derived),
+                derived,
+            ),
         ] {
             let outcome = told.map(|told| told.outcome(&policies, Measure::Lock));
             let found = outcome.map(|outcome| outcome.ever);
-            rows.push(row(format!("k = {k}, {what}: subjects locked"), ever, found));
+            rows.push(row(
+                format!("k = {k}, {what}: subjects locked"),
+                ever,
+                found,
+            ));
             let found = outcome.map(|outcome| outcome.opened_by_withdrawal);
-            rows.push(row(format!("k = {k}, {what}: opened by take-backs"), opened, found));
+            rows.push(row(
+                format!("k = {k}, {what}: opened by take-backs"),
+                opened,
+                found,
+            ));
         }
     }
     rows

@@ -15,8 +15,15 @@ pub(super) struct Repeat {
 
 impl Repeat {
     pub(super) fn of(means: &Means<'_>, full: u32, quick: u32) -> Self {
-        let runs = if means.effort == Effort::Full { full } else { quick };
-        Self { runs, jobs: means.jobs.max(1) }
+        let runs = if means.effort == Effort::Full {
+            full
+        } else {
+            quick
+        };
+        Self {
+            runs,
+            jobs: means.jobs.max(1),
+        }
     }
 
     /// What each run comes to, in the order of runs. `stream` tells one row's seeds from another's,
@@ -45,7 +52,10 @@ impl Repeat {
         memory: impl Fn() -> M + Sync,
         run: impl Fn(&mut M, &mut Dice) -> bool + Sync,
     ) -> u64 {
-        self.each(stream, memory, run).into_iter().map(u64::from).sum()
+        self.each(stream, memory, run)
+            .into_iter()
+            .map(u64::from)
+            .sum()
     }
 }
 

@@ -53,48 +53,121 @@ const TWO_LENDERS: &str = "borrowers.lenders=[{count=2,weight=1}]";
 const TOGETHER: &str = "cause.0.together_ppm=1000000";
 const RING_HALF: &str = "policy.activity.3.measure=REDUCE_LIMIT";
 /// Only p1 flags the customers of p2. One CRITICAL flag reduces their limit there.
-const ELSEWHERE: &[&str] =
-    &[DRAWS, "platforms.count=2", "cause.0.customers_of=p2", "cause.0.seers=p1"];
+const ELSEWHERE: &[&str] = &[
+    DRAWS,
+    "platforms.count=2",
+    "cause.0.customers_of=p2",
+    "cause.0.seers=p1",
+];
 
 /// A description, a scenario, its settings, and the expected figure alone and with sharing.
-type SmallCase = (&'static str, &'static str, &'static [&'static str], [u32; 2]);
+type SmallCase = (
+    &'static str,
+    &'static str,
+    &'static [&'static str],
+    [u32; 2],
+);
 
 const PERCENT_PREVENTED: &[SmallCase] = &[
-    ("timely freeze, 1 platform", FLAGGED, &[DRAWS, "platforms.count=1"], [100, 100]),
+    (
+        "timely freeze, 1 platform",
+        FLAGGED,
+        &[DRAWS, "platforms.count=1"],
+        [100, 100],
+    ),
     ("timely freeze, 20 platforms", FLAGGED, &[DRAWS], [100, 100]),
-    ("late freeze", FLAGGED, &[DRAWS, "cause.0.noticed=2d"], [0, 0]),
+    (
+        "late freeze",
+        FLAGGED,
+        &[DRAWS, "cause.0.noticed=2d"],
+        [0, 0],
+    ),
     ("useless proof", FLAGGED, &[DRAWS, REVIEW], [0, 0]),
-    ("perfect proof", FLAGGED, &[DRAWS, REVIEW, PROOF_WORKS], [100, 100]),
+    (
+        "perfect proof",
+        FLAGGED,
+        &[DRAWS, REVIEW, PROOF_WORKS],
+        [100, 100],
+    ),
     ("half limit", FLAGGED, &[DRAWS, HALF], [50, 50]),
-    ("half limit, perfect proof", FLAGGED, &[DRAWS, HALF, PROOF_WORKS], [100, 100]),
+    (
+        "half limit, perfect proof",
+        FLAGGED,
+        &[DRAWS, HALF, PROOF_WORKS],
+        [100, 100],
+    ),
     ("zero limit", FLAGGED, &[DRAWS, ZERO], [100, 100]),
     ("another lender's flag", FLAGGED, ELSEWHERE, [0, 50]),
-    ("day 200, one report", FLAGGED, &[DRAWS, AFTER_EXPIRY], [0, 0]),
-    ("day 200, monthly reports", FLAGGED, &[DRAWS, AFTER_EXPIRY, MONTHLY], [100, 100]),
+    (
+        "day 200, one report",
+        FLAGGED,
+        &[DRAWS, AFTER_EXPIRY],
+        [0, 0],
+    ),
+    (
+        "day 200, monthly reports",
+        FLAGGED,
+        &[DRAWS, AFTER_EXPIRY, MONTHLY],
+        [100, 100],
+    ),
     ("ring, useless proof", RING, &[], [0, 0]),
     ("ring, perfect proof", RING, &[PROOF_WORKS], [0, 60]),
     ("ring, half limit", RING, &[RING_HALF], [0, 30]),
-    ("ring, half limit, perfect proof", RING, &[RING_HALF, PROOF_WORKS], [0, 60]),
+    (
+        "ring, half limit, perfect proof",
+        RING,
+        &[RING_HALF, PROOF_WORKS],
+        [0, 60],
+    ),
 ];
 
 const WRONGFUL_MEASURES: &[SmallCase] = &[
     ("real arrears", FLAGGED, &[TWO_LENDERS], [0, 0]),
-    ("one of two lenders errs", FLAGGED, &[MISTAKE, TWO_LENDERS], [20, 40]),
+    (
+        "one of two lenders errs",
+        FLAGGED,
+        &[MISTAKE, TWO_LENDERS],
+        [20, 40],
+    ),
 ];
 
 const FROZEN_ELSEWHERE: &[SmallCase] = &[
-    ("one of two lenders errs", FLAGGED, &[MISTAKE, TWO_LENDERS, "cause.0.together_ppm=0"], [0, 0]),
-    ("both lenders err", FLAGGED, &[MISTAKE, TWO_LENDERS, TOGETHER], [0, 20]),
+    (
+        "one of two lenders errs",
+        FLAGGED,
+        &[MISTAKE, TWO_LENDERS, "cause.0.together_ppm=0"],
+        [0, 0],
+    ),
+    (
+        "both lenders err",
+        FLAGGED,
+        &[MISTAKE, TWO_LENDERS, TOGETHER],
+        [0, 20],
+    ),
 ];
 
 const INDUCED_DEFAULTS: &[SmallCase] = &[
     ("real arrears", FLAGGED, &[], [0, 0]),
-    ("one of two lenders errs", FLAGGED, &[MISTAKE, TWO_LENDERS], [0, 0]),
-    ("both lenders err", FLAGGED, &[MISTAKE, TWO_LENDERS, TOGETHER], [20, 20]),
+    (
+        "one of two lenders errs",
+        FLAGGED,
+        &[MISTAKE, TWO_LENDERS],
+        [0, 0],
+    ),
+    (
+        "both lenders err",
+        FLAGGED,
+        &[MISTAKE, TWO_LENDERS, TOGETHER],
+        [20, 20],
+    ),
     (
         "one mistake freezes everywhere",
         FLAGGED,
-        &[MISTAKE, TWO_LENDERS, "policy.measure.FREEZE.rule.0.issuers=1"],
+        &[
+            MISTAKE,
+            TWO_LENDERS,
+            "policy.measure.FREEZE.rule.0.issuers=1",
+        ],
         [0, 20],
     ),
 ];
@@ -105,9 +178,15 @@ pub(super) fn rows() -> Vec<Row> {
         rows_of(PERCENT_PREVENTED, "% prevented", |it| {
             share(100 * it.gain.prevented, it.gain.at_risk)
         }),
-        rows_of(WRONGFUL_MEASURES, "wrongful measures", |it| it.gain.wrongful_measures as f64),
-        rows_of(FROZEN_ELSEWHERE, "frozen elsewhere", |it| it.persons_locked_elsewhere as f64),
-        rows_of(INDUCED_DEFAULTS, "defaults caused", |it| it.gain.induced_defaults as f64),
+        rows_of(WRONGFUL_MEASURES, "wrongful measures", |it| {
+            it.gain.wrongful_measures as f64
+        }),
+        rows_of(FROZEN_ELSEWHERE, "frozen elsewhere", |it| {
+            it.persons_locked_elsewhere as f64
+        }),
+        rows_of(INDUCED_DEFAULTS, "defaults caused", |it| {
+            it.gain.induced_defaults as f64
+        }),
     ]
     .concat()
 }
@@ -118,21 +197,34 @@ fn rows_of(cases: &[SmallCase], figure: &str, value: fn(&Tally) -> f64) -> Vec<R
         let found = alone_and_sharing(&read(text, settings).expect("the cases are valid"));
         for ((side, expected), tally) in ["alone", "sharing"].into_iter().zip(expected).zip(found) {
             let what = format!("{what}: {figure}, {side}");
-            rows.push(exact(Case::SmallCases, what, expected.into(), value(&tally), 1));
+            rows.push(exact(
+                Case::SmallCases,
+                what,
+                expected.into(),
+                value(&tally),
+                1,
+            ));
         }
     }
     rows
 }
 
 fn read(text: &str, settings: &[&str]) -> Result<Scenario, FileError> {
-    let settings: Vec<Setting> =
-        settings.iter().map(|it| it.parse().expect("each has the form KEY=VALUE")).collect();
+    let settings: Vec<Setting> = settings
+        .iter()
+        .map(|it| it.parse().expect("each has the form KEY=VALUE"))
+        .collect();
     let load = |_: &str, _: usize| Ok::<_, String>(SAMPLE_POLICY.to_owned());
     Scenario::parse("small", &format!("{COMMON}{text}"), &settings, &load)
 }
 
 fn alone_and_sharing(scenario: &Scenario) -> [Tally; 2] {
-    let runs = Runs { seed: 1, reps: 1, jobs: NonZeroUsize::MIN, logged: Logged::None };
+    let runs = Runs {
+        seed: 1,
+        reps: 1,
+        jobs: NonZeroUsize::MIN,
+        logged: Logged::None,
+    };
     [&scenario.alone(), scenario].map(|scenario| {
         let mut tally = Tally::default();
         let done: Result<(), RunError> = runs.run(scenario, |run| {

@@ -3,7 +3,11 @@
 use super::*;
 
 fn means(jobs: usize) -> Means<'static> {
-    Means { effort: Effort::Quick, jobs, log: None }
+    Means {
+        effort: Effort::Quick,
+        jobs,
+        log: None,
+    }
 }
 
 fn rows(case: Case, jobs: usize) -> Vec<Row> {
@@ -83,7 +87,10 @@ fn names_are_told_apart() {
 
 #[test]
 fn expectations_hold_at_their_edges() {
-    let near = Expected::Near { value: 1.0, within: 0.5 };
+    let near = Expected::Near {
+        value: 1.0,
+        within: 0.5,
+    };
     for (expected, found, holds) in [
         (Expected::Exactly(3.0), 3.0, true),
         (Expected::Exactly(3.0), 3.000_1, false),

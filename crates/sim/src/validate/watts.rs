@@ -47,12 +47,26 @@ pub(super) fn rows(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
             continue;
         };
         let row = |what, value, within, found| {
-            let expected = Expected::Near { value, within: within * wider };
-            Row { case: Case::Watts, what, expected, found: Some(found), runs: repeat.runs }
+            let expected = Expected::Near {
+                value,
+                within: within * wider,
+            };
+            Row {
+                case: Case::Watts,
+                what,
+                expected,
+                found: Some(found),
+                runs: repeat.runs,
+            }
         };
         rows.push(row(what, often, WITHIN.0, frequency));
         let mean = global.iter().sum::<f64>() / share(global.len().max(1) as u64, 1);
-        rows.push(row(format!("z = {z}, φ = 0.18: mean size of those"), size, WITHIN.1, mean));
+        rows.push(row(
+            format!("z = {z}, φ = 0.18: mean size of those"),
+            size,
+            WITHIN.1,
+            mean,
+        ));
     }
     rows.extend(window());
     Ok(rows)
@@ -79,12 +93,17 @@ fn window() -> Vec<Row> {
         let thresholds = thresholds(permille);
         let one_is_enough = (1..=MOST_PEERS).filter(|peers| thresholds.of_peers(*peers) == 1);
         let most = one_is_enough.max().unwrap_or(0);
-        crossings(0.1, 50.0, |z| z * poisson_at_most(z, most.saturating_sub(2)) - 1.0)
+        crossings(0.1, 50.0, |z| {
+            z * poisson_at_most(z, most.saturating_sub(2)) - 1.0
+        })
     };
     let edge = |what: &str, value: f64, found: Option<&f64>| Row {
         case: Case::Watts,
         what: format!("φ = 0.18: z at which the window {what}, by the condition"),
-        expected: Expected::Near { value, within: 0.00005 },
+        expected: Expected::Near {
+            value,
+            within: 0.00005,
+        },
         found: Some(found.copied().unwrap_or(f64::NAN)),
         runs: 1,
     };
@@ -93,6 +112,12 @@ fn window() -> Vec<Row> {
     vec![
         edge("opens", 1.0207, at_18.first()),
         edge("closes", 5.7647, at_18.get(1)),
-        exact(Case::Watts, "φ = 0.26: edges of a window, by the condition", 0.0, none, 1),
+        exact(
+            Case::Watts,
+            "φ = 0.26: edges of a window, by the condition",
+            0.0,
+            none,
+            1,
+        ),
     ]
 }

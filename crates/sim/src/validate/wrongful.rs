@@ -24,13 +24,25 @@ pub(super) fn rows(means: &Means<'_>) -> Vec<Row> {
         let locked = repeat.count(
             stream,
             || (),
-            |(), dice| locks(&policies, n, (0..n).filter(|_| dice.permille(ERROR_PERMILLE))),
+            |(), dice| {
+                locks(
+                    &policies,
+                    n,
+                    (0..n).filter(|_| dice.permille(ERROR_PERMILLE)),
+                )
+            },
         );
         let value = binomial_at_least(n, share(ERROR_PERMILLE, 1_000), k);
         Row {
             case: Case::FalseLocks,
-            what: format!("n = {n}, f = {}, k = {k}: share locked", share(ERROR_PERMILLE, 1_000)),
-            expected: Expected::Near { value, within: three_sigma(value, repeat.runs) },
+            what: format!(
+                "n = {n}, f = {}, k = {k}: share locked",
+                share(ERROR_PERMILLE, 1_000)
+            ),
+            expected: Expected::Near {
+                value,
+                within: three_sigma(value, repeat.runs),
+            },
             found: Some(share(locked, u64::from(repeat.runs))),
             runs: repeat.runs,
         }
@@ -40,11 +52,32 @@ pub(super) fn rows(means: &Means<'_>) -> Vec<Row> {
 
 /// Whether the consortium of `n` members locks whom these of them flag.
 pub(super) fn locks(policies: &Schedule, n: u32, issuers: impl Iterator<Item = u32>) -> bool {
-    let flags = issuers.map(|number| flag(position(number, number))).collect();
-    let evidence = Evidence { flags, ..Evidence::default() };
+    let flags = issuers
+        .map(|number| flag(position(number, number)))
+        .collect();
+    let evidence = Evidence {
+        flags,
+        ..Evidence::default()
+    };
     // Who says nothing plays no part in this decision: receipts are not counted.
-    let members = evidence.flags.iter().map(|flag| flag.position.member).collect();
-    debug_assert!(evidence.flags.iter().all(|flag| flag.position.member < member(n)));
-    let setting = EvaluationContext { policies, members: &members, view: Perspective::Consortium };
-    timeline(&setting, &evidence).transitions.iter().any(|step| step.to >= Measure::Lock)
+    let members = evidence
+        .flags
+        .iter()
+        .map(|flag| flag.position.member)
+        .collect();
+    debug_assert!(
+        evidence
+            .flags
+            .iter()
+            .all(|flag| flag.position.member < member(n))
+    );
+    let setting = EvaluationContext {
+        policies,
+        members: &members,
+        view: Perspective::Consortium,
+    };
+    timeline(&setting, &evidence)
+        .transitions
+        .iter()
+        .any(|step| step.to >= Measure::Lock)
 }

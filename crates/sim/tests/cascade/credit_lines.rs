@@ -34,7 +34,10 @@ fn read(policy: &str, set: &[&str]) -> Result<Scenario, String> {
 }
 
 fn loans(policy: &str, set: &[&str]) -> LoanTally {
-    runs(&read(policy, set).expect("it is valid"), 1, 1, 1).remove(0).tally.loans
+    runs(&read(policy, set).expect("it is valid"), 1, 1, 1)
+        .remove(0)
+        .tally
+        .loans
 }
 
 #[test]
@@ -43,15 +46,31 @@ fn only_a_check_under_the_cautious_policy_stops_the_drawdown() {
     assert_eq!((checked.alone.lent, checked.together.lent), (103, 3));
     assert_eq!(loans(CAUTIOUS, &[UNCHECKED]).together.lent, 103);
     assert_eq!(loans(FAST, &[]).together.lent, 103);
-    assert_eq!(loans(CAUTIOUS, &["applicants.0.line.after=31d"]).together.lent, 103);
+    assert_eq!(
+        loans(CAUTIOUS, &["applicants.0.line.after=31d"])
+            .together
+            .lent,
+        103
+    );
 }
 
 #[test]
 fn a_drawdown_counts_as_a_loan_but_not_as_an_application() {
     let four_applications = loans(FAST, &["policy.activity.0.measure=REVIEW"]);
-    assert_eq!((four_applications.applications, four_applications.together.lent), (3, 103));
+    assert_eq!(
+        (
+            four_applications.applications,
+            four_applications.together.lent
+        ),
+        (3, 103)
+    );
     // The early drawdown is one of three loans, so the last application is refused.
-    assert_eq!(loans(CAUTIOUS, &[UNCHECKED, "applicants.0.line.after=0d"]).together.lent, 102);
+    assert_eq!(
+        loans(CAUTIOUS, &[UNCHECKED, "applicants.0.line.after=0d"])
+            .together
+            .lent,
+        102
+    );
 }
 
 #[test]
@@ -64,14 +83,20 @@ fn an_honest_customer_is_questioned_only_while_three_loans_are_running() {
 
 #[test]
 fn a_drawdown_is_not_one_of_the_offers_that_are_compared() {
-    assert_eq!(loans(CAUTIOUS, &["applicants.0.takes=1"]).together.lent, 101);
+    assert_eq!(
+        loans(CAUTIOUS, &["applicants.0.takes=1"]).together.lent,
+        101
+    );
     assert_eq!(loans(CAUTIOUS, &["applicants.0.lenders=4"]).alone.lent, 104);
 }
 
 #[test]
 fn drawdowns_are_bounded_in_number_and_time() {
     for (setting, expected) in [
-        ("applicants.0.line.after=61d", "the last drawdown within the horizon"),
+        (
+            "applicants.0.line.after=61d",
+            "the last drawdown within the horizon",
+        ),
         ("applicants.0.line.drawdowns=65", "line.drawdowns: expected"),
     ] {
         let error = read(CAUTIOUS, &[setting]).expect_err(setting);
@@ -85,8 +110,12 @@ fn the_cautious_sample_differs_from_fast_only_in_the_loans_of_30_days() {
         let scenario = read(text, &[]).expect("it is valid");
         scenario.policies.at(scenario.start).clone()
     });
-    fast.activities.retain(|it| (it.kind, it.measure) != (ActivityKind::Granted, Measure::Observe));
-    let monthly = fast.activities.iter_mut().find(|it| it.within == Span::from_secs(30 * 86_400));
+    fast.activities
+        .retain(|it| (it.kind, it.measure) != (ActivityKind::Granted, Measure::Observe));
+    let monthly = fast
+        .activities
+        .iter_mut()
+        .find(|it| it.within == Span::from_secs(30 * 86_400));
     monthly.expect("a rule for 30 days").lenders = 3;
     assert_eq!(fast, cautious);
 }

@@ -15,7 +15,10 @@ use crate::cascade::shipped;
 fn file(scenario: &Scenario, play: &Play) -> String {
     let name = |id: &StatementId| format!("{id}");
     let names = |ids: &[StatementId]| {
-        ids.iter().map(|id| format!("{:?}", name(id))).collect::<Vec<_>>().join(",")
+        ids.iter()
+            .map(|id| format!("{:?}", name(id)))
+            .collect::<Vec<_>>()
+            .join(",")
     };
     let mut released = BTreeSet::new();
     let mut text = String::new();
@@ -23,8 +26,9 @@ fn file(scenario: &Scenario, play: &Play) -> String {
         let (id, at, issuer) = (name(&said.id), said.at, scenario.member(said.platform));
         let line = match &said.statement {
             Statement::Flag(flag) => {
-                let expires =
-                    flag.expires_at.map_or(String::new(), |at| format!(r#","expires_at":"{at}""#));
+                let expires = flag
+                    .expires_at
+                    .map_or(String::new(), |at| format!(r#","expires_at":"{at}""#));
                 let rule = flag
                     .rule_version
                     .as_ref()
@@ -93,7 +97,12 @@ fn file(scenario: &Scenario, play: &Play) -> String {
 fn applied(policy: &Policy, measure: Measure) -> Measure {
     let free =
         |lesser: &&Measure| **lesser <= measure && policy.confirm_of(**lesser) == Confirm::Auto;
-    Measure::ALL.iter().rev().find(free).copied().unwrap_or(Measure::None)
+    Measure::ALL
+        .iter()
+        .rev()
+        .find(free)
+        .copied()
+        .unwrap_or(Measure::None)
 }
 
 fn check(scenario: &Scenario) -> usize {
@@ -102,31 +111,47 @@ fn check(scenario: &Scenario) -> usize {
     scenario.review.confirms_true_ppm = 0;
     scenario.review.confirms_false_ppm = 0;
     let scenario = &scenario;
-    let members: BTreeSet<MemberId> =
-        (0..scenario.platforms.count).map(|platform| scenario.member(platform)).collect();
+    let members: BTreeSet<MemberId> = (0..scenario.platforms.count)
+        .map(|platform| scenario.member(platform))
+        .collect();
     let play = Play::of(scenario, 3).expect("a world");
     let text = file(scenario, &play);
     let file = EvidenceFile::parse("play.jsonl", &text).unwrap_or_else(|error| panic!("{error}"));
     let subjects = file.subjects(&members);
     assert_eq!(subjects.len(), play.decided.len());
     // In an evidence file one line of a release stands for the quorum's.
-    let policies = scenario.policies.map(|policy| Policy { release_k: 1, ..policy.clone() });
+    let policies = scenario.policies.map(|policy| Policy {
+        release_k: 1,
+        ..policy.clone()
+    });
     let mut transitions = 0;
     for decided in &play.decided {
         let evidence = &subjects[&tag(decided.borrower).to_string()];
         let ask = |view: Perspective| {
-            let setting = EvaluationContext { policies: &policies, members: &members, view };
+            let setting = EvaluationContext {
+                policies: &policies,
+                members: &members,
+                view,
+            };
             let timeline = timeline(&setting, &evidence.evidence);
             let in_force = timeline.effective_changes(&policies);
-            let in_force: Vec<(Time, Measure)> =
-                in_force.into_iter().filter(|(at, _)| *at <= play.end).collect();
+            let in_force: Vec<(Time, Measure)> = in_force
+                .into_iter()
+                .filter(|(at, _)| *at <= play.end)
+                .collect();
             (timeline, in_force)
         };
         let (timeline, in_force) = ask(Perspective::Consortium);
-        let steps = timeline.transitions.iter().filter(|step| step.at <= play.end);
+        let steps = timeline
+            .transitions
+            .iter()
+            .filter(|step| step.at <= play.end);
         let announced: Vec<_> = steps
             .map(|step| {
-                let because = step.because.iter().map(|index| evidence.ids.flags[*index].clone());
+                let because = step
+                    .because
+                    .iter()
+                    .map(|index| evidence.ids.flags[*index].clone());
                 (step.at, step.to, because.collect::<Vec<_>>())
             })
             .collect();
@@ -134,9 +159,17 @@ fn check(scenario: &Scenario) -> usize {
             let because = step.because.iter().map(ToString::to_string);
             (step.at, step.measure, because.collect::<Vec<_>>())
         });
-        assert_eq!(told.collect::<Vec<_>>(), announced, "borrower {}", decided.borrower);
+        assert_eq!(
+            told.collect::<Vec<_>>(),
+            announced,
+            "borrower {}",
+            decided.borrower
+        );
         let pairs = |changes: &[Change]| -> Vec<(Time, Measure)> {
-            changes.iter().map(|change| (change.at, change.measure)).collect()
+            changes
+                .iter()
+                .map(|change| (change.at, change.measure))
+                .collect()
         };
         assert_eq!(pairs(&decided.in_force), in_force);
         for (platform, told) in (0u32..).zip(&decided.applied) {
@@ -146,7 +179,12 @@ fn check(scenario: &Scenario) -> usize {
                 .map(|(at, measure)| (at, applied(policies.at(at), measure)))
                 .collect();
             expected.dedup_by_key(|(_, measure)| *measure);
-            assert_eq!(pairs(told), expected, "borrower {} at {platform}", decided.borrower);
+            assert_eq!(
+                pairs(told),
+                expected,
+                "borrower {} at {platform}",
+                decided.borrower
+            );
         }
         transitions += announced.len();
     }
@@ -166,10 +204,17 @@ fn a_play_as_an_evidence_file_is_decided_alike() {
         let scenario = shipped(name, &["borrowers.count=1500"]);
         assert!(check(&scenario) > 20, "{name}");
     }
-    let released =
-        ["borrowers.count=1500", "platforms.breaker.releases=all", "platforms.breaker.flags=5"];
+    let released = [
+        "borrowers.count=1500",
+        "platforms.breaker.releases=all",
+        "platforms.breaker.flags=5",
+    ];
     assert!(check(&shipped("one-platform-fault", &released)) > 20);
-    let herds = ["borrowers.count=600", "platforms.count=8", "platforms.receipts=unnamed"];
+    let herds = [
+        "borrowers.count=600",
+        "platforms.count=8",
+        "platforms.receipts=unnamed",
+    ];
     assert!(check(&shipped("herding", &herds[..2])) > 20);
     assert!(check(&shipped("herding", &herds)) > 20);
 }
@@ -179,7 +224,11 @@ fn a_platform_says_one_thing_at_a_time() {
     // A fault that flags all at one instant, a recall of all, and platforms that open at one instant.
     let scenario = shipped(
         "limit-zeroed-after-settlement",
-        &["borrowers.count=800", "policy.peer_receipts=count", "delays.react=5s"],
+        &[
+            "borrowers.count=800",
+            "policy.peer_receipts=count",
+            "delays.react=5s",
+        ],
     );
     let play = Play::of(&scenario, 3).expect("a world");
     let mut said = BTreeSet::new();
@@ -189,5 +238,9 @@ fn a_platform_says_one_thing_at_a_time() {
     assert!(play.lines.windows(2).all(|pair| pair[0].at <= pair[1].at));
     let recalls =
         |line: &&interlock_sim::cascade::Line| matches!(line.statement, Statement::Recall(_));
-    assert_eq!(play.lines.iter().filter(recalls).count(), 2, "one for each cause");
+    assert_eq!(
+        play.lines.iter().filter(recalls).count(),
+        2,
+        "one for each cause"
+    );
 }

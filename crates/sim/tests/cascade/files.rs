@@ -38,20 +38,36 @@ points = 10
 
 /// What is replaced in `GOOD`, by what, and what is said of it.
 const MISTAKES: &[(&str, &str, &str)] = &[
-    ("version = 1", "version = 2", "small.toml:1: version: expected a whole number from 1 to 1"),
-    ("horizon = \"30d\"", "horizon = \"30 days\"", "small.toml:3: horizon: expected a duration"),
+    (
+        "version = 1",
+        "version = 2",
+        "small.toml:1: version: expected a whole number from 1 to 1",
+    ),
+    (
+        "horizon = \"30d\"",
+        "horizon = \"30 days\"",
+        "small.toml:3: horizon: expected a duration",
+    ),
     (
         "horizon = \"30d\"",
         "horizon = \"0s\"",
         "small.toml:3: horizon: expected a duration of at least 1s",
     ),
-    ("policy.toml", "other.toml", "small.toml:4: policy: cannot read other.toml"),
+    (
+        "policy.toml",
+        "other.toml",
+        "small.toml:4: policy: cannot read other.toml",
+    ),
     (
         "count = 3",
         "count = 0",
         "small.toml:7: platforms.count: expected a whole number from 1 to 1024, got 0",
     ),
-    ("count = 3", "count = 1025", "small.toml:7: platforms.count: expected"),
+    (
+        "count = 3",
+        "count = 1025",
+        "small.toml:7: platforms.count: expected",
+    ),
     (
         "count = 3",
         "count = 3\nfollows = \"some\"",
@@ -68,7 +84,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "small.toml:8: platforms.follows.file: expected a graph of platforms p1 to p3, got \"p9\"",
     ),
     ("count = 3", "cuont = 3", "platforms.count: required"),
-    ("count = 3", "count = 3\nflags = 1", "small.toml:8: platforms.flags: unknown key"),
+    (
+        "count = 3",
+        "count = 3\nflags = 1",
+        "small.toml:8: platforms.flags: unknown key",
+    ),
     (
         "[borrowers]",
         "[[delays.of]]\nmembers = [\"p1\"]\n[[delays.of]]\nmembers = [\"p2\", \"p1\"]\n[borrowers]",
@@ -89,14 +109,26 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "[[delays.of]]\ncount = 1\nreakt = \"1h\"\n[borrowers]",
         "small.toml:11: delays.of[0].reakt: unknown key",
     ),
-    ("count = 10", "count = 100_000_001", "small.toml:10: borrowers.count: expected"),
+    (
+        "count = 10",
+        "count = 100_000_001",
+        "small.toml:10: borrowers.count: expected",
+    ),
     (
         "{ count = 1, weight = 1 }",
         "{ count = 4, weight = 1 }",
         "small.toml:11: borrowers.lenders[0].count: expected a whole number from 1 to 3",
     ),
-    ("{ count = 1, weight = 1 }", "", "small.toml:11: borrowers.lenders: expected at least one"),
-    ("name = \"error\"", "name = \"an error\"", "small.toml:14: cause[0].name: expected a name"),
+    (
+        "{ count = 1, weight = 1 }",
+        "",
+        "small.toml:11: borrowers.lenders: expected at least one",
+    ),
+    (
+        "name = \"error\"",
+        "name = \"an error\"",
+        "small.toml:14: cause[0].name: expected a name",
+    ),
     (
         "share_ppm = 1_000_000",
         "share_ppm = 1_000_001",
@@ -107,7 +139,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "[\"5d\", \"0d\"]",
         "small.toml:16: cause[0].onset[1]: expected at least 5d",
     ),
-    ("[\"0d\", \"5d\"]", "5", "small.toml:16: cause[0].onset: expected a duration like"),
+    (
+        "[\"0d\", \"5d\"]",
+        "5",
+        "small.toml:16: cause[0].onset: expected a duration like",
+    ),
     (
         "seers = \"lenders\"",
         "seers = \"p4\"",
@@ -123,7 +159,11 @@ const MISTAKES: &[(&str, &str, &str)] = &[
         "deserves = \"NONE\" }, { severity = \"LOW\", applied = \"LOCK\", deserves = \"NONE\" }]",
         "small.toml:19: cause[0].stages[1]: expected `after` to rise",
     ),
-    ("seers = \"lenders\"", "seers = \"lenders\"\nepisodes = 2", "every: required above 0s"),
+    (
+        "seers = \"lenders\"",
+        "seers = \"lenders\"\nepisodes = 2",
+        "every: required above 0s",
+    ),
     (
         "seers = \"lenders\"",
         "seers = \"lenders\"\nepisodes = [1, 65]",
@@ -154,11 +194,20 @@ fn a_mistake_is_told_with_its_place() {
     for (from, to, expected) in MISTAKES {
         let found = mistake(from, to);
         assert!(found.starts_with("small.toml:"), "{found}");
-        assert!(found.contains(expected), "expected {expected:?} in {found:?}");
+        assert!(
+            found.contains(expected),
+            "expected {expected:?} in {found:?}"
+        );
     }
-    let twice = format!("{GOOD}{}", &GOOD[GOOD.find("[[cause]]").expect("a cause")..]);
+    let twice = format!(
+        "{GOOD}{}",
+        &GOOD[GOOD.find("[[cause]]").expect("a cause")..]
+    );
     let found = read(&twice, &[]).expect_err("twice");
-    assert!(found.contains("small.toml:20") && found.contains("different names"), "{found}");
+    assert!(
+        found.contains("small.toml:20") && found.contains("different names"),
+        "{found}"
+    );
 }
 
 #[test]
@@ -182,14 +231,20 @@ fn statements_about_one_borrower_are_bounded() {
                 "stages = [{ severity = \"LOW\", applied = \"LOCK\", deserves = \"NONE\" }]",
                 &format!("stages = [{}]", stages.join(", ")),
             )
-            .replace("seers = \"lenders\"", "seers = \"platforms\"\nepisodes = 64\nevery = \"20d\"")
+            .replace(
+                "seers = \"lenders\"",
+                "seers = \"platforms\"\nepisodes = 64\nevery = \"20d\"",
+            )
             .replace("count = 3", &format!("count = {platforms}"));
         read(&text, &[])
     };
     assert!(many(7).is_ok(), "below");
     assert!(many(8).is_ok(), "at");
     let above = many(9).expect_err("above");
-    assert!(above.contains("at most 65536 statements about one borrower, got 73728"), "{above}");
+    assert!(
+        above.contains("at most 65536 statements about one borrower, got 73728"),
+        "{above}"
+    );
 }
 
 #[test]
@@ -200,26 +255,55 @@ fn settings_take_the_place_of_values() {
     assert_eq!(scenario.causes[0].share_ppm, 5);
     assert!(scenario.causes[0].expires.is_some());
     let policy = |sets: &[&str]| read(GOOD, sets).map(|scenario| scenario.policies);
-    let changed = policy(&["policy.measure.LOCK.rule.0.issuers=2", "policy.issuer_cap=7"]);
+    let changed = policy(&[
+        "policy.measure.LOCK.rule.0.issuers=2",
+        "policy.issuer_cap=7",
+    ]);
     let policies = changed.expect("good");
     let policy = policies.at(interlock_record::Time::MIN);
     assert_eq!(policy.issuer_cap, 7);
-    assert_eq!(policy.rules_of(interlock_record::Measure::Lock)[0].issuers, 2);
+    assert_eq!(
+        policy.rules_of(interlock_record::Measure::Lock)[0].issuers,
+        2
+    );
     for (set, expected) in [
         ("borrowers.cuont=7", "borrowers.cuont: unknown key"),
-        ("cause.other.share_ppm=1", "expected one of the 1 entries of cause, got \"other\""),
-        ("cause.1.share_ppm=1", "expected one of the 1 entries of cause"),
+        (
+            "cause.other.share_ppm=1",
+            "expected one of the 1 entries of cause, got \"other\"",
+        ),
+        (
+            "cause.1.share_ppm=1",
+            "expected one of the 1 entries of cause",
+        ),
         ("no.such.key=1", "expected a key of the file, got \"no\""),
-        ("borrowers.count.more=1", "expected borrowers.count to be a table or a list"),
+        (
+            "borrowers.count.more=1",
+            "expected borrowers.count to be a table or a list",
+        ),
         ("borrowers.lenders.0.count=1", "give the whole list"),
         ("policy.nothing=1", "nothing: unknown key"),
-        ("borrowers.count=many", "borrowers.count: expected a whole number"),
+        (
+            "borrowers.count=many",
+            "borrowers.count: expected a whole number",
+        ),
     ] {
         let error = read(GOOD, &[set]).expect_err(set);
-        assert!(error.contains(expected), "{set}: expected {expected:?} in {error:?}");
+        assert!(
+            error.contains(expected),
+            "{set}: expected {expected:?} in {error:?}"
+        );
     }
-    assert!("novalue".parse::<interlock_sim::cascade::scenario::Setting>().is_err());
-    assert!("a..b=1".parse::<interlock_sim::cascade::scenario::Setting>().is_err());
+    assert!(
+        "novalue"
+            .parse::<interlock_sim::cascade::scenario::Setting>()
+            .is_err()
+    );
+    assert!(
+        "a..b=1"
+            .parse::<interlock_sim::cascade::scenario::Setting>()
+            .is_err()
+    );
 }
 
 #[test]
@@ -233,8 +317,11 @@ fn who_lends_to_whom_can_be_given() {
     assert_eq!(scenario.borrowers.count, 3);
     // Every lender flags: ann has two, bob and carl have one each.
     let play = Play::of(&scenario, 1).expect("a world");
-    let flags: BTreeSet<(u32, u32)> =
-        play.lines.iter().map(|line| (line.id.0[27].into(), line.platform)).collect();
+    let flags: BTreeSet<(u32, u32)> = play
+        .lines
+        .iter()
+        .map(|line| (line.id.0[27].into(), line.platform))
+        .collect();
     assert_eq!(flags, BTreeSet::from([(0, 0), (0, 1), (1, 2), (2, 0)]));
     let error = with("wrong.csv").expect_err("the wrong way round");
     let expected = "small.toml:10: borrowers.loans: expected loans from platforms p1 to p3 to borrowers, got one from \"ann\" to \"p2\"";

@@ -53,8 +53,11 @@ fn mesh(count: u64, follows: &str, threshold: impl Fn(u64) -> u64) -> Scenario {
         };
         overlays.push(format!("version = 1\n[[measure.LOCK.rule]]\n{rule}\n"));
         let name = format!("p{:0width$}", platform + 1, width = count.to_string().len());
-        writeln!(text, "[[platforms.overlay]]\nfile = \"{platform}\"\nmembers = [\"{name}\"]")
-            .expect("written");
+        writeln!(
+            text,
+            "[[platforms.overlay]]\nfile = \"{platform}\"\nmembers = [\"{name}\"]"
+        )
+        .expect("written");
     }
     let load = |name: &str, _: usize| match name.parse::<usize>() {
         Ok(number) => Ok(overlays[number - 1].clone()),
@@ -80,7 +83,9 @@ fn every_platform_follows_one_more_and_all_lock() {
 
 #[test]
 fn one_threshold_higher_and_the_chain_breaks_at_once() {
-    let row = row(&mesh(40, "\"everyone\"", |platform| if platform == 1 { 2 } else { platform }));
+    let row = row(&mesh(40, "\"everyone\"", |platform| {
+        if platform == 1 { 2 } else { platform }
+    }));
     assert_eq!(value(&row, "locks_wrongful"), 1.0);
     assert_eq!(value(&row, "branching_ratio"), 0.0);
 }
@@ -114,9 +119,17 @@ fn on_a_ring_everybody_follows_its_neighbours() {
 #[test]
 fn the_log_says_which_lock_brought_about_which() {
     let scenario = mesh(4, "\"everyone\"", |platform| platform);
-    let log = runs(&scenario, 1, 1, 1).remove(0).log.expect("the first run is logged");
-    let did = log.text.lines().filter_map(|line| Some(line.split_once(r#""what":"did","#)?.1));
-    let locks: Vec<&str> = did.filter(|did| did.contains(r#""measure":"LOCK""#)).collect();
+    let log = runs(&scenario, 1, 1, 1)
+        .remove(0)
+        .log
+        .expect("the first run is logged");
+    let did = log
+        .text
+        .lines()
+        .filter_map(|line| Some(line.split_once(r#""what":"did","#)?.1));
+    let locks: Vec<&str> = did
+        .filter(|did| did.contains(r#""measure":"LOCK""#))
+        .collect();
     assert_eq!(
         locks,
         [

@@ -56,36 +56,72 @@ fn a_mistake_in_applicants_is_told_with_its_place() {
             "count = -1",
             "evening.toml:10: applicants[0].count: expected a whole number",
         ),
-        ("lenders = 10", "lenders = 11", "evening.toml:12: applicants[0].lenders: expected"),
-        ("lenders = [1, 4]", "lenders = []", "evening.toml:21: applicants[1].lenders: expected"),
+        (
+            "lenders = 10",
+            "lenders = 11",
+            "evening.toml:12: applicants[0].lenders: expected",
+        ),
+        (
+            "lenders = [1, 4]",
+            "lenders = []",
+            "evening.toml:21: applicants[1].lenders: expected",
+        ),
         (
             "lenders = [1, 4]",
             "lenders = [{ count = 0, weight = 1 }]",
             "evening.toml:21: applicants[1].lenders[0].count: expected a whole number from 1 to 10",
         ),
-        ("amount = 100", "amount = 0", "evening.toml:14: applicants[0].amount: expected"),
+        (
+            "amount = 100",
+            "amount = 0",
+            "evening.toml:14: applicants[0].amount: expected",
+        ),
         ("repays = \"never\"", "", "applicants[0].repays: required"),
         (
             "repays = \"never\"",
             "repays = \"soon\"",
             "evening.toml:15: applicants[0].repays: expected \"never\", a duration",
         ),
-        ("repays = \"30d\"", "repays = \"0s\"", "evening.toml:25: applicants[1].repays: expected"),
-        ("takes = 1", "takes = 0", "evening.toml:24: applicants[1].takes: expected"),
+        (
+            "repays = \"30d\"",
+            "repays = \"0s\"",
+            "evening.toml:25: applicants[1].repays: expected",
+        ),
+        (
+            "takes = 1",
+            "takes = 0",
+            "evening.toml:24: applicants[1].takes: expected",
+        ),
         (
             "count = 10 }",
             "count = 10, checks_payout = 1 }",
             "checks_payout: expected true or false",
         ),
-        ("takes = 1", "take = 1", "evening.toml:24: applicants[1].take: unknown key"),
+        (
+            "takes = 1",
+            "take = 1",
+            "evening.toml:24: applicants[1].take: unknown key",
+        ),
         (
             "within = \"2h\"",
             "within = \"2d\"",
             "evening.toml:8: applicants[0]: expected the last application within the horizon of 2d",
         ),
-        ("\"people\"", "\"ring\"", "expected applicants with different names, \"ring\" is there"),
-        ("gossip = \"1s\"", "react = \"1s\"", "evening.toml:6: delays.react: unknown key"),
-        ("count = 10 }", "count = 10, follows = \"nobody\" }", "platforms.follows: unknown key"),
+        (
+            "\"people\"",
+            "\"ring\"",
+            "expected applicants with different names, \"ring\" is there",
+        ),
+        (
+            "gossip = \"1s\"",
+            "react = \"1s\"",
+            "evening.toml:6: delays.react: unknown key",
+        ),
+        (
+            "count = 10 }",
+            "count = 10, follows = \"nobody\" }",
+            "platforms.follows: unknown key",
+        ),
         (
             "horizon = \"2d\"",
             "horizon = \"2d\"\nwatch = \"LOCK\"",
@@ -99,11 +135,17 @@ fn a_mistake_in_applicants_is_told_with_its_place() {
     ] {
         assert!(SCENARIO.contains(from), "{from}");
         let found = read(&SCENARIO.replacen(from, to, 1), "", &[]).expect_err(to);
-        assert!(found.starts_with("evening.toml:") && found.contains(expected), "{found}");
+        assert!(
+            found.starts_with("evening.toml:") && found.contains(expected),
+            "{found}"
+        );
     }
     let nobody = ["applicants.ring.count=0", "applicants.people.count=0"];
     let found = read(SCENARIO, "", &nobody).expect_err("nobody");
-    assert!(found.contains("expected 1 to 100000000 people in all, got 0"), "{found}");
+    assert!(
+        found.contains("expected 1 to 100000000 people in all, got 0"),
+        "{found}"
+    );
 }
 
 #[test]
@@ -150,7 +192,10 @@ fn a_ring_that_is_faster_than_gossip_or_slower_than_the_rule_is_not_caught() {
         value(&row(&evening(&rules, sets)), "ring_lent")
     };
     assert_eq!(lent(&["applicants.ring.within=1m"]), 4.0 * 100.0);
-    assert_eq!(lent(&["applicants.ring.within=1m", "delays.gossip=2m"]), 4.0 * 1_000.0);
+    assert_eq!(
+        lent(&["applicants.ring.within=1m", "delays.gossip=2m"]),
+        4.0 * 1_000.0
+    );
     // Two applications, an hour apart.
     let slow = ["applicants.ring.lenders=2", "applicants.ring.within=1h"];
     assert_eq!(lent(&slow), 4.0 * 200.0);
@@ -172,7 +217,10 @@ fn a_second_check_stops_whoever_collects_offers_first() {
     // What was offered less once is not made less again.
     let rules = rule("APPLIED", "1d", 3, "REDUCE_LIMIT");
     let sets = ["applicants.ring.takes=9", "platforms.checks_payout=true"];
-    let half = evening(&rules, &[&sets[..], &["platforms.reduced_ppm=500000"]].concat());
+    let half = evening(
+        &rules,
+        &[&sets[..], &["platforms.reduced_ppm=500000"]].concat(),
+    );
     assert_eq!(value(&row(&half), "ring_lent"), 4.0 * 9.0 * 50.0);
 }
 
@@ -183,7 +231,11 @@ fn whoever_asks_fewer_lenders_than_the_rule_says_is_asked_nothing() {
             let rules = rule("APPLIED", "60d", lenders, "REVIEW");
             let asks = format!("applicants.people.lenders=[1,{}]", lenders - 1);
             let scenario = evening(&rules, &[&asks]);
-            assert_eq!(runs(&scenario, seed, 1, 1)[0].tally.loans.honest_asked, 0, "{lenders}");
+            assert_eq!(
+                runs(&scenario, seed, 1, 1)[0].tally.loans.honest_asked,
+                0,
+                "{lenders}"
+            );
             let asks = format!("applicants.people.lenders={lenders}");
             let scenario = evening(&rules, &[&asks, "applicants.people.within=1h"]);
             let asked = runs(&scenario, seed, 1, 1)[0].tally.loans.honest_asked;
@@ -207,13 +259,22 @@ fn a_marketplace_that_names_its_journeys_is_one_lender() {
 #[test]
 fn the_other_groups_change_nothing_for_a_ring() {
     let rules = rule("GRANTED", "1d", 2, "REVIEW");
-    let lent = |sets: &[&str]| runs(&evening(&rules, sets), 5, 1, 1)[0].tally.loans.minutes.clone();
+    let lent = |sets: &[&str]| {
+        runs(&evening(&rules, sets), 5, 1, 1)[0]
+            .tally
+            .loans
+            .minutes
+            .clone()
+    };
     assert_eq!(lent(&[]), lent(&["applicants.people.count=7"]));
 }
 
 #[test]
 fn one_thread_and_many_lend_the_same() {
-    let fewer = ["applicants.one-evening.count=3000", "applicants.marketplace.count=1000"];
+    let fewer = [
+        "applicants.one-evening.count=3000",
+        "applicants.marketplace.count=1000",
+    ];
     let scenario = shipped("loan-stacking", &fewer);
     let bytes = |jobs: usize| {
         let mut bytes = Vec::new();
@@ -258,8 +319,15 @@ fn the_picture_says_what_was_lent_and_whom_it_cost() {
     let points = points(&[Row::of(&scenario, &[], run)]);
     let svg = money_lent(&lent, &points).expect("drawn");
     let refused = format!("{} were refused", run.tally.loans.honest_refused);
-    for text in ["to 4 people", "4,000", "800", "3,200 less", "(80 %)", "the 300 people", &refused]
-    {
+    for text in [
+        "to 4 people",
+        "4,000",
+        "800",
+        "3,200 less",
+        "(80 %)",
+        "the 300 people",
+        &refused,
+    ] {
         assert!(svg.contains(text), "{text}");
     }
     assert!(money_lent("run,time\n0,now\n", &points).is_err());
@@ -268,8 +336,13 @@ fn the_picture_says_what_was_lent_and_whom_it_cost() {
 
 #[test]
 fn real_nodes_do_not_play_applicants() {
-    let error = Play::of(&evening("", &[]), 1).expect_err("refused").to_string();
-    assert!(error.contains("expected a scenario without `applicants`"), "{error}");
+    let error = Play::of(&evening("", &[]), 1)
+        .expect_err("refused")
+        .to_string();
+    assert!(
+        error.contains("expected a scenario without `applicants`"),
+        "{error}"
+    );
 }
 
 #[test]

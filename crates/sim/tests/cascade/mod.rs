@@ -20,21 +20,32 @@ use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{Logged, Run, RunError, Runs, Scenario, Shipped};
 
 fn settings(texts: &[&str]) -> Vec<Setting> {
-    texts.iter().map(|text| text.parse().expect("a setting")).collect()
+    texts
+        .iter()
+        .map(|text| text.parse().expect("a setting"))
+        .collect()
 }
 
 fn shipped(name: &str, texts: &[&str]) -> Scenario {
-    Shipped::named(name).expect("shipped").read(&settings(texts)).expect("settings that fit")
+    Shipped::named(name)
+        .expect("shipped")
+        .read(&settings(texts))
+        .expect("settings that fit")
 }
 
 fn runs(scenario: &Scenario, seed: u64, reps: u32, jobs: usize) -> Vec<Run> {
     let jobs = NonZeroUsize::new(jobs).expect("a thread");
     let mut all = Vec::new();
-    let done: Result<(), RunError> =
-        Runs { seed, reps, jobs, logged: Logged::First }.run(scenario, |run| {
-            all.push(run);
-            Ok(())
-        });
+    let done: Result<(), RunError> = Runs {
+        seed,
+        reps,
+        jobs,
+        logged: Logged::First,
+    }
+    .run(scenario, |run| {
+        all.push(run);
+        Ok(())
+    });
     done.expect("it settles");
     all
 }
@@ -46,5 +57,6 @@ fn row(scenario: &Scenario) -> Row {
 
 /// A value that is there.
 fn value(row: &Row, column: &str) -> f64 {
-    row.value(column).unwrap_or_else(|| panic!("{column} has a value"))
+    row.value(column)
+        .unwrap_or_else(|| panic!("{column} has a value"))
 }

@@ -12,15 +12,21 @@ fn every_scenario_reads_and_names_only_columns_that_there_are() {
         assert!(!read.about.is_empty(), "{}", scenario.name);
         for word in scenario.readme.split('`').skip(1).step_by(2) {
             let is_column = word.contains('_') && !word.contains([' ', '-', '.', '*', '=']);
-            let known = columns(read.topic()).iter().any(|column| column.name == word);
+            let known = columns(read.topic())
+                .iter()
+                .any(|column| column.name == word);
             assert!(!is_column || known, "{}: {word}", scenario.name);
         }
         // What is recommended with --set can be set.
         let text = scenario.readme.replace('\n', " ");
         for setting in text.split("--set ").skip(1) {
             let setting = setting.split([' ', '`']).next().unwrap_or_default();
-            let setting = setting.parse().unwrap_or_else(|error| panic!("{setting}: {error}"));
-            scenario.read(&[setting]).unwrap_or_else(|error| panic!("{error}"));
+            let setting = setting
+                .parse()
+                .unwrap_or_else(|error| panic!("{setting}: {error}"));
+            scenario
+                .read(&[setting])
+                .unwrap_or_else(|error| panic!("{error}"));
         }
     }
 }
@@ -31,7 +37,10 @@ fn collective_locks_open_by_themselves_and_a_mistake_stays_with_its_lender() {
     let run = &runs(&scenario, 1, 1, 1)[0];
     let row = row(&scenario);
     assert!(value(&row, "collective_true") >= 10.0);
-    assert!(value(&row, "collective_true_p50") < 5.0 * 24.0, "within days of the first flag");
+    assert!(
+        value(&row, "collective_true_p50") < 5.0 * 24.0,
+        "within days of the first flag"
+    );
     assert_eq!(value(&row, "collective_wrongful"), 0.0);
     assert_eq!(value(&row, "persons_locked_elsewhere"), 0.0);
     assert!(value(&row, "persons_locked_wrongful") > 0.0);
@@ -56,9 +65,15 @@ fn a_limit_zeroed_by_mistake_comes_back_with_the_recall() {
     let row = row(&shipped("limit-zeroed-after-settlement", &[]));
     assert!(value(&row, "locks_wrongful_own") > 100.0);
     let elsewhere = value(&row, "persons_locked_elsewhere");
-    assert!(elsewhere < 0.05 * value(&row, "persons_locked_wrongful"), "{elsewhere}");
+    assert!(
+        elsewhere < 0.05 * value(&row, "persons_locked_wrongful"),
+        "{elsewhere}"
+    );
     assert_eq!(value(&row, "persons_still_locked"), 0.0);
-    assert!(value(&row, "reopened_max") <= 2.0, "hours: no longer than platforms take to act");
+    assert!(
+        value(&row, "reopened_max") <= 2.0,
+        "hours: no longer than platforms take to act"
+    );
 }
 
 #[test]
@@ -78,7 +93,12 @@ fn an_objection_opens_an_account_long_before_the_answer() {
     let setting = "policy.reason.ABNORMAL_OPERATION.disputed_ceiling=FREEZE";
     let frozen = row(&shipped("frozen-account", &[setting]));
     let days = |row| value(row, "wrongful_person_days");
-    assert!(days(&frozen) > 2.0 * days(&open), "{} {}", days(&frozen), days(&open));
+    assert!(
+        days(&frozen) > 2.0 * days(&open),
+        "{} {}",
+        days(&frozen),
+        days(&open)
+    );
     assert!(value(&open, "contained") > 500.0);
     let lost = value(&frozen, "contained") - value(&open, "contained");
     assert!(lost.abs() < 100.0, "thieves gain little: {lost}");
@@ -105,7 +125,10 @@ fn weak_signals_add_up_to_a_cut_and_proof_takes_it_back() {
 #[test]
 fn one_platforms_fault_stays_its_own_while_any_protection_holds() {
     let elsewhere = |settings: &[&str]| {
-        value(&row(&shipped("one-platform-fault", settings)), "persons_locked_elsewhere")
+        value(
+            &row(&shipped("one-platform-fault", settings)),
+            "persons_locked_elsewhere",
+        )
     };
     let one_witness = "policy.measure.LOCK.rule.0.issuers=1";
     let no_breaker = "platforms.breaker.flags=1000000";
@@ -130,15 +153,26 @@ fn members_that_count_each_other_herd_and_first_hand_evidence_does_not() {
     let first_hand = row(&shipped("herding", &["policy.peer_receipts=ignore"]));
     assert!(value(&herd, "branching_ratio") > 0.7);
     assert!(value(&herd, "branching_first") > 2.0);
-    assert_eq!(first_hand.value("branching_ratio"), None, "no receipt counts");
-    for column in ["wrongful_share_mean", "collective_wrongful", "wrongful_lock_days"] {
+    assert_eq!(
+        first_hand.value("branching_ratio"),
+        None,
+        "no receipt counts"
+    );
+    for column in [
+        "wrongful_share_mean",
+        "collective_wrongful",
+        "wrongful_lock_days",
+    ] {
         let (more, less) = (value(&herd, column), value(&first_hand, column));
         assert!(more > 3.0 * less, "{column}: {more} and {less}");
     }
     assert!(value(&herd, "contained") > value(&first_hand, "contained"));
     assert_eq!(value(&herd, "persons_still_locked"), 0.0);
     let unnamed = row(&shipped("herding", &["platforms.receipts=unnamed"]));
-    assert!(value(&unnamed, "persons_still_locked") > 5.0, "they hold each other up");
+    assert!(
+        value(&unnamed, "persons_still_locked") > 5.0,
+        "they hold each other up"
+    );
 }
 
 #[test]

@@ -100,7 +100,11 @@ draws = { count = 4, within = "2d", amount = 100 }
     let hours = value(&row, "wrongful_person_days") * 24.0;
     assert!((hours - (2.0 + 1.0 / 3_600.0)).abs() < 1e-6, "{hours}");
     assert_eq!(value(&row, "amount_tried"), 400.0);
-    assert_eq!(value(&row, "contained"), 1_000.0, "all are locked on the second day");
+    assert_eq!(
+        value(&row, "contained"),
+        1_000.0,
+        "all are locked on the second day"
+    );
 }
 
 /// Under version 1 a later flag of the platform takes the place of the earlier one, whichever loan it is about.

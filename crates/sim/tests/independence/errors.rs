@@ -15,28 +15,56 @@ const LONG: Range<u64> = 10_000..10_100;
 type Innocent = (&'static str, fn(u64) -> World);
 
 const INNOCENT: [Innocent; 10] = [
-    ("hardly anything in common", |seed| independent(seed, (10, 100))),
-    ("the same frauds within days", |seed| independent(seed, (200, 600))),
-    ("nearly all frauds in common", |seed| independent(seed, (500, 900))),
-    ("frauds in six waves", |seed| World { waves: 6, ..independent(seed, (200, 600)) }),
+    ("hardly anything in common", |seed| {
+        independent(seed, (10, 100))
+    }),
+    ("the same frauds within days", |seed| {
+        independent(seed, (200, 600))
+    }),
+    ("nearly all frauds in common", |seed| {
+        independent(seed, (500, 900))
+    }),
+    ("frauds in six waves", |seed| World {
+        waves: 6,
+        ..independent(seed, (200, 600))
+    }),
     ("one sees nearly all, first", |seed| first_of(seed, 10)),
     ("half join later, with lists", |seed| {
         let mut world = independent(seed, (200, 600));
         world.frauds = vec![2_500];
-        world.members.iter_mut().step_by(2).for_each(|member| member.joins = 150);
+        world
+            .members
+            .iter_mut()
+            .step_by(2)
+            .for_each(|member| member.joins = 150);
         world
     }),
     ("two in a niche, equally fast", |seed| niche(seed, 1.0)),
-    ("two in a niche, one 3 times slower", |seed| niche(seed, 3.0)),
-    ("two in a niche, one 8 times slower", |seed| niche(seed, 8.0)),
-    ("three members, one sees nearly all, first", |seed| first_of(seed, 3)),
+    ("two in a niche, one 3 times slower", |seed| {
+        niche(seed, 3.0)
+    }),
+    ("two in a niche, one 8 times slower", |seed| {
+        niche(seed, 8.0)
+    }),
+    ("three members, one sees nearly all, first", |seed| {
+        first_of(seed, 3)
+    }),
 ];
 
 fn first_of(seed: u64, members: usize) -> World {
     let mut world = independent(seed, (200, 600));
     world.members.truncate(members);
-    world.members.iter_mut().for_each(|member| member.own = member.own.min(150));
-    world.members[0] = Traits { own: 1_000, sees: 950, delay_days: 0.3, joins: 0, kind: 0 };
+    world
+        .members
+        .iter_mut()
+        .for_each(|member| member.own = member.own.min(150));
+    world.members[0] = Traits {
+        own: 1_000,
+        sees: 950,
+        delay_days: 0.3,
+        joins: 0,
+        kind: 0,
+    };
     world
 }
 
@@ -45,7 +73,13 @@ fn niche(seed: u64, slower: f64) -> World {
     let mut world = independent(seed, (200, 600));
     world.frauds = vec![800, 400];
     for (member, delay_days) in [(0, 1.0), (1, slower)] {
-        world.members[member] = Traits { own: 100, sees: 700, delay_days, joins: 0, kind: 1 };
+        world.members[member] = Traits {
+            own: 100,
+            sees: 700,
+            delay_days,
+            joins: 0,
+            kind: 1,
+        };
     }
     world
 }
@@ -86,7 +120,14 @@ fn copying(seed: u64, copier: &Copier) -> Report {
 }
 
 fn copier(flags: usize, faithful: usize, lag: i64, every: i64) -> Copier {
-    Copier { who: 0, source: 1, flags, faithful, lag, every }
+    Copier {
+        who: 0,
+        source: 1,
+        flags,
+        faithful,
+        lag,
+        every,
+    }
 }
 
 /// How many of so many copiers are found, and how many pairs beside them.
@@ -95,8 +136,9 @@ fn found(copier: &Copier, seeds: Range<u64>) -> (u64, u64) {
     for seed in seeds {
         let report = copying(seed, copier);
         let right = |follower: &str, source: &str| (follower, source) == ("m0", "m1");
-        let (hits, misses): (Vec<_>, Vec<_>) =
-            report.following().partition(|finding| right(&finding.follower, &finding.source));
+        let (hits, misses): (Vec<_>, Vec<_>) = report
+            .following()
+            .partition(|finding| right(&finding.follower, &finding.source));
         found += hits.len() as u64;
         beside += misses.len() as u64;
     }
@@ -109,7 +151,14 @@ fn two_copiers(second_source: usize, lags: [i64; 2], seeds: Range<u64>) -> u64 {
         let mut world = independent(*seed, (200, 600));
         world.members[1].own = 600;
         world.copiers = vec![
-            Copier { who: 0, source: 1, flags: 400, faithful: 85, lag: lags[0], every: MINUTE },
+            Copier {
+                who: 0,
+                source: 1,
+                flags: 400,
+                faithful: 85,
+                lag: lags[0],
+                every: MINUTE,
+            },
             Copier {
                 who: 2,
                 source: second_source,
@@ -124,8 +173,10 @@ fn two_copiers(second_source: usize, lags: [i64; 2], seeds: Range<u64>) -> u64 {
             .following()
             .map(|finding| (finding.follower.clone(), finding.source.clone()))
             .collect();
-        let expected =
-            [("m0".to_owned(), "m1".to_owned()), ("m2".to_owned(), format!("m{second_source}"))];
+        let expected = [
+            ("m0".to_owned(), "m1".to_owned()),
+            ("m2".to_owned(), format!("m{second_source}")),
+        ];
         pairs == expected
     };
     seeds.filter(exact).count() as u64
@@ -157,7 +208,10 @@ fn faithful_copiers_are_found_and_occasional_ones_are_not() {
         (10, DAY, MINUTE, 0, 0),
     ] {
         let (found, beside) = found(&copier(300, faithful, lag, every), SHORT);
-        assert!((least..=most).contains(&found), "{faithful} % after {lag} µs: {found} of 12");
+        assert!(
+            (least..=most).contains(&found),
+            "{faithful} % after {lag} µs: {found} of 12"
+        );
         assert_eq!(beside, 0, "{faithful} % after {lag} µs");
     }
 }
@@ -166,7 +220,10 @@ fn faithful_copiers_are_found_and_occasional_ones_are_not() {
 fn of_few_flags_nothing_is_said() {
     let report = copying(1, &copier(40, 100, DAY, MINUTE));
     let verdict = |of: &str| {
-        let finding = report.findings.iter().find(|f| (&*f.follower, &*f.source) == (of, "m1"));
+        let finding = report
+            .findings
+            .iter()
+            .find(|f| (&*f.follower, &*f.source) == (of, "m1"));
         finding.expect("every pair").verdict.clone()
     };
     assert_eq!(verdict("m0"), Verdict::TooFew);
@@ -187,8 +244,13 @@ fn tables() {
         "| nobody copies | pairs tested | found | unclear | reports with any found |\n| --- | ---: | ---: | ---: | ---: |"
     );
     for (name, world) in INNOCENT {
-        let False { pairs, unclear, tested, reports, of } =
-            false_findings(world, LONG.start..LONG.start + 300);
+        let False {
+            pairs,
+            unclear,
+            tested,
+            reports,
+            of,
+        } = false_findings(world, LONG.start..LONG.start + 300);
         println!("| {name} | {tested} | {pairs} | {unclear} | {reports} of {of} |");
     }
     for (flags, every, name) in [
@@ -215,10 +277,26 @@ fn tables() {
     }
     println!("\n| two copiers, 85 % | exactly the true pairs, of 100 |\n| --- | ---: |");
     for (name, second, lags) in [
-        ("both of one source, after 2 and 6 days", 1, [2 * DAY, 6 * DAY]),
-        ("both of one source, after 2 days each", 1, [2 * DAY, 2 * DAY]),
-        ("one copies the other's copies, after 2 days each", 0, [2 * DAY, 2 * DAY]),
-        ("one copies the other's copies, after 6 hours and 2 days", 0, [DAY / 4, 2 * DAY]),
+        (
+            "both of one source, after 2 and 6 days",
+            1,
+            [2 * DAY, 6 * DAY],
+        ),
+        (
+            "both of one source, after 2 days each",
+            1,
+            [2 * DAY, 2 * DAY],
+        ),
+        (
+            "one copies the other's copies, after 2 days each",
+            0,
+            [2 * DAY, 2 * DAY],
+        ),
+        (
+            "one copies the other's copies, after 6 hours and 2 days",
+            0,
+            [DAY / 4, 2 * DAY],
+        ),
     ] {
         println!("| {name} | {} |", two_copiers(second, lags, LONG));
     }

@@ -59,15 +59,20 @@ impl World {
         let mut dice = Dice::new(seed);
         let mut flags = self.found(&mut dice);
         for copier in &self.copiers {
-            let own =
-                pick(&flags[copier.who], copier.flags * (100 - copier.faithful) / 100, &mut dice);
+            let own = pick(
+                &flags[copier.who],
+                copier.flags * (100 - copier.faithful) / 100,
+                &mut dice,
+            );
             let seen = &flags[copier.source];
             let copied = pick(seen, copier.flags * copier.faithful / 100, &mut dice);
             let mut all = own;
             for (subject, at) in copied {
                 let lag = copier.lag / 2 + dice.below(copier.lag as u64 * 3 / 2) as i64;
                 let at = (at + lag).div_euclid(copier.every) * copier.every + copier.every;
-                all.entry(subject).and_modify(|own| *own = at.min(*own)).or_insert(at);
+                all.entry(subject)
+                    .and_modify(|own| *own = at.min(*own))
+                    .or_insert(at);
             }
             flags[copier.who] = all;
         }
@@ -108,7 +113,12 @@ impl World {
                     let sees = (traits.sees * popular / 1_000).min(970);
                     if traits.kind == kind as u64 && dice.permille(sees) {
                         let delay = -traits.delay_days * unit(dice).ln();
-                        find(member, subject, at + (delay * DAY as f64) as i64, &mut flags);
+                        find(
+                            member,
+                            subject,
+                            at + (delay * DAY as f64) as i64,
+                            &mut flags,
+                        );
                     }
                 }
             }
@@ -154,5 +164,11 @@ pub(crate) fn independent(seed: u64, sees: (u64, u64)) -> World {
             kind: 0,
         })
         .collect();
-    World { days: 365, frauds: vec![800], waves: 0, members, copiers: Vec::new() }
+    World {
+        days: 365,
+        frauds: vec![800],
+        waves: 0,
+        members,
+        copiers: Vec::new(),
+    }
 }

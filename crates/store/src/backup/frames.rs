@@ -81,7 +81,11 @@ pub(super) struct FrameWriter<'a> {
 impl<'a> FrameWriter<'a> {
     /// Begins a file.
     pub(super) fn begin(out: &'a mut dyn Write) -> io::Result<Self> {
-        let mut this = Self { out, hash: Sha256::new(), bytes: 0 };
+        let mut this = Self {
+            out,
+            hash: Sha256::new(),
+            bytes: 0,
+        };
         this.put(MAGIC)?;
         this.put(&FORMAT.to_be_bytes())?;
         Ok(this)
@@ -137,7 +141,11 @@ pub(super) struct FrameReader<'a> {
 impl<'a> FrameReader<'a> {
     /// Reads how a file begins.
     pub(super) fn begin(input: &'a mut dyn Read) -> Result<Self, FrameError> {
-        let mut this = Self { input, hash: Sha256::new(), bytes: 0 };
+        let mut this = Self {
+            input,
+            hash: Sha256::new(),
+            bytes: 0,
+        };
         let magic: Option<[u8; MAGIC.len()]> = this.take()?;
         if magic.as_ref() != Some(MAGIC) {
             return Err(FrameError::Foreign);
@@ -152,7 +160,10 @@ impl<'a> FrameReader<'a> {
 
     /// The error for damage at the reader's position.
     pub(super) fn damaged(&self, what: &'static str) -> FrameError {
-        FrameError::Damaged { at: self.bytes, what }
+        FrameError::Damaged {
+            at: self.bytes,
+            what,
+        }
     }
 
     fn take<const N: usize>(&mut self) -> Result<Option<[u8; N]>, FrameError> {
@@ -176,16 +187,24 @@ impl<'a> FrameReader<'a> {
     /// Reads the next frame.
     pub(super) fn frame(&mut self) -> Result<(FrameKind, Vec<u8>), FrameError> {
         let cut_off = FrameError::CutOff { at: self.bytes };
-        let Some(head) = self.take::<HEAD_BYTES>()? else { return Err(cut_off) };
+        let Some(head) = self.take::<HEAD_BYTES>()? else {
+            return Err(cut_off);
+        };
         let [number, length @ ..] = head;
-        let kind = FrameKind::ALL.into_iter().find(|kind| kind.number() == number);
+        let kind = FrameKind::ALL
+            .into_iter()
+            .find(|kind| kind.number() == number);
         let kind = kind.ok_or_else(|| self.damaged("a frame of an unknown kind"))?;
         let length = u32::from_be_bytes(length) as usize;
         if length > MAX_FRAME_BYTES {
             return Err(self.damaged("a frame that is too long"));
         }
         let mut payload = vec![0; length];
-        let expected = if self.fill(&mut payload)? { Some(check(&self.hash)) } else { None };
+        let expected = if self.fill(&mut payload)? {
+            Some(check(&self.hash))
+        } else {
+            None
+        };
         let (Some(expected), Some(found)) = (expected, self.take::<CHECK_BYTES>()?) else {
             return Err(cut_off);
         };

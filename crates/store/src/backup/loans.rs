@@ -39,7 +39,10 @@ impl Store {
     pub fn bury_loans(&self, ids: &BTreeSet<StatementId>) -> Result<(), StoreError> {
         let mut batch = WriteBatch::default();
         for id in ids {
-            let entry = PurgeRow { content_keys: vec![id.0.to_vec()], columns: Vec::new() };
+            let entry = PurgeRow {
+                content_keys: vec![id.0.to_vec()],
+                columns: Vec::new(),
+            };
             batch.put_cf(
                 self.handle(Column::Retention),
                 [PURGES, &id.0].concat(),
@@ -84,7 +87,9 @@ impl Store {
             }
             failed.is_none() && key < PURGES
         });
-        scanned.and(failed.map_or(Ok(ids), Err)).map_err(StoreError::Unreadable)
+        scanned
+            .and(failed.map_or(Ok(ids), Err))
+            .map_err(StoreError::Unreadable)
     }
 }
 
@@ -92,7 +97,9 @@ impl Store {
 pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result<(), BackupError> {
     rows.retain(|row| !row.key.starts_with(PURGES));
     let loans: Vec<_> = rows
-        .extract_if(.., |row| row.key.starts_with(LOANS) || row.key.starts_with(LOAN_CHECKS))
+        .extract_if(.., |row| {
+            row.key.starts_with(LOANS) || row.key.starts_with(LOAN_CHECKS)
+        })
         .collect();
     let ids = loans.iter().map(|row| {
         let id = if row.key.starts_with(LOANS) {
@@ -101,30 +108,45 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
             <LoanCheckRow as StoredRow>::decode(&row.value)?.content_key()
         };
         let (column, what) = (Column::Retention.name(), "a loan without a content id");
-        id.ok_or_else(|| LedgerError::Corrupt { column, what: what.to_owned() })
+        id.ok_or_else(|| LedgerError::Corrupt {
+            column,
+            what: what.to_owned(),
+        })
     });
     let ids = ids.collect::<Result<Vec<_>, _>>()?;
     for ((row, id), key) in loans.iter().zip(&ids).zip(keys.for_backup(&ids)?) {
         let Some(key) = key else { continue };
         let mut nonce = [0; NONCE_BYTES];
         getrandom::fill(&mut nonce).map_err(no_randomness)?;
-        let payload = Payload { msg: &row.encode_to_vec(), aad: DOMAIN };
+        let payload = Payload {
+            msg: &row.encode_to_vec(),
+            aad: DOMAIN,
+        };
         let sealed = cipher(&key).encrypt(&Nonce::from(nonce), payload);
         let sealed = sealed.expect("a row is shorter than the cipher's limit");
-        rows.push(KeyValue { key: [LOANS, &id.0].concat(), value: [&nonce[..], &sealed].concat() });
+        rows.push(KeyValue {
+            key: [LOANS, &id.0].concat(),
+            value: [&nonce[..], &sealed].concat(),
+        });
     }
     Ok(())
 }
 
 /// The id of the content key, if a row in a backup is a sealed loan.
 pub(super) fn sealed_loan(column: Column, row: &KeyValue) -> Option<StatementId> {
-    StatementId::from_slice(row.key.strip_prefix(LOANS).filter(|_| column == Column::Retention)?)
+    StatementId::from_slice(
+        row.key
+            .strip_prefix(LOANS)
+            .filter(|_| column == Column::Retention)?,
+    )
 }
 
 /// Opens a sealed row; `None` if it was sealed under another key.
 pub(super) fn open_loan(key: &Key, row: &KeyValue) -> Option<KeyValue> {
     let (nonce, msg) = row.value.split_first_chunk::<NONCE_BYTES>()?;
-    let opened = cipher(key).decrypt(&Nonce::from(*nonce), Payload { msg, aad: DOMAIN }).ok()?;
+    let opened = cipher(key)
+        .decrypt(&Nonce::from(*nonce), Payload { msg, aad: DOMAIN })
+        .ok()?;
     KeyValue::decode(opened.as_slice()).ok()
 }
 

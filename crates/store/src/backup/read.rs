@@ -92,16 +92,24 @@ pub fn restore(
     fresh_id: [u8; STORE_ID_BYTES],
 ) -> Result<Restored, RestoreError> {
     if std::fs::read_dir(data).is_ok_and(|mut entries| entries.next().is_some()) || data.is_file() {
-        return Err(RestoreError::Taken { path: data.to_owned() });
+        return Err(RestoreError::Taken {
+            path: data.to_owned(),
+        });
     }
     let mut name = data.file_name().unwrap_or_default().to_owned();
     name.push(UNFINISHED);
     let unfinished = Unfinished::begin(data.with_file_name(name))?;
     let store = Store::open(&unfinished.0, fresh_id)?;
     let frames = FrameReader::begin(backup)?;
-    let restored =
-        Restore { store, keys, end: End::default(), erased_since: 0, keyless: 0, loans_dropped: 0 }
-            .run(frames)?;
+    let restored = Restore {
+        store,
+        keys,
+        end: End::default(),
+        erased_since: 0,
+        keyless: 0,
+        loans_dropped: 0,
+    }
+    .run(frames)?;
     unfinished.finish(data)?;
     Ok(restored)
 }
@@ -112,18 +120,27 @@ struct Unfinished(PathBuf);
 impl Unfinished {
     fn begin(path: PathBuf) -> Result<Self, RestoreError> {
         use std::os::unix::fs::DirBuilderExt as _;
-        let failed = |source| RestoreError::Make { path: path.clone(), source };
+        let failed = |source| RestoreError::Make {
+            path: path.clone(),
+            source,
+        };
         // Left by an earlier restore that was killed.
         if path.exists() {
             std::fs::remove_dir_all(&path).map_err(failed)?;
         }
-        let made = std::fs::DirBuilder::new().mode(0o700).recursive(true).create(&path);
+        let made = std::fs::DirBuilder::new()
+            .mode(0o700)
+            .recursive(true)
+            .create(&path);
         made.map_err(failed)?;
         Ok(Self(path))
     }
 
     fn finish(self, data: &Path) -> Result<(), RestoreError> {
-        let failed = |source| RestoreError::Make { path: data.to_owned(), source };
+        let failed = |source| RestoreError::Make {
+            path: data.to_owned(),
+            source,
+        };
         std::fs::rename(&self.0, data)
             .and_then(|()| interlock_files::sync_parent(data))
             .map_err(failed)
@@ -175,7 +192,10 @@ impl Restore<'_> {
             let mut options = WriteOptions::default();
             // Everything is flushed at the end, and the ledger is not used before.
             options.disable_wal(true);
-            self.store.db.write_opt(batch, &options).map_err(StoreError::Write)?;
+            self.store
+                .db
+                .write_opt(batch, &options)
+                .map_err(StoreError::Write)?;
         };
         let lost = self.erased_since + self.keyless;
         let taken = End {
@@ -184,7 +204,9 @@ impl Restore<'_> {
             ..self.end
         };
         if end != taken {
-            return Err(frames.damaged("its contents do not match the totals at its end").into());
+            return Err(frames
+                .damaged("its contents do not match the totals at its end")
+                .into());
         }
         let digest = Digest(frames.finish()?);
         self.close(&begin, digest, lost)?;
@@ -228,7 +250,9 @@ impl Restore<'_> {
         let handle = self.store.handle(column);
         for mut row in message.rows {
             if column == Column::Meta && !travels(&row.key) {
-                return Err(frames.damaged("a row that is local to the original store").into());
+                return Err(frames
+                    .damaged("a row that is local to the original store")
+                    .into());
             }
             self.end.rows += 1;
             if let Some(id) = sealed_loan(column, &row) {
@@ -272,8 +296,10 @@ impl Restore<'_> {
         frames: &FrameReader<'_>,
     ) -> Result<Result<SignedRecord, RecordError>, RestoreError> {
         let id = record_id(&record.header);
-        let ids: Vec<StatementId> =
-            (0..).zip(&record.entries).map(|(index, _)| statement_id(&id, index)).collect();
+        let ids: Vec<StatementId> = (0..)
+            .zip(&record.entries)
+            .map(|(index, _)| statement_id(&id, index))
+            .collect();
         let found = match self.keys {
             Some(keys) => keys.find(&ids)?,
             None => vec![Found::Missing; ids.len()],
@@ -286,7 +312,11 @@ impl Restore<'_> {
         let Some(signature) = Signature::from_slice(&record.signature) else {
             return Ok(Err(RecordError::Undecodable { what: "signature" }));
         };
-        let signed = SignedRecord { header: record.header, signature, body };
+        let signed = SignedRecord {
+            header: record.header,
+            signature,
+            body,
+        };
         let header = peek_header(&signed);
         Ok(header.and_then(|header| {
             if header.body_root == root_of_leaves(&leaves) {
@@ -333,12 +363,22 @@ impl Restore<'_> {
         let mut batch = WriteBatch::default();
         let meta = self.store.handle(Column::Meta);
         batch.put_cf(meta, MetaKey::Restore.bytes(), StoredRow::encode(&row));
-        batch.put_cf(meta, MetaKey::Format.bytes(), begin.store_format.to_be_bytes());
+        batch.put_cf(
+            meta,
+            MetaKey::Format.bytes(),
+            begin.store_format.to_be_bytes(),
+        );
         self.store.write(batch)?;
-        let all: Vec<_> = Column::ALL.iter().map(|column| self.store.handle(*column)).collect();
+        let all: Vec<_> = Column::ALL
+            .iter()
+            .map(|column| self.store.handle(*column))
+            .collect();
         let mut options = FlushOptions::default();
         options.set_wait(true);
-        self.store.db.flush_cfs_opt(&all, &options).map_err(StoreError::Write)?;
+        self.store
+            .db
+            .flush_cfs_opt(&all, &options)
+            .map_err(StoreError::Write)?;
         Ok(())
     }
 }

@@ -22,11 +22,19 @@ fn domain(id: StatementId) -> Vec<u8> {
 
 /// Salt and statement, sealed; `None` for an entry that was erased.
 pub(super) fn seal(key: &Key, id: StatementId, entry: &Entry) -> Option<Vec<u8>> {
-    let Entry::Kept { salt, statement } = entry else { return None };
+    let Entry::Kept { salt, statement } = entry else {
+        return None;
+    };
     let content = Zeroizing::new([salt.as_slice(), statement].concat());
     let (cipher, nonce) = cipher(key);
     let aad = domain(id);
-    let sealed = cipher.encrypt(&nonce, Payload { msg: &content, aad: &aad });
+    let sealed = cipher.encrypt(
+        &nonce,
+        Payload {
+            msg: &content,
+            aad: &aad,
+        },
+    );
     Some(sealed.expect("a statement is shorter than the cipher's limit"))
 }
 
@@ -35,8 +43,19 @@ pub(super) fn seal(key: &Key, id: StatementId, entry: &Entry) -> Option<Vec<u8>>
 pub(super) fn open(key: &Key, id: StatementId, sealed: &[u8]) -> Option<Entry> {
     let (cipher, nonce) = cipher(key);
     let aad = domain(id);
-    let content = cipher.decrypt(&nonce, Payload { msg: sealed, aad: &aad }).ok()?;
+    let content = cipher
+        .decrypt(
+            &nonce,
+            Payload {
+                msg: sealed,
+                aad: &aad,
+            },
+        )
+        .ok()?;
     let content = Zeroizing::new(content);
     let (salt, statement) = content.split_at_checked(SALT_BYTES)?;
-    Some(Entry::Kept { salt: salt.try_into().ok()?, statement: statement.to_vec() })
+    Some(Entry::Kept {
+        salt: salt.try_into().ok()?,
+        statement: statement.to_vec(),
+    })
 }

@@ -30,7 +30,10 @@ fn records(count: u8) -> Vec<VerifiedRecord> {
 
 fn records_of(count: u8, content: fn(u8, u8) -> Vec<u8>) -> Vec<VerifiedRecord> {
     let key = SigningKey::from_seed([5; 32]);
-    let feed = FeedId { member: "acme".parse().unwrap(), number: FeedNumber(1) };
+    let feed = FeedId {
+        member: "acme".parse().unwrap(),
+        number: FeedNumber(1),
+    };
     let mut head = FeedHead::empty();
     (0..count)
         .map(|number| {
@@ -72,13 +75,30 @@ impl Bench {
         let store = Store::open(&dir.path().join("data"), ID).unwrap();
         store.bind(CONSORTIUM).unwrap();
         let keys = ContentKeys::open(&dir.path().join("content-keys")).unwrap();
-        let this = Self { dir, store, keys, records };
+        let this = Self {
+            dir,
+            store,
+            keys,
+            records,
+        };
         this.commit(|draft| {
             for (number, record) in (1..).zip(&this.records) {
                 draft.put(number_key(number), &log_row(record));
             }
-            draft.put(vec![7; 32], &DecisionRow { due: Some(7), ..Default::default() });
-            draft.put(number_key(1), &JournalRow { kind: 2, ..Default::default() });
+            draft.put(
+                vec![7; 32],
+                &DecisionRow {
+                    due: Some(7),
+                    ..Default::default()
+                },
+            );
+            draft.put(
+                number_key(1),
+                &JournalRow {
+                    kind: 2,
+                    ..Default::default()
+                },
+            );
             draft.put_key(Column::Targets, vec![8; 12]);
         });
         this
@@ -92,7 +112,10 @@ impl Bench {
 
     fn back_up(&self) -> (Vec<u8>, BackupMade) {
         let mut file = Vec::new();
-        let made = self.store.back_up(&self.keys, made_at(), &mut file).unwrap();
+        let made = self
+            .store
+            .back_up(&self.keys, made_at(), &mut file)
+            .unwrap();
         (file, made)
     }
 
@@ -110,14 +133,23 @@ impl Bench {
         let data = place.join("data");
         let restored = restore(&mut &*file, &data, keys, FRESH);
         if restored.is_err() {
-            assert_eq!(std::fs::read_dir(&place).unwrap().count(), 0, "nothing is left");
+            assert_eq!(
+                std::fs::read_dir(&place).unwrap().count(),
+                0,
+                "nothing is left"
+            );
         }
         Ok((restored?, Store::open(&data, ID).unwrap()))
     }
 }
 
 fn log_row(record: &VerifiedRecord) -> LogRow {
-    LogRow { record: record.signed().encode(), received_at: 5, held: true, ..LogRow::default() }
+    LogRow {
+        record: record.signed().encode(),
+        received_at: 5,
+        held: true,
+        ..LogRow::default()
+    }
 }
 
 fn rows(store: &Store, column: Column) -> Vec<(Vec<u8>, Vec<u8>)> {
@@ -138,16 +170,37 @@ fn a_restored_store_has_the_same_records_and_rows_under_a_name_of_its_own() {
     assert_eq!(restored.digest, made.digest);
     assert_eq!(restored.made_at, made_at());
     assert_eq!((restored.records, restored.statements), (40, 120));
-    assert_eq!((restored.erased_before, restored.erased_since, restored.keyless), (0, 0, 0));
-    assert_eq!(store.id(), FRESH, "cursors of the old journal must not be taken for its own");
+    assert_eq!(
+        (
+            restored.erased_before,
+            restored.erased_since,
+            restored.keyless
+        ),
+        (0, 0, 0)
+    );
+    assert_eq!(
+        store.id(),
+        FRESH,
+        "cursors of the old journal must not be taken for its own"
+    );
     for column in [Column::Log, Column::Decisions, Column::Journal] {
-        assert_eq!(rows(&store, column), rows(&bench.store, column), "{column:?}");
+        assert_eq!(
+            rows(&store, column),
+            rows(&bench.store, column),
+            "{column:?}"
+        );
     }
     assert!(rows(&store, Column::Targets).is_empty(), "it is rebuilt");
     store.bind(CONSORTIUM).expect("it is the same consortium's");
-    let row = store.get(Column::Meta, MetaKey::Restore.bytes()).unwrap().unwrap();
+    let row = store
+        .get(Column::Meta, MetaKey::Restore.bytes())
+        .unwrap()
+        .unwrap();
     let row = <RestoreRow as StoredRow>::decode(&row).unwrap();
-    assert_eq!((row.backup, row.erased, row.rebuilt), (made.digest.0.to_vec(), 0, 0));
+    assert_eq!(
+        (row.backup, row.erased, row.rebuilt),
+        (made.digest.0.to_vec(), 0, 0)
+    );
 }
 
 #[test]
@@ -165,7 +218,11 @@ fn no_content_and_no_content_key_is_in_a_backup() {
         // Salts have sixteen equal bytes here; not 0, which stands in any file.
         assert!(number == 0 || !contains(&file, &[number; 16]));
     }
-    assert_eq!(bench.back_up().0.len(), file.len(), "another backup uses the same keys");
+    assert_eq!(
+        bench.back_up().0.len(),
+        file.len(),
+        "another backup uses the same keys"
+    );
 }
 
 /// They are destroyed after months, which no old backup would follow.
@@ -191,8 +248,15 @@ fn applications_and_loans_are_in_no_backup() {
     assert_eq!((made.statements, made.erased), (4, 2));
     let (_, store) = bench.restore(&file, Some(&bench.keys)).unwrap();
     let row = store.get(Column::Log, &number_key(2)).unwrap().unwrap();
-    let restored = <LogRow as StoredRow>::decode(&row).unwrap().verified().unwrap();
-    let kept = restored.signed().body.iter().map(|entry| entry.statement().is_some());
+    let restored = <LogRow as StoredRow>::decode(&row)
+        .unwrap()
+        .verified()
+        .unwrap();
+    let kept = restored
+        .signed()
+        .body
+        .iter()
+        .map(|entry| entry.statement().is_some());
     assert_eq!(kept.collect::<Vec<_>>(), [true, false, true]);
 }
 
@@ -202,11 +266,24 @@ fn what_is_erased_after_a_backup_comes_back_erased() {
     let (file, _) = bench.back_up();
     bench.keys.destroy(&[bench.statement(1, 2)]).unwrap();
     let (restored, store) = bench.restore(&file, Some(&bench.keys)).unwrap();
-    assert_eq!((restored.statements, restored.erased_since, restored.erased_before), (8, 1, 0));
+    assert_eq!(
+        (
+            restored.statements,
+            restored.erased_since,
+            restored.erased_before
+        ),
+        (8, 1, 0)
+    );
     bench.records[1].erase(2);
     let row = store.get(Column::Log, &number_key(2)).unwrap().unwrap();
-    assert_eq!(<LogRow as StoredRow>::decode(&row).unwrap(), log_row(&bench.records[1]));
-    let row = store.get(Column::Meta, MetaKey::Restore.bytes()).unwrap().unwrap();
+    assert_eq!(
+        <LogRow as StoredRow>::decode(&row).unwrap(),
+        log_row(&bench.records[1])
+    );
+    let row = store
+        .get(Column::Meta, MetaKey::Restore.bytes())
+        .unwrap()
+        .unwrap();
     assert_eq!(<RestoreRow as StoredRow>::decode(&row).unwrap().erased, 1);
 
     // A later backup has it as erased, whether or not the log has been rewritten already.
@@ -227,9 +304,21 @@ fn without_content_keys_everything_comes_back_erased_and_verifiable() {
     let (restored, store) = bench.restore(&file, None).unwrap();
     assert_eq!((restored.statements, restored.keyless), (0, 6));
     for (number, record) in (1..).zip(&bench.records) {
-        let row = store.get(Column::Log, &number_key(number)).unwrap().unwrap();
-        let found = <LogRow as StoredRow>::decode(&row).unwrap().verified().unwrap();
-        assert!(found.signed().body.iter().all(|entry| entry.statement().is_none()));
+        let row = store
+            .get(Column::Log, &number_key(number))
+            .unwrap()
+            .unwrap();
+        let found = <LogRow as StoredRow>::decode(&row)
+            .unwrap()
+            .verified()
+            .unwrap();
+        assert!(
+            found
+                .signed()
+                .body
+                .iter()
+                .all(|entry| entry.statement().is_none())
+        );
         let key = SigningKey::from_seed([5; 32]).public();
         interlock_record::verify(found.into_signed(), &CONSORTIUM, &key).expect("it verifies");
         assert_eq!(record.header().sequence, number);
@@ -242,7 +331,10 @@ fn the_content_keys_of_another_node_are_refused() {
     let (file, _) = bench.back_up();
     let others = ContentKeys::open(&bench.dir.path().join("others")).unwrap();
     let error = bench.restore(&file, Some(&others)).unwrap_err();
-    assert!(matches!(error, RestoreError::OtherContentKeys { .. }), "{error}");
+    assert!(
+        matches!(error, RestoreError::OtherContentKeys { .. }),
+        "{error}"
+    );
 }
 
 /// Reads a file frame by frame, as a restore does.
@@ -270,11 +362,19 @@ fn every_cut_and_every_changed_byte_is_noticed() {
         }
     }
     let more = [file.as_slice(), &[0]].concat();
-    assert!(matches!(read_through(&more).unwrap_err(), FrameError::Damaged { .. }));
+    assert!(matches!(
+        read_through(&more).unwrap_err(),
+        FrameError::Damaged { .. }
+    ));
     // Nothing is left behind, however far it came.
     for length in [10, 300, file.len() / 2, file.len() - 1] {
-        let error = bench.restore(&file[..length], Some(&bench.keys)).unwrap_err();
-        assert!(matches!(error, RestoreError::File(_)), "cut at {length}: {error}");
+        let error = bench
+            .restore(&file[..length], Some(&bench.keys))
+            .unwrap_err();
+        assert!(
+            matches!(error, RestoreError::File(_)),
+            "cut at {length}: {error}"
+        );
     }
     assert!(bench.restore(&more, Some(&bench.keys)).is_err());
 }
@@ -283,20 +383,36 @@ fn every_cut_and_every_changed_byte_is_noticed() {
 fn foreign_and_newer_files_are_refused() {
     let bench = Bench::new(1);
     let (file, _) = bench.back_up();
-    let error = bench.restore(b"SQLite format 3\0 and more", None).unwrap_err();
-    assert!(matches!(error, RestoreError::File(FrameError::Foreign)), "{error}");
+    let error = bench
+        .restore(b"SQLite format 3\0 and more", None)
+        .unwrap_err();
+    assert!(
+        matches!(error, RestoreError::File(FrameError::Foreign)),
+        "{error}"
+    );
     let mut newer = file.clone();
     newer[19] = 2;
     let error = bench.restore(&newer, None).unwrap_err();
-    assert!(matches!(error, RestoreError::File(FrameError::Newer { found: 2 })), "{error}");
+    assert!(
+        matches!(error, RestoreError::File(FrameError::Newer { found: 2 })),
+        "{error}"
+    );
     assert!(error.to_string().contains("use a newer one"), "{error}");
 
-    let begin = Begin { store_format: crate::FORMAT + 1, ..Begin::default() };
+    let begin = Begin {
+        store_format: crate::FORMAT + 1,
+        ..Begin::default()
+    };
     let mut newer_store = Vec::new();
     let mut frames = FrameWriter::begin(&mut newer_store).unwrap();
-    frames.frame(FrameKind::Begin, &prost::Message::encode_to_vec(&begin)).unwrap();
+    frames
+        .frame(FrameKind::Begin, &prost::Message::encode_to_vec(&begin))
+        .unwrap();
     let error = bench.restore(&newer_store, None).unwrap_err();
-    assert!(matches!(error, RestoreError::Store(StoreError::NewerFormat { .. })), "{error}");
+    assert!(
+        matches!(error, RestoreError::Store(StoreError::NewerFormat { .. })),
+        "{error}"
+    );
 }
 
 #[test]
@@ -309,7 +425,10 @@ fn a_place_that_is_taken_is_left_alone() {
     let again = |place: &Path| restore(&mut &*file, place, Some(&bench.keys), FRESH);
     assert!(matches!(again(&place), Err(RestoreError::Taken { .. })));
     assert_eq!(std::fs::read(place.join("note")).unwrap(), b"mine");
-    assert!(matches!(again(&place.join("note")), Err(RestoreError::Taken { .. })));
+    assert!(matches!(
+        again(&place.join("note")),
+        Err(RestoreError::Taken { .. })
+    ));
     std::fs::remove_file(place.join("note")).unwrap();
     // What a restore left behind that was killed is in nobody's way.
     std::fs::create_dir(bench.dir.path().join("taken.restoring")).unwrap();
@@ -323,8 +442,10 @@ fn who_takes_no_more_ends_the_backup() {
     struct Full(usize);
     impl std::io::Write for Full {
         fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
-            self.0 =
-                self.0.checked_sub(bytes.len()).ok_or_else(|| std::io::Error::other("full"))?;
+            self.0 = self
+                .0
+                .checked_sub(bytes.len())
+                .ok_or_else(|| std::io::Error::other("full"))?;
             Ok(bytes.len())
         }
         fn flush(&mut self) -> std::io::Result<()> {
@@ -332,7 +453,10 @@ fn who_takes_no_more_ends_the_backup() {
         }
     }
     let bench = Bench::new(3);
-    let error = bench.store.back_up(&bench.keys, made_at(), &mut Full(500)).unwrap_err();
+    let error = bench
+        .store
+        .back_up(&bench.keys, made_at(), &mut Full(500))
+        .unwrap_err();
     assert!(matches!(error, BackupError::Write(_)), "{error}");
     bench.store.destroy_all().expect("nobody reads any more");
 }

@@ -65,11 +65,16 @@ impl Store {
         made_at: Time,
         out: &mut dyn Write,
     ) -> Result<BackupMade, BackupError> {
-        let _reading = self.snapshots.read().unwrap_or_else(PoisonError::into_inner);
+        let _reading = self
+            .snapshots
+            .read()
+            .unwrap_or_else(PoisonError::into_inner);
         let snapshot = self.db.snapshot();
         let consortium = snapshot.get_cf(self.handle(Column::Meta), MetaKey::Consortium.bytes());
         let format = snapshot.get_cf(self.handle(Column::Meta), MetaKey::Format.bytes());
-        let format = format.map_err(crate::fault)?.and_then(|bytes| bytes.try_into().ok());
+        let format = format
+            .map_err(crate::fault)?
+            .and_then(|bytes| bytes.try_into().ok());
         let begin = Begin {
             consortium: consortium.map_err(crate::fault)?.unwrap_or_default(),
             store: self.id.to_vec(),
@@ -80,7 +85,12 @@ impl Store {
         };
         let mut frames = FrameWriter::begin(out)?;
         frames.frame(FrameKind::Begin, &begin.encode_to_vec())?;
-        let mut backup = Backup { store: self, keys, frames, end: End::default() };
+        let mut backup = Backup {
+            store: self,
+            keys,
+            frames,
+            end: End::default(),
+        };
         for column in Column::ALL {
             match column.origin() {
                 Origin::Log => backup.records(&snapshot)?,
@@ -88,7 +98,9 @@ impl Store {
                 Origin::Rebuilt => {}
             }
         }
-        let Backup { mut frames, end, .. } = backup;
+        let Backup {
+            mut frames, end, ..
+        } = backup;
         frames.frame(FrameKind::End, &end.encode_to_vec())?;
         let (digest, bytes) = frames.finish()?;
         Ok(BackupMade {
@@ -140,7 +152,10 @@ impl Backup<'_> {
         if taken.is_empty() {
             return Ok(());
         }
-        let kept: Vec<StatementId> = taken.iter().flat_map(|(_, _, record)| kept(record)).collect();
+        let kept: Vec<StatementId> = taken
+            .iter()
+            .flat_map(|(_, _, record)| kept(record))
+            .collect();
         let mut keys = self.keys.for_backup(&kept)?.into_iter();
         let mut records = Vec::with_capacity(taken.len());
         for (key, row, record) in taken {
@@ -160,7 +175,10 @@ impl Backup<'_> {
                     None => self.end.erased += 1,
                 }
                 let leaf = entry.leaf().0.to_vec();
-                entries.push(SealedEntry { leaf, sealed: sealed.unwrap_or_default() });
+                entries.push(SealedEntry {
+                    leaf,
+                    sealed: sealed.unwrap_or_default(),
+                });
             }
             self.end.records += 1;
             let signed = record.into_signed();
@@ -172,7 +190,9 @@ impl Backup<'_> {
                 entries,
             });
         }
-        Ok(self.frames.frame(FrameKind::Records, &Records { records }.encode_to_vec())?)
+        Ok(self
+            .frames
+            .frame(FrameKind::Records, &Records { records }.encode_to_vec())?)
     }
 
     fn rows(&mut self, snapshot: &Snapshot<'_>, column: Column) -> Result<(), BackupError> {
@@ -187,7 +207,10 @@ impl Backup<'_> {
                 continue;
             }
             bytes += key.len() + value.len();
-            frame.push(KeyValue { key: key.into_vec(), value: value.into_vec() });
+            frame.push(KeyValue {
+                key: key.into_vec(),
+                value: value.into_vec(),
+            });
             if bytes >= FRAME_BYTES {
                 self.write_rows(column, std::mem::take(&mut frame))?;
                 bytes = 0;
@@ -204,7 +227,10 @@ impl Backup<'_> {
             return Ok(());
         }
         self.end.rows += rows.len() as u64;
-        let frame = Rows { column: column.name().to_owned(), rows };
+        let frame = Rows {
+            column: column.name().to_owned(),
+            rows,
+        };
         Ok(self.frames.frame(FrameKind::Rows, &frame.encode_to_vec())?)
     }
 }
@@ -218,7 +244,9 @@ pub(super) fn travels(key: &[u8]) -> bool {
 /// The content of a statement that goes into backups. Applications and loans do not: they are soon destroyed, and a
 /// restored node gets them from the other members.
 fn content(entry: &Entry) -> Option<&[u8]> {
-    entry.statement().filter(|bytes| !Statement::is_activity_bytes(bytes))
+    entry
+        .statement()
+        .filter(|bytes| !Statement::is_activity_bytes(bytes))
 }
 
 /// Statements of a record whose content goes into backups.

@@ -10,7 +10,9 @@ fn id(number: u8) -> StatementId {
 }
 
 fn files_with(dir: &Path, bytes: &[u8]) -> usize {
-    let files = std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
+    let files = std::fs::read_dir(dir)
+        .unwrap()
+        .map(|entry| entry.unwrap().path());
     let holds = |path: &PathBuf| {
         let content = std::fs::read(path).unwrap();
         content.windows(bytes.len()).any(|window| window == bytes)
@@ -26,12 +28,18 @@ fn a_key_is_made_once_and_kept() {
     assert_eq!(keys.find(&[id(1)]).unwrap(), [Found::Missing]);
     let made = keys.for_backup(&[id(1), id(2)]).unwrap();
     assert_ne!(made[0], made[1]);
-    assert_eq!(keys.for_backup(&[id(2), id(1)]).unwrap(), [made[1].clone(), made[0].clone()]);
+    assert_eq!(
+        keys.for_backup(&[id(2), id(1)]).unwrap(),
+        [made[1].clone(), made[0].clone()]
+    );
     let name = keys.name();
     drop(keys);
     let keys = ContentKeys::open_read_only(&path).unwrap();
     assert_eq!(keys.name(), name);
-    assert_eq!(keys.find(&[id(1)]).unwrap(), [Found::Key(made[0].clone().unwrap())]);
+    assert_eq!(
+        keys.find(&[id(1)]).unwrap(),
+        [Found::Key(made[0].clone().unwrap())]
+    );
 }
 
 #[test]
@@ -41,11 +49,19 @@ fn a_destroyed_key_is_gone_from_disk_and_is_never_made_again() {
     let keys = ContentKeys::open(&path).unwrap();
     let made = keys.for_backup(&[id(1), id(2)]).unwrap();
     let (gone, kept) = (made[0].clone().unwrap(), made[1].clone().unwrap());
-    assert_eq!(files_with(&path, gone.as_slice()), 1, "else this test sees nothing");
+    assert_eq!(
+        files_with(&path, gone.as_slice()),
+        1,
+        "else this test sees nothing"
+    );
     keys.destroy(&[id(1), id(3)]).unwrap();
     assert_eq!(files_with(&path, gone.as_slice()), 0);
     assert_eq!(files_with(&path, kept.as_slice()), 1);
-    assert_eq!(keys.for_backup(&[id(1), id(3)]).unwrap(), [None, None], "also one never made");
+    assert_eq!(
+        keys.for_backup(&[id(1), id(3)]).unwrap(),
+        [None, None],
+        "also one never made"
+    );
     keys.destroy(&[id(1)]).expect("as often as one likes");
     drop(keys);
     let keys = ContentKeys::open(&path).unwrap();
@@ -60,10 +76,16 @@ fn others_may_not_look_in() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("keys");
     drop(ContentKeys::open(&path).unwrap());
-    assert_eq!(std::fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o700);
+    assert_eq!(
+        std::fs::metadata(&path).unwrap().permissions().mode() & 0o777,
+        0o700
+    );
     std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o750)).unwrap();
     let error = ContentKeys::open(&path).unwrap_err();
-    assert!(matches!(error, StoreError::NotPrivate { mode: 0o750, .. }), "{error}");
+    assert!(
+        matches!(error, StoreError::NotPrivate { mode: 0o750, .. }),
+        "{error}"
+    );
 }
 
 #[test]
@@ -71,11 +93,16 @@ fn a_newer_format_and_what_holds_no_keys_are_refused() {
     let dir = tempfile::tempdir().unwrap();
     let (path, empty) = (dir.path().join("keys"), dir.path().join("none"));
     let keys = ContentKeys::open(&path).unwrap();
-    write(&keys.db, |batch| batch.put(NAME, [[FORMAT + 1].as_slice(), &keys.name()].concat()))
-        .unwrap();
+    write(&keys.db, |batch| {
+        batch.put(NAME, [[FORMAT + 1].as_slice(), &keys.name()].concat())
+    })
+    .unwrap();
     drop(keys);
     let error = ContentKeys::open(&path).unwrap_err();
-    assert!(matches!(error, StoreError::NewerFormat { found: 2, .. }), "{error}");
+    assert!(
+        matches!(error, StoreError::NewerFormat { found: 2, .. }),
+        "{error}"
+    );
     assert!(ContentKeys::open_read_only(&empty).is_err());
     assert!(!empty.exists(), "looking makes nothing");
     drop(DB::open_cf_descriptors(&database_options(), &empty, [family()]).unwrap());

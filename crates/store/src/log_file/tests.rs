@@ -26,7 +26,12 @@ fn log(dir: &Path, sizes: &[usize]) -> (PathBuf, Vec<u64>) {
         store.commit(&changes(key, *bytes)).unwrap();
         ends.push(std::fs::metadata(&path).unwrap().len());
     }
-    assert!(store.get(Column::Timers, &vec![0; sizes[0]]).unwrap().is_some());
+    assert!(
+        store
+            .get(Column::Timers, &vec![0; sizes[0]])
+            .unwrap()
+            .is_some()
+    );
     (path, ends)
 }
 
@@ -40,7 +45,10 @@ fn a_log_is_read_as_rocksdb_writes_it() {
     // The second is longer than two blocks.
     let (path, ends) = log(dir.path(), &[10, 3 * BLOCK_BYTES, 20]);
     let found = read(&path);
-    assert_eq!((found.ending, found.whole, found.bytes), (Ending::Whole, ends[3], ends[3]));
+    assert_eq!(
+        (found.ending, found.whole, found.bytes),
+        (Ending::Whole, ends[3], ends[3])
+    );
     let (first, last) = found.rows.unwrap();
     assert_eq!((first, last), (1, 5), "format, id and three rows");
 }

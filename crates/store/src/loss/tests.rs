@@ -25,7 +25,10 @@ fn commit(store: &Store, entries: u64) {
     let before = store.last_commit(now()).unwrap().entries;
     for journal in before + 1..=before + entries {
         let mut draft = Draft::new(store);
-        let counters = CountersRow { journal, ..CountersRow::default() };
+        let counters = CountersRow {
+            journal,
+            ..CountersRow::default()
+        };
         draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
         let changes = draft.into_changes();
         store.commit(&changes).unwrap();
@@ -41,7 +44,11 @@ fn nothing_that_a_store_does_by_itself_looks_like_a_loss() {
         if let Some(last) = &last {
             store.compare(last, FRESH, now()).unwrap();
         }
-        assert_eq!((store.id(), store.loss().unwrap()), (ID, None), "round {round}");
+        assert_eq!(
+            (store.id(), store.loss().unwrap()),
+            (ID, None),
+            "round {round}"
+        );
         commit(&store, 3);
         match round {
             0 => store.compact().unwrap(),
@@ -72,13 +79,24 @@ fn an_older_copy_has_lost_commits_and_gets_another_id() {
     let mut store = open(&old);
     store.compare(&last, FRESH, now()).unwrap();
     let loss = store.loss().unwrap().unwrap();
-    assert_eq!((store.id(), loss.entries, loss.journaled), (FRESH, 5, false));
+    assert_eq!(
+        (store.id(), loss.entries, loss.journaled),
+        (FRESH, 5, false)
+    );
     assert_eq!(loss.committed_at, Some(now().micros()));
     drop(store);
     let mut store = open(&old);
     store.compare(&last, ID, now()).unwrap();
-    assert_eq!(store.id(), FRESH, "the other id is no reason to note it again");
-    assert_eq!(store.loss().unwrap(), Some(loss), "until an operator acknowledges it");
+    assert_eq!(
+        store.id(),
+        FRESH,
+        "the other id is no reason to note it again"
+    );
+    assert_eq!(
+        store.loss().unwrap(),
+        Some(loss),
+        "until an operator acknowledges it"
+    );
 }
 
 #[test]

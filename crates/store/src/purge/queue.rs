@@ -31,8 +31,15 @@ impl Batch {
     }
 
     fn add(&mut self, key: Vec<u8>, value: &[u8]) -> Result<(), LedgerError> {
-        let PurgeRow { content_keys, columns } = StoredRow::decode(value)?;
-        self.content_keys.extend(content_keys.iter().filter_map(|id| StatementId::from_slice(id)));
+        let PurgeRow {
+            content_keys,
+            columns,
+        } = StoredRow::decode(value)?;
+        self.content_keys.extend(
+            content_keys
+                .iter()
+                .filter_map(|id| StatementId::from_slice(id)),
+        );
         for rows in columns {
             let column = Column::named(&rows.name).ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Retention.name(),
@@ -95,7 +102,9 @@ impl Store {
             }
             failed.is_none() && self.cancellation.check().is_ok()
         });
-        scanned.map_err(StoreError::Unreadable).and(failed.map_or(Ok(()), Err))?;
+        scanned
+            .map_err(StoreError::Unreadable)
+            .and(failed.map_or(Ok(()), Err))?;
         self.cancellation.check()?;
         keys.overwrite_existing(&erased)?;
         keys.purge(Prefixes([Vec::new()].into()))?;

@@ -32,7 +32,11 @@ fn key(number: u64) -> Vec<u8> {
 }
 
 fn log_row(record: Vec<u8>) -> LogRow {
-    LogRow { record, received_at: 1, ..LogRow::default() }
+    LogRow {
+        record,
+        received_at: 1,
+        ..LogRow::default()
+    }
 }
 
 fn commit(store: &Store, change: impl FnOnce(&mut Draft<'_>)) {
@@ -66,7 +70,11 @@ fn the_key_of_a_deleted_row_is_gone_from_every_file_including_the_manifest() {
     let tag = &canary(1)[..32];
     commit(&store, |draft| draft.put_key(Column::Local, tag.to_vec()));
     store.compact().unwrap();
-    assert!(files_with(dir.path(), tag).iter().any(|name| name.starts_with("MANIFEST")));
+    assert!(
+        files_with(dir.path(), tag)
+            .iter()
+            .any(|name| name.starts_with("MANIFEST"))
+    );
     commit(&store, |draft| draft.remove(Column::Local, tag.to_vec()));
     store.destroy(&[(Column::Local, Vec::new())]).unwrap();
     assert_eq!(files_with(dir.path(), tag), Vec::<String>::new());
@@ -83,24 +91,41 @@ fn what_was_overwritten_is_gone_from_every_file() {
                 let bytes = canary(if number == 7 { 1_000 + round } else { number });
                 draft.put(key(number), &log_row(bytes));
             }
-            draft.put(key(round), &ForkRow { proof: canary(2_000 + round) });
+            draft.put(
+                key(round),
+                &ForkRow {
+                    proof: canary(2_000 + round),
+                },
+            );
         });
         if round < 2 {
             store.destroy(&[(Column::Log, key(7))]).unwrap();
         }
     }
     let last = canary(1_002);
-    assert!(!files_with(dir.path(), &last).is_empty(), "else this test sees nothing");
+    assert!(
+        !files_with(dir.path(), &last).is_empty(),
+        "else this test sees nothing"
+    );
     assert!(files_with(dir.path(), &canary(1_000)).is_empty());
     commit(&store, |draft| {
         draft.put(key(7), &log_row(b"erased".to_vec()));
         draft.remove(Column::Forks, key(2));
     });
-    assert!(!files_with(dir.path(), &last).is_empty(), "overwriting alone destroys nothing");
-    let purged = store.destroy(&[(Column::Log, key(7)), (Column::Forks, key(2))]).unwrap();
+    assert!(
+        !files_with(dir.path(), &last).is_empty(),
+        "overwriting alone destroys nothing"
+    );
+    let purged = store
+        .destroy(&[(Column::Log, key(7)), (Column::Forks, key(2))])
+        .unwrap();
     assert!(purged.tables > 0 && purged.logs > 0, "{purged:?}");
     for number in [1_000, 1_001, 1_002, 2_002] {
-        assert_eq!(files_with(dir.path(), &canary(number)), Vec::<String>::new(), "{number}");
+        assert_eq!(
+            files_with(dir.path(), &canary(number)),
+            Vec::<String>::new(),
+            "{number}"
+        );
     }
     let row = <LogRow as interlock_engine::ledger::rows::StoredRow>::decode(
         &store.get(Column::Log, &key(7)).unwrap().unwrap(),
@@ -116,14 +141,22 @@ fn what_was_overwritten_is_gone_from_every_file() {
 fn everything_can_be_gone_through_and_again() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(dir.path(), ID).unwrap();
-    commit(&store, |draft| (0..10).for_each(|n| draft.put(key(n), &log_row(canary(n)))));
-    commit(&store, |draft| (0..9).for_each(|n| draft.put(key(n), &log_row(Vec::new()))));
+    commit(&store, |draft| {
+        (0..10).for_each(|n| draft.put(key(n), &log_row(canary(n))))
+    });
+    commit(&store, |draft| {
+        (0..9).for_each(|n| draft.put(key(n), &log_row(Vec::new())))
+    });
     store.destroy_all().unwrap();
     for number in 0..9 {
         assert!(files_with(dir.path(), &canary(number)).is_empty());
     }
     assert!(!files_with(dir.path(), &canary(9)).is_empty());
-    assert_eq!(store.destroy_all().unwrap().logs, 0, "nothing was written since");
+    assert_eq!(
+        store.destroy_all().unwrap().logs,
+        0,
+        "nothing was written since"
+    );
     assert_eq!(store.destroy(&[]).unwrap(), Purged::default());
     drop(store);
     Store::open(dir.path(), ID).expect("it is whole");
@@ -141,7 +174,9 @@ fn commits_go_on_while_it_is_destroyed() {
         scope.spawn(|| {
             let mut number = 1;
             while !done.load(Ordering::Relaxed) {
-                commit(&writer, |draft| draft.put(key(number), &log_row(canary(number))));
+                commit(&writer, |draft| {
+                    draft.put(key(number), &log_row(canary(number)))
+                });
                 number += 1;
             }
         });
@@ -163,7 +198,10 @@ fn destruction_waits_for_those_who_read_old_versions() {
     commit(&store, |draft| draft.put(key(0), &log_row(Vec::new())));
     std::thread::scope(|scope| {
         let destroying = scope.spawn(|| store.destroy(&[(Column::Log, key(0))]));
-        let kept = snapshot.get_cf(store.handle(Column::Log), key(0)).unwrap().unwrap();
+        let kept = snapshot
+            .get_cf(store.handle(Column::Log), key(0))
+            .unwrap()
+            .unwrap();
         assert!(kept.windows(64).any(|window| window == canary(0)));
         assert!(!destroying.is_finished());
         drop(snapshot);
@@ -176,10 +214,19 @@ fn destruction_waits_for_those_who_read_old_versions() {
 #[test]
 fn a_range_ends_only_before_a_file_that_can_stay() {
     let rows = Prefixes((0..1_000).chain([5_000]).map(key).collect());
-    assert_eq!(rows.ranges(&BTreeSet::new()), [(key(0).as_slice(), key(5_001))]);
+    assert_eq!(
+        rows.ranges(&BTreeSet::new()),
+        [(key(0).as_slice(), key(5_001))]
+    );
     let (first, last) = ((key(0), key(1_000)), (key(5_000), key(5_001)));
-    let expected = [(first.0.as_slice(), first.1.clone()), (last.0.as_slice(), last.1.clone())];
-    assert_eq!(rows.ranges(&[key(2_000).as_slice(), &key(9_000)].into()), expected);
+    let expected = [
+        (first.0.as_slice(), first.1.clone()),
+        (last.0.as_slice(), last.1.clone()),
+    ];
+    assert_eq!(
+        rows.ranges(&[key(2_000).as_slice(), &key(9_000)].into()),
+        expected
+    );
 
     let rows = Prefixes([vec![5]].into());
     assert!(rows.meet(&[5], &[5]) && rows.meet(&[5, 1], &[9]) && rows.meet(&[1], &[5, 0]));
@@ -188,9 +235,18 @@ fn a_range_ends_only_before_a_file_that_can_stay() {
 }
 
 fn queue(draft: &mut Draft<'_>, number: u64, keys: &[StatementId], prefixes: Vec<Vec<u8>>) {
-    let columns = vec![PurgedColumnRow { name: Column::Log.name().to_owned(), prefixes }];
+    let columns = vec![PurgedColumnRow {
+        name: Column::Log.name().to_owned(),
+        prefixes,
+    }];
     let content_keys = keys.iter().map(|id| id.0.to_vec()).collect();
-    draft.put([PURGES, &key(number)].concat(), &PurgeRow { content_keys, columns });
+    draft.put(
+        [PURGES, &key(number)].concat(),
+        &PurgeRow {
+            content_keys,
+            columns,
+        },
+    );
 }
 
 #[test]
@@ -202,10 +258,16 @@ fn a_long_queue_survives_a_restart_and_costs_only_the_files_that_it_names() {
     let secret = keys.for_backup(&[id]).unwrap().remove(0).unwrap();
     let store = Store::open(&data, ID).unwrap();
     store.set_table_size(64 * 1_024).unwrap();
-    commit(&store, |draft| (0..50_000).for_each(|n| draft.put(key(n), &log_row(canary(n)))));
+    commit(&store, |draft| {
+        (0..50_000).for_each(|n| draft.put(key(n), &log_row(canary(n))))
+    });
     store.destroy_all().unwrap();
     let names = |store: &Store| -> BTreeSet<String> {
-        files_of(&store.db, "log").unwrap().into_iter().map(|file| file.name).collect()
+        files_of(&store.db, "log")
+            .unwrap()
+            .into_iter()
+            .map(|file| file.name)
+            .collect()
     };
     let before = names(&store);
     assert!(before.len() > 30, "{}", before.len());
@@ -219,11 +281,20 @@ fn a_long_queue_survives_a_restart_and_costs_only_the_files_that_it_names() {
 
     let store = Store::open(&data, ID).unwrap();
     assert!(store.destroy_queued(&keys).unwrap().is_some());
-    for bytes in [canary(10_000), canary(12_345), canary(14_999), secret.to_vec()] {
+    for bytes in [
+        canary(10_000),
+        canary(12_345),
+        canary(14_999),
+        secret.to_vec(),
+    ] {
         assert_eq!(files_with(dir.path(), &bytes), Vec::<String>::new());
     }
     let kept = names(&store).intersection(&before).count();
-    assert!(kept * 4 >= before.len() * 3, "{kept} of {} files are untouched", before.len());
+    assert!(
+        kept * 4 >= before.len() * 3,
+        "{kept} of {} files are untouched",
+        before.len()
+    );
     assert_eq!(store.destroy_queued(&keys).unwrap(), None);
 }
 
@@ -232,7 +303,9 @@ fn the_files_between_an_erased_row_and_the_newest_one_stay() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(dir.path(), ID).unwrap();
     store.set_table_size(64 * 1_024).unwrap();
-    commit(&store, |draft| (0..12_000).for_each(|n| draft.put(key(n), &log_row(canary(n)))));
+    commit(&store, |draft| {
+        (0..12_000).for_each(|n| draft.put(key(n), &log_row(canary(n))))
+    });
     store.destroy_all().unwrap();
     let before = files_of(&store.db, "log").unwrap();
     commit(&store, |draft| {
@@ -240,8 +313,15 @@ fn the_files_between_an_erased_row_and_the_newest_one_stay() {
         draft.put(key(12_000), &log_row(canary(12_000)));
     });
     store.destroy(&[(Column::Log, key(7))]).unwrap();
-    let gone = before.iter().filter(|file| !path_of(&store.db, file).exists()).count();
-    assert!(before.len() >= 8 && gone <= 2, "{gone} of {} files were rewritten", before.len());
+    let gone = before
+        .iter()
+        .filter(|file| !path_of(&store.db, file).exists())
+        .count();
+    assert!(
+        before.len() >= 8 && gone <= 2,
+        "{gone} of {} files were rewritten",
+        before.len()
+    );
 }
 
 /// As after a crash between the purge and the removal of its entry.
@@ -303,7 +383,12 @@ fn a_file_that_a_read_held_during_its_compaction_leaves_an_idle_store() {
         db.merge(key(0), canary(number)).unwrap();
         db.flush().unwrap();
     }
-    let old: Vec<_> = db.live_files().unwrap().iter().map(|file| path_of(&db, file)).collect();
+    let old: Vec<_> = db
+        .live_files()
+        .unwrap()
+        .iter()
+        .map(|file| path_of(&db, file))
+        .collect();
     // Otherwise RocksDB only moves the files to another level.
     let mut rewrite = CompactOptions::default();
     rewrite.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
@@ -314,7 +399,10 @@ fn a_file_that_a_read_held_during_its_compaction_leaves_an_idle_store() {
         db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &rewrite);
         barrier.wait();
     });
-    assert!(old.iter().all(|file| file.exists()), "else this test sees nothing");
+    assert!(
+        old.iter().all(|file| file.exists()),
+        "else this test sees nothing"
+    );
     wait_until_gone(&db, old.clone(), &Cancellation::default()).unwrap();
     assert!(!old.iter().any(|file| file.exists()));
 }
@@ -330,7 +418,12 @@ fn a_cancelled_purge_stops_waiting_and_is_repeated_after_a_restart() {
     commit(&store, |draft| draft.put(key(0), &log_row(canary(0))));
     store.compact().unwrap();
     let old = files_of(&store.db, "log").unwrap().remove(0).name;
-    let is_live = || files_of(&store.db, "log").unwrap().iter().any(|file| file.name == old);
+    let is_live = || {
+        files_of(&store.db, "log")
+            .unwrap()
+            .iter()
+            .any(|file| file.name == old)
+    };
     // It keeps the old file, so the purge cannot finish.
     let reader = store.db.raw_iterator_cf(store.handle(Column::Log));
     commit(&store, |draft| {
@@ -345,7 +438,10 @@ fn a_cancelled_purge_stops_waiting_and_is_repeated_after_a_restart() {
         store.cancel_purges(&keys);
         purge.join().unwrap()
     });
-    assert!(matches!(result, Err(StoreError::PurgeCancelled)), "{result:?}");
+    assert!(
+        matches!(result, Err(StoreError::PurgeCancelled)),
+        "{result:?}"
+    );
     drop(reader);
     drop((store, keys));
 

@@ -79,7 +79,14 @@ fn with_one_changed_byte_a_store_tells_the_truth_or_that_it_is_damaged() {
     let (good, bad) = (dir.path().join("good"), dir.path().join("bad"));
     let (last, expected) = filled(&good);
     let (mut refused, mut lost) = (0, 0);
-    for kind in ["CURRENT", "MANIFEST-", "IDENTITY", "OPTIONS-", ".sst", ".log"] {
+    for kind in [
+        "CURRENT",
+        "MANIFEST-",
+        "IDENTITY",
+        "OPTIONS-",
+        ".sst",
+        ".log",
+    ] {
         assert!(!files(&good, kind).is_empty(), "{kind}");
         for place in 0..PLACES {
             copy(&good, &bad);
@@ -96,17 +103,29 @@ fn with_one_changed_byte_a_store_tells_the_truth_or_that_it_is_damaged() {
             }
         }
     }
-    assert!(refused > 3 * PLACES / 2, "else nothing was tried: {refused} refused, {lost} lost");
+    assert!(
+        refused > 3 * PLACES / 2,
+        "else nothing was tried: {refused} refused, {lost} lost"
+    );
 }
 
 /// Repairs the store at `path`, which a node could not open, and checks it.
 fn repaired(path: &Path, last: &LastCommit) -> Repaired {
     let error = Store::open(path, ID).unwrap_err().to_string();
-    assert!(error.contains("is damaged") && error.contains("interlock store"), "{error}");
-    let repaired = repair(path, Some(last), FRESH, now()).unwrap().expect("it was damaged");
+    assert!(
+        error.contains("is damaged") && error.contains("interlock store"),
+        "{error}"
+    );
+    let repaired = repair(path, Some(last), FRESH, now())
+        .unwrap()
+        .expect("it was damaged");
     assert!(repaired.saved.join(CURRENT).exists() || repaired.files[0].0.ends_with(CURRENT));
     assert_eq!(check(path).unwrap().loss, repaired.loss);
-    assert_eq!(repair(path, Some(last), FRESH, now()).unwrap(), None, "nothing is left to do");
+    assert_eq!(
+        repair(path, Some(last), FRESH, now()).unwrap(),
+        None,
+        "nothing is left to do"
+    );
     repaired
 }
 
@@ -152,9 +171,16 @@ fn commits_after_a_damaged_one_are_lost_and_that_is_told() {
         let store = Store::open(&again, ID).unwrap();
         assert_eq!(store.id(), FRESH);
         let kept = store.all(Column::Awaited).unwrap().len();
-        assert!((40..80).contains(&kept), "all commits before it, none after it: {kept}");
+        assert!(
+            (40..80).contains(&kept),
+            "all commits before it, none after it: {kept}"
+        );
         let saved = done.saved.join(log.file_name().unwrap());
-        assert_eq!(std::fs::read(saved).unwrap(), bytes, "somebody may still need it");
+        assert_eq!(
+            std::fs::read(saved).unwrap(),
+            bytes,
+            "somebody may still need it"
+        );
         store.destroy(&[(Column::Awaited, vec![0])]).unwrap();
         assert!(!done.saved.exists(), "it may hold what is erased");
     }
@@ -164,14 +190,23 @@ fn commits_after_a_damaged_one_are_lost_and_that_is_told() {
 fn a_repaired_copy_keeps_the_id_that_all_copies_share() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("data");
-    Store::open(&path, ID).unwrap().set_replicated(true, &[]).unwrap();
+    Store::open(&path, ID)
+        .unwrap()
+        .set_replicated(true, &[])
+        .unwrap();
     let (last, _) = filled(&path);
     let log = files(&path, ".log").pop().unwrap();
     let mut bytes = std::fs::read(&log).unwrap();
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
     std::fs::write(&log, &bytes).unwrap();
-    assert_eq!(repair(&path, Some(&last), FRESH, now()).unwrap().unwrap().loss, None);
+    assert_eq!(
+        repair(&path, Some(&last), FRESH, now())
+            .unwrap()
+            .unwrap()
+            .loss,
+        None
+    );
     assert_eq!(Store::open(&path, FRESH).unwrap().id(), ID);
 }
 
@@ -196,10 +231,17 @@ fn a_last_write_that_broke_off_is_a_loss_only_if_it_was_acknowledged() {
             std::fs::write(bad.join(log.file_name().unwrap()), bytes).unwrap();
             let mut store = Store::open(&bad, ID).unwrap();
             store.compare(&before, FRESH, now()).unwrap();
-            assert_eq!((store.id(), store.loss().unwrap()), (ID, None), "nobody got an answer");
+            assert_eq!(
+                (store.id(), store.loss().unwrap()),
+                (ID, None),
+                "nobody got an answer"
+            );
             assert!(rows(&store).unwrap() == expected);
             store.compare(&acknowledged, FRESH, now()).unwrap();
-            assert!(store.id() == FRESH && store.loss().unwrap().is_some(), "{change}, {cuts}");
+            assert!(
+                store.id() == FRESH && store.loss().unwrap().is_some(),
+                "{change}, {cuts}"
+            );
         }
     }
 }

@@ -29,7 +29,10 @@ fn it_reads_like_a_ledger_in_memory() {
     memory.write(&mut rows.into_iter()).unwrap();
     let keys: [&[u8]; 5] = [b"", b"a", b"b", b"c", b"d"];
     for from in keys {
-        assert_eq!(scratch.get(Column::Log, from).unwrap(), memory.get(Column::Log, from).unwrap());
+        assert_eq!(
+            scratch.get(Column::Log, from).unwrap(),
+            memory.get(Column::Log, from).unwrap()
+        );
         for (to, most) in keys.into_iter().flat_map(|to| [(to, 1), (to, 9)]) {
             let [found, expected] = [&scratch as &dyn Ledger, &memory]
                 .map(|ledger| ledger.range(Column::Log, from, to, most).unwrap());
@@ -47,15 +50,25 @@ fn memory_stays_within_the_budget_however_much_is_written() {
     let key = |number: usize| number.to_be_bytes().repeat(128);
     let rows = 32 * BUFFER / key(0).len();
     let bytes = |scratch: &ScratchLedger, property: &str| {
-        let value = scratch.db.property_int_value_cf(scratch.handle(Column::Log), property);
+        let value = scratch
+            .db
+            .property_int_value_cf(scratch.handle(Column::Log), property);
         usize::try_from(value.unwrap().unwrap()).unwrap()
     };
     for number in 0..rows {
-        scratch.write([(Column::Log, &*key(number), Some(&b""[..]))].into_iter()).unwrap();
-        assert!(bytes(&scratch, "rocksdb.cur-size-all-mem-tables") <= 2 * BUFFER, "row {number}");
+        scratch
+            .write([(Column::Log, &*key(number), Some(&b""[..]))].into_iter())
+            .unwrap();
+        assert!(
+            bytes(&scratch, "rocksdb.cur-size-all-mem-tables") <= 2 * BUFFER,
+            "row {number}"
+        );
     }
     for number in 0..rows {
-        assert_eq!(scratch.get(Column::Log, &key(number)).unwrap(), Some(Vec::new()));
+        assert_eq!(
+            scratch.get(Column::Log, &key(number)).unwrap(),
+            Some(Vec::new())
+        );
     }
     assert!(bytes(&scratch, "rocksdb.block-cache-usage") <= 2 * BUFFER);
 }
@@ -66,7 +79,9 @@ fn its_files_are_private_hold_no_plain_value_and_are_removed_on_drop() {
     let dir = tempfile::tempdir().unwrap();
     let store = open(dir.path());
     let mut scratch = ScratchLedger::create(&store).unwrap();
-    scratch.write([(Column::Log, &b"key"[..], Some(CONTENT))].into_iter()).unwrap();
+    scratch
+        .write([(Column::Log, &b"key"[..], Some(CONTENT))].into_iter())
+        .unwrap();
     scratch.db.flush_cf(scratch.handle(Column::Log)).unwrap();
     let path = dir.path().join(DIRECTORY);
     assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o700);
@@ -75,7 +90,10 @@ fn its_files_are_private_hold_no_plain_value_and_are_removed_on_drop() {
         assert!(!bytes.windows(CONTENT.len()).any(|window| window == CONTENT));
     }
     assert!(ScratchLedger::create(&store).is_err(), "one at a time");
-    assert_eq!(scratch.get(Column::Log, b"key").unwrap().as_deref(), Some(CONTENT));
+    assert_eq!(
+        scratch.get(Column::Log, b"key").unwrap().as_deref(),
+        Some(CONTENT)
+    );
     drop(scratch);
     assert!(!path.exists());
 }

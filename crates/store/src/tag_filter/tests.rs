@@ -27,7 +27,12 @@ fn write(store: &Store, column: Column, numbers: std::ops::Range<usize>, is_stan
     let mut draft = Draft::new(store);
     numbers.for_each(|it| draft.put_key(column, tag(it).0.to_vec()));
     let changes = draft.into_changes();
-    if is_standby { store.apply(changes.iter()) } else { store.commit(&changes) }.unwrap();
+    if is_standby {
+        store.apply(changes.iter())
+    } else {
+        store.commit(&changes)
+    }
+    .unwrap();
 }
 
 proptest! {
@@ -79,7 +84,12 @@ fn it_grows_with_the_store_and_excludes_most_other_tags() {
         write(&store, column, 0..30_000, false);
     }
     finish(&mut builder);
-    assert!((30_000..31_000).filter(|it| store.lacks_tag(tag(*it))).count() > 970);
+    assert!(
+        (30_000..31_000)
+            .filter(|it| store.lacks_tag(tag(*it)))
+            .count()
+            > 970
+    );
     assert!(builder.generation.unwrap().bloom.num_bits() <= 16 * 30_000);
 }
 
@@ -91,5 +101,8 @@ fn a_preview_sees_its_own_rows() {
     draft.put_key(Column::Local, tag(1).0.to_vec());
     let preview = store.with_changes(draft.into_changes());
     assert!(store.lacks_tag(tag(1)) && !preview.lacks_tag(tag(1)));
-    assert_eq!(preview.get_many(Column::Local, &[&tag(1).0]).unwrap(), [Some(Vec::new())]);
+    assert_eq!(
+        preview.get_many(Column::Local, &[&tag(1).0]).unwrap(),
+        [Some(Vec::new())]
+    );
 }

@@ -22,15 +22,32 @@ fn run_on_small_disk(test: &str) {
         "mount -t tmpfs -o {BYTES} tmpfs \"$1\" || exit {NO_DISK}; exec \"$2\" --exact \"$3\" --nocapture"
     );
     let mut command = Command::new("unshare");
-    command.args(["--user", "--map-root-user", "--mount", "sh", "-c", &script, "sh"]);
-    command.arg(dir.path()).arg(std::env::current_exe().unwrap()).arg(test).env(DISK, dir.path());
+    command.args([
+        "--user",
+        "--map-root-user",
+        "--mount",
+        "sh",
+        "-c",
+        &script,
+        "sh",
+    ]);
+    command
+        .arg(dir.path())
+        .arg(std::env::current_exe().unwrap())
+        .arg(test)
+        .env(DISK, dir.path());
     match command.output() {
         Ok(done) if done.status.success() => {}
         Ok(done) if done.stderr.starts_with(b"unshare:") || done.status.code() == Some(NO_DISK) => {
             let error = String::from_utf8_lossy(&done.stderr);
-            skip(&format!("this machine does not allow mounting a small disk: {error}"));
+            skip(&format!(
+                "this machine does not allow mounting a small disk: {error}"
+            ));
         }
-        Ok(done) => panic!("{}", String::from_utf8_lossy(&[done.stdout, done.stderr].concat())),
+        Ok(done) => panic!(
+            "{}",
+            String::from_utf8_lossy(&[done.stdout, done.stderr].concat())
+        ),
         Err(error) => skip(&format!("cannot run `unshare`: {error}")),
     }
 }
@@ -64,7 +81,10 @@ fn a_store_on_a_full_disk_is_read_and_takes_writes_once_there_is_room() {
         }
     };
     assert!(refused.is_disk_full(), "{refused}");
-    assert!(commit(next).unwrap_err().is_disk_full(), "also the next time");
+    assert!(
+        commit(next).unwrap_err().is_disk_full(),
+        "also the next time"
+    );
     assert!(store.get(Column::Timers, &key(next - 1)).unwrap().is_some());
     std::fs::remove_file(ballast).unwrap();
     let deadline = Instant::now() + Duration::from_secs(60);
@@ -75,6 +95,9 @@ fn a_store_on_a_full_disk_is_read_and_takes_writes_once_there_is_room() {
     drop(store);
     let store = Store::open(&path, ID).unwrap();
     for number in 0..=next {
-        assert!(store.get(Column::Timers, &key(number)).unwrap().is_some(), "{number} of {next}");
+        assert!(
+            store.get(Column::Timers, &key(number)).unwrap().is_some(),
+            "{number} of {next}"
+        );
     }
 }

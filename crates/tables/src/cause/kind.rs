@@ -176,21 +176,51 @@ kinds! {
 impl CauseKind {
     /// Whether a number lacks the form of China's identity numbers, and may be another country's.
     pub const fn expects_chinese_id(self) -> bool {
-        matches!(self, Self::ChineseLength | Self::ChineseCharacter | Self::ChineseImpossible)
+        matches!(
+            self,
+            Self::ChineseLength | Self::ChineseCharacter | Self::ChineseImpossible
+        )
     }
 
     pub(crate) const fn of_identifier(error: &IdentifierError) -> Self {
         use {IdentifierError as E, NumberFault as F};
         match error {
-            E::Length { id_type: IdType::IdNumber, .. } => Self::ChineseLength,
-            E::Character { id_type: IdType::IdNumber, .. } => Self::ChineseCharacter,
-            E::Impossible { id_type: IdType::IdNumber } => Self::ChineseImpossible,
-            E::Length { .. } | E::Foreign { fault: F::Length(_), .. } => Self::Length,
-            E::Character { .. } | E::Foreign { fault: F::Character(_), .. } => Self::Character,
-            E::CheckDigit { .. } | E::Foreign { fault: F::CheckDigit, .. } => Self::CheckDigit,
+            E::Length {
+                id_type: IdType::IdNumber,
+                ..
+            } => Self::ChineseLength,
+            E::Character {
+                id_type: IdType::IdNumber,
+                ..
+            } => Self::ChineseCharacter,
+            E::Impossible {
+                id_type: IdType::IdNumber,
+            } => Self::ChineseImpossible,
+            E::Length { .. }
+            | E::Foreign {
+                fault: F::Length(_),
+                ..
+            } => Self::Length,
+            E::Character { .. }
+            | E::Foreign {
+                fault: F::Character(_),
+                ..
+            } => Self::Character,
+            E::CheckDigit { .. }
+            | E::Foreign {
+                fault: F::CheckDigit,
+                ..
+            } => Self::CheckDigit,
             E::Date { .. } | E::Foreign { fault: F::Date, .. } => Self::BirthDate,
-            E::Impossible { .. } | E::Foreign { fault: F::Impossible, .. } => Self::Impossible,
-            E::Foreign { fault: F::Ambiguous | F::Prefix, .. } => Self::PhoneForm,
+            E::Impossible { .. }
+            | E::Foreign {
+                fault: F::Impossible,
+                ..
+            } => Self::Impossible,
+            E::Foreign {
+                fault: F::Ambiguous | F::Prefix,
+                ..
+            } => Self::PhoneForm,
             E::Country { .. } => Self::Country,
             E::Placeholder { .. } => Self::Placeholder,
             E::Rules { .. } => Self::DocumentType,

@@ -20,7 +20,10 @@ fn times_are_read_as_people_write_them() {
         ("2026-01-05T09:00:00Z", "2026-01-05T09:00:00Z"),
         ("2026-01-05T09:00:00+08:00", "2026-01-05T01:00:00Z"),
         ("2026-01-05 09:00:00 +0800", "2026-01-05T01:00:00Z"),
-        ("2026-01-05T09:00:00.123456789Z", "2026-01-05T09:00:00.123456Z"),
+        (
+            "2026-01-05T09:00:00.123456789Z",
+            "2026-01-05T09:00:00.123456Z",
+        ),
         ("2026/1/5 9:00", "2026-01-05T01:00:00Z local"),
         ("2026-1-5", "2026-01-04T16:00:00Z local"),
         ("2026.01.05", "2026-01-04T16:00:00Z local"),
@@ -59,8 +62,15 @@ fn times_are_read_as_people_write_them() {
 
 #[test]
 fn months_are_read_as_spreadsheets_write_them() {
-    for text in ["2005-04", "2005年4月", "200504", "2005/4/1", "Apr-05", "April 2005", "4月-05"]
-    {
+    for text in [
+        "2005-04",
+        "2005年4月",
+        "200504",
+        "2005/4/1",
+        "Apr-05",
+        "April 2005",
+        "4月-05",
+    ] {
         assert_eq!(month(text), "2005-04-01T00:00:00Z".parse().ok(), "{text}");
     }
     assert_eq!((month("2005-04-02"), month("Apr")), (None, None));
@@ -83,16 +93,25 @@ fn the_ends_of_calendars_are_no_dates() {
     ] {
         assert!(is_no_date(text), "{text}");
     }
-    for text in ["2026-01-05", "1970-01-02", "1965-03-01", "2099-12-31", "soon"] {
+    for text in [
+        "2026-01-05",
+        "1970-01-02",
+        "1965-03-01",
+        "2099-12-31",
+        "soon",
+    ] {
         assert!(!is_no_date(text), "{text}");
     }
 }
 
 #[test]
 fn offsets_are_read_as_they_are_printed() {
-    for (text, printed) in
-        [("z", "+00:00"), ("+8", "+08:00"), ("-0330", "-03:30"), ("+05:45", "+05:45")]
-    {
+    for (text, printed) in [
+        ("z", "+00:00"),
+        ("+8", "+08:00"),
+        ("-0330", "-03:30"),
+        ("+05:45", "+05:45"),
+    ] {
         let offset: UtcOffset = text.parse().expect(text);
         assert_eq!(offset.to_string(), printed);
     }

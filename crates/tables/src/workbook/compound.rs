@@ -28,7 +28,11 @@ impl<'a> Compound<'a> {
     pub(super) fn open(bytes: &'a [u8]) -> Option<Self> {
         let size = 1 << bytes.get(30).filter(|shift| matches!(shift, 9 | 12))?;
         let (header, bytes) = bytes.split_at_checked(size)?;
-        let mut sectors = Sectors { bytes, size, table: Vec::new() };
+        let mut sectors = Sectors {
+            bytes,
+            size,
+            table: Vec::new(),
+        };
         // The list of the table's own sectors begins in the header.
         let (mut list, mut next) = (header[HEADER_DIFAT].to_vec(), number(header, 68)?);
         while next < FIRST_MARKER && list.len() < bytes.len() {
@@ -36,12 +40,19 @@ impl<'a> Compound<'a> {
             list.extend(more);
             next = number(link, 0)?;
         }
-        let listed = list.chunks(4).filter_map(|it| number(it, 0)).filter(|it| *it < FIRST_MARKER);
+        let listed = list
+            .chunks(4)
+            .filter_map(|it| number(it, 0))
+            .filter(|it| *it < FIRST_MARKER);
         for sector in listed.take(number(header, 44)?.min(bytes.len() / size + 1)) {
             sectors.table.extend(sectors.get(sector)?);
         }
         let directory = sectors.chain(number(header, 48)?, usize::MAX)?;
-        Some(Self { header, sectors, directory })
+        Some(Self {
+            header,
+            sectors,
+            directory,
+        })
     }
 
     pub(super) fn has(&self, name: &str) -> bool {
@@ -58,11 +69,20 @@ impl<'a> Compound<'a> {
         let (root_start, root_length) = extent(&self.directory)?;
         let bytes = &self.sectors.chain(root_start, root_length)?;
         let table = self.sectors.chain(number(self.header, 60)?, usize::MAX)?;
-        Sectors { bytes, size: MINI_SECTOR_BYTES, table }.chain(start, length)
+        Sectors {
+            bytes,
+            size: MINI_SECTOR_BYTES,
+            table,
+        }
+        .chain(start, length)
     }
 
     fn entry(&self, name: &str) -> Option<&[u8]> {
-        let name: Vec<u8> = name.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect();
+        let name: Vec<u8> = name
+            .encode_utf16()
+            .chain([0])
+            .flat_map(u16::to_le_bytes)
+            .collect();
         let mut entries = self.directory.chunks_exact(ENTRY_BYTES);
         entries.find(|entry| entry[..name.len()].eq_ignore_ascii_case(&name))
     }

@@ -7,7 +7,11 @@ const FIRST_ROUNDED: f64 = 1e15;
 
 /// A cell as text from which a clean table could have been typed; `format` is its number format.
 pub(super) fn text(value: Data, format: Option<&str>) -> String {
-    let padded = |digits: String| format.and_then(|it| with_format(&digits, it)).unwrap_or(digits);
+    let padded = |digits: String| {
+        format
+            .and_then(|it| with_format(&digits, it))
+            .unwrap_or(digits)
+    };
     match value {
         Data::Empty => String::new(),
         Data::Int(number) => padded(number.to_string()),
@@ -86,7 +90,11 @@ mod tests {
             (1_731.0, "#,##0.00", "1731"),
             (30.0, "0\"天\"", "30"),
         ] {
-            assert_eq!(text(Data::Float(number), Some(format)), expected, "{format}");
+            assert_eq!(
+                text(Data::Float(number), Some(format)),
+                expected,
+                "{format}"
+            );
         }
     }
 }

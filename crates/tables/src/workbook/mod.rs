@@ -37,7 +37,9 @@ impl Sheet {
         self.fractions.sort_unstable();
         for cells in self.fractions.chunk_by(|one, other| one.0 == other.0) {
             let row = cells[0].0;
-            let Ok(index) = self.rows.binary_search_by_key(&(u64::from(row) + 1), |it| it.line)
+            let Ok(index) = self
+                .rows
+                .binary_search_by_key(&(u64::from(row) + 1), |it| it.line)
             else {
                 continue;
             };
@@ -69,7 +71,13 @@ struct Grid {
     limits: Limits,
 }
 
-fn too_large(Limits { workbook_cells, unpacked_bytes, .. }: Limits) -> Cause {
+fn too_large(
+    Limits {
+        workbook_cells,
+        unpacked_bytes,
+        ..
+    }: Limits,
+) -> Cause {
     cause!(
         TooLarge,
         "expected a workbook of at most {workbook_cells} cells and {} of text: save the table as CSV, or split it",
@@ -97,7 +105,8 @@ impl Grid {
         }
         let (line, column) = (u64::from(row) + 1, column as usize);
         if column >= MAX_COLUMNS {
-            self.stray.get_or_insert_with(|| (line, format!("{}{line}", column_letters(column))));
+            self.stray
+                .get_or_insert_with(|| (line, format!("{}{line}", column_letters(column))));
             return Ok(());
         }
         let cells = self.rows.entry(row).or_default();
@@ -114,22 +123,38 @@ impl Grid {
     /// Gives each non-empty row of a merged range the value that it shows.
     fn merge(
         &mut self,
-        Dimensions { start: (top, column), end: (bottom, _) }: Dimensions,
+        Dimensions {
+            start: (top, column),
+            end: (bottom, _),
+        }: Dimensions,
     ) -> Result<(), Cause> {
-        let first = self.rows.get(&top).and_then(|cells| cells.get(column as usize));
-        let Some(text) = first.filter(|_| top < bottom).cloned() else { return Ok(()) };
-        let below: Vec<u32> = self.rows.range(top + 1..=bottom).map(|(row, _)| *row).collect();
-        below.into_iter().try_for_each(|row| self.set((row, column), text.clone()))
+        let first = self
+            .rows
+            .get(&top)
+            .and_then(|cells| cells.get(column as usize));
+        let Some(text) = first.filter(|_| top < bottom).cloned() else {
+            return Ok(());
+        };
+        let below: Vec<u32> = self
+            .rows
+            .range(top + 1..=bottom)
+            .map(|(row, _)| *row)
+            .collect();
+        below
+            .into_iter()
+            .try_for_each(|row| self.set((row, column), text.clone()))
     }
 
     /// Ends the current sheet.
     fn take_sheet(&mut self, sheet: &calamine::Sheet, hidden_rows: &BTreeSet<u32>) -> Sheet {
-        let rows = std::mem::take(&mut self.rows).into_iter().map(|(row, cells)| Record {
-            line: u64::from(row) + 1,
-            cells: cells.into(),
-            is_hidden: hidden_rows.contains(&row),
-            fault: None,
-        });
+        let rows = std::mem::take(&mut self.rows)
+            .into_iter()
+            .map(|(row, cells)| Record {
+                line: u64::from(row) + 1,
+                cells: cells.into(),
+                is_hidden: hidden_rows.contains(&row),
+                fault: None,
+            });
         Sheet {
             name: sheet.name.clone(),
             is_hidden: sheet.visible != calamine::SheetVisible::Visible,

@@ -17,7 +17,10 @@ pub(super) fn without_large_count(
     let mut overstated = Vec::new();
     for index in 0..zip.len() {
         let part = zip.by_index(index)?;
-        let is_strings = part.name()?.to_ascii_lowercase().ends_with("sharedstrings.xml");
+        let is_strings = part
+            .name()?
+            .to_ascii_lowercase()
+            .ends_with("sharedstrings.xml");
         if is_strings && replacement_root(BufReader::new(part)).is_some() {
             overstated.push(index);
         }
@@ -57,7 +60,11 @@ fn replacement_root(xml: impl BufRead) -> Option<String> {
             let is_large = element
                 .attributes_raw()
                 .split(|letter: char| !letter.is_ascii_digit())
-                .any(|digits| digits.parse::<usize>().is_ok_and(|it| it > MAX_WORKBOOK_CELLS));
+                .any(|digits| {
+                    digits
+                        .parse::<usize>()
+                        .is_ok_and(|it| it > MAX_WORKBOOK_CELLS)
+                });
             return is_large.then(|| format!("<{}{end}", element.name().0));
         }
     }

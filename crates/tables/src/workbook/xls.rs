@@ -38,8 +38,10 @@ const COLUMNS: u16 = 256;
 const UTF_16_CODE_PAGE: u16 = 1_200;
 
 const DAMAGED: &str = "it is damaged";
-const ENCRYPTED: Cause =
-    Cause::fixed(CauseKind::Password, "it has a password: save it without one");
+const ENCRYPTED: Cause = Cause::fixed(
+    CauseKind::Password,
+    "it has a password: save it without one",
+);
 
 /// Reads all worksheets.
 ///
@@ -55,7 +57,10 @@ pub(crate) fn read(bytes: &[u8], limits: Limits) -> Result<Vec<Sheet>, Cause> {
 fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let stream = stream(bytes)?;
     let globals = Globals::read(&stream)?;
-    let views = globals.offsets.iter().map(|offset| View::read(stream.get(*offset..)?));
+    let views = globals
+        .offsets
+        .iter()
+        .map(|offset| View::read(stream.get(*offset..)?));
     let views: Vec<View> = views.collect::<Option<_>>().ok_or(DAMAGED)?;
     // Calamine holds every sheet as a rectangle, however few of its cells are filled.
     let area = |view: &View| (view.end.0 as usize + 1) * (view.end.1 as usize + 1);
@@ -66,7 +71,13 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let mut options = XlsOptions::default();
     options.force_codepage = Some(UTF_16_CODE_PAGE);
     let mut workbook = Xls::new_with_options(Cursor::new(bytes), options)?;
-    let (mut grid, mut sheets) = (Grid { limits, ..Grid::default() }, Vec::new());
+    let (mut grid, mut sheets) = (
+        Grid {
+            limits,
+            ..Grid::default()
+        },
+        Vec::new(),
+    );
     for (sheet, view) in workbook.sheets_metadata().to_vec().into_iter().zip(views) {
         if sheet.typ != SheetType::WorkSheet {
             continue;
@@ -75,10 +86,17 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         let (top, left) = range.start().unwrap_or_default();
         for (row, column, value) in range.used_cells() {
             let position = (top + u32::try_from(row)?, left + u32::try_from(column)?);
-            let format = view.styles.get(&position).and_then(|style| globals.format(*style));
+            let format = view
+                .styles
+                .get(&position)
+                .and_then(|style| globals.format(*style));
             grid.set_value(position, value.clone(), format)?;
         }
-        for position in view.empty_formulas.into_iter().filter(|_| !globals.is_calculated) {
+        for position in view
+            .empty_formulas
+            .into_iter()
+            .filter(|_| !globals.is_calculated)
+        {
             grid.set(position, NOT_CALCULATED.to_owned())?;
         }
         for merged in workbook.merge_cells_by_sheet_name(&sheet.name)? {
@@ -125,10 +143,14 @@ impl Globals {
                 }
                 FILE_PASS => return Err(ENCRYPTED.into()),
                 BOUND_SHEET => {
-                    globals.offsets.push(usize::from(word(2)?) << 16 | usize::from(word(0)?));
+                    globals
+                        .offsets
+                        .push(usize::from(word(2)?) << 16 | usize::from(word(0)?));
                 }
                 XF => globals.styles.push(word(2)?),
-                FORMAT => globals.formats.extend(Some(word(0)?).zip(format_code(data))),
+                FORMAT => globals
+                    .formats
+                    .extend(Some(word(0)?).zip(format_code(data))),
                 RECALC_ID => globals.is_calculated = true,
                 _ => {}
             }
@@ -137,7 +159,9 @@ impl Globals {
     }
 
     fn format(&self, style: u16) -> Option<&str> {
-        self.formats.get(self.styles.get(usize::from(style))?).map(String::as_str)
+        self.formats
+            .get(self.styles.get(usize::from(style))?)
+            .map(String::as_str)
     }
 }
 
@@ -145,7 +169,10 @@ impl Globals {
 fn format_code(data: &[u8]) -> Option<String> {
     let (is_wide, text) = (data.get(4)? & 1 == 1, data.get(5..)?);
     Some(if is_wide {
-        encoding_rs::UTF_16LE.decode_without_bom_handling(text).0.into_owned()
+        encoding_rs::UTF_16LE
+            .decode_without_bom_handling(text)
+            .0
+            .into_owned()
     } else {
         text.iter().copied().map(char::from).collect()
     })
@@ -224,5 +251,8 @@ fn records(mut stream: &[u8]) -> Option<Vec<(u16, &[u8])>> {
 }
 
 fn word(data: &[u8], at: usize) -> Option<u16> {
-    data.get(at..)?.first_chunk().copied().map(u16::from_le_bytes)
+    data.get(at..)?
+        .first_chunk()
+        .copied()
+        .map(u16::from_le_bytes)
 }

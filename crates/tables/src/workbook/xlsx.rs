@@ -30,24 +30,38 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let index = Index::read(&mut zip)?;
     let repaired = without_large_count(&mut zip)?;
     let mut workbook = Xlsx::new(Cursor::new(repaired.as_deref().unwrap_or(bytes)))?;
-    let (mut grid, mut sheets) = (Grid { limits, ..Grid::default() }, Vec::new());
+    let (mut grid, mut sheets) = (
+        Grid {
+            limits,
+            ..Grid::default()
+        },
+        Vec::new(),
+    );
     for sheet in workbook.sheets_metadata().to_vec() {
         if sheet.typ != SheetType::WorkSheet {
             continue;
         }
         let mut cells = workbook.worksheet_cells_reader(&sheet.name)?;
         while let Some((cell, style)) = cells.next_cell_with_style_id()? {
-            let format = cells.styles().get(style).and_then(|style| style.number_format.as_ref());
+            let format = cells
+                .styles()
+                .get(style)
+                .and_then(|style| style.number_format.as_ref());
             let format = format.map(|format| format.format_code.as_str());
             grid.set_value(cell.get_position(), cell.get_value().clone().into(), format)?;
         }
         let path = index.paths.get(&sheet.name).ok_or("a sheet is missing")?;
         let view = View::read(&mut zip, path)?;
-        let zeros = view.zero_formulas.iter().filter(|_| index.is_calculated_on_load);
+        let zeros = view
+            .zero_formulas
+            .iter()
+            .filter(|_| index.is_calculated_on_load);
         for position in view.empty_formulas.iter().chain(zeros) {
             grid.set(*position, NOT_CALCULATED.to_owned())?;
         }
-        view.merged.into_iter().try_for_each(|range| grid.merge(range))?;
+        view.merged
+            .into_iter()
+            .try_for_each(|range| grid.merge(range))?;
         sheets.push(grid.take_sheet(&sheet, &view.hidden_rows));
     }
     Ok(sheets)
@@ -65,7 +79,9 @@ struct Index {
 impl Index {
     fn read(zip: &mut Archive<'_>) -> Fallible<Self> {
         let parts = targets(zip, "", "")?;
-        let main = parts.into_iter().find(|(_, kind, _)| kind.ends_with("/officeDocument"));
+        let main = parts
+            .into_iter()
+            .find(|(_, kind, _)| kind.ends_with("/officeDocument"));
         let (_, _, main) = main.ok_or("its main part is missing")?;
         let (folder, name) = main.split_at(main.rfind('/').map_or(0, |slash| slash + 1));
         let parts = targets(zip, folder, name)?;
@@ -98,7 +114,11 @@ fn targets(
                 ["Id", "Type", "Target"].map(|name| attribute(element, name))
         {
             let absolute = target.strip_prefix('/').map(str::to_owned);
-            targets.push((id, kind, absolute.unwrap_or_else(|| format!("{folder}{target}"))));
+            targets.push((
+                id,
+                kind,
+                absolute.unwrap_or_else(|| format!("{folder}{target}")),
+            ));
         }
     })?;
     Ok(targets)
@@ -145,28 +165,38 @@ impl View {
                     let given = attribute(element, "r").and_then(|it| position(&it));
                     (row, column) = given.unwrap_or((row, column));
                     let is_text = attribute(element, "t").is_some_and(|kind| kind == "str");
-                    cell = Cell { is_text, ..Cell::default() };
+                    cell = Cell {
+                        is_text,
+                        ..Cell::default()
+                    };
                 }
                 "f" => cell.has_formula = true,
                 "v" | "is" if cell.has_formula => {
                     (cell.is_in_value, cell.value) = (true, Some(Vec::new()));
                 }
                 "mergeCell" => {
-                    view.merged.extend(attribute(element, "ref").and_then(|it| range(&it)));
+                    view.merged
+                        .extend(attribute(element, "ref").and_then(|it| range(&it)));
                 }
                 _ => {}
             },
             Event::Text(text) if cell.is_in_value => {
-                cell.value.get_or_insert_default().extend_from_slice(text.trim_ascii().as_bytes());
+                cell.value
+                    .get_or_insert_default()
+                    .extend_from_slice(text.trim_ascii().as_bytes());
             }
             Event::End(element) => match element.local_name().as_ref() {
                 "row" => row = row.saturating_add(1),
                 "c" => {
                     match std::mem::take(&mut cell) {
-                        Cell { has_formula: false, .. } => {}
-                        Cell { value: Some(value), is_text, .. }
-                            if is_text || !value.is_empty() =>
-                        {
+                        Cell {
+                            has_formula: false, ..
+                        } => {}
+                        Cell {
+                            value: Some(value),
+                            is_text,
+                            ..
+                        } if is_text || !value.is_empty() => {
                             let is_zero = value == b"0" || value.is_empty();
                             view.zero_formulas.extend(is_zero.then_some((row, column)));
                         }
@@ -203,8 +233,12 @@ fn walk(zip: &mut Archive<'_>, path: &str, mut visit: impl FnMut(&Event<'_>)) ->
 fn attribute(element: &BytesStart<'_>, name: &str) -> Option<String> {
     let mut attributes = element.attributes();
     attributes.with_checks(false);
-    let found = attributes.flatten().find(|it| it.key.local_name().as_ref() == name)?;
-    quick_xml::escape::unescape(&found.value).ok().map(Into::into)
+    let found = attributes
+        .flatten()
+        .find(|it| it.key.local_name().as_ref() == name)?;
+    quick_xml::escape::unescape(&found.value)
+        .ok()
+        .map(Into::into)
 }
 
 fn is_set(element: &BytesStart<'_>, name: &str) -> bool {
@@ -214,14 +248,22 @@ fn is_set(element: &BytesStart<'_>, name: &str) -> bool {
 /// A range like `A1:B2`.
 fn range(text: &str) -> Option<Dimensions> {
     let (start, end) = text.split_once(':')?;
-    Some(Dimensions { start: position(start)?, end: position(end)? })
+    Some(Dimensions {
+        start: position(start)?,
+        end: position(end)?,
+    })
 }
 
 /// A cell like `AB12`.
 fn position(text: &str) -> Option<Position> {
     let (letters, row) = text.split_at(text.bytes().take_while(u8::is_ascii_alphabetic).count());
     let column = letters.bytes().try_fold(0_u32, |column, letter| {
-        column.checked_mul(26)?.checked_add(u32::from(letter.to_ascii_uppercase() - b'A') + 1)
+        column
+            .checked_mul(26)?
+            .checked_add(u32::from(letter.to_ascii_uppercase() - b'A') + 1)
     })?;
-    Some((row.parse::<u32>().ok()?.checked_sub(1)?, column.checked_sub(1)?))
+    Some((
+        row.parse::<u32>().ok()?.checked_sub(1)?,
+        column.checked_sub(1)?,
+    ))
 }

@@ -17,13 +17,18 @@ fn titles_are_found_as_people_write_them() {
     ] {
         let file = read(format!("{header}\n1,{A},5-Jan-26\n"));
         assert_eq!(file.data(), ["1 A from 2026-01-05"], "{header}");
-        assert!(file.summary.is_complete() && file.summary.unread.is_empty(), "{header}");
+        assert!(
+            file.summary.is_complete() && file.summary.unread.is_empty(),
+            "{header}"
+        );
     }
 }
 
 #[test]
 fn the_best_title_is_read_and_the_other_is_listed() {
-    let file = read(format!("id,loan,id_card,申请日期,放款日期\n7,1,{A},2026-01-01,2026-01-02"));
+    let file = read(format!(
+        "id,loan,id_card,申请日期,放款日期\n7,1,{A},2026-01-01,2026-01-02"
+    ));
     assert_eq!(file.data(), ["1 A from 2026-01-02"]);
     let unread = file.summary.unread.iter();
     let unread: Vec<_> = unread.map(|it| (&*it.title, it.concern)).collect();
@@ -41,8 +46,9 @@ fn every_phone_of_the_borrower_is_read() {
 
 #[test]
 fn a_guarantor_is_not_taken_for_the_borrower() {
-    let file =
-        read(format!("借据号,担保人,,借款人,\n,姓名,身份证号,姓名,身份证号\n1,乙,{B},甲,{A}"));
+    let file = read(format!(
+        "借据号,担保人,,借款人,\n,姓名,身份证号,姓名,身份证号\n1,乙,{B},甲,{A}"
+    ));
     file.has_rows(&["1: (header)", "2: (header)", "3: 1 A"]);
     let concerns: Vec<&str> = file.summary.concerns().map(|(it, _)| &*it.title).collect();
     assert_eq!(concerns, ["担保人 身份证号"]);
@@ -51,7 +57,10 @@ fn a_guarantor_is_not_taken_for_the_borrower() {
 #[test]
 fn the_user_chooses_among_equal_titles_and_the_layout_repeats_the_choice() {
     let text = format!("no,身份证号,身份证号\n1,{A},{B}");
-    let mut options = Options { titles: vec![("no".into(), "loan".into())], ..Options::default() };
+    let mut options = Options {
+        titles: vec![("no".into(), "loan".into())],
+        ..Options::default()
+    };
     let error = try_read(text.clone(), &options).expect_err("two columns have the title");
     assert!(error.to_string().contains("(columns B and C)"), "{error}");
     assert_eq!(error.remedy, Some(Remedy::MapColumn));
@@ -61,10 +70,20 @@ fn the_user_chooses_among_equal_titles_and_the_layout_repeats_the_choice() {
     assert_eq!((file.data(), file.summary.unread.len()), (vec!["1 B"], 0));
 
     let columns = file.layout.sheets[0].columns.iter();
-    options.titles = columns.map(|(title, name)| (title.clone(), (*name).to_owned())).collect();
-    assert_eq!(try_read(text, &options).expect("the layout is a choice").rows, file.rows);
+    options.titles = columns
+        .map(|(title, name)| (title.clone(), (*name).to_owned()))
+        .collect();
+    assert_eq!(
+        try_read(text, &options)
+            .expect("the layout is a choice")
+            .rows,
+        file.rows
+    );
     let error = try_read("loan,id\n", &options).expect_err("the chosen titles are gone");
-    assert!(error.to_string().contains("expected a column \"no\""), "{error}");
+    assert!(
+        error.to_string().contains("expected a column \"no\""),
+        "{error}"
+    );
     assert!(refusal("no,id\n").contains("\"loan\" is missing (or 借据号)"));
 }
 
@@ -76,11 +95,19 @@ fn unread_columns_that_could_change_the_meaning_are_concerns() {
         ("是否结清", ["是", "否"], Some(Status)),
         ("备注", ["", "客户已结清"], Some(Status)),
         ("", ["open", "Closed"], Some(Status)),
-        ("实际还款日", ["2026-01-05", "2026-01-06"], Some(RepaymentDate)),
+        (
+            "实际还款日",
+            ["2026-01-05", "2026-01-06"],
+            Some(RepaymentDate),
+        ),
         ("fin", ["2026-01-05", "0000-00-00"], Some(RepaymentDate)),
         ("号码", [A, B], Some(Identifier(IdType::IdNumber))),
         ("x", ["199 0000 0001", ""], Some(Identifier(IdType::Phone))),
-        ("紧急联系人电话", ["199****0001", ""], Some(Identifier(IdType::Phone))),
+        (
+            "紧急联系人电话",
+            ["199****0001", ""],
+            Some(Identifier(IdType::Phone)),
+        ),
         ("贷款状态", ["", "NULL"], None),
         ("婚姻状态", ["已婚", "未婚"], None),
         ("应还款日期", ["2026-01-05", ""], None),
@@ -89,7 +116,11 @@ fn unread_columns_that_could_change_the_meaning_are_concerns() {
         ("备注", ["未结清", "常客"], None),
     ] {
         let file = read(format!("loan,{title},id\n1,{first},{A}\n2,{second},{B}\n"));
-        assert_eq!(file.summary.concerns().next().map(|(_, it)| it), expected, "{title}");
+        assert_eq!(
+            file.summary.concerns().next().map(|(_, it)| it),
+            expected,
+            "{title}"
+        );
     }
 }
 
@@ -99,8 +130,10 @@ fn placeholders_are_nothing_and_remains_of_identifiers_are_named() {
         let text = format!("loan,id,phone,device,结清日期\n1,`{A},{nothing},{nothing},{nothing}");
         assert_eq!(read(text).data(), ["1 A"], "{nothing}");
     }
-    read(format!("loan,结清日期\n1,{A}"))
-        .has_rows(&["1: (header)", "2! repaid: expected a date, got an identifier"]);
+    read(format!("loan,结清日期\n1,{A}")).has_rows(&[
+        "1: (header)",
+        "2! repaid: expected a date, got an identifier",
+    ]);
     let digest = "ab".repeat(16);
     let text =
         format!("loan,id,bank_card\n1,9999**********0016,\n2,{digest},\n3,,6222021234567890000");
@@ -115,14 +148,28 @@ fn placeholders_are_nothing_and_remains_of_identifiers_are_named() {
 #[test]
 fn rounded_references_and_cards_are_found() {
     let text = "loan,bank_card\n1820000000000410000,6222021234567890\n1820000000000420000,6222021234567900";
-    let rounded: Vec<String> = read(text).summary.rounded.iter().map(ToString::to_string).collect();
-    assert!(rounded[0].starts_with("t:2: loan: 2 of 2 numbers end in 0000:"), "{rounded:?}");
-    assert!(rounded[1].starts_with("t:2: bank_card: 2 of 2 numbers end in 0:"), "{rounded:?}");
+    let rounded: Vec<String> = read(text)
+        .summary
+        .rounded
+        .iter()
+        .map(ToString::to_string)
+        .collect();
+    assert!(
+        rounded[0].starts_with("t:2: loan: 2 of 2 numbers end in 0000:"),
+        "{rounded:?}"
+    );
+    assert!(
+        rounded[1].starts_with("t:2: bank_card: 2 of 2 numbers end in 0:"),
+        "{rounded:?}"
+    );
 }
 
 #[test]
 fn unread_pans_are_listed_but_do_not_stop_a_list() {
-    let options = Options { country: Country::INDIA, ..Options::default() };
+    let options = Options {
+        country: Country::INDIA,
+        ..Options::default()
+    };
     let file = try_read("loan,phone,PAN\n1,+919900000001,ZZZPZ0001Z", &options).expect("a table");
     assert_eq!(file.summary.unread[0].title, "PAN");
     assert_eq!(file.summary.concerns().count(), 0);

@@ -23,11 +23,21 @@ const LOAN: usize = 0;
 const GRANTED: usize = 1;
 const REPAID: usize = 2;
 const COLUMNS: [Column; 3] = [
-    Column { name: "loan", titles: &["借据号"], is_required: true },
     Column {
-        name: "granted", titles: &["放款日期", "申请日期", "日期"], is_required: false
+        name: "loan",
+        titles: &["借据号"],
+        is_required: true,
     },
-    Column { name: "repaid", titles: &["结清日期"], is_required: false },
+    Column {
+        name: "granted",
+        titles: &["放款日期", "申请日期", "日期"],
+        is_required: false,
+    },
+    Column {
+        name: "repaid",
+        titles: &["结清日期"],
+        is_required: false,
+    },
 ];
 
 /// What a file gave.
@@ -43,8 +53,16 @@ impl Read {
     /// Asserts how each row begins.
     #[track_caller]
     fn has_rows(&self, expected: &[&str]) -> &Self {
-        let matches = self.rows.iter().zip(expected).all(|(row, start)| row.starts_with(start));
-        assert!(matches && self.rows.len() == expected.len(), "{:#?}", self.rows);
+        let matches = self
+            .rows
+            .iter()
+            .zip(expected)
+            .all(|(row, start)| row.starts_with(start));
+        assert!(
+            matches && self.rows.len() == expected.len(),
+            "{:#?}",
+            self.rows
+        );
         self
     }
 
@@ -67,16 +85,21 @@ fn try_read(bytes: impl Into<Vec<u8>>, options: &Options) -> Result<Read, OpenEr
             Outcome::Refused(cause) => Err(cause.into()),
         };
         let line = row.line;
-        rows.push(
-            shown.map_or_else(|cause| format!("{line}! {cause}"), |it| format!("{line}: {it}")),
-        );
+        rows.push(shown.map_or_else(
+            |cause| format!("{line}! {cause}"),
+            |it| format!("{line}: {it}"),
+        ));
     }
     let (summary, (done, total)) = (table.summary(), table.progress());
     assert_eq!(
         (summary.data + summary.skipped + summary.refused, done),
         (rows.len() as u64, total)
     );
-    Ok(Read { rows, layout: table.layout().clone(), summary })
+    Ok(Read {
+        rows,
+        layout: table.layout().clone(),
+        summary,
+    })
 }
 
 #[track_caller]
@@ -86,13 +109,19 @@ fn read(bytes: impl Into<Vec<u8>>) -> Read {
 
 #[track_caller]
 fn refusal(bytes: impl Into<Vec<u8>>) -> String {
-    try_read(bytes, &Options::default()).expect_err("the file is refused").to_string()
+    try_read(bytes, &Options::default())
+        .expect_err("the file is refused")
+        .to_string()
 }
 
 /// The loan, its identifiers (A and B by name) and its days.
 fn values(row: &Row<'_>) -> Result<String, String> {
     let mut values = vec![row.required(LOAN)?];
-    values.extend(row.identifiers()?.into_iter().map(|(_, it)| it.replace(A, "A").replace(B, "B")));
+    values.extend(
+        row.identifiers()?
+            .into_iter()
+            .map(|(_, it)| it.replace(A, "A").replace(B, "B")),
+    );
     for (column, word) in [(GRANTED, "from"), (REPAID, "to")] {
         let day = row.moment(column, UtcOffset::default())?;
         values.extend(day.map(|day| format!("{word} {}", &day.at.to_string()[..10])));

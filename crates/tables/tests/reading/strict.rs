@@ -4,10 +4,26 @@ use interlock_tables::{Column, Table};
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
 
 const COLUMNS: [Column; 4] = [
-    Column { name: "time", titles: &["时间", "date"], is_required: true },
-    Column { name: "subject", titles: &["借款人"], is_required: true },
-    Column { name: "reason", titles: &["原因"], is_required: false },
-    Column { name: "confidence", titles: &[], is_required: false },
+    Column {
+        name: "time",
+        titles: &["时间", "date"],
+        is_required: true,
+    },
+    Column {
+        name: "subject",
+        titles: &["借款人"],
+        is_required: true,
+    },
+    Column {
+        name: "reason",
+        titles: &["原因"],
+        is_required: false,
+    },
+    Column {
+        name: "confidence",
+        titles: &[],
+        is_required: false,
+    },
 ];
 
 /// The rows as `line: cells`, or what is wrong.
@@ -34,34 +50,71 @@ fn one_table_is_read_alike_however_it_was_laid_out() {
         "\"time\",other,\"subject\",reason\n1,,\"a\",x\n2,7,b,",
         "date,subject,reason,,\n1,a,x,,\n2,b,,,\n",
     ] {
-        assert_eq!(rows(text), Ok(vec!["2: 1|a|x".to_owned(), "3: 2|b|".to_owned()]), "{text}");
+        assert_eq!(
+            rows(text),
+            Ok(vec!["2: 1|a|x".to_owned(), "3: 2|b|".to_owned()]),
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn titles_empty_rows_and_totals_are_no_rows() {
     let text = "Late payers of March,,\n\n,,\ntime,subject,reason\n\n1,a,x\n,,\n2,b,\n合计：2,,\n,Total 2,\n,,\n";
-    assert_eq!(rows(text), Ok(vec!["6: 1|a|x".to_owned(), "8: 2|b|".to_owned()]));
+    assert_eq!(
+        rows(text),
+        Ok(vec!["6: 1|a|x".to_owned(), "8: 2|b|".to_owned()])
+    );
     // Somebody may have that name.
-    assert_eq!(rows("time,subject\n1,Total\n"), Ok(vec!["2: 1|Total|".to_owned()]));
+    assert_eq!(
+        rows("time,subject\n1,Total\n"),
+        Ok(vec!["2: 1|Total|".to_owned()])
+    );
 }
 
 #[test]
 fn what_would_be_read_wrongly_is_named() {
     for (text, expected) in [
-        ("", "t.csv:1: expected a header with time and subject; \"time\" is missing"),
+        (
+            "",
+            "t.csv:1: expected a header with time and subject; \"time\" is missing",
+        ),
         (
             "a\nb,subject\n1,x\n",
             "t.csv:2: expected a header with time and subject; \"time\" is missing",
         ),
-        ("time,subject,Resaon\n", "t.csv:1: column \"Resaon\": did you mean \"reason\"?"),
-        ("time,time,subject\n", "t.csv:1: expected one column \"time\", got [\"time\", \"time\"]"),
-        ("time,subject\n1,a\n2\n", "t.csv:3: expected 2 fields as in the header, got 1"),
-        ("time,subject\n1,a,b\n", "t.csv:2: expected 2 fields as in the header, got 3"),
-        ("time,subject\n1,1.10101E+17\n", "2: subject: a spreadsheet has rounded this number"),
-        ("time,subject\n1,#N/A\n", "2: subject: a spreadsheet shows an error"),
-        ("time,subject\n1,\"a\nb\"\n", "2: subject: expected one line"),
-        ("date,时间,subject\n", "t.csv:1: expected one column \"time\", got [\"时间\", \"date\"]"),
+        (
+            "time,subject,Resaon\n",
+            "t.csv:1: column \"Resaon\": did you mean \"reason\"?",
+        ),
+        (
+            "time,time,subject\n",
+            "t.csv:1: expected one column \"time\", got [\"time\", \"time\"]",
+        ),
+        (
+            "time,subject\n1,a\n2\n",
+            "t.csv:3: expected 2 fields as in the header, got 1",
+        ),
+        (
+            "time,subject\n1,a,b\n",
+            "t.csv:2: expected 2 fields as in the header, got 3",
+        ),
+        (
+            "time,subject\n1,1.10101E+17\n",
+            "2: subject: a spreadsheet has rounded this number",
+        ),
+        (
+            "time,subject\n1,#N/A\n",
+            "2: subject: a spreadsheet shows an error",
+        ),
+        (
+            "time,subject\n1,\"a\nb\"\n",
+            "2: subject: expected one line",
+        ),
+        (
+            "date,时间,subject\n",
+            "t.csv:1: expected one column \"time\", got [\"时间\", \"date\"]",
+        ),
     ] {
         let error = rows(text).expect_err(text);
         assert!(error.starts_with(expected), "{text}: {error}");
@@ -128,5 +181,8 @@ fn a_number_that_a_workbook_has_rounded_is_never_guessed() {
     let mut table = Table::read("t.xlsx", bytes, &COLUMNS).expect("a table");
     let row = table.next_row().expect("it is right").expect("a row");
     let error = row.text(1).expect_err("it is rounded");
-    assert!(error.contains("a spreadsheet has rounded this number"), "{error}");
+    assert!(
+        error.contains("a spreadsheet has rounded this number"),
+        "{error}"
+    );
 }

@@ -11,7 +11,8 @@ use crate::{A, B, read, refusal};
 fn zipped(files: &[(&str, &[u8])]) -> Vec<u8> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in files {
-        zip.start_file(*name, SimpleFileOptions::default()).expect("memory can be written");
+        zip.start_file(*name, SimpleFileOptions::default())
+            .expect("memory can be written");
         zip.write_all(content).expect("memory can be written");
     }
     zip.finish().expect("memory can be written").into_inner()
@@ -20,8 +21,15 @@ fn zipped(files: &[(&str, &[u8])]) -> Vec<u8> {
 #[test]
 fn an_unclosed_quotation_mark_costs_only_its_line() {
     for last in ["", "\"quoted\"", "a stray one too\""] {
-        let file = read(format!("loan,id,remark\n1,{A},\"regular\n2,{B},\n3,{A},{last}\n"));
-        file.has_rows(&["1: (header)", "2! a quotation mark opens", "3: 2 B", "4: 3 A"]);
+        let file = read(format!(
+            "loan,id,remark\n1,{A},\"regular\n2,{B},\n3,{A},{last}\n"
+        ));
+        file.has_rows(&[
+            "1: (header)",
+            "2! a quotation mark opens",
+            "3: 2 B",
+            "4: 3 A",
+        ]);
         assert!(!file.summary.is_complete());
     }
     read("loan,device\n1,\"cut-of").has_rows(&["1: (header)", "2! a quotation mark"]);
@@ -29,8 +37,14 @@ fn an_unclosed_quotation_mark_costs_only_its_line() {
 
 #[test]
 fn a_quoted_cell_may_have_separators_and_lines() {
-    let file = read(format!("remark,loan,id\r\n\"a, \"\"b\"\"\r\n\r\nc, d, e\",1,{A}\r\n,2,{B}"));
-    assert!(file.has_rows(&["1: (header)", "2: 1 A", "5: 2 B"]).summary.is_complete());
+    let file = read(format!(
+        "remark,loan,id\r\n\"a, \"\"b\"\"\r\n\r\nc, d, e\",1,{A}\r\n,2,{B}"
+    ));
+    assert!(
+        file.has_rows(&["1: (header)", "2: 1 A", "5: 2 B"])
+            .summary
+            .is_complete()
+    );
 }
 
 #[test]
@@ -47,7 +61,10 @@ fn totals_and_notes_are_skipped() {
         "----+----",
     ] {
         let file = read(format!("branch,loan,id,amount\nx,1,{A},800\n{row}\n"));
-        assert!(["3: (total)", "3: (note)"].contains(&file.rows[2].as_str()), "{row}: {file:?}");
+        assert!(
+            ["3: (total)", "3: (note)"].contains(&file.rows[2].as_str()),
+            "{row}: {file:?}"
+        );
         assert!(file.summary.is_complete());
     }
 }
@@ -81,7 +98,12 @@ fn a_repeated_header_is_skipped_and_a_row_above_the_header_is_not() {
 fn rows_below_a_different_header_are_not_read_by_the_first() {
     let text =
         format!("loan,id,放款日期\n1,{A},2026-01-05\n\nloan,id,结清日期\n2,{B},2026-01-06\n");
-    read(text).has_rows(&["1: (header)", "2: 1 A", "4! another table", "5! another table"]);
+    read(text).has_rows(&[
+        "1: (header)",
+        "2: 1 A",
+        "4! another table",
+        "5! another table",
+    ]);
 }
 
 #[test]
@@ -99,20 +121,29 @@ fn a_huge_or_ragged_row_costs_only_its_line() {
 
 #[test]
 fn a_long_file_is_read_alike_in_every_encoding_and_container() {
-    let rows: Vec<String> = (0..6_000).map(|number| format!("借{number}|d{number}\r\n")).collect();
+    let rows: Vec<String> = (0..6_000)
+        .map(|number| format!("借{number}|d{number}\r\n"))
+        .collect();
     let text = format!("借据号|设备号\r\n{}", rows.concat());
     let plain = read(text.clone());
-    assert_eq!((plain.layout.separator, plain.layout.encoding), (Some('|'), Some("UTF-8")));
+    assert_eq!(
+        (plain.layout.separator, plain.layout.encoding),
+        (Some('|'), Some("UTF-8"))
+    );
     assert_eq!(plain.rows[6_000], "6001: 借5999 d5999");
     let mut gzip = GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    gzip.write_all(text.as_bytes()).expect("memory can be written");
+    gzip.write_all(text.as_bytes())
+        .expect("memory can be written");
     let gzip = gzip.finish().expect("memory can be written");
     assert!(refusal(&gzip[..gzip.len() / 2]).contains("cannot read the file"));
     let archive = zipped(&[("a.csv", text.as_bytes()), ("__MACOSX/._a.csv", b"")]);
     assert_eq!(read(archive.clone()).layout.format, Format::ZippedCsv);
     for bytes in [
         encoding_rs::GB18030.encode(&text).0.into_owned(),
-        format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        format!("\u{feff}{text}")
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect(),
         text.replace('\n', "").into_bytes(),
         gzip,
         archive,
@@ -124,13 +155,28 @@ fn a_long_file_is_read_alike_in_every_encoding_and_container() {
 #[test]
 fn other_formats_are_named() {
     for (bytes, name) in [
-        (b"<html>\n<table><tr><td>loan</td></tr>".to_vec(), "an HTML page"),
-        (b"<?xml version=\"1.0\"?>\n<Workbook>".to_vec(), "an XML file"),
+        (
+            b"<html>\n<table><tr><td>loan</td></tr>".to_vec(),
+            "an HTML page",
+        ),
+        (
+            b"<?xml version=\"1.0\"?>\n<Workbook>".to_vec(),
+            "an XML file",
+        ),
         (b"[\n  {\"loan\": 1}]".to_vec(), "JSON"),
         (b"%PDF-1.7".to_vec(), "a PDF file"),
-        (zipped(&[("META-INF/manifest.xml", b""), ("content.xml", b"")]), "(ODS)"),
-        (zipped(&[("[Content_Types].xml", b""), ("xl/workbook.bin", b"")]), "an XLSB workbook"),
-        (zipped(&[("a.csv", b"loan"), ("b.csv", b"loan")]), "several files"),
+        (
+            zipped(&[("META-INF/manifest.xml", b""), ("content.xml", b"")]),
+            "(ODS)",
+        ),
+        (
+            zipped(&[("[Content_Types].xml", b""), ("xl/workbook.bin", b"")]),
+            "an XLSB workbook",
+        ),
+        (
+            zipped(&[("a.csv", b"loan"), ("b.csv", b"loan")]),
+            "several files",
+        ),
         (b"PK\x03\x04 is cut off".to_vec(), "damaged"),
     ] {
         let message = refusal(bytes);
@@ -141,7 +187,10 @@ fn other_formats_are_named() {
 #[test]
 fn an_archive_that_is_too_large_is_refused_before_it_is_unpacked() {
     let mut archive = zipped(&[("a.csv", b"loan\n1\n")]);
-    let entry = archive.windows(4).position(|it| it == b"PK\x01\x02").expect("a directory entry");
+    let entry = archive
+        .windows(4)
+        .position(|it| it == b"PK\x01\x02")
+        .expect("a directory entry");
     archive[entry + 24..entry + 28].copy_from_slice(&(2_u32 << 30).to_le_bytes());
     assert!(refusal(archive).contains("at most 1 GiB after unpacking"));
 }
@@ -162,20 +211,41 @@ fn a_character_that_is_cut_off_costs_at_most_its_row() {
     for encoding in [encoding_rs::UTF_8, encoding_rs::GB18030] {
         let whole = |text: &str| encoding.encode(text).0.into_owned();
         let cut = |text: &str| whole(text).split_last().expect("a byte").1.to_vec();
-        let parts =
-            [cut("借据号,备注\n1,电话无人接听\n2,电话无人接听"), cut("\n借三"), whole(",\n")];
+        let parts = [
+            cut("借据号,备注\n1,电话无人接听\n2,电话无人接听"),
+            cut("\n借三"),
+            whole(",\n"),
+        ];
         let file = read(parts.concat());
-        file.has_rows(&["1: (header)", "2: 1", "3: 2", "4! 借据号: a character is cut off"]);
+        file.has_rows(&[
+            "1: (header)",
+            "2: 1",
+            "3: 2",
+            "4! 借据号: a character is cut off",
+        ]);
         assert_eq!(file.layout.encoding, Some(encoding.name()));
     }
 }
 
 #[test]
 fn times_without_colons_are_read() {
-    for time in ["20261120143000", "2026-11-20-14.03.22.000000", "20261120 143000"] {
-        assert_eq!(read(format!("loan,repaid\n1,{time}")).data(), ["1 to 2026-11-20"], "{time}");
+    for time in [
+        "20261120143000",
+        "2026-11-20-14.03.22.000000",
+        "20261120 143000",
+    ] {
+        assert_eq!(
+            read(format!("loan,repaid\n1,{time}")).data(),
+            ["1 to 2026-11-20"],
+            "{time}"
+        );
     }
-    for time in ["20261120253000", "2026112014", "2026-11-20 14.03", "13912345678901"] {
+    for time in [
+        "20261120253000",
+        "2026112014",
+        "2026-11-20 14.03",
+        "13912345678901",
+    ] {
         read(format!("loan,repaid\n1,{time}")).has_rows(&["1: (header)", "2! repaid"]);
     }
 }

@@ -9,7 +9,9 @@ const HEADER: &[&str] = &["借据号", "身份证号", "结清日期"];
 
 fn sheet(name: &str, rows: &[&[&str]]) -> Result<Worksheet, XlsxError> {
     let mut sheet = Worksheet::new();
-    sheet.set_name(name)?.write_row_matrix(0, 0, rows.iter().map(|row| row.iter().copied()))?;
+    sheet
+        .set_name(name)?
+        .write_row_matrix(0, 0, rows.iter().map(|row| row.iter().copied()))?;
     Ok(sheet)
 }
 
@@ -22,7 +24,10 @@ fn saved<const N: usize>(sheets: [Worksheet; N]) -> Result<Vec<u8>, XlsxError> {
 }
 
 fn of_sheets(names: &[&str]) -> Options {
-    Options { sheets: names.iter().map(|name| (*name).to_owned()).collect(), ..Options::default() }
+    Options {
+        sheets: names.iter().map(|name| (*name).to_owned()).collect(),
+        ..Options::default()
+    }
 }
 
 #[test]
@@ -31,10 +36,21 @@ fn hidden_rows_count_only_on_request() -> Result<(), XlsxError> {
     loans.set_row_hidden(1)?;
     let bytes = saved([loans])?;
     let file = read(bytes.clone());
-    assert!(!file.has_rows(&["1: (header)", "2: (hidden)", "3: 2 B"]).summary.is_complete());
-    let all = Options { hidden_rows: HiddenRows::Read, ..Options::default() };
+    assert!(
+        !file
+            .has_rows(&["1: (header)", "2: (hidden)", "3: 2 B"])
+            .summary
+            .is_complete()
+    );
+    let all = Options {
+        hidden_rows: HiddenRows::Read,
+        ..Options::default()
+    };
     let file = try_read(bytes, &all).expect("a table");
-    assert_eq!((file.data(), file.summary.is_complete()), (vec!["1 A", "2 B"], true));
+    assert_eq!(
+        (file.data(), file.summary.is_complete()),
+        (vec!["1 A", "2 B"], true)
+    );
     Ok(())
 }
 
@@ -43,7 +59,9 @@ fn merged_cells_hold_for_all_their_rows() -> Result<(), XlsxError> {
     let rows: [&[&str]; 4] = [&[], &["", "姓名", "身份证号"], &["1", "甲"], &["2"]];
     let mut loans = sheet("a", &rows)?;
     let plain = Format::new();
-    loans.merge_range(0, 0, 1, 0, "借据号", &plain)?.merge_range(0, 1, 0, 2, "客户信息", &plain)?;
+    loans
+        .merge_range(0, 0, 1, 0, "借据号", &plain)?
+        .merge_range(0, 1, 0, 2, "客户信息", &plain)?;
     loans.merge_range(2, 2, 5, 2, A, &plain)?;
     assert_eq!(read(saved([loans])?).data(), ["1 A", "2 A"]);
     Ok(())
@@ -53,7 +71,9 @@ fn merged_cells_hold_for_all_their_rows() -> Result<(), XlsxError> {
 fn formats_and_formulas_are_read_as_they_are_shown() -> Result<(), XlsxError> {
     let mut loans = sheet("a", &[HEADER, &["", A], &["2", A], &["3", A], &["4", A]])?;
     let [code, day] = ["00000000", "d-mmm-yy"].map(|code| Format::new().set_num_format(code));
-    loans.write_with_format(1, 0, 731, &code)?.write_with_format(1, 2, 0, &day)?;
+    loans
+        .write_with_format(1, 0, 731, &code)?
+        .write_with_format(1, 2, 0, &day)?;
     loans.write_with_format(2, 2, 1, &day)?;
     loans.write_with_format(3, 2, Formula::new("=D4").set_result("46027"), &day)?;
     loans.write_with_format(4, 2, Formula::new("=D5"), &day)?;
@@ -62,7 +82,9 @@ fn formats_and_formulas_are_read_as_they_are_shown() -> Result<(), XlsxError> {
     assert!(file.rows[4].starts_with("5! 结清日期: this formula has never been calculated"));
 
     let mut loans = sheet("a", &[HEADER, &["1", A]])?;
-    loans.set_formula_result_default("").write(1, 2, Formula::new("=D2"))?;
+    loans
+        .set_formula_result_default("")
+        .write(1, 2, Formula::new("=D2"))?;
     read(saved([loans])?).has_rows(&["1: (header)", "2! 结清日期: this formula"]);
     Ok(())
 }
@@ -70,7 +92,11 @@ fn formats_and_formulas_are_read_as_they_are_shown() -> Result<(), XlsxError> {
 #[test]
 fn a_sheet_without_a_header_is_refused_until_it_is_chosen() -> Result<(), XlsxError> {
     let notes = sheet("notes", &[&["导出说明"], &["日期", "2026-01-05"]])?;
-    let bytes = saved([notes, sheet("a", &[HEADER, &["1", A]])?, sheet("b", &[&["2", B]])?])?;
+    let bytes = saved([
+        notes,
+        sheet("a", &[HEADER, &["1", A]])?,
+        sheet("b", &[&["2", B]])?,
+    ])?;
     let file = read(bytes.clone());
     file.has_rows(&[
         "1: (other_sheet)",
@@ -81,9 +107,15 @@ fn a_sheet_without_a_header_is_refused_until_it_is_chosen() -> Result<(), XlsxEr
     ]);
     let with = |names: &[&str]| try_read(bytes.clone(), &of_sheets(names));
     let file = with(&["a", "b"]).expect("a table");
-    assert_eq!((file.data(), file.summary.is_complete()), (vec!["1 A", "2 B"], true));
+    assert_eq!(
+        (file.data(), file.summary.is_complete()),
+        (vec!["1 A", "2 B"], true)
+    );
     assert!(!with(&["a"]).expect("a table").summary.is_complete());
-    assert_eq!(with(&["c"]).expect_err("no such sheet").remedy, Some(Remedy::ChooseSheet));
+    assert_eq!(
+        with(&["c"]).expect_err("no such sheet").remedy,
+        Some(Remedy::ChooseSheet)
+    );
     Ok(())
 }
 
@@ -92,13 +124,20 @@ fn of_two_sheets_with_the_table_the_user_chooses() -> Result<(), XlsxError> {
     let book = |is_hidden| {
         let mut second = sheet("b", &[&["身份证号", "借据号"], &[B, "2"]])?;
         second.set_hidden(is_hidden);
-        saved([sheet("template", &[HEADER])?, sheet("a", &[HEADER, &["1", A]])?, second])
+        saved([
+            sheet("template", &[HEADER])?,
+            sheet("a", &[HEADER, &["1", A]])?,
+            second,
+        ])
     };
     assert!(refusal(book(false)?).contains("\"a\" and \"b\" have it"));
     let both = try_read(book(false)?, &of_sheets(&["a", "b"])).expect("a table");
     assert_eq!(both.data(), ["1 A", "2 B"]);
     let visible = read(book(true)?);
-    assert_eq!((visible.data(), visible.summary.is_complete()), (vec!["1 A"], false));
+    assert_eq!(
+        (visible.data(), visible.summary.is_complete()),
+        (vec!["1 A"], false)
+    );
     Ok(())
 }
 
@@ -110,8 +149,11 @@ fn cells_beside_the_table_are_accounted_for() -> Result<(), XlsxError> {
         saved([loans])
     };
     let file = read(with(5)?);
-    let concerns: Vec<_> =
-        file.summary.concerns().map(|(it, concern)| (&*it.title, concern)).collect();
+    let concerns: Vec<_> = file
+        .summary
+        .concerns()
+        .map(|(it, concern)| (&*it.title, concern))
+        .collect();
     assert_eq!(concerns, [("column F", Concern::Status)]);
     assert!(refusal(with(16_383)?).starts_with("t:2: sheet \"a\": cell XFD2 is beyond"));
     Ok(())
@@ -120,7 +162,10 @@ fn cells_beside_the_table_are_accounted_for() -> Result<(), XlsxError> {
 #[test]
 fn last_months_choice_of_a_sheet_finds_this_months() -> Result<(), XlsxError> {
     let months = |other: &str| {
-        saved([sheet("12月明细", &[HEADER, &["1", A]])?, sheet(other, &[HEADER, &["2", B]])?])
+        saved([
+            sheet("12月明细", &[HEADER, &["1", A]])?,
+            sheet(other, &[HEADER, &["2", B]])?,
+        ])
     };
     let file = try_read(months("已核销")?, &of_sheets(&["11月明细"])).expect("a table");
     assert_eq!(file.data(), ["1 A"]);

@@ -10,13 +10,20 @@ use crate::{A, B, read, refusal};
 fn record(kind: u16, words: &[u16], bytes: &[u8]) -> Vec<u8> {
     let length = u16::try_from(words.len() * 2 + bytes.len()).expect("a short record");
     let words = [kind, length].into_iter().chain(words.iter().copied());
-    words.flat_map(u16::to_le_bytes).chain(bytes.iter().copied()).collect()
+    words
+        .flat_map(u16::to_le_bytes)
+        .chain(bytes.iter().copied())
+        .collect()
 }
 
 /// A record that ends with a text.
 fn with_text(kind: u16, words: &[u16], text: &str) -> Vec<u8> {
     let length = u16::try_from(text.len()).expect("a short text");
-    record(kind, &[words, &[length]].concat(), &[&[0], text.as_bytes()].concat())
+    record(
+        kind,
+        &[words, &[length]].concat(),
+        &[&[0], text.as_bytes()].concat(),
+    )
 }
 
 fn label(row: u16, column: u16, text: &str) -> Vec<u8> {
@@ -36,9 +43,14 @@ fn compound(name: &str, content: &[u8]) -> Vec<u8> {
 
 /// One sheet with a header. Style 1 pads numbers to eight digits, and style 2 is a date.
 fn workbook(cells: &[Vec<u8>]) -> Vec<u8> {
-    let (begin, end) = (|kind| record(0x0809, &[0x0600, kind], &[0; 12]), record(0x000a, &[], &[]));
+    let (begin, end) = (
+        |kind| record(0x0809, &[0x0600, kind], &[0; 12]),
+        record(0x000a, &[], &[]),
+    );
     let globals = |offset: u16| {
-        let styles = [0, 164, 14].map(|format| record(0x00e0, &[0, format], &[0; 16])).concat();
+        let styles = [0, 164, 14]
+            .map(|format| record(0x00e0, &[0, format], &[0; 16]))
+            .concat();
         let sheet = record(0x0085, &[offset, 0, 0], b"\x01\0a");
         // `JExcelApi` names a code page that its strings are not in.
         [
@@ -52,8 +64,16 @@ fn workbook(cells: &[Vec<u8>]) -> Vec<u8> {
         .concat()
     };
     let offset = u16::try_from(globals(0).len()).expect("short globals");
-    let header = [label(0, 0, "loan"), label(0, 1, "id"), label(0, 2, "repaid")].concat();
-    compound("Workbook", &[globals(offset), begin(0x10), header, cells.concat(), end].concat())
+    let header = [
+        label(0, 0, "loan"),
+        label(0, 1, "id"),
+        label(0, 2, "repaid"),
+    ]
+    .concat();
+    compound(
+        "Workbook",
+        &[globals(offset), begin(0x10), header, cells.concat(), end].concat(),
+    )
 }
 
 #[test]
@@ -61,7 +81,11 @@ fn an_xls_workbook_is_read_as_people_see_it() {
     let number = |place: [u16; 3], value: f64| record(0x0203, &place, &value.to_le_bytes());
     let hidden_row = record(0x0208, &[2, 0, 3, 255, 0, 0, 0x120, 0], &[]);
     let merged = record(0x00e5, &[1, 2, 3, 1, 1], &[]);
-    let formula = record(0x0006, &[4, 2, 0, 3, 0, 0, 0xffff, 0, 0, 0, 3], b"\x1e\x01\0");
+    let formula = record(
+        0x0006,
+        &[4, 2, 0, 3, 0, 0, 0xffff, 0, 0, 0, 3],
+        b"\x1e\x01\0",
+    );
     let file = read(workbook(&[
         hidden_row,
         number([1, 0, 1], 731.0),
@@ -87,8 +111,10 @@ fn an_xls_workbook_is_read_as_people_see_it() {
 #[test]
 fn a_formula_that_a_library_stored_as_zero_is_not_calculated() {
     let formula = record(0x0006, &[1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 3], b"\x1e\x01\0");
-    read(workbook(&[formula, label(1, 1, A)]))
-        .has_rows(&["1: (header)", "2! loan: this formula has never been calculated"]);
+    read(workbook(&[formula, label(1, 1, A)])).has_rows(&[
+        "1: (header)",
+        "2! loan: this formula has never been calculated",
+    ]);
 }
 
 #[test]
@@ -101,8 +127,10 @@ fn unicode_text_is_read_from_a_container_whose_directory_is_not_sorted() {
     file.create_stream("A").expect("memory can be written");
     let mut bytes = file.into_inner().into_inner();
     // A longer name belongs after "Workbook" in the directory's tree.
-    let entry =
-        bytes.chunks_exact_mut(128).find(|it| it.starts_with(b"A\0\0\0")).expect("an entry");
+    let entry = bytes
+        .chunks_exact_mut(128)
+        .find(|it| it.starts_with(b"A\0\0\0"))
+        .expect("an entry");
     entry[..20].copy_from_slice(&b"Z\0".repeat(10));
     entry[64] = 22;
     assert!(cfb::CompoundFile::open(Cursor::new(&bytes)).is_err());

@@ -24,7 +24,10 @@ pub(super) async fn check(
     figures: &mut Figures,
 ) -> anyhow::Result<()> {
     let heads = consortium.nodes[0].status().await?.frontier;
-    let at = heads.iter().filter_map(|head| head.time).max_by_key(|at| (at.seconds, at.nanos));
+    let at = heads
+        .iter()
+        .filter_map(|head| head.time)
+        .max_by_key(|at| (at.seconds, at.nanos));
     let at = at.context("no node has signed anything")?;
     let mut clients = Vec::new();
     for node in &consortium.nodes {
@@ -43,7 +46,9 @@ pub(super) async fn check(
         for (node, answer) in consortium.nodes.iter().zip(&answers) {
             if !decide_alike(answer, &answers[0]) {
                 let (first, second) = (&consortium.nodes[0].name, &node.name);
-                history.wrong(format!("{first} and {second} decide differently on {number}"));
+                history.wrong(format!(
+                    "{first} and {second} decide differently on {number}"
+                ));
             }
         }
         figures.add(Figure::FlagsCompared, answers[0].flags.len() as u64);
@@ -58,12 +63,16 @@ pub(super) async fn check(
                 Some(is_acknowledged) => *is_acknowledged && flag.standing() == Standing::Counts,
             };
             if is_wrong {
-                history.wrong(format!("this flag was withdrawn by nobody, or in vain: {flag:?}"));
+                history.wrong(format!(
+                    "this flag was withdrawn by nobody, or in vain: {flag:?}"
+                ));
             }
         }
     }
     for (number, call) in calls.iter().enumerate() {
-        let Write::Flags(flags) = &call.write else { continue };
+        let Write::Flags(flags) = &call.write else {
+            continue;
+        };
         let mut there = found.remove(&number).unwrap_or_default();
         there.sort_unstable();
         let is_whole = there.iter().copied().eq(0..flags.len());
@@ -88,8 +97,11 @@ async fn explain(
 ) -> anyhow::Result<Vec<ExplainResponse>> {
     let mut answers = Vec::new();
     for client in clients {
-        let request =
-            ExplainRequest { subject: Some(subject(number)), at: Some(at), ..Default::default() };
+        let request = ExplainRequest {
+            subject: Some(subject(number)),
+            at: Some(at),
+            ..Default::default()
+        };
         answers.push(client.explain(request).await?.into_inner());
     }
     Ok(answers)
@@ -99,7 +111,9 @@ async fn explain(
 fn digested_cases(consortium: &Consortium, calls: &[Call]) -> BTreeMap<String, String> {
     let mut cases = BTreeMap::new();
     for (number, call) in calls.iter().enumerate() {
-        let Write::Flags(flags) = &call.write else { continue };
+        let Write::Flags(flags) = &call.write else {
+            continue;
+        };
         for (index, flag) in flags.iter().enumerate() {
             let case = case_ref(number, index);
             let member = &consortium.nodes[call.node].member;
@@ -118,9 +132,15 @@ fn raised_by(
 ) -> Option<(usize, usize)> {
     let (number, index) = named_call(&flag.case_ref)?;
     let call = calls.get(number)?;
-    let Write::Flags(flags) = &call.write else { return None };
-    let known =
-        Flag { subject, reason: flag.reason, severity: flag.severity, confidence: flag.confidence };
+    let Write::Flags(flags) = &call.write else {
+        return None;
+    };
+    let known = Flag {
+        subject,
+        reason: flag.reason,
+        severity: flag.severity,
+        confidence: flag.confidence,
+    };
     let is_same =
         flag.issuer == consortium.nodes[call.node].member && flags.get(index) == Some(&known);
     let is_acknowledged = match &call.outcome {

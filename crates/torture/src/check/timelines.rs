@@ -32,12 +32,17 @@ pub(super) fn check(consortium: &Consortium, history: &History, journals: &[Vec<
 /// out: a node that was down or cut off hears late, and says so.
 fn timelines(journal: &[Entry]) -> BTreeMap<String, Vec<Announced>> {
     let mut timelines: BTreeMap<String, Vec<(u64, Announced)>> = BTreeMap::new();
-    for (number, entry) in (1u64..).zip(journal).filter(|(_, entry)| entry.is_decision()) {
+    for (number, entry) in (1u64..)
+        .zip(journal)
+        .filter(|(_, entry)| entry.is_decision())
+    {
         let detail: Value = serde_json::from_str(&entry.detail).unwrap_or_default();
         if detail["scope"] != "CONSORTIUM" {
             continue;
         }
-        let Some(subject) = detail["subject"].as_str() else { continue };
+        let Some(subject) = detail["subject"].as_str() else {
+            continue;
+        };
         let timeline = timelines.entry(subject.to_owned()).or_default();
         match entry.kind.as_str() {
             "DECISION_ANNOUNCED" => {
@@ -52,7 +57,9 @@ fn timelines(journal: &[Entry]) -> BTreeMap<String, Vec<Announced>> {
     }
     let announced = |timeline: Vec<(u64, Announced)>| timeline.into_iter().map(|(_, one)| one);
     let subjects = timelines.into_iter();
-    subjects.map(|(subject, timeline)| (subject, announced(timeline).collect())).collect()
+    subjects
+        .map(|(subject, timeline)| (subject, announced(timeline).collect()))
+        .collect()
 }
 
 #[cfg(test)]
@@ -65,7 +72,11 @@ mod tests {
         let detail = json!({
             "subject": "ab", "scope": scope, "at": at, "from": "NONE", "to": to, "corrects": corrects,
         });
-        Entry { kind: kind.to_owned(), detail: detail.to_string(), hash: 0 }
+        Entry {
+            kind: kind.to_owned(),
+            detail: detail.to_string(),
+            hash: 0,
+        }
     }
 
     #[test]
@@ -79,8 +90,13 @@ mod tests {
             consortium("DECISION_REVISED", (4, "LOCK"), 2),
             consortium("DECISION_ANNOUNCED", (4, "LOCK"), 0),
         ];
-        let announced =
-            [[json!(1), json!("NONE"), json!("OBSERVE")], [json!(4), json!("NONE"), json!("LOCK")]];
-        assert_eq!(timelines(&journal), BTreeMap::from([("ab".to_owned(), announced.into())]));
+        let announced = [
+            [json!(1), json!("NONE"), json!("OBSERVE")],
+            [json!(4), json!("NONE"), json!("LOCK")],
+        ];
+        assert_eq!(
+            timelines(&journal),
+            BTreeMap::from([("ab".to_owned(), announced.into())])
+        );
     }
 }

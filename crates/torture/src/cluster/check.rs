@@ -45,7 +45,11 @@ pub async fn facts_hold(
 pub fn journals_are_equal(deployment: &Deployment, history: &History, journals: &[Vec<Entry>]) {
     for (node, journal) in deployment.nodes().iter().zip(journals) {
         if let Some(index) = journal.iter().zip(&journals[0]).position(|(a, b)| a != b) {
-            history.wrong(format!("{}'s journal differs at entry {}", node.name, index + 1));
+            history.wrong(format!(
+                "{}'s journal differs at entry {}",
+                node.name,
+                index + 1
+            ));
         }
     }
 }
@@ -66,18 +70,29 @@ pub async fn stores_are_equal(deployment: &Deployment, history: &History) -> any
             history.wrong(format!("{name} reports lost commits: {loss:?}"));
         }
         if let Some(difference) = replay(node).await? {
-            history.wrong(format!("{name} decides differently from its log: {difference}"));
+            history.wrong(format!(
+                "{name} decides differently from its log: {difference}"
+            ));
         }
         let local = LocalData::read(node).await?;
         let mut subjects = BTreeSet::new();
-        for entry in local.audit.iter().filter(|entry| entry.act.contains("OVERRID")) {
+        for entry in local
+            .audit
+            .iter()
+            .filter(|entry| entry.act.contains("OVERRID"))
+        {
             if !subjects.insert(&entry.subject) {
                 history.wrong(format!("{name} has the override {} twice", entry.why));
             }
         }
-        ensure!(!subjects.is_empty(), "{name} has no override in its audit log");
+        ensure!(
+            !subjects.is_empty(),
+            "{name} has no override in its audit log"
+        );
         if *first.get_or_insert_with(|| local.clone()) != local {
-            history.wrong(format!("{name} has other customers, tokens or audit entries"));
+            history.wrong(format!(
+                "{name} has other customers, tokens or audit entries"
+            ));
         }
     }
     Ok(())
@@ -96,18 +111,35 @@ impl LocalData {
         let channel = node.connect().await?;
         let mut audit = Vec::new();
         loop {
-            let request = v1::ListAuditRequest { from: audit.len() as u64 + 1, limit: 1_000 };
-            let page = ReviewClient::new(channel.clone()).list_audit(request).await?.into_inner();
+            let request = v1::ListAuditRequest {
+                from: audit.len() as u64 + 1,
+                limit: 1_000,
+            };
+            let page = ReviewClient::new(channel.clone())
+                .list_audit(request)
+                .await?
+                .into_inner();
             if page.entries.is_empty() {
                 break;
             }
             audit.extend(page.entries);
         }
-        let request = v1::ListCustomersRequest { page_size: 10_000, ..Default::default() };
-        let customers = CustomersClient::new(channel.clone()).list_customers(request).await?;
-        let tokens = AccessClient::new(channel).list_tokens(v1::ListTokensRequest {}).await?;
+        let request = v1::ListCustomersRequest {
+            page_size: 10_000,
+            ..Default::default()
+        };
+        let customers = CustomersClient::new(channel.clone())
+            .list_customers(request)
+            .await?;
+        let tokens = AccessClient::new(channel)
+            .list_tokens(v1::ListTokensRequest {})
+            .await?;
         let (customers, tokens) = (customers.into_inner().customers, tokens.into_inner().tokens);
-        Ok(Self { audit, customers, tokens })
+        Ok(Self {
+            audit,
+            customers,
+            tokens,
+        })
     }
 }
 
@@ -150,7 +182,9 @@ pub fn keys_are_forgotten(
     if elapsed > LOG_RETENTION * 25 / 24 + Duration::from_secs(60) {
         history.add(Figure::KeysForgotten, 1);
         if oldest_key(deployment)? <= first_key {
-            history.wrong(format!("a node still has the log's first key after {elapsed:?}"));
+            history.wrong(format!(
+                "a node still has the log's first key after {elapsed:?}"
+            ));
         }
     }
     Ok(())

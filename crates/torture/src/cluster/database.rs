@@ -41,7 +41,10 @@ impl Database {
             let start = |dir: &Path| primary.standby(dir, Replication::Synchronous);
             servers.push(Server::start(logs.join("postgres-standby.log"), start)?);
         }
-        Ok(Self { servers, failed: None })
+        Ok(Self {
+            servers,
+            failed: None,
+        })
     }
 
     /// A URL that names these servers.
@@ -52,7 +55,10 @@ impl Database {
 
     /// Where the servers listen.
     pub fn addresses(&self) -> Vec<SocketAddr> {
-        self.servers.iter().map(|it| (Ipv4Addr::LOCALHOST, it.postgres.port()).into()).collect()
+        self.servers
+            .iter()
+            .map(|it| (Ipv4Addr::LOCALHOST, it.postgres.port()).into())
+            .collect()
     }
 
     /// The current primary.
@@ -71,7 +77,12 @@ impl Database {
     /// When there is no standby, or it is not promoted.
     pub fn fail_over(&mut self) -> anyhow::Result<()> {
         self.failed.insert(self.servers.remove(0)).postgres.kill();
-        Ok(self.servers.first().context("there is no standby")?.postgres.promote()?)
+        Ok(self
+            .servers
+            .first()
+            .context("there is no standby")?
+            .postgres
+            .promote()?)
     }
 
     /// The primary before the failover, if there has been one.
@@ -85,8 +96,9 @@ impl Server {
         log: PathBuf,
         start: impl FnOnce(&Path) -> std::io::Result<Postgres>,
     ) -> anyhow::Result<Self> {
-        let dir =
-            tempfile::Builder::new().prefix("interlock-postgres-").tempdir_in(PARENT_DIRECTORY)?;
+        let dir = tempfile::Builder::new()
+            .prefix("interlock-postgres-")
+            .tempdir_in(PARENT_DIRECTORY)?;
         let postgres = start(dir.path())?;
         Ok(Self { postgres, dir, log })
     }

@@ -124,9 +124,15 @@ impl Deployment {
     /// When PostgreSQL or HAProxy is missing, or a node does not start.
     pub async fn start(layout: &Layout) -> anyhow::Result<Self> {
         let Layout { program, dir, .. } = layout;
-        let (founder, policy) =
-            layout.peers.as_ref().map_or((program, POLICY), |it| (it, RELEASED_POLICY));
-        let founder = Workspace { program: founder.clone(), dir: dir.clone(), policy };
+        let (founder, policy) = layout
+            .peers
+            .as_ref()
+            .map_or((program, POLICY), |it| (it, RELEASED_POLICY));
+        let founder = Workspace {
+            program: founder.clone(),
+            dir: dir.clone(),
+            policy,
+        };
         let mut others = Consortium::found(&founder, 1 + layout.other_members, &[])?.nodes;
         let member = others.remove(0);
         let database = Database::start(dir, layout.network)?;
@@ -199,20 +205,40 @@ impl Deployment {
                 // On a busy machine, some read has nearly always just timed out.
                 let keeps_up = cluster.lag.is_some_and(|lag| lag.seconds == 0);
                 let is_harmless = |reason| keeps_up && reason == DegradedReason::ReplicationLag;
-                let is_ready = readiness.as_ref().is_some_and(|it| it.reasons().all(is_harmless));
+                let is_ready = readiness
+                    .as_ref()
+                    .is_some_and(|it| it.reasons().all(is_harmless));
                 ensure!(is_ready, "{name}: {readiness:?}, {cluster:?}");
-                ensure!(cluster.is_leader == (cluster.leader == *name), "{name}: {cluster:?}");
+                ensure!(
+                    cluster.is_leader == (cluster.leader == *name),
+                    "{name}: {cluster:?}"
+                );
                 if cluster.is_leader {
-                    ensure!(status.not_signing.is_empty(), "{name}: {}", status.not_signing);
+                    ensure!(
+                        status.not_signing.is_empty(),
+                        "{name}: {}",
+                        status.not_signing
+                    );
                     let peers = node.peers().await?;
-                    ensure!(peers.iter().all(|peer| peer.heard || peer.dialled), "{peers:?}");
+                    ensure!(
+                        peers.iter().all(|peer| peer.heard || peer.dialled),
+                        "{peers:?}"
+                    );
                 }
                 leaders.push(cluster.leader);
             }
-            ensure!(leaders.iter().all(|it| *it == leaders[0]), "the leaders are {leaders:?}");
-            NAMES.iter().position(|name| *name == leaders[0]).context("there is no leader")
+            ensure!(
+                leaders.iter().all(|it| *it == leaders[0]),
+                "the leaders are {leaders:?}"
+            );
+            NAMES
+                .iter()
+                .position(|name| *name == leaders[0])
+                .context("there is no leader")
         };
-        self.consortium.until_settled("the cluster recovers", check).await
+        self.consortium
+            .until_settled("the cluster recovers", check)
+            .await
     }
 
     /// Raises flags at another node until the leader has been replaced. Returns the longest time without an
@@ -225,7 +251,10 @@ impl Deployment {
         let (begun, mut last, mut longest) = (Instant::now(), Instant::now(), Duration::ZERO);
         while begun.elapsed() < SETTLING {
             let name = node.status().await?.cluster.unwrap_or_default().leader;
-            let successor = NAMES.iter().position(|it| *it == name).filter(|it| *it != leader);
+            let successor = NAMES
+                .iter()
+                .position(|it| *it == name)
+                .filter(|it| *it != leader);
             let request = Fresh::next().flag();
             let raise = async || Ok(node.platform().await?.raise_flags(request.clone()).await?);
             settled("writes resume", raise).await?;
@@ -245,7 +274,10 @@ impl Deployment {
     pub async fn step_down(&self, node: usize, to: &str) -> anyhow::Result<()> {
         let mut cluster = ClusterClient::new(self.nodes()[node].connect().await?);
         settled("a standby can take over", async || {
-            match cluster.step_down(StepDownRequest { to: to.to_owned() }).await {
+            match cluster
+                .step_down(StepDownRequest { to: to.to_owned() })
+                .await
+            {
                 // A node that has just started has yet to register as eligible.
                 Err(status) if status.code() == Code::FailedPrecondition => Err(status.into()),
                 answer => Ok(answer.map(drop).context("step-down")),
@@ -284,7 +316,9 @@ impl Deployment {
     /// When it has no process.
     pub fn signal(&self, node: usize, signal: Signal) -> anyhow::Result<()> {
         self.sites[node].toggle();
-        let process = self.nodes()[node].process_id().context("the node does not run")?;
+        let process = self.nodes()[node]
+            .process_id()
+            .context("the node does not run")?;
         Ok(kill_process(process, signal)?)
     }
 }
@@ -317,7 +351,11 @@ async fn configure(
         metrics: route(metrics, &mut from_proxy).await?,
     };
     // With the default, most answers on a busy machine would be degraded, and so not be checked.
-    let read_timeout = if network == Network::Faulty { "read_timeout = '200ms'\n" } else { "" };
+    let read_timeout = if network == Network::Faulty {
+        "read_timeout = '200ms'\n"
+    } else {
+        ""
+    };
     let text = format!(
         "listen = '{members}'\n{}listen = '{api}'\ntokens = 'disk/tokens.toml'\ndrain = '1s'\n\
          [metrics]\nlisten = '{metrics}'\n\
@@ -330,5 +368,14 @@ async fn configure(
         LOG_RETENTION.as_secs(),
     );
     std::fs::write(node.home.join("node.toml"), text)?;
-    Ok((Site { api, to_database, from_siblings, from_proxy, changes: AtomicU64::new(0) }, backend))
+    Ok((
+        Site {
+            api,
+            to_database,
+            from_siblings,
+            from_proxy,
+            changes: AtomicU64::new(0),
+        },
+        backend,
+    ))
 }

@@ -45,14 +45,18 @@ impl Fact {
     /// When the node is unavailable.
     pub async fn ask(&self, deployment: &Deployment, node: usize) -> Result<Answer, Status> {
         match self.read(deployment, node).await {
-            Ok((agrees, freshness)) => {
-                Ok(Answer { agrees, is_degraded: is_degraded(freshness.as_ref()) })
-            }
+            Ok((agrees, freshness)) => Ok(Answer {
+                agrees,
+                is_degraded: is_degraded(freshness.as_ref()),
+            }),
             Err(status) if is_transient(&status) => Err(status),
             Err(status) => {
                 let agrees =
                     matches!(self, Self::Revocation(..)) && status.code() == Code::Unauthenticated;
-                Ok(Answer { agrees, is_degraded: false })
+                Ok(Answer {
+                    agrees,
+                    is_degraded: false,
+                })
             }
         }
     }
@@ -80,7 +84,10 @@ impl Fact {
             }
             Self::Application(subject) => {
                 let answer = platform.explain(subject.explain()).await?.into_inner();
-                (answer.counts.is_some_and(|counts| counts.lenders == 1), answer.freshness)
+                (
+                    answer.counts.is_some_and(|counts| counts.lenders == 1),
+                    answer.freshness,
+                )
             }
             Self::Override(subject) => {
                 let answer = platform.lookup(subject.lookup()).await?.into_inner();
@@ -88,9 +95,15 @@ impl Fact {
                 (measures.eq([OVERRIDDEN]), answer.freshness)
             }
             Self::Customer(subject) => {
-                let answer = platform.lookup(subject.customer_lookup()).await?.into_inner();
+                let answer = platform
+                    .lookup(subject.customer_lookup())
+                    .await?
+                    .into_inner();
                 let identifiers = answer.applicants.into_iter().flat_map(|it| it.identifiers);
-                (identifiers.map(|it| it.subject).eq([subject.tag()]), answer.freshness)
+                (
+                    identifiers.map(|it| it.subject).eq([subject.tag()]),
+                    answer.freshness,
+                )
             }
             Self::Token(subject, text) | Self::Revocation(subject, text) => {
                 let mut request = Request::new(subject.lookup());

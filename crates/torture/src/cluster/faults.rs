@@ -49,7 +49,12 @@ impl Injector<'_> {
         }
         let victim = (self.leader + planned.victim) % NODES;
         let node = &deployment.nodes()[victim];
-        ensure!(!node.has_ended()?, "{} exited:\n{}", node.name, node.log_end());
+        ensure!(
+            !node.has_ended()?,
+            "{} exited:\n{}",
+            node.name,
+            node.log_end()
+        );
         self.note(format!("{}: {planned:?}", node.name))?;
         self.history.add(figure(planned.fault), 1);
         match planned.fault {
@@ -95,9 +100,12 @@ impl Injector<'_> {
         let relays: Vec<_> = match fault {
             Fault::CutDatabase => site.to_database.iter().collect(),
             Fault::CutSiblings => sites.iter().flat_map(|site| &site.from_siblings).collect(),
-            _ => {
-                site.to_database.iter().chain(&site.from_siblings).chain(&site.from_proxy).collect()
-            }
+            _ => site
+                .to_database
+                .iter()
+                .chain(&site.from_siblings)
+                .chain(&site.from_proxy)
+                .collect(),
         };
         for relay in relays {
             relay.set(link);
@@ -108,7 +116,12 @@ impl Injector<'_> {
     async fn endure(&mut self, planned: Planned) -> anyhow::Result<()> {
         if planned.awaits_effect && planned.victim == 0 && planned.fault != Fault::CutSiblings {
             let (pause, successor) = self.deployment.pause_of_writes(self.leader).await?;
-            self.paused(Figure::Takeovers, Figure::LongestTakeoverMs, pause, successor)?;
+            self.paused(
+                Figure::Takeovers,
+                Figure::LongestTakeoverMs,
+                pause,
+                successor,
+            )?;
         }
         sleep(planned.duration).await;
         Ok(())
@@ -120,7 +133,12 @@ impl Injector<'_> {
     ) -> anyhow::Result<()> {
         let pause = self.deployment.pause_of_writes(self.leader);
         let ((), (pause, successor)) = tokio::try_join!(request, pause)?;
-        self.paused(Figure::Handovers, Figure::LongestHandoverMs, pause, successor)
+        self.paused(
+            Figure::Handovers,
+            Figure::LongestHandoverMs,
+            pause,
+            successor,
+        )
     }
 
     fn paused(
@@ -133,7 +151,10 @@ impl Injector<'_> {
         self.history.count(count, longest, pause);
         self.leader = successor;
         let name = &self.deployment.nodes()[successor].name;
-        self.note(format!("writes paused for {} ms, and {name} leads", pause.as_millis()))
+        self.note(format!(
+            "writes paused for {} ms, and {name} leads",
+            pause.as_millis()
+        ))
     }
 
     async fn interrupt_database(&mut self, planned: Planned) -> anyhow::Result<()> {
@@ -155,7 +176,11 @@ impl Injector<'_> {
         self.note("the database is up")?;
         let begun = Instant::now();
         self.leader = self.deployment.recovered().await?;
-        self.history.count(Figure::Recoveries, Figure::LongestRecoveryMs, begun.elapsed());
+        self.history.count(
+            Figure::Recoveries,
+            Figure::LongestRecoveryMs,
+            begun.elapsed(),
+        );
         Ok(())
     }
 
@@ -166,15 +191,25 @@ impl Injector<'_> {
             let write = ReviewClient::new(node.connect().await?)
                 .r#override(Fresh::next().overriding())
                 .await;
-            let is_unavailable = write.as_ref().is_err_and(|it| it.code() == Code::Unavailable);
-            ensure!(is_unavailable, "{name} answers a write without the database: {write:?}");
-            settled(&format!("{name} says that it has no database"), async || {
-                let readiness = look_up(node).await?.freshness.and_then(|it| it.readiness);
-                let readiness = readiness.context("the answer has no readiness")?;
-                let says_so = readiness.reasons().any(|it| it == DegradedReason::NoDatabase);
-                ensure!(says_so, "{readiness:?}");
-                Ok(())
-            })
+            let is_unavailable = write
+                .as_ref()
+                .is_err_and(|it| it.code() == Code::Unavailable);
+            ensure!(
+                is_unavailable,
+                "{name} answers a write without the database: {write:?}"
+            );
+            settled(
+                &format!("{name} says that it has no database"),
+                async || {
+                    let readiness = look_up(node).await?.freshness.and_then(|it| it.readiness);
+                    let readiness = readiness.context("the answer has no readiness")?;
+                    let says_so = readiness
+                        .reasons()
+                        .any(|it| it == DegradedReason::NoDatabase);
+                    ensure!(says_so, "{readiness:?}");
+                    Ok(())
+                },
+            )
             .await?;
             let answer = apply(node).await?;
             ensure!(

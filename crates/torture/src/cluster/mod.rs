@@ -99,9 +99,19 @@ impl Round {
 
     /// The violations, and how to repeat the round.
     pub fn report(&self, wrong: &[String]) -> String {
-        let Self { seed, faults, reads, peers, upgrade_from, dir, .. } = self;
-        let mut again =
-            format!("scripts/torture --cluster {faults} --round {} --seed {seed}", faults.max(&1));
+        let Self {
+            seed,
+            faults,
+            reads,
+            peers,
+            upgrade_from,
+            dir,
+            ..
+        } = self;
+        let mut again = format!(
+            "scripts/torture --cluster {faults} --round {} --seed {seed}",
+            faults.max(&1)
+        );
         if *reads == Reads::Local {
             again += " --reads local";
         }
@@ -125,16 +135,34 @@ impl Round {
         let mut load = Load::start(&deployment.consortium, history, 1, &mut dice);
         let writers = start_writers(deployment, history, &mut dice, &load.stopped());
         for node in 0..NODES {
-            load.add(probes::probe(deployment.clone(), history.clone(), node, load.stopped()));
+            load.add(probes::probe(
+                deployment.clone(),
+                history.clone(),
+                node,
+                load.stopped(),
+            ));
         }
 
         let log = File::create(self.dir.join("faults.log"))?;
-        let mut injector = Injector { deployment, history, log, leader: 0 };
+        let mut injector = Injector {
+            deployment,
+            history,
+            log,
+            leader: 0,
+        };
         let schedule = schedule::schedule(self.seed, self.faults);
         for node in 0..NODES {
             if let Some(from) = &self.upgrade_from {
-                upgrade_node(Upgrade { from, to: &self.program }, node, deployment, history)
-                    .await?;
+                upgrade_node(
+                    Upgrade {
+                        from,
+                        to: &self.program,
+                    },
+                    node,
+                    deployment,
+                    history,
+                )
+                .await?;
             }
             let part = |node: usize| schedule.len() * node / NODES;
             for planned in &schedule[part(node)..part(node + 1)] {
@@ -150,19 +178,32 @@ impl Round {
         check::facts_hold(deployment, history, &facts).await?;
         check::stores_are_equal(deployment, history).await?;
         let counted = history.figures();
-        let (reads, degraded) =
-            (counted.of(Figure::ReadsAfterWrites), counted.of(Figure::ReadsDegraded));
+        let (reads, degraded) = (
+            counted.of(Figure::ReadsAfterWrites),
+            counted.of(Figure::ReadsDegraded),
+        );
         // Otherwise a cluster could pass by marking every answer.
-        ensure!(degraded * 10 < reads * 9, "{degraded} of {reads} answers were degraded");
+        ensure!(
+            degraded * 10 < reads * 9,
+            "{degraded} of {reads} answers were degraded"
+        );
         check::keys_are_forgotten(deployment, history, first_key, begun.elapsed())?;
 
         // These come last, and without followers, because a restore invalidates cursors.
-        let operator = Operator { deployment, history, program: &self.program, dir: &self.dir };
+        let operator = Operator {
+            deployment,
+            history,
+            program: &self.program,
+            dir: &self.dir,
+        };
         for procedure in self.procedures {
             operator.prepare(*procedure).await?;
             let (stop, stopped) = watch::channel(false);
             let writers = start_writers(deployment, history, &mut dice, &stopped);
-            operator.perform(*procedure).await.with_context(|| format!("{procedure:?}"))?;
+            operator
+                .perform(*procedure)
+                .await
+                .with_context(|| format!("{procedure:?}"))?;
             stop.send_replace(true);
             facts.extend(writers.join_all().await.concat());
         }
@@ -183,12 +224,17 @@ fn start_writers(
     stopped: &watch::Receiver<bool>,
 ) -> JoinSet<Vec<Fact>> {
     let writer = |_| Writer::new(deployment.clone(), history.clone(), Dice::new(dice.next()));
-    (0..WRITERS).map(writer).map(|writer| writer.run(stopped.clone())).collect()
+    (0..WRITERS)
+        .map(writer)
+        .map(|writer| writer.run(stopped.clone()))
+        .collect()
 }
 
 /// The time limits that were exceeded. They depend on the machine, so tests only print them.
 pub fn exceeded_limits(figures: &Figures) -> Vec<String> {
-    let exceeded = LIMITS.into_iter().filter(|(figure, limit)| figures.of(*figure) > *limit);
+    let exceeded = LIMITS
+        .into_iter()
+        .filter(|(figure, limit)| figures.of(*figure) > *limit);
     exceeded
         .map(|(figure, limit)| format!("{}: {}, limit {limit}", figure.text(), figures.of(figure)))
         .collect()

@@ -35,19 +35,30 @@ pub async fn probe(
         }
         let (run, begun) = (site.current_run(), Instant::now());
         let (result, count, longest) = if is_lookup {
-            (look_up(node).await.map(drop), Figure::ProbedLookUps, Figure::SlowestLookUpMs)
+            (
+                look_up(node).await.map(drop),
+                Figure::ProbedLookUps,
+                Figure::SlowestLookUpMs,
+            )
         } else {
             let answer = apply(node).await;
             let is_unrecorded = answer.as_ref().is_ok_and(|it| it.recorded == Some(false));
             history.add(Figure::Unrecorded, u64::from(is_unrecorded));
-            (answer.map(drop), Figure::ProbedApplications, Figure::SlowestApplicationMs)
+            (
+                answer.map(drop),
+                Figure::ProbedApplications,
+                Figure::SlowestApplicationMs,
+            )
         };
         let must_answer = run.is_some() && run == answering && run == site.current_run();
         match result {
             Ok(()) if must_answer => history.count(count, longest, begun.elapsed()),
             Ok(()) => answering = run,
             Err(status) if must_answer => {
-                history.wrong(timestamped(format!("{} fails {count:?}: {status}", node.name)));
+                history.wrong(timestamped(format!(
+                    "{} fails {count:?}: {status}",
+                    node.name
+                )));
             }
             Err(_) => {}
         }
@@ -60,7 +71,12 @@ pub async fn probe(
 /// # Errors
 /// When the call fails.
 pub async fn look_up(node: &Node) -> Result<v1::LookupResponse, Status> {
-    Ok(node.platform().await?.lookup(Fresh::next().lookup()).await?.into_inner())
+    Ok(node
+        .platform()
+        .await?
+        .lookup(Fresh::next().lookup())
+        .await?
+        .into_inner())
 }
 
 /// Checks a new application, which need not be recorded.
@@ -68,7 +84,12 @@ pub async fn look_up(node: &Node) -> Result<v1::LookupResponse, Status> {
 /// # Errors
 /// When the call fails.
 pub async fn apply(node: &Node) -> Result<v1::CheckApplicationResponse, Status> {
-    let request =
-        v1::CheckApplicationRequest { allow_unrecorded: true, ..Fresh::next().application() };
-    Ok(ActivitiesClient::new(node.connect().await?).check_application(request).await?.into_inner())
+    let request = v1::CheckApplicationRequest {
+        allow_unrecorded: true,
+        ..Fresh::next().application()
+    };
+    Ok(ActivitiesClient::new(node.connect().await?)
+        .check_application(request)
+        .await?
+        .into_inner())
 }

@@ -82,9 +82,10 @@ impl Operator<'_> {
             Procedure::RotatePepper => self.rotate_pepper().await.map(|()| Figure::PepperRotations),
             Procedure::ChangeCharter => self.change_charter().map(|()| Figure::CharterChanges),
             Procedure::RotateKey => self.rotate_key().await.map(|()| Figure::KeyRotations),
-            Procedure::ReturnPrimary => {
-                self.return_primary().await.map(|()| Figure::ReturnedPrimaries)
-            }
+            Procedure::ReturnPrimary => self
+                .return_primary()
+                .await
+                .map(|()| Figure::ReturnedPrimaries),
             Procedure::RestoreDatabase => self.restore().await.map(|()| Figure::DatabaseRestores),
         };
         self.history.add(figure?, 1);
@@ -97,12 +98,23 @@ impl Operator<'_> {
             self.restart(index).await?;
         }
         let standby = (self.deployment.recovered().await? + 1) % NODES;
-        self.amend(standby, "pepper", "--pepper pepper-2.key --effective-from +1s")
+        self.amend(
+            standby,
+            "pepper",
+            "--pepper pepper-2.key --effective-from +1s",
+        )
     }
 
     fn add_pepper(&self, node: &Node) -> anyhow::Result<()> {
-        std::fs::copy(self.dir.join("pepper-2.key"), node.home.join("pepper-2.key"))?;
-        edit(node, "pepper = \"pepper.key\"", "pepper = { 1 = 'pepper.key', 2 = 'pepper-2.key' }")
+        std::fs::copy(
+            self.dir.join("pepper-2.key"),
+            node.home.join("pepper-2.key"),
+        )?;
+        edit(
+            node,
+            "pepper = \"pepper.key\"",
+            "pepper = { 1 = 'pepper.key', 2 = 'pepper-2.key' }",
+        )
     }
 
     fn change_charter(&self) -> anyhow::Result<()> {
@@ -132,11 +144,19 @@ impl Operator<'_> {
             let node = &self.deployment.nodes()[index];
             if index != order[0] {
                 let step = &self.offline(first, "key rotate")?["step"];
-                ensure!(step == "RESTART", "{step}, although {} has the old key", node.name);
+                ensure!(
+                    step == "RESTART",
+                    "{step}, although {} has the old key",
+                    node.name
+                );
                 for file in [&key, &charter] {
                     std::fs::copy(first.home.join(file), node.home.join(file))?;
                 }
-                edit(node, "feed_key = \"feed.key\"", &format!("feed = 2\nfeed_key = '{key}'"))?;
+                edit(
+                    node,
+                    "feed_key = \"feed.key\"",
+                    &format!("feed = 2\nfeed_key = '{key}'"),
+                )?;
                 edit(node, "charter.toml", &charter)?;
             }
             self.restart(index).await?;
@@ -152,7 +172,9 @@ impl Operator<'_> {
         self.write_override().await?;
         {
             let mut database = self.deployment.database();
-            let failed = database.failed_primary().context("there has been no failover")?;
+            let failed = database
+                .failed_primary()
+                .context("there has been no failover")?;
             failed.restart()?;
             failed.set("synchronous_standby_names", "")?;
         }
@@ -161,10 +183,17 @@ impl Operator<'_> {
         }
         // Meanwhile the old primary is the only server that accepts writes.
         self.deployment.database().primary().stop();
-        self.all_report("the old primary's log is halted", |it| !it.diverged.is_empty()).await?;
+        self.all_report("the old primary's log is halted", |it| {
+            !it.diverged.is_empty()
+        })
+        .await?;
         self.deployment.database().primary().restart()?;
         self.deployment.recovered().await?;
-        self.deployment.database().failed_primary().context("it has returned")?.kill();
+        self.deployment
+            .database()
+            .failed_primary()
+            .context("it has returned")?
+            .kill();
         Ok(())
     }
 
@@ -186,13 +215,19 @@ impl Operator<'_> {
         })
         .await?;
         let answer = fact.ask(deployment, stale).await?;
-        ensure!(answer.is_degraded && !answer.agrees, "the stale node answers {answer:?}");
+        ensure!(
+            answer.is_degraded && !answer.agrees,
+            "the stale node answers {answer:?}"
+        );
         others().try_for_each(|index| deployment.start_node(index))?;
-        let statuses =
-            self.all_report("what they hold", |it| it.diverged.contains("Since then")).await?;
+        let statuses = self
+            .all_report("what they hold", |it| it.diverged.contains("Since then"))
+            .await?;
 
         // Nothing was written since the restore, so all nodes are on one history.
-        let kept = (0..NODES).max_by_key(|index| statuses[*index].applied_step).unwrap_or(0);
+        let kept = (0..NODES)
+            .max_by_key(|index| statuses[*index].applied_step)
+            .unwrap_or(0);
         for index in 0..NODES {
             deployment.stop(index).await?;
         }
@@ -204,9 +239,15 @@ impl Operator<'_> {
             ensure!(joined["discarded"].is_null(), "{joined}");
             deployment.start_node(index)?;
         }
-        let acknowledge =
-            format!("store acknowledge --reason torture --node {}", nodes[kept].url());
-        settled("the loss is acknowledged", async || self.interlock(&acknowledge)).await.map(drop)
+        let acknowledge = format!(
+            "store acknowledge --reason torture --node {}",
+            nodes[kept].url()
+        );
+        settled("the loss is acknowledged", async || {
+            self.interlock(&acknowledge)
+        })
+        .await
+        .map(drop)
     }
 
     /// Waits until every node's status fulfils a condition, and returns them.
@@ -233,7 +274,9 @@ impl Operator<'_> {
         let request = subject.overriding();
         settled("an override is written", async || {
             let channel = nodes.next().context("there are nodes")?.connect().await?;
-            ReviewClient::new(channel).r#override(request.clone()).await?;
+            ReviewClient::new(channel)
+                .r#override(request.clone())
+                .await?;
             Ok(Fact::Override(subject))
         })
         .await
@@ -244,12 +287,17 @@ impl Operator<'_> {
         self.deployment.stop(index).await?;
         self.deployment.start_node(index)?;
         let node = &self.deployment.nodes()[index];
-        settled("the node answers", async || Ok(node.status().await?)).await.map(drop)
+        settled("the node answers", async || Ok(node.status().await?))
+            .await
+            .map(drop)
     }
 
     fn amend(&self, node: usize, name: &str, change: &str) -> anyhow::Result<()> {
         let (node, file) = (&self.deployment.nodes()[node], format!("{name}.toml"));
-        self.interlock(&format!("charter propose {change} --out {file} --node {}", node.url()))?;
+        self.interlock(&format!(
+            "charter propose {change} --out {file} --node {}",
+            node.url()
+        ))?;
         self.apply(node, &file)
     }
 
@@ -257,8 +305,10 @@ impl Operator<'_> {
     fn apply(&self, node: &Node, file: &str) -> anyhow::Result<()> {
         let mut apply = format!("charter apply {file} --late --node {}", node.url());
         for Node { member, .. } in &self.deployment.consortium.nodes[NODES - 1..] {
-            let (key, out) =
-                (format!("governance/{member}/governance.key"), format!("{file}.{member}"));
+            let (key, out) = (
+                format!("governance/{member}/governance.key"),
+                format!("{file}.{member}"),
+            );
             self.interlock(&format!(
                 "charter sign {file} --late --member {member} --key {key} --out {out}"
             ))?;
@@ -268,13 +318,19 @@ impl Operator<'_> {
     }
 
     fn offline(&self, node: &Node, words: &str) -> anyhow::Result<Value> {
-        self.interlock(&format!("{words} --config {}", node.home.join("node.toml").display()))
+        self.interlock(&format!(
+            "{words} --config {}",
+            node.home.join("node.toml").display()
+        ))
     }
 
     /// Runs a command in the consortium's directory. Its words are separated by spaces.
     fn interlock(&self, words: &str) -> anyhow::Result<Value> {
         let mut command = command(self.program);
-        command.current_dir(self.dir).args(["-o", "json"]).args(words.split(' '));
+        command
+            .current_dir(self.dir)
+            .args(["-o", "json"])
+            .args(words.split(' '));
         Ok(serde_json::from_str(&run(&mut command)?)?)
     }
 }

@@ -46,7 +46,10 @@ impl Fresh {
             severity: v1::Severity::Low.into(),
             confidence: 100,
         };
-        v1::RaiseFlagsRequest { idempotency_key: self.name(), ..raising(0, &[flag]) }
+        v1::RaiseFlagsRequest {
+            idempotency_key: self.name(),
+            ..raising(0, &[flag])
+        }
     }
 
     /// Withdraws that flag.
@@ -76,13 +79,23 @@ impl Fresh {
     /// Registers it as a customer.
     pub fn customer(self) -> v1::AddCustomersRequest {
         let identifiers = vec![subject(self.0)];
-        let customer = v1::Customer { reference: self.name(), identifiers, group: String::new() };
-        v1::AddCustomersRequest { customers: vec![customer], ..Default::default() }
+        let customer = v1::Customer {
+            reference: self.name(),
+            identifiers,
+            group: String::new(),
+        };
+        v1::AddCustomersRequest {
+            customers: vec![customer],
+            ..Default::default()
+        }
     }
 
     /// Checks its application.
     pub fn application(self) -> v1::CheckApplicationRequest {
-        let applicant = v1::Applicant { identifiers: vec![subject(self.0)], ..Default::default() };
+        let applicant = v1::Applicant {
+            identifiers: vec![subject(self.0)],
+            ..Default::default()
+        };
         v1::CheckApplicationRequest {
             applicant: Some(applicant),
             id_type: v1::IdType::IdNumber.into(),
@@ -93,17 +106,29 @@ impl Fresh {
 
     /// Looks it up.
     pub fn lookup(self) -> v1::LookupRequest {
-        v1::LookupRequest { subjects: vec![subject(self.0)], ..Default::default() }
+        v1::LookupRequest {
+            subjects: vec![subject(self.0)],
+            ..Default::default()
+        }
     }
 
     /// Looks it up by its customer reference.
     pub fn customer_lookup(self) -> v1::LookupRequest {
-        let applicant = v1::Applicant { customer: self.name(), ..Default::default() };
-        v1::LookupRequest { applicants: vec![applicant], ..Default::default() }
+        let applicant = v1::Applicant {
+            customer: self.name(),
+            ..Default::default()
+        };
+        v1::LookupRequest {
+            applicants: vec![applicant],
+            ..Default::default()
+        }
     }
 
     /// Asks for its flags and applications.
     pub fn explain(self) -> v1::ExplainRequest {
-        v1::ExplainRequest { subject: Some(subject(self.0)), ..Default::default() }
+        v1::ExplainRequest {
+            subject: Some(subject(self.0)),
+            ..Default::default()
+        }
     }
 }

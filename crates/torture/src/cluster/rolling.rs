@@ -32,7 +32,12 @@ pub(super) async fn without_failed_calls(
     history: &History,
     restart: impl Future<Output = anyhow::Result<()>>,
 ) -> anyhow::Result<()> {
-    let roles = [v1::Role::Lookup, v1::Role::Flag, v1::Role::Apply, v1::Role::Review];
+    let roles = [
+        v1::Role::Lookup,
+        v1::Role::Flag,
+        v1::Role::Apply,
+        v1::Role::Review,
+    ];
     let request = v1::CreateTokenRequest {
         name: Fresh::next().name(),
         roles: roles.map(Into::into).into(),
@@ -41,12 +46,21 @@ pub(super) async fn without_failed_calls(
     let mut access = AccessClient::new(deployment.nodes()[0].connect().await?);
     let token = access.create_token(request).await?.into_inner().text;
     let connect = |addresses: String| {
-        let options = Options { token: Some(token.clone()), ..Options::default() };
+        let options = Options {
+            token: Some(token.clone()),
+            ..Options::default()
+        };
         Client::connect_lazy(&addresses.parse()?, options)
     };
-    let all: Vec<_> = deployment.sites.iter().map(|site| format!("http://{}", site.api)).collect();
-    let (direct, proxied) =
-        (connect(all.join(","))?, connect(format!("http://{}", deployment.api))?);
+    let all: Vec<_> = deployment
+        .sites
+        .iter()
+        .map(|site| format!("http://{}", site.api))
+        .collect();
+    let (direct, proxied) = (
+        connect(all.join(","))?,
+        connect(format!("http://{}", deployment.api))?,
+    );
 
     let (stop, stopped) = watch::channel(false);
     let restart = async {
@@ -54,7 +68,12 @@ pub(super) async fn without_failed_calls(
         stop.send_replace(true);
         result
     };
-    tokio::join!(restart, call(&direct, history, &stopped), call(&proxied, history, &stopped)).0
+    tokio::join!(
+        restart,
+        call(&direct, history, &stopped),
+        call(&proxied, history, &stopped)
+    )
+    .0
 }
 
 async fn restart_each(deployment: &Deployment) -> anyhow::Result<()> {
@@ -80,7 +99,9 @@ async fn call(client: &Client, history: &History, stopped: &watch::Receiver<bool
         };
         history.add(Figure::RollingCalls, 1);
         if let Err(error) = result {
-            history.wrong(timestamped(format!("a rolling restart fails a call: {error}")));
+            history.wrong(timestamped(format!(
+                "a rolling restart fails a call: {error}"
+            )));
         }
         sleep(PAUSE).await;
     }

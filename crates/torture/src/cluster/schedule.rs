@@ -82,10 +82,18 @@ pub fn schedule(seed: u64, count: usize) -> Vec<Planned> {
             Fault::Kill | Fault::Freeze | Fault::CutDatabase | Fault::CutSiblings | Fault::Isolate
         );
         let is_random = first.is_none();
-        let victim = if is_random { dice.weighted(&[(0, 4), (1, 1), (2, 1)]) } else { 0 };
+        let victim = if is_random {
+            dice.weighted(&[(0, 4), (1, 1), (2, 1)])
+        } else {
+            0
+        };
         let awaits_recovery = !(is_random && may_overlap && dice.permille(200));
         let awaits_effect = awaits_recovery && !(is_random && dice.permille(250));
-        let longest = if awaits_effect || victim > 0 { MAX_EXTRA_MS } else { MAX_BRIEF_MS };
+        let longest = if awaits_effect || victim > 0 {
+            MAX_EXTRA_MS
+        } else {
+            MAX_BRIEF_MS
+        };
         let planned = Planned {
             fault,
             victim,

@@ -24,8 +24,11 @@ pub async fn upgrade_node(
     deployment: &Deployment,
     history: &History,
 ) -> anyhow::Result<()> {
-    let programs: &[_] =
-        if node == ROLLS_BACK { &[upgrade.to, upgrade.from, upgrade.to] } else { &[upgrade.to] };
+    let programs: &[_] = if node == ROLLS_BACK {
+        &[upgrade.to, upgrade.from, upgrade.to]
+    } else {
+        &[upgrade.to]
+    };
     // Except at the last node, this one still runs the older program.
     let next = (node + 1) % NODES;
     let restarts = async {
@@ -51,7 +54,9 @@ pub async fn upgrade_node(
 /// Makes a node the leader, and waits until callers have written under it and read at all nodes.
 async fn lead(node: usize, deployment: &Deployment, history: &History) -> anyhow::Result<()> {
     while deployment.recovered().await? != node {
-        deployment.step_down(node, &deployment.nodes()[node].name).await?;
+        deployment
+            .step_down(node, &deployment.nodes()[node].name)
+            .await?;
     }
     let reads = || history.figures().of(Figure::ReadsAfterWrites);
     let enough = reads() + READS_PER_LEADER;

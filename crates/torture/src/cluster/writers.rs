@@ -41,7 +41,13 @@ pub struct Writer {
 impl Writer {
     /// A caller that has written nothing yet.
     pub fn new(deployment: Arc<Deployment>, history: Arc<History>, dice: Dice) -> Self {
-        Self { deployment, history, dice, facts: Vec::new(), reads: JoinSet::new() }
+        Self {
+            deployment,
+            history,
+            dice,
+            facts: Vec::new(),
+            reads: JoinSet::new(),
+        }
     }
 
     /// Writes until it is told to stop. Returns all that must still be true.
@@ -51,7 +57,9 @@ impl Writer {
             match self.write(subject).await {
                 Ok(Some(fact)) => self.established(fact),
                 Ok(None) => {}
-                Err(error) => self.history.wrong(timestamped(format!("{subject:?}: {error:#}"))),
+                Err(error) => self
+                    .history
+                    .wrong(timestamped(format!("{subject:?}: {error:#}"))),
             }
             while self.reads.try_join_next().is_some() {}
             sleep(Duration::from_millis(self.dice.below(PAUSE_MS))).await;
@@ -64,9 +72,16 @@ impl Writer {
         Ok(Some(match self.dice.below(12) {
             0..=2 => {
                 let flag = |channel| async move {
-                    PlatformClient::new(channel).raise_flags(subject.flag()).await
+                    PlatformClient::new(channel)
+                        .raise_flags(subject.flag())
+                        .await
                 };
-                let raised = self.retry(flag).await?.statements.pop().context("no statement")?;
+                let raised = self
+                    .retry(flag)
+                    .await?
+                    .statements
+                    .pop()
+                    .context("no statement")?;
                 self.established(Fact::Flag(subject));
                 let request = &subject.withdrawal(raised);
                 self.retry(|channel| async {
@@ -85,14 +100,18 @@ impl Writer {
             }
             6 | 7 => {
                 self.retry(|channel| async move {
-                    CustomersClient::new(channel).add_customers(subject.customer()).await
+                    CustomersClient::new(channel)
+                        .add_customers(subject.customer())
+                        .await
                 })
                 .await?;
                 Fact::Customer(subject)
             }
             8 => {
                 self.retry(|channel| async move {
-                    ActivitiesClient::new(channel).check_application(subject.application()).await
+                    ActivitiesClient::new(channel)
+                        .check_application(subject.application())
+                        .await
                 })
                 .await?;
                 Fact::Application(subject)
@@ -109,8 +128,11 @@ impl Writer {
             roles: vec![v1::Role::Lookup.into()],
             ..Default::default()
         };
-        let create =
-            |channel| async { AccessClient::new(channel).create_token(request.clone()).await };
+        let create = |channel| async {
+            AccessClient::new(channel)
+                .create_token(request.clone())
+                .await
+        };
         let text = match self.retry(create).await {
             Err(status) if status.code() == Code::AlreadyExists => return Ok(None),
             created => created?.text,
@@ -119,7 +141,9 @@ impl Writer {
             return Ok(Some(Fact::Token(subject, text)));
         }
         let revoke = |channel| async move {
-            let request = v1::RevokeTokenRequest { name: subject.name() };
+            let request = v1::RevokeTokenRequest {
+                name: subject.name(),
+            };
             AccessClient::new(channel).revoke_token(request).await
         };
         match self.retry(revoke).await {
@@ -176,10 +200,15 @@ impl Writer {
             let (deployment, history) = (self.deployment.clone(), self.history.clone());
             let fact = fact.clone();
             self.reads.spawn(async move {
-                let Ok(answer) = fact.ask(&deployment, node).await else { return };
+                let Ok(answer) = fact.ask(&deployment, node).await else {
+                    return;
+                };
                 history.add(Figure::ReadsAfterWrites, 1);
                 history.add(Figure::ReadsDegraded, u64::from(answer.is_degraded));
-                history.add(Figure::ReadsStale, u64::from(answer.is_degraded && !answer.agrees));
+                history.add(
+                    Figure::ReadsStale,
+                    u64::from(answer.is_degraded && !answer.agrees),
+                );
                 if !answer.agrees && !answer.is_degraded {
                     let name = &deployment.nodes()[node].name;
                     history.wrong(timestamped(format!("{name} {STALE}: {fact:?}")));

@@ -75,7 +75,9 @@ impl File {
     pub(super) fn sync(&mut self) {
         self.synced.blocks.truncate(self.now.blocks.len());
         for block in std::mem::take(&mut self.changed) {
-            let Some(now) = self.now.blocks.get(block) else { break };
+            let Some(now) = self.now.blocks.get(block) else {
+                break;
+            };
             match self.synced.blocks.get_mut(block) {
                 Some(synced) => *synced = now.clone(),
                 // Every block behind the synced ones has changed, and they come in order.
@@ -102,7 +104,9 @@ impl File {
         left.resize(if reached(0) { self.now.size } else { left.size });
         for (block, first) in self.changed.iter().zip((0..).step_by(BLOCK / SECTOR)) {
             let both = (self.now.blocks.get(*block), left.blocks.get_mut(*block));
-            let (Some(now), Some(left)) = both else { continue };
+            let (Some(now), Some(left)) = both else {
+                continue;
+            };
             for (at, sector) in (0..BLOCK).step_by(SECTOR).zip(first..) {
                 let range = at..at + SECTOR;
                 if now[range.clone()] != left[range.clone()] && reached(sector) {
@@ -112,14 +116,26 @@ impl File {
         }
         // Behind its end are zeros again.
         left.resize(left.size);
-        let lost = self.changed.iter().map(|block| self.now.differing_sectors(&left, *block)).sum();
-        (Self { now: left.clone(), synced: left, changed: BTreeSet::new() }, lost)
+        let lost = self
+            .changed
+            .iter()
+            .map(|block| self.now.differing_sectors(&left, *block))
+            .sum();
+        (
+            Self {
+                now: left.clone(),
+                synced: left,
+                changed: BTreeSet::new(),
+            },
+            lost,
+        )
     }
 }
 
 impl Content {
     fn resize(&mut self, size: usize) {
-        self.blocks.resize_with(size.div_ceil(BLOCK), || Arc::new([0; BLOCK]));
+        self.blocks
+            .resize_with(size.div_ceil(BLOCK), || Arc::new([0; BLOCK]));
         if !size.is_multiple_of(BLOCK)
             && let Some(last) = self.blocks.last_mut()
             && last[size % BLOCK..].iter().any(|byte| *byte != 0)
@@ -135,6 +151,8 @@ impl Content {
         let of = |content: &Self| content.blocks.get(block).unwrap_or(&zeros).clone();
         let (ours, theirs) = (of(self), of(other));
         let sectors = ours.chunks(SECTOR).zip(theirs.chunks(SECTOR));
-        sectors.map(|(ours, theirs)| u64::from(ours != theirs)).sum()
+        sectors
+            .map(|(ours, theirs)| u64::from(ours != theirs))
+            .sum()
     }
 }

@@ -43,7 +43,11 @@ fn attributes(of: Attributes) -> FileAttr {
 }
 
 fn kind(of: Attributes) -> FileType {
-    if of.is_directory { FileType::Directory } else { FileType::RegularFile }
+    if of.is_directory {
+        FileType::Directory
+    } else {
+        FileType::RegularFile
+    }
 }
 
 /// The permissions in a mode.
@@ -127,7 +131,10 @@ impl Filesystem for Shared {
         reply: ReplyEntry,
     ) {
         let mode = permissions(mode, umask);
-        entry(reply, self.change(|disk| disk.make(parent.0, name, mode, true)));
+        entry(
+            reply,
+            self.change(|disk| disk.make(parent.0, name, mode, true)),
+        );
     }
 
     fn unlink(&self, _: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {

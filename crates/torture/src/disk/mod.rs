@@ -89,13 +89,22 @@ pub type Outcome<T> = Result<T, ErrorKind>;
 impl Default for Disk {
     fn default() -> Self {
         let root = Inode::new(Body::Directory(Directory::default()), 0o700);
-        Self { inodes: BTreeMap::from([(ROOT, root)]), next: ROOT + 1, capacity: usize::MAX }
+        Self {
+            inodes: BTreeMap::from([(ROOT, root)]),
+            next: ROOT + 1,
+            capacity: usize::MAX,
+        }
     }
 }
 
 impl Inode {
     fn new(body: Body, mode: u16) -> Self {
-        Self { body, mode, modified: SystemTime::now(), open: 0 }
+        Self {
+            body,
+            mode,
+            modified: SystemTime::now(),
+            open: 0,
+        }
     }
 }
 
@@ -121,7 +130,11 @@ impl Disk {
     /// # Errors
     /// When there is none.
     pub fn find(&self, parent: u64, name: &OsStr) -> Outcome<Attributes> {
-        let inode = self.directory(parent)?.now.get(name).ok_or(ErrorKind::NotFound)?;
+        let inode = self
+            .directory(parent)?
+            .now
+            .get(name)
+            .ok_or(ErrorKind::NotFound)?;
         self.attributes(*inode)
     }
 
@@ -150,7 +163,9 @@ impl Disk {
     /// When it is none.
     pub fn list(&self, directory: u64) -> Outcome<Vec<(OsString, Attributes)>> {
         let names = self.directory(directory)?.now.iter();
-        names.map(|(name, inode)| Ok((name.clone(), self.attributes(*inode)?))).collect()
+        names
+            .map(|(name, inode)| Ok((name.clone(), self.attributes(*inode)?)))
+            .collect()
     }
 
     /// Makes an empty file or directory.
@@ -175,7 +190,8 @@ impl Disk {
         let number = self.next;
         self.next += 1;
         self.inodes.insert(number, Inode::new(body, mode));
-        self.directory_mut(parent)?.change(vec![(name.to_owned(), Some(number))]);
+        self.directory_mut(parent)?
+            .change(vec![(name.to_owned(), Some(number))]);
         self.attributes(number)
     }
 
@@ -185,10 +201,14 @@ impl Disk {
     /// When there is none, or it is a directory with something in it.
     pub fn remove(&mut self, parent: u64, name: &OsStr) -> Outcome<()> {
         let found = self.find(parent, name)?.inode;
-        if self.directory(found).is_ok_and(|directory| !directory.now.is_empty()) {
+        if self
+            .directory(found)
+            .is_ok_and(|directory| !directory.now.is_empty())
+        {
             return Err(ErrorKind::DirectoryNotEmpty);
         }
-        self.directory_mut(parent)?.change(vec![(name.to_owned(), None)]);
+        self.directory_mut(parent)?
+            .change(vec![(name.to_owned(), None)]);
         Ok(())
     }
 
@@ -248,7 +268,12 @@ impl Disk {
     /// # Errors
     /// When there is no such thing.
     pub fn sync(&mut self, number: u64) -> Outcome<()> {
-        match &mut self.inodes.get_mut(&number).ok_or(ErrorKind::NotFound)?.body {
+        match &mut self
+            .inodes
+            .get_mut(&number)
+            .ok_or(ErrorKind::NotFound)?
+            .body
+        {
             Body::File(file) => file.sync(),
             Body::Directory(directory) => {
                 directory.synced.clone_from(&directory.now);
@@ -318,7 +343,9 @@ impl Disk {
         for (number, mut inode) in before {
             if let Body::Directory(directory) = &mut inode.body {
                 let names = names_left.remove(&number).unwrap_or_default();
-                let names = names.into_iter().map(|(name, number)| (name, renumbered(number)));
+                let names = names
+                    .into_iter()
+                    .map(|(name, number)| (name, renumbered(number)));
                 directory.now = names.collect();
                 directory.synced.clone_from(&directory.now);
             }
@@ -359,7 +386,12 @@ impl Disk {
     }
 
     fn directory_mut(&mut self, number: u64) -> Outcome<&mut Directory> {
-        match &mut self.inodes.get_mut(&number).ok_or(ErrorKind::NotFound)?.body {
+        match &mut self
+            .inodes
+            .get_mut(&number)
+            .ok_or(ErrorKind::NotFound)?
+            .body
+        {
             Body::Directory(directory) => Ok(directory),
             Body::File(_) => Err(ErrorKind::NotADirectory),
         }
@@ -380,9 +412,16 @@ impl Disk {
         for inode in self.inodes.values() {
             if let Body::Directory(directory) = &inode.body {
                 named.extend(directory.now.values().chain(directory.synced.values()));
-                named.extend(directory.changes.iter().flatten().filter_map(|(_, inode)| *inode));
+                named.extend(
+                    directory
+                        .changes
+                        .iter()
+                        .flatten()
+                        .filter_map(|(_, inode)| *inode),
+                );
             }
         }
-        self.inodes.retain(|number, inode| inode.open > 0 || named.contains(number));
+        self.inodes
+            .retain(|number, inode| inode.open > 0 || named.contains(number));
     }
 }

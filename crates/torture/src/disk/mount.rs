@@ -59,10 +59,16 @@ impl Mount {
     pub fn new(at: &Path) -> io::Result<Self> {
         let state = Shared::default();
         let mut config = Config::default();
-        config.mount_options =
-            vec![MountOption::FSName("interlock-torture".to_owned()), MountOption::NoAtime];
+        config.mount_options = vec![
+            MountOption::FSName("interlock-torture".to_owned()),
+            MountOption::NoAtime,
+        ];
         let session = fuser::spawn_mount(state.clone(), at, &config)?;
-        Ok(Self { at: at.to_owned(), state, session: Mutex::new(Some(session)) })
+        Ok(Self {
+            at: at.to_owned(),
+            state,
+            session: Mutex::new(Some(session)),
+        })
     }
 
     /// Plans a crash, in place of one that was planned.
@@ -83,8 +89,11 @@ impl Mount {
     /// Switches the power on again; what had been lost.
     pub fn power_on(&self, dice: &mut Dice) -> Lost {
         let mut state = self.state.lock();
-        let lost =
-            if state.power_is_off { state.disk.after_power_cut(dice) } else { Lost::default() };
+        let lost = if state.power_is_off {
+            state.disk.after_power_cut(dice)
+        } else {
+            Lost::default()
+        };
         state.power_is_off = false;
         lost
     }
@@ -100,7 +109,11 @@ impl Mount {
     /// # Errors
     /// When they cannot be written.
     pub fn keep_files(&self) -> io::Result<()> {
-        let session = self.session.lock().unwrap_or_else(PoisonError::into_inner).take();
+        let session = self
+            .session
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .take();
         match session {
             Some(session) => {
                 session.umount_and_join()?;
@@ -118,7 +131,11 @@ impl Shared {
 
     pub(super) fn read<T>(&self, read: impl FnOnce(&mut Disk) -> Outcome<T>) -> Result<T, Errno> {
         let mut state = self.lock();
-        if state.power_is_off { Err(Errno::EIO) } else { read(&mut state.disk).map_err(errno) }
+        if state.power_is_off {
+            Err(Errno::EIO)
+        } else {
+            read(&mut state.disk).map_err(errno)
+        }
     }
 
     /// Makes a change, unless the planned crash comes first.

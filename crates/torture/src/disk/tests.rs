@@ -11,7 +11,10 @@ fn name(text: &str) -> &OsStr {
 /// A disk with one file, synced with its name.
 fn with_file(content: &[u8]) -> (Disk, u64) {
     let mut disk = Disk::default();
-    let file = disk.make(ROOT, name("wal"), 0o600, false).expect("a free name").inode;
+    let file = disk
+        .make(ROOT, name("wal"), 0o600, false)
+        .expect("a free name")
+        .inode;
     disk.write(file, 0, content).expect("there is room");
     disk.sync(file).expect("it is there");
     disk.sync(ROOT).expect("it is there");
@@ -29,9 +32,14 @@ fn what_was_synced_survives_and_the_rest_may_or_may_not() {
     let mut seen = BTreeSet::new();
     for seed in 0..200 {
         let (mut disk, file) = with_file(&before);
-        disk.write(file, before.len(), &after).expect("there is room");
+        disk.write(file, before.len(), &after)
+            .expect("there is room");
         let now = content(&disk, "wal").expect("it is there");
-        assert_eq!(now, [&before[..], &after[..]].concat(), "a process reads what was written");
+        assert_eq!(
+            now,
+            [&before[..], &after[..]].concat(),
+            "a process reads what was written"
+        );
         let lost = disk.after_power_cut(&mut Dice::new(seed));
         let left = content(&disk, "wal").expect("its name was synced");
         assert_eq!(left[..before.len()], before);
@@ -41,9 +49,17 @@ fn what_was_synced_survives_and_the_rest_may_or_may_not() {
         assert!(rest.iter().all(|byte| [0, 2].contains(byte)));
         let whole = rest == after;
         assert_eq!(whole, lost.sectors == 0, "seed {seed}: {lost:?}");
-        seen.insert((rest.is_empty(), whole, rest.contains(&0) && rest.contains(&2)));
+        seen.insert((
+            rest.is_empty(),
+            whole,
+            rest.contains(&0) && rest.contains(&2),
+        ));
     }
-    assert_eq!(seen.len(), 4, "nothing, everything, zeros, and a torn write: {seen:?}");
+    assert_eq!(
+        seen.len(),
+        4,
+        "nothing, everything, zeros, and a torn write: {seen:?}"
+    );
 }
 
 #[test]
@@ -51,16 +67,25 @@ fn names_survive_in_the_order_in_which_they_changed() {
     let mut seen = BTreeSet::new();
     for seed in 0..100 {
         let (mut disk, _) = with_file(b"old");
-        let new = disk.make(ROOT, name("new"), 0o600, false).expect("a free name").inode;
+        let new = disk
+            .make(ROOT, name("new"), 0o600, false)
+            .expect("a free name")
+            .inode;
         disk.write(new, 0, b"new").expect("there is room");
         disk.sync(new).expect("it is there");
-        disk.rename(ROOT, name("new"), name("wal")).expect("it is there");
+        disk.rename(ROOT, name("new"), name("wal"))
+            .expect("it is there");
         disk.remove(ROOT, name("wal")).expect("it is there");
         disk.after_power_cut(&mut Dice::new(seed));
         seen.insert((content(&disk, "wal"), content(&disk, "new")));
     }
     let (old, new) = (Some(b"old".to_vec()), Some(b"new".to_vec()));
-    let expected = [(old.clone(), None), (old, new.clone()), (new, None), (None, None)];
+    let expected = [
+        (old.clone(), None),
+        (old, new.clone()),
+        (new, None),
+        (None, None),
+    ];
     assert_eq!(seen, BTreeSet::from(expected));
 }
 

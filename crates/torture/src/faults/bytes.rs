@@ -45,16 +45,26 @@ impl Injector<'_> {
         signs(victim).await?;
         let before = victim.status().await?;
         victim.kill();
-        let kinds = KINDS.iter().cycle().skip(usize::try_from(self.bytes_changed)? % KINDS.len());
-        let found = kinds.take(KINDS.len()).find_map(|kind| newest(&victim.home, *kind));
+        let kinds = KINDS
+            .iter()
+            .cycle()
+            .skip(usize::try_from(self.bytes_changed)? % KINDS.len());
+        let found = kinds
+            .take(KINDS.len())
+            .find_map(|kind| newest(&victim.home, *kind));
         self.bytes_changed += 1;
         let path = found.context("a node has files")?;
         let size = std::fs::metadata(&path)?.len();
         let (place, flip) = (self.dice.below(size), 1u8 << self.dice.below(8));
         flip_byte(&path, place, flip)?;
-        let what = format!("{}: bits {flip:#x} of byte {place} of {size}", path.display());
+        let what = format!(
+            "{}: bits {flip:#x} of byte {place} of {size}",
+            path.display()
+        );
         victim.start()?;
-        let result = outcome(victim, &before).await.with_context(|| what.clone())?;
+        let result = outcome(victim, &before)
+            .await
+            .with_context(|| what.clone())?;
         self.figures.add(
             match result {
                 Outcome::Refuses => Figure::ChangedBytesRefused,
@@ -77,7 +87,10 @@ impl Injector<'_> {
 async fn outcome(victim: &Node, before: &GetStatusResponse) -> anyhow::Result<Outcome> {
     let says_why = || {
         let log = victim.log_end();
-        ensure!(!log.trim().is_empty(), "the node ends, and does not say why");
+        ensure!(
+            !log.trim().is_empty(),
+            "the node ends, and does not say why"
+        );
         Ok(())
     };
     if !signs_or_ends(victim).await? {
@@ -103,10 +116,17 @@ async fn outcome(victim: &Node, before: &GetStatusResponse) -> anyhow::Result<Ou
 
 /// The newest file of a kind that has something in it.
 fn newest(home: &Path, (directory, begin, end): (&str, &str, &str)) -> Option<PathBuf> {
-    let entries = std::fs::read_dir(home.join(directory)).ok()?.filter_map(Result::ok);
+    let entries = std::fs::read_dir(home.join(directory))
+        .ok()?
+        .filter_map(Result::ok);
     let fits = |path: &PathBuf| {
-        let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-        let has_content = path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
+        let name = path
+            .file_name()
+            .and_then(|name| name.to_str())
+            .unwrap_or_default();
+        let has_content = path
+            .metadata()
+            .is_ok_and(|file| file.is_file() && file.len() > 0);
         name.starts_with(begin) && name.ends_with(end) && has_content
     };
     entries.map(|entry| entry.path()).filter(fits).max()

@@ -39,7 +39,10 @@ impl Injector<'_> {
             3 => ClockError::Ahead(FAR_AHEAD_MS[1]),
             _ => ClockError::Ahead(-i64::try_from(self.dice.below(MOST_BEHIND_MS))?),
         };
-        settled("an override is accepted", async || set_override(victim).await).await?;
+        settled("an override is accepted", async || {
+            set_override(victim).await
+        })
+        .await?;
         clock.set(error)?;
         if self.dice.permille(STARTS) {
             victim.kill();
@@ -49,15 +52,21 @@ impl Injector<'_> {
         // A node that is still starting gives no answer, and so no wrong one.
         if let Ok((measure, is_ready)) = look_up(victim).await {
             let name = &victim.name;
-            ensure!(measure == Measure::Lock || !is_ready, "{name} is ready without its override");
+            ensure!(
+                measure == Measure::Lock || !is_ready,
+                "{name} is ready without its override"
+            );
         }
         clock.set(ClockError::None)?;
         signs(victim).await?;
-        settled(&format!("{} applies its override", victim.name), async || {
-            let (measure, _) = look_up(victim).await?;
-            ensure!(measure == Measure::Lock, "it answers {measure:?}");
-            Ok(())
-        })
+        settled(
+            &format!("{} applies its override", victim.name),
+            async || {
+                let (measure, _) = look_up(victim).await?;
+                ensure!(measure == Measure::Lock, "it answers {measure:?}");
+                Ok(())
+            },
+        )
         .await
     }
 }
@@ -75,14 +84,29 @@ async fn set_override(node: &Node) -> anyhow::Result<()> {
         why: "must survive a clock jump".to_owned(),
         ..Default::default()
     };
-    ReviewClient::new(node.connect().await?).r#override(request).await?;
+    ReviewClient::new(node.connect().await?)
+        .r#override(request)
+        .await?;
     Ok(())
 }
 
 /// The measure on the overridden subject, and whether the answer is marked as ready.
 async fn look_up(node: &Node) -> anyhow::Result<(Measure, bool)> {
-    let request = v1::LookupRequest { subjects: vec![subject(SUBJECTS)], ..Default::default() };
+    let request = v1::LookupRequest {
+        subjects: vec![subject(SUBJECTS)],
+        ..Default::default()
+    };
     let answer = node.platform().await?.lookup(request).await?.into_inner();
-    let measure = answer.decisions.first().context("the answer has no decision")?.apply();
-    Ok((measure, answer.freshness.and_then(|it| it.readiness).is_some_and(|it| it.ready)))
+    let measure = answer
+        .decisions
+        .first()
+        .context("the answer has no decision")?
+        .apply();
+    Ok((
+        measure,
+        answer
+            .freshness
+            .and_then(|it| it.readiness)
+            .is_some_and(|it| it.ready),
+    ))
 }

@@ -25,7 +25,10 @@ impl Injector<'_> {
     /// Kills a node's process, or cuts its power, and starts it again. Now and then the power goes
     /// everywhere at once.
     pub(super) async fn crash(&mut self, victim: &Node, fault: Fault) -> anyhow::Result<()> {
-        let signs = victim.status().await.is_ok_and(|status| status.not_signing.is_empty());
+        let signs = victim
+            .status()
+            .await
+            .is_ok_and(|status| status.not_signing.is_empty());
         self.figures.add(Figure::CrashedStarting, u64::from(!signs));
         match &victim.disk {
             Some(disk) => self.crash_at_a_change(victim, disk, fault).await?,
@@ -34,7 +37,11 @@ impl Injector<'_> {
         let mut down = vec![victim];
         if fault == Fault::PowerCut && self.dice.permille(EVERYWHERE) {
             self.figures.add(Figure::PowerCutsEverywhere, 1);
-            let others = self.consortium.nodes.iter().filter(|node| node.name != victim.name);
+            let others = self
+                .consortium
+                .nodes
+                .iter()
+                .filter(|node| node.name != victim.name);
             for other in others {
                 let Some((disk, process)) = other.disk.as_ref().zip(other.process_id()) else {
                     continue;
@@ -63,19 +70,31 @@ impl Injector<'_> {
         disk: &Mount,
         fault: Fault,
     ) -> anyhow::Result<()> {
-        let Some(process) = victim.process_id() else { return Ok(()) };
+        let Some(process) = victim.process_id() else {
+            return Ok(());
+        };
         let power = fault == Fault::PowerCut;
         disk.plan(Crash {
-            kind: if power { CrashKind::Power } else { CrashKind::Process },
+            kind: if power {
+                CrashKind::Power
+            } else {
+                CrashKind::Process
+            },
             process,
             changes_before: self.dice.below(CHANGES),
             last_is_made: self.dice.permille(500),
         });
         let has_ended = victim.ends_within(MOST_PLANNED).await?;
         let left = disk.take_planned();
-        self.figures.add(Figure::CrashedAtChange, u64::from(left.is_none()));
+        self.figures
+            .add(Figure::CrashedAtChange, u64::from(left.is_none()));
         if let Some(crash) = left {
-            ensure!(!has_ended, "{} ended by itself:\n{}", victim.name, victim.log_end());
+            ensure!(
+                !has_ended,
+                "{} ended by itself:\n{}",
+                victim.name,
+                victim.log_end()
+            );
             disk.crash(crash.kind, crash.process);
         }
         Ok(())

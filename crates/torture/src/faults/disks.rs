@@ -20,13 +20,19 @@ impl Injector<'_> {
     pub(super) async fn fill_disk(&mut self, victim: &Node) -> anyhow::Result<()> {
         let disk = victim.disk.as_ref().context("its disk is the system's")?;
         disk.leave_free(Some(usize::try_from(self.dice.below(MOST_LEFT_BYTES))?));
-        settled(&format!("{} reports its full disk", victim.name), async || {
-            if !victim.has_ended()? {
-                let readiness = victim.status().await?.readiness.unwrap_or_default();
-                ensure!(readiness.reasons().any(|it| it == DegradedReason::Disk), "{readiness:?}");
-            }
-            Ok(())
-        })
+        settled(
+            &format!("{} reports its full disk", victim.name),
+            async || {
+                if !victim.has_ended()? {
+                    let readiness = victim.status().await?.readiness.unwrap_or_default();
+                    ensure!(
+                        readiness.reasons().any(|it| it == DegradedReason::Disk),
+                        "{readiness:?}"
+                    );
+                }
+                Ok(())
+            },
+        )
         .await?;
         let has_ended = victim.ends_within(FULL).await?;
         disk.leave_free(None);

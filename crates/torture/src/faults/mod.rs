@@ -113,7 +113,12 @@ impl Injector<'_> {
         self.pause().await;
         let nodes = &self.consortium.nodes;
         let victim = &nodes[usize::try_from(self.dice.below(nodes.len() as u64))?];
-        ensure!(!victim.has_ended()?, "{} ended by itself:\n{}", victim.name, victim.log_end());
+        ensure!(
+            !victim.has_ended()?,
+            "{} ended by itself:\n{}",
+            victim.name,
+            victim.log_end()
+        );
         self.figures.add(fault.figure(), 1);
         match fault {
             Fault::Kill | Fault::PowerCut => self.crash(victim, fault).await,
@@ -132,7 +137,11 @@ impl Injector<'_> {
     async fn restart(&mut self, victim: &Node) -> anyhow::Result<()> {
         self.pause().await;
         victim.start()?;
-        if self.dice.permille(WAITS) { signs(victim).await } else { Ok(()) }
+        if self.dice.permille(WAITS) {
+            signs(victim).await
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -141,7 +150,12 @@ impl Injector<'_> {
 /// # Errors
 /// When it ends, or does not sign for long.
 pub async fn signs(node: &Node) -> anyhow::Result<()> {
-    ensure!(signs_or_ends(node).await?, "{} does not start:\n{}", node.name, node.log_end());
+    ensure!(
+        signs_or_ends(node).await?,
+        "{} does not start:\n{}",
+        node.name,
+        node.log_end()
+    );
     Ok(())
 }
 

@@ -73,7 +73,9 @@ pub struct FollowedDecisions {
 impl FollowedDecisions {
     /// What has come so far.
     pub fn lock(&self) -> MutexGuard<'_, Decisions> {
-        self.decisions.lock().unwrap_or_else(PoisonError::into_inner)
+        self.decisions
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -95,7 +97,9 @@ impl Followed for FollowedDecisions {
         let mut decisions = self.lock();
         match message.kind {
             Some(Kind::State(state)) => {
-                decisions.told.insert(state.subject.clone(), Measures::from(&state));
+                decisions
+                    .told
+                    .insert(state.subject.clone(), Measures::from(&state));
             }
             Some(Kind::Event(event)) => decisions.keep_event(event),
             _ if is_first => decisions.after = number,

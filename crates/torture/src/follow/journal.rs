@@ -26,7 +26,11 @@ impl From<&WatchJournalResponse> for Entry {
         let mut hash = DefaultHasher::new();
         let at = entry.recorded_at.map(|at| (at.seconds, at.nanos));
         (at, &entry.kind, &entry.detail, &entry.cursor).hash(&mut hash);
-        Self { kind: entry.kind.clone(), detail: entry.detail.clone(), hash: hash.finish() }
+        Self {
+            kind: entry.kind.clone(),
+            detail: entry.detail.clone(),
+            hash: hash.finish(),
+        }
     }
 }
 
@@ -56,7 +60,10 @@ impl Followed for FollowedJournal {
 
     async fn open(&self, node: &Node) -> Result<Streaming<WatchJournalResponse>, Status> {
         let mut operator = OperatorClient::new(node.connect_to_follow().await?);
-        let request = WatchJournalRequest { cursor: self.cursor.clone(), ..Default::default() };
+        let request = WatchJournalRequest {
+            cursor: self.cursor.clone(),
+            ..Default::default()
+        };
         Ok(operator.watch_journal(request).await?.into_inner())
     }
 
@@ -64,7 +71,10 @@ impl Followed for FollowedJournal {
         let mut hashes = self.hashes();
         let expected = hashes.len() as u64 + 1;
         if entry.number != expected {
-            return Err(format!("the journal goes on with {}, expected {expected}", entry.number));
+            return Err(format!(
+                "the journal goes on with {}, expected {expected}",
+                entry.number
+            ));
         }
         hashes.push(Entry::from(&entry).hash);
         drop(hashes);

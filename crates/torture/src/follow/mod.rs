@@ -81,13 +81,16 @@ impl Follower {
                 opened += 1;
                 keep_all(messages, &mut followed, &mut self.ends, self.node).await
             };
-            let ended = tokio::time::timeout(turn, following).await.unwrap_or(Ok(()));
+            let ended = tokio::time::timeout(turn, following)
+                .await
+                .unwrap_or(Ok(()));
             match ended {
                 Ok(()) => {}
                 // The node or its sibling gave the cursor.
                 Err(Break::Status(status)) if refuses_cursor(&status) => {
                     let why = status.message();
-                    self.history.wrong(format!("{} refuses its own cursor: {why}", node.name));
+                    self.history
+                        .wrong(format!("{} refuses its own cursor: {why}", node.name));
                     break;
                 }
                 Err(Break::Status(_)) => tokio::time::sleep(RETRY).await,
@@ -119,21 +122,33 @@ async fn keep_all<F: Followed>(
             message = messages.message() => message.map_err(Break::Status)?,
             _ = ends.changed() => return Ok(()),
         };
-        let Some(message) = message else { return Ok(()) };
+        let Some(message) = message else {
+            return Ok(());
+        };
         followed.keep(message).map_err(Break::Wrong)?;
     }
     Ok(())
 }
 
 fn has_reached(ends: &Ends, node: usize, followed: &impl Followed) -> bool {
-    ends.borrow().as_ref().is_some_and(|ends| followed.has_reached(ends[node]))
+    ends.borrow()
+        .as_ref()
+        .is_some_and(|ends| followed.has_reached(ends[node]))
 }
 
 fn refuses_cursor(status: &Status) -> bool {
-    [Code::OutOfRange, Code::FailedPrecondition, Code::InvalidArgument].contains(&status.code())
+    [
+        Code::OutOfRange,
+        Code::FailedPrecondition,
+        Code::InvalidArgument,
+    ]
+    .contains(&status.code())
 }
 
 /// The number of the entry that a cursor names.
 fn entry_number(cursor: &str) -> u64 {
-    cursor.rsplit_once('.').and_then(|(_, number)| number.parse().ok()).unwrap_or(0)
+    cursor
+        .rsplit_once('.')
+        .and_then(|(_, number)| number.parse().ok())
+        .unwrap_or(0)
 }

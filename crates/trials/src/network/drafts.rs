@@ -17,17 +17,33 @@ impl Network {
     /// When the member's node is down, or its disk is slow.
     pub fn change_drafts(&mut self, member: MemberId, action: DraftAction) -> DraftResult {
         let person = Box::new(Actor::account("operator".to_owned(), None));
-        self.step(self.seat(member), [Input::ChangeDrafts { ticket: 0, action, person }]);
+        self.step(
+            self.seat(member),
+            [Input::ChangeDrafts {
+                ticket: 0,
+                action,
+                person,
+            }],
+        );
         self.draft_result.take().expect("the node answers at once")
     }
 
     /// Delivers a member's current offer to another, if it reaches it.
     pub fn offer_drafts(&mut self, from: MemberId, to: MemberId) {
         if from != to && self.reaches(self.seat(from), self.seat(to)) {
-            let node = |member| FeedId { member, number: FIRST_FEED };
+            let node = |member| FeedId {
+                member,
+                number: FIRST_FEED,
+            };
             let sender = self.replica(from);
             let offer = Some(sender.mailbox().offer_for(node(to), sender.charters()));
-            self.step(self.seat(to), [Input::Drafts { from: node(from), offer }]);
+            self.step(
+                self.seat(to),
+                [Input::Drafts {
+                    from: node(from),
+                    offer,
+                }],
+            );
         }
     }
 
@@ -44,6 +60,8 @@ impl Network {
     /// The drafts that a member's node lists.
     pub fn open_drafts(&self, member: MemberId) -> Vec<OpenDraft> {
         let replica = self.replica(member);
-        replica.mailbox().open_drafts(member, replica.charters(), self.clock(member))
+        replica
+            .mailbox()
+            .open_drafts(member, replica.charters(), self.clock(member))
     }
 }

@@ -54,7 +54,10 @@ impl Faults {
     /// The same clocks, and nothing else wrong.
     #[must_use]
     pub const fn calm(self) -> Self {
-        Self { skew_ms: self.skew_ms, ..Self::NONE }
+        Self {
+            skew_ms: self.skew_ms,
+            ..Self::NONE
+        }
     }
 
     /// All that is wrong with either; the clocks are those of this one.
@@ -76,7 +79,11 @@ impl Faults {
     /// How long a frame is under way, ms.
     pub(super) fn delay(&self, dice: &mut Dice) -> u64 {
         let stalled = self.stalled_permille > 0 && dice.permille(self.stalled_permille);
-        let most = if stalled { self.stalled_ms } else { self.most_delay_ms };
+        let most = if stalled {
+            self.stalled_ms
+        } else {
+            self.most_delay_ms
+        };
         let more = u64::from(most.saturating_sub(self.least_delay_ms));
         u64::from(self.least_delay_ms) + dice.below(more + 1)
     }

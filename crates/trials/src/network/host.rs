@@ -119,7 +119,9 @@ impl Host {
             tick_at: 0,
             crash_at: None,
             crashed_at: None,
-            links: (0..consortium.charter.members.len()).map(|_| Link::default()).collect(),
+            links: (0..consortium.charter.members.len())
+                .map(|_| Link::default())
+                .collect(),
             pulls: 0,
             refusals: 0,
             forged: 0,
@@ -156,12 +158,17 @@ impl Host {
         }
         self.replica = open(consortium, &self.ledger, self.member, self.last_signed);
         let clock = self.clock(now);
-        while let Some(changes) =
-            self.replica.rebuild(&self.ledger, clock).expect("memory does not fail")
+        while let Some(changes) = self
+            .replica
+            .rebuild(&self.ledger, clock)
+            .expect("memory does not fail")
         {
             self.ledger.take(changes);
         }
-        self.due = self.replica.next_due(&self.ledger).expect("memory does not fail");
+        self.due = self
+            .replica
+            .next_due(&self.ledger)
+            .expect("memory does not fail");
         self.power = Power::On;
     }
 
@@ -196,9 +203,17 @@ impl Host {
     /// due.
     pub(super) fn next_tick(&self, now: Time) -> u64 {
         let clock = self.replica.time(self.clock(now));
-        let until = |at: Time| u64::try_from(at.since(clock).micros()).unwrap_or(0).div_ceil(1_000);
+        let until = |at: Time| {
+            u64::try_from(at.since(clock).micros())
+                .unwrap_or(0)
+                .div_ceil(1_000)
+        };
         // A clock that was set back does not make it rest for longer than usual.
-        let rests = self.replica.idle_until().map(until).filter(|ms| *ms <= REST_MS);
+        let rests = self
+            .replica
+            .idle_until()
+            .map(until)
+            .filter(|ms| *ms <= REST_MS);
         let next = rests.unwrap_or(0).max(TICK_MS);
         // Never twice in one millisecond.
         self.due.map_or(next, |due| until(due).min(next)).max(1)
@@ -235,10 +250,21 @@ impl Host {
         let words = trace.words(&inputs);
         let stepped_at = self.stepped_at.replace(now).unwrap_or(now);
         self.replica.note_elapsed(now.since(stepped_at));
-        let step = self.replica.step(&self.ledger, clock, inputs).expect("memory does not fail");
-        trace.step(now, self.member, words.as_deref(), (&step.changes, &step.effects));
-        let mut committing =
-            Committing { changes: step.changes, signed: step.signed, effects: step.effects };
+        let step = self
+            .replica
+            .step(&self.ledger, clock, inputs)
+            .expect("memory does not fail");
+        trace.step(
+            now,
+            self.member,
+            words.as_deref(),
+            (&step.changes, &step.effects),
+        );
+        let mut committing = Committing {
+            changes: step.changes,
+            signed: step.signed,
+            effects: step.effects,
+        };
         if committing.changes.is_empty() {
             return Some(Stepped::Done(committing.effects));
         }
@@ -268,22 +294,34 @@ impl Host {
 
     /// The disk has written.
     pub(super) fn committed(&mut self) -> Vec<Effect> {
-        self.committing.take().map(|committing| self.commit(committing)).unwrap_or_default()
+        self.committing
+            .take()
+            .map(|committing| self.commit(committing))
+            .unwrap_or_default()
     }
 
     fn commit(&mut self, committing: Committing) -> Vec<Effect> {
-        let Committing { changes, signed, effects } = committing;
+        let Committing {
+            changes,
+            signed,
+            effects,
+        } = committing;
         self.last_signed = signed.or(self.last_signed);
         let mut sooner = self.due;
         let mut fired = false;
         for (key, value) in changes.all(Column::Timers) {
             let due = timer_due(key);
             fired |= value.is_none() && due == self.due;
-            sooner = sooner.into_iter().chain(due.filter(|_| value.is_some())).min();
+            sooner = sooner
+                .into_iter()
+                .chain(due.filter(|_| value.is_some()))
+                .min();
         }
         self.ledger.take(changes);
         self.due = if fired {
-            self.replica.next_due(&self.ledger).expect("memory does not fail")
+            self.replica
+                .next_due(&self.ledger)
+                .expect("memory does not fail")
         } else {
             sooner
         };
@@ -297,9 +335,15 @@ fn open(
     member: MemberId,
     last_signed: Option<SignedHead>,
 ) -> Replica {
-    let feed = FeedId { member, number: FIRST_FEED };
-    Replica::open(ledger, consortium.opening(feed, SigningPrecondition::Careful { last_signed }))
-        .expect("the charter names every member's first feed")
-        .with_limits(consortium.limits)
-        .with_encoding(consortium.encoding)
+    let feed = FeedId {
+        member,
+        number: FIRST_FEED,
+    };
+    Replica::open(
+        ledger,
+        consortium.opening(feed, SigningPrecondition::Careful { last_signed }),
+    )
+    .expect("the charter names every member's first feed")
+    .with_limits(consortium.limits)
+    .with_encoding(consortium.encoding)
 }

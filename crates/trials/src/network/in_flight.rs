@@ -45,8 +45,14 @@ impl RecordInFlight {
         match self {
             Self::Checked(checked) => {
                 let (record, key) = &**checked;
-                let named = charters.feed(record.header().feed).ok_or(Rejected::Unknown)?;
-                if named.key == *key { Ok(record.clone()) } else { Err(Rejected::Forged) }
+                let named = charters
+                    .feed(record.header().feed)
+                    .ok_or(Rejected::Unknown)?;
+                if named.key == *key {
+                    Ok(record.clone())
+                } else {
+                    Err(Rejected::Forged)
+                }
             }
             Self::Bytes(bytes) => {
                 let record = SignedRecord::decode(bytes).map_err(|_| Rejected::Forged)?;
@@ -74,7 +80,9 @@ impl Proven {
         bytes: &[u8],
     ) -> Result<VerifiedFork, Rejected> {
         if let Some((key, fork)) = self.0.get(bytes)
-            && charters.feed(fork.feed()).is_some_and(|feed| feed.key == *key)
+            && charters
+                .feed(fork.feed())
+                .is_some_and(|feed| feed.key == *key)
         {
             return Ok(fork.clone());
         }
@@ -90,5 +98,7 @@ fn open_fork(charters: &Charters, bytes: &[u8]) -> Result<VerifiedFork, Rejected
     let proof = ForkProof::decode(bytes).map_err(|_| Rejected::Forged)?;
     let feed = proof.feed().map_err(|_| Rejected::Forged)?;
     let key = charters.feed(feed).ok_or(Rejected::Unknown)?.key;
-    proof.verify(&charters.consortium(), &key).map_err(|_| Rejected::Forged)
+    proof
+        .verify(&charters.consortium(), &key)
+        .map_err(|_| Rejected::Forged)
 }

@@ -20,7 +20,12 @@ pub(super) struct Queue<T> {
 impl<T> Queue<T> {
     pub(super) fn new() -> Self {
         let slots = (0..SLOTS).map(|_| Vec::new()).collect();
-        Self { slots, taken: [0; (SLOTS / 64) as usize], later: BTreeMap::new(), now: 0 }
+        Self {
+            slots,
+            taken: [0; (SLOTS / 64) as usize],
+            later: BTreeMap::new(),
+            now: 0,
+        }
     }
 
     /// Sends something to a seat; what should have arrived already arrives now.

@@ -49,7 +49,9 @@ impl Network {
         self.tickets += 1;
         let ticket = self.tickets;
         self.step(self.seat(member), [Input::ApplyCharter { ticket, charter }]);
-        self.applied.remove(&ticket).unwrap_or(Err("no answer".to_owned()))
+        self.applied
+            .remove(&ticket)
+            .unwrap_or(Err("no answer".to_owned()))
     }
 
     /// Has a member publish which heads it has seen, if there are new ones.
@@ -147,14 +149,20 @@ impl Network {
     pub fn deliver(&mut self, from: MemberId, to: MemberId, delivery: Delivery) {
         let frame = match delivery {
             Delivery::Records(records) => {
-                let parcels =
-                    records.into_iter().map(|bytes| RecordInFlight::Bytes(Arc::new(bytes)));
+                let parcels = records
+                    .into_iter()
+                    .map(|bytes| RecordInFlight::Bytes(Arc::new(bytes)));
                 Frame::Records(parcels.collect())
             }
             Delivery::Heads(heads) => {
                 let charters = CharterClaim::of(self.replica(from).charters());
                 let (extent, signed) = (FrontierCompleteness::Changes, BTreeMap::new());
-                Frame::Frontier { heads, charters, extent, signed }
+                Frame::Frontier {
+                    heads,
+                    charters,
+                    extent,
+                    signed,
+                }
             }
         };
         self.push(self.seat(from), Some(self.seat(to)), frame);
@@ -166,8 +174,10 @@ impl Network {
     /// When the consortium has no such members.
     pub fn deliver_out_of_band(&mut self, from: MemberId, to: MemberId, records: Vec<Vec<u8>>) {
         let (from, to) = (self.seat(from), self.seat(to));
-        let records =
-            records.into_iter().map(|bytes| RecordInFlight::Bytes(Arc::new(bytes))).collect();
+        let records = records
+            .into_iter()
+            .map(|bytes| RecordInFlight::Bytes(Arc::new(bytes)))
+            .collect();
         let at = self.after_delay();
         self.send(at, to, Arrival::OutOfBand { from, records });
     }

@@ -18,14 +18,21 @@ pub struct Trace {
 
 impl Default for Trace {
     fn default() -> Self {
-        Self { lanes: [0x243f_6a88_85a3_08d3, 0x1319_8a2e_0370_7344], steps: 0, text: None }
+        Self {
+            lanes: [0x243f_6a88_85a3_08d3, 0x1319_8a2e_0370_7344],
+            steps: 0,
+            text: None,
+        }
     }
 }
 
 impl Trace {
     /// A trace that is written down as text, too: a line a step, and the journals.
     pub fn in_words() -> Self {
-        Self { text: Some(String::new()), ..Self::default() }
+        Self {
+            text: Some(String::new()),
+            ..Self::default()
+        }
     }
 
     /// A digest of every step: when, where, what it changed and how much it had done.
@@ -61,7 +68,12 @@ impl Trace {
                 Input::Records { from, records } => {
                     write!(words, " {} records of {from}", records.len())
                 }
-                Input::Frontier { from, heads, extent, .. } => {
+                Input::Frontier {
+                    from,
+                    heads,
+                    extent,
+                    ..
+                } => {
                     write!(words, " {} heads of {from} ({extent:?})", heads.len())
                 }
                 Input::Write { request, .. } => {
@@ -91,21 +103,34 @@ impl Trace {
             self.fold_bytes(key);
             self.fold_bytes(value.unwrap_or_default());
         }
-        let (Some(text), Some(words)) = (&mut self.text, words) else { return };
+        let (Some(text), Some(words)) = (&mut self.text, words) else {
+            return;
+        };
         let mut rows: BTreeMap<&str, u32> = BTreeMap::new();
         for (column, ..) in changes.iter() {
             *rows.entry(column.name()).or_default() += 1;
         }
-        let rows: Vec<String> =
-            rows.into_iter().map(|(column, count)| format!("{count} {column}")).collect();
+        let rows: Vec<String> = rows
+            .into_iter()
+            .map(|(column, count)| format!("{count} {column}"))
+            .collect();
         let _ = writeln!(text, "{at} {member}:{words} -> {}", rows.join(", "));
     }
 
     /// Adds a member's journal to the text, if there is one.
     pub(super) fn journal(&mut self, member: MemberId, events: &[JournalEntry]) {
         let Some(text) = &mut self.text else { return };
-        for JournalEntry { number, recorded_at, event, .. } in events {
-            let _ = writeln!(text, "journal of {member} {number}: {recorded_at} {event:?}");
+        for JournalEntry {
+            number,
+            recorded_at,
+            event,
+            ..
+        } in events
+        {
+            let _ = writeln!(
+                text,
+                "journal of {member} {number}: {recorded_at} {event:?}"
+            );
         }
     }
 
@@ -113,7 +138,9 @@ impl Trace {
         // Two multiplicative hashes of odd constants, each turned so that high bits come down.
         let [a, b] = self.lanes;
         self.lanes = [
-            (a ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(29),
+            (a ^ word)
+                .wrapping_mul(0x9e37_79b9_7f4a_7c15)
+                .rotate_left(29),
             (b.rotate_left(17) ^ word).wrapping_mul(0xd6e8_feb8_6659_fd93),
         ];
     }

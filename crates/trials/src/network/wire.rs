@@ -89,14 +89,25 @@ pub(super) enum Arrival {
 
 impl Arrival {
     pub(super) const fn failed_pull(from: usize, ticket: Option<u64>) -> Self {
-        Self::PullEnded { from, ticket, ended: PullEnd::Failed, confirmed: Vec::new() }
+        Self::PullEnded {
+            from,
+            ticket,
+            ended: PullEnd::Failed,
+            confirmed: Vec::new(),
+        }
     }
 
     /// Whether a node steps at once for it. Heads that tell it nothing new wait for whatever comes next.
     pub(super) fn wakes(&self, node: &Replica) -> bool {
-        let Self::Pushed { frame, .. } = self else { return true };
-        let Frame::Frontier { heads, charters, extent: FrontierCompleteness::Changes, .. } =
-            &**frame
+        let Self::Pushed { frame, .. } = self else {
+            return true;
+        };
+        let Frame::Frontier {
+            heads,
+            charters,
+            extent: FrontierCompleteness::Changes,
+            ..
+        } = &**frame
         else {
             return true;
         };
@@ -137,9 +148,12 @@ impl Network {
             }
             let faults = self.faults;
             let chance = |permille| permille > 0 && self.dice.permille(permille);
-            let [lost, twice, overtakes] =
-                [faults.lost_permille, faults.twice_permille, faults.overtaking_permille]
-                    .map(chance);
+            let [lost, twice, overtakes] = [
+                faults.lost_permille,
+                faults.twice_permille,
+                faults.overtaking_permille,
+            ]
+            .map(chance);
             let now = self.now_ms();
             let times = self.hosts[seat].frame_times(self.hosts[peer].member, self.now);
             let link = &mut self.hosts[seat].links[peer];
@@ -150,9 +164,17 @@ impl Network {
             let made_good = std::mem::take(&mut link.lost);
             let delay = faults.delay(&mut self.dice);
             let sooner = now + delay;
-            let at = if overtakes { sooner } else { sooner.max(link.last) };
+            let at = if overtakes {
+                sooner
+            } else {
+                sooner.max(link.last)
+            };
             link.last = at.max(link.last);
-            let pushed = || Arrival::Pushed { from: seat, frame: frame.clone(), times };
+            let pushed = || Arrival::Pushed {
+                from: seat,
+                frame: frame.clone(),
+                times,
+            };
             self.send(at, peer, pushed());
             if twice {
                 self.send(at + delay, peer, pushed());
@@ -176,7 +198,15 @@ impl Network {
     ) {
         let at = self.after_delay();
         if self.reaches(seat, from) {
-            self.send(at, from, Arrival::Asked { by: seat, ticket, ranges });
+            self.send(
+                at,
+                from,
+                Arrival::Asked {
+                    by: seat,
+                    ticket,
+                    ranges,
+                },
+            );
         } else {
             self.send(at, seat, Arrival::failed_pull(from, ticket));
         }
@@ -194,7 +224,14 @@ impl Network {
             let charters = signed_charters(&self.hosts[seat].ledger, version);
             let charters = charters.expect("memory does not fail");
             let at = self.after_delay();
-            self.send(at, to, Arrival::Charters { from: seat, charters });
+            self.send(
+                at,
+                to,
+                Arrival::Charters {
+                    from: seat,
+                    charters,
+                },
+            );
         }
     }
 
@@ -205,7 +242,9 @@ impl Network {
 
     /// Compares the clocks by a frontier that arrives, as a node does.
     pub(super) fn compare_clocks(&mut self, seat: usize, arrival: &Arrival) -> Option<Input> {
-        let Arrival::Pushed { from, frame, times } = arrival else { return None };
+        let Arrival::Pushed { from, frame, times } = arrival else {
+            return None;
+        };
         if !matches!(**frame, Frame::Frontier { .. }) || !self.reaches(seat, *from) {
             return None;
         }
@@ -244,7 +283,12 @@ impl Network {
             | Arrival::OutOfBand { .. } => None,
             Arrival::Pushed { frame, .. } => match &*frame {
                 Frame::Records(records) => Some(self.opened(seat, from, records)),
-                Frame::Frontier { heads, charters, extent, signed } => Some(Input::Frontier {
+                Frame::Frontier {
+                    heads,
+                    charters,
+                    extent,
+                    signed,
+                } => Some(Input::Frontier {
                     from: sender,
                     heads: heads.clone(),
                     charters: Some(*charters),
@@ -254,25 +298,43 @@ impl Network {
                 Frame::Forks(proofs) => {
                     let host = &mut self.hosts[seat];
                     let charters = host.replica.charters();
-                    let opened: Vec<_> =
-                        proofs.iter().map(|bytes| self.proven.open(charters, bytes)).collect();
+                    let opened: Vec<_> = proofs
+                        .iter()
+                        .map(|bytes| self.proven.open(charters, bytes))
+                        .collect();
                     host.forged += count_forged(&opened);
                     let forks = opened.into_iter().flatten().collect();
-                    Some(Input::Forks { from: sender, forks })
+                    Some(Input::Forks {
+                        from: sender,
+                        forks,
+                    })
                 }
             },
             Arrival::Pulled { records, .. } => Some(self.opened(seat, from, &records)),
-            Arrival::Charters { charters, .. } => Some(Input::Charters { from: sender, charters }),
+            Arrival::Charters { charters, .. } => Some(Input::Charters {
+                from: sender,
+                charters,
+            }),
             Arrival::ChartersAsked { by, version } => {
                 let charters = signed_charters(&self.hosts[seat].ledger, version);
                 let charters = charters.expect("memory does not fail");
                 let at = self.after_delay();
-                self.send(at, by, Arrival::Charters { from: seat, charters });
+                self.send(
+                    at,
+                    by,
+                    Arrival::Charters {
+                        from: seat,
+                        charters,
+                    },
+                );
                 None
             }
-            Arrival::PullEnded { ticket, ended, confirmed, .. } => {
-                Some(pull_ended(sender, ticket, ended, confirmed))
-            }
+            Arrival::PullEnded {
+                ticket,
+                ended,
+                confirmed,
+                ..
+            } => Some(pull_ended(sender, ticket, ended, confirmed)),
             Arrival::Asked { by, ticket, ranges } => {
                 let host = &self.hosts[seat];
                 let ranges = match host.omission {
@@ -292,7 +354,10 @@ impl Network {
         let charters = host.replica.charters();
         let opened: Vec<_> = records.iter().map(|parcel| parcel.open(charters)).collect();
         host.forged += count_forged(&opened);
-        Input::Records { from, records: opened.into_iter().flatten().collect() }
+        Input::Records {
+            from,
+            records: opened.into_iter().flatten().collect(),
+        }
     }
 
     /// Answers a pull out of the ledger; perhaps only half of it.
@@ -309,7 +374,10 @@ impl Network {
                 range.last = range.last.min(range.first.saturating_add(MAX_RANGE));
             }
         }
-        let ends: Vec<_> = ranges.iter().map(|it| (it.range.feed, it.range.last)).collect();
+        let ends: Vec<_> = ranges
+            .iter()
+            .map(|it| (it.range.feed, it.range.last))
+            .collect();
         let Ok(mut reader) = PullReader::new(ranges, &self.consortium.limits) else {
             let at = self.after_delay();
             return self.send(at, by, Arrival::failed_pull(seat, ticket));
@@ -321,7 +389,11 @@ impl Network {
             let bytes = Arc::new(if strips { stripped(&record) } else { record });
             records.push(RecordInFlight::own(bytes, host.replica.charters()));
         }
-        let confirmed = reader.take_confirmed().into_iter().map(|it| ends[it as usize]).collect();
+        let confirmed = reader
+            .take_confirmed()
+            .into_iter()
+            .map(|it| ends[it as usize])
+            .collect();
         let broken = self.dice.permille(self.faults.broken_pulls_permille);
         if broken {
             records.truncate(records.len() / 2);
@@ -329,11 +401,31 @@ impl Network {
         let mut at = self.now_ms();
         for chunk in records.chunks(CHUNK) {
             at += self.faults.delay(&mut self.dice);
-            self.send(at, by, Arrival::Pulled { from: seat, records: chunk.to_vec() });
+            self.send(
+                at,
+                by,
+                Arrival::Pulled {
+                    from: seat,
+                    records: chunk.to_vec(),
+                },
+            );
         }
-        let ended = if broken { PullEnd::Failed } else { PullEnd::Complete };
+        let ended = if broken {
+            PullEnd::Failed
+        } else {
+            PullEnd::Complete
+        };
         at += self.faults.delay(&mut self.dice);
-        self.send(at, by, Arrival::PullEnded { from: seat, ticket, ended, confirmed });
+        self.send(
+            at,
+            by,
+            Arrival::PullEnded {
+                from: seat,
+                ticket,
+                ended,
+                confirmed,
+            },
+        );
     }
 }
 
@@ -344,9 +436,14 @@ fn pull_ended(
     confirmed: Vec<(FeedId, u64)>,
 ) -> Input {
     match ticket {
-        Some(ticket) => {
-            Input::ContentPulled { from, answer: ContentAnswer { ticket, ended, confirmed } }
-        }
+        Some(ticket) => Input::ContentPulled {
+            from,
+            answer: ContentAnswer {
+                ticket,
+                ended,
+                confirmed,
+            },
+        },
         None => Input::PullEnded { from, ended },
     }
 }

@@ -32,7 +32,11 @@ pub(super) struct Attackers {
 
 impl Attackers {
     pub(super) fn new(seed: u64) -> Self {
-        Self { signers: BTreeMap::new(), left_out: BTreeMap::new(), dice: Dice::new(seed) }
+        Self {
+            signers: BTreeMap::new(),
+            left_out: BTreeMap::new(),
+            dice: Dice::new(seed),
+        }
     }
 
     /// Begins an attack of a member.
@@ -42,8 +46,9 @@ impl Attackers {
             Attack::Withholds(what) => network.set_omission(member, what),
             Attack::Floods => {
                 let now = network.clock(member);
-                let records: Vec<_> =
-                    (0..FLOOD).map(|_| self.sign(member, now, FLOOD, network)).collect();
+                let records: Vec<_> = (0..FLOOD)
+                    .map(|_| self.sign(member, now, FLOOD, network))
+                    .collect();
                 self.spread(member, &records, 3, network);
             }
             Attack::SignsAhead => {
@@ -54,13 +59,16 @@ impl Attackers {
                     (Span::from_secs(60), 3)
                 };
                 let time = network.clock(member).plus(ahead);
-                let records: Vec<_> =
-                    (0..count).map(|_| self.sign(member, time, 1, network)).collect();
+                let records: Vec<_> = (0..count)
+                    .map(|_| self.sign(member, time, 1, network))
+                    .collect();
                 self.spread(member, &records, 20, network);
             }
             Attack::SignsBehind => {
                 let time = network.clock(member).minus(LATE_AFTER).minus(LATE_AFTER);
-                let records: Vec<_> = (0..3).map(|_| self.sign(member, time, 1, network)).collect();
+                let records: Vec<_> = (0..3)
+                    .map(|_| self.sign(member, time, 1, network))
+                    .collect();
                 self.spread(member, &records, 20, network);
             }
             Attack::Forges => self.forge(member, network),
@@ -85,7 +93,11 @@ impl Attackers {
                 let now = network.clock(member);
                 let whole = self.sign(member, now, 3, network);
                 for (index, peer) in others(network, member).into_iter().enumerate() {
-                    let shown = if index % 2 == 0 { whole.clone() } else { stripped(&whole) };
+                    let shown = if index % 2 == 0 {
+                        whole.clone()
+                    } else {
+                        stripped(&whole)
+                    };
                     network.deliver(member, peer, Delivery::Records(vec![shown]));
                 }
             }
@@ -133,15 +145,20 @@ impl Attackers {
 
     /// Signs a record of the member's second feed that flags so many people.
     fn sign(&mut self, member: MemberId, at: Time, flags: u32, network: &Network) -> Vec<u8> {
-        let feed = FeedId { member, number: SECOND_FEED };
+        let feed = FeedId {
+            member,
+            number: SECOND_FEED,
+        };
         let signer = self
             .signers
             .entry(member)
             .or_insert_with(|| RawSigner::new(network.consortium(), feed));
         // Some of them are borrowers that others speak of too.
         let about = |number| subject(1 + number + u32::try_from(self.dice.below(50)).unwrap_or(0));
-        let flags: Vec<Statement> =
-            (0..flags).map(about).map(|who| Statement::Flag(hard_flag(who, at))).collect();
+        let flags: Vec<Statement> = (0..flags)
+            .map(about)
+            .map(|who| Statement::Flag(hard_flag(who, at)))
+            .collect();
         signer.sign(signer.earliest(at), &flags).signed().encode()
     }
 
@@ -172,10 +189,19 @@ impl Attackers {
 
     /// Signs another record in the place of the last one, and shows it to half of the others.
     fn equivocate(&mut self, member: MemberId, network: &mut Network) {
-        let feed = FeedId { member, number: FIRST_FEED };
+        let feed = FeedId {
+            member,
+            number: FIRST_FEED,
+        };
         let ledger = network.ledger(member);
-        let last = network.replica(member).heads().get(&feed).map_or(0, |head| head.sequence);
-        let Some(rival) = record(ledger, feed, last) else { return };
+        let last = network
+            .replica(member)
+            .heads()
+            .get(&feed)
+            .map_or(0, |head| head.sequence);
+        let Some(rival) = record(ledger, feed, last) else {
+            return;
+        };
         let mut signer = RawSigner::new(network.consortium(), feed);
         signer.head = (1..last).fold(FeedHead::empty(), |head, at| {
             let record = record(ledger, feed, at).expect("a feed has no gap");
@@ -191,21 +217,50 @@ impl Attackers {
     fn forge(&mut self, member: MemberId, network: &mut Network) {
         let peers = others(network, member);
         let victim = peers[pick(&mut self.dice, peers.len())];
-        let feed = FeedId { member: victim, number: FIRST_FEED };
+        let feed = FeedId {
+            member: victim,
+            number: FIRST_FEED,
+        };
         let mut forged = vec![vec![0xff; 100], Vec::new()];
-        let last = network.replica(member).heads().get(&feed).map_or(0, |head| head.sequence);
+        let last = network
+            .replica(member)
+            .heads()
+            .get(&feed)
+            .map_or(0, |head| head.sequence);
         if let Some(record) = record(network.ledger(member), feed, last) {
             let genuine = record.signed();
             let mut signature = genuine.signature;
             signature.0[5] ^= 1;
-            forged.push(SignedRecord { signature, ..genuine.clone() }.encode());
+            forged.push(
+                SignedRecord {
+                    signature,
+                    ..genuine.clone()
+                }
+                .encode(),
+            );
             // The right header over another body.
-            let body = genuine.body.iter().rev().cloned().chain(genuine.body.first().cloned());
-            forged.push(SignedRecord { body: body.collect(), ..genuine.clone() }.encode());
+            let body = genuine
+                .body
+                .iter()
+                .rev()
+                .cloned()
+                .chain(genuine.body.first().cloned());
+            forged.push(
+                SignedRecord {
+                    body: body.collect(),
+                    ..genuine.clone()
+                }
+                .encode(),
+            );
         }
         // In another's name, and with its own key.
-        let mut signer =
-            RawSigner::new(network.consortium(), FeedId { member, number: FIRST_FEED });
+        let mut signer = RawSigner::new(
+            network.consortium(),
+            FeedId {
+                member,
+                number: FIRST_FEED,
+            },
+        );
         signer.write_as(feed);
         let now = network.clock(member);
         let flag = Statement::Flag(hard_flag(subject(1), now));
@@ -215,7 +270,11 @@ impl Attackers {
 }
 
 fn others(network: &Network, member: MemberId) -> Vec<MemberId> {
-    network.members().into_iter().filter(|other| *other != member).collect()
+    network
+        .members()
+        .into_iter()
+        .filter(|other| *other != member)
+        .collect()
 }
 
 fn record(ledger: &MemoryLedger, feed: FeedId, sequence: u64) -> Option<VerifiedRecord> {

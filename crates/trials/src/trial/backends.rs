@@ -78,7 +78,13 @@ impl Backends {
             .map(|(index, operation)| (operation.at_ms, index))
             .collect();
         let progress = vec![Progress::Waits; operations.len()];
-        Self { operations, progress, due, seconds: BTreeMap::new(), dice: Dice::new(seed) }
+        Self {
+            operations,
+            progress,
+            due,
+            seconds: BTreeMap::new(),
+            dice: Dice::new(seed),
+        }
     }
 
     /// Gives a member's node old applications in its second feed, whose content has aged out.
@@ -88,10 +94,21 @@ impl Backends {
         applications: u64,
         network: &mut Network,
     ) {
-        let mut signer =
-            RawSigner::new(network.consortium(), FeedId { member, number: SECOND_FEED });
+        let mut signer = RawSigner::new(
+            network.consortium(),
+            FeedId {
+                member,
+                number: SECOND_FEED,
+            },
+        );
         let records = super::history::sign(&mut signer, applications, network.now());
-        network.inject(member, vec![Input::Records { from: member, records: records.clone() }]);
+        network.inject(
+            member,
+            vec![Input::Records {
+                from: member,
+                records: records.clone(),
+            }],
+        );
         self.seconds.insert(member, Second { signer, records });
     }
 
@@ -108,7 +125,10 @@ impl Backends {
                 Gateway::Node => self.ask(index, network, tally),
                 Gateway::Second => self.sign(index, network),
             }
-            if !matches!(self.progress[index], Progress::Acknowledged(_) | Progress::Refused) {
+            if !matches!(
+                self.progress[index],
+                Progress::Acknowledged(_) | Progress::Refused
+            ) {
                 self.due.insert((now_ms + RETRY_MS, index));
             }
         }
@@ -116,10 +136,13 @@ impl Backends {
 
     /// Every acknowledged write, with the index of its operation.
     pub(super) fn acknowledged(&self) -> impl Iterator<Item = (usize, &Acknowledged)> {
-        self.progress.iter().enumerate().filter_map(|(index, progress)| match progress {
-            Progress::Acknowledged(write) => Some((index, write)),
-            _ => None,
-        })
+        self.progress
+            .iter()
+            .enumerate()
+            .filter_map(|(index, progress)| match progress {
+                Progress::Acknowledged(write) => Some((index, write)),
+                _ => None,
+            })
     }
 
     /// Takes in answers that came after the last retry.
@@ -133,12 +156,16 @@ impl Backends {
     fn ask(&mut self, index: usize, network: &mut Network, tally: &mut Tally) {
         self.answer(index, network, tally);
         let member = self.operations[index].member;
-        if matches!(self.progress[index], Progress::Acknowledged(_) | Progress::Refused)
-            || !network.is_up(member)
+        if matches!(
+            self.progress[index],
+            Progress::Acknowledged(_) | Progress::Refused
+        ) || !network.is_up(member)
         {
             return;
         }
-        let Some(statements) = self.statements(index, network.clock(member)) else { return };
+        let Some(statements) = self.statements(index, network.clock(member)) else {
+            return;
+        };
         let number = u64::try_from(index).unwrap_or(0);
         let mut digest = [0; 32];
         digest[..8].copy_from_slice(&number.to_be_bytes());
@@ -148,18 +175,28 @@ impl Backends {
     }
 
     fn answer(&mut self, index: usize, network: &Network, tally: &mut Tally) {
-        let Progress::Asked(ticket) = self.progress[index] else { return };
-        let Some(answer) = network.answer(ticket) else { return };
+        let Progress::Asked(ticket) = self.progress[index] else {
+            return;
+        };
+        let Some(answer) = network.answer(ticket) else {
+            return;
+        };
         self.progress[index] = match answer {
             Ok(done) => {
-                tally.add(State::AnsweredAgain, u64::from(done.repeated == Repeated::Yes));
+                tally.add(
+                    State::AnsweredAgain,
+                    u64::from(done.repeated == Repeated::Yes),
+                );
                 let is_written = |at: usize| {
                     let outcome = done.outcomes.get(at);
                     outcome.is_none_or(|it| !matches!(it, StatementOutcome::NoEffect { .. }))
                 };
                 let last = (0..done.statements.len()).rev().find(|at| is_written(*at));
                 Progress::Acknowledged(Acknowledged {
-                    feed: FeedId { member: self.operations[index].member, number: FIRST_FEED },
+                    feed: FeedId {
+                        member: self.operations[index].member,
+                        number: FIRST_FEED,
+                    },
                     sequence: done.sequence,
                     statements: done.statements.clone(),
                     last_written: last.map(|at| done.statements[at]),
@@ -181,15 +218,22 @@ impl Backends {
     /// Signs it in the member's second feed, shows it to some, and brings it to the member's node.
     fn sign(&mut self, index: usize, network: &mut Network) {
         let member = self.operations[index].member;
-        let feed = FeedId { member, number: SECOND_FEED };
+        let feed = FeedId {
+            member,
+            number: SECOND_FEED,
+        };
         if matches!(self.progress[index], Progress::Waits) {
             let clock = network.clock(member);
-            let Some(statements) = self.statements(index, clock) else { return };
+            let Some(statements) = self.statements(index, clock) else {
+                return;
+            };
             let second = self.seconds.entry(member).or_insert_with(|| Second {
                 signer: RawSigner::new(network.consortium(), feed),
                 records: Vec::new(),
             });
-            let record = second.signer.sign(second.signer.earliest(clock), &statements);
+            let record = second
+                .signer
+                .sign(second.signer.earliest(clock), &statements);
             let ids = (0..record.header().statements).map(|at| statement_id(&record.id(), at));
             let ids: Vec<StatementId> = ids.collect();
             self.progress[index] = Progress::Signed(Acknowledged {
@@ -208,14 +252,26 @@ impl Backends {
                 }
             }
         }
-        let Progress::Signed(write) = &self.progress[index] else { return };
+        let Progress::Signed(write) = &self.progress[index] else {
+            return;
+        };
         let head = |network: &Network| {
-            network.replica(member).heads().get(&feed).map_or(0, |head| head.sequence)
+            network
+                .replica(member)
+                .heads()
+                .get(&feed)
+                .map_or(0, |head| head.sequence)
         };
         if network.is_up(member) && head(network) < write.sequence {
             let known = usize::try_from(head(network)).unwrap_or(usize::MAX);
             let records = self.seconds[&member].records[known..].to_vec();
-            network.inject(member, vec![Input::Records { from: member, records }]);
+            network.inject(
+                member,
+                vec![Input::Records {
+                    from: member,
+                    records,
+                }],
+            );
         }
         if network.is_up(member) && network.is_at_rest(member) && head(network) >= write.sequence {
             self.progress[index] = Progress::Acknowledged(write.clone());
@@ -242,7 +298,12 @@ impl Backends {
     /// What a operation says, if all that it is about was acknowledged.
     fn statements(&self, index: usize, now: Time) -> Option<Vec<Statement>> {
         let one = match &self.operations[index].action {
-            Action::Flag { subjects, reason, severity, rule } => {
+            Action::Flag {
+                subjects,
+                reason,
+                severity,
+                rule,
+            } => {
                 let flag = |number: &u32| Flag {
                     reason: *reason,
                     severity: *severity,
@@ -257,7 +318,10 @@ impl Backends {
                 case_ref: Some(format!("{index}")),
                 ..hard_flag(self.subject_of(*of)?, now)
             }),
-            Action::Activity { subject: number, kind } => Statement::Activity(Activity {
+            Action::Activity {
+                subject: number,
+                kind,
+            } => Statement::Activity(Activity {
                 subject: subject(*number),
                 id_type: IdType::IdNumber,
                 kind: *kind,
@@ -267,11 +331,16 @@ impl Backends {
             }),
             Action::Withdraw(of) => {
                 let statement = self.first(*of)?.1;
-                Statement::Withdraw(Withdraw { statement, cause: WithdrawCause::Error })
+                Statement::Withdraw(Withdraw {
+                    statement,
+                    cause: WithdrawCause::Error,
+                })
             }
             Action::Recall(of) => {
                 self.first(*of)?;
-                let Action::Flag { rule, .. } = &self.operations[*of].action else { return None };
+                let Action::Flag { rule, .. } = &self.operations[*of].action else {
+                    return None;
+                };
                 Statement::Recall(Recall {
                     from: None,
                     to: None,
@@ -280,12 +349,14 @@ impl Backends {
                     cause: WithdrawCause::SystemFault,
                 })
             }
-            Action::Dispute(of) => {
-                Statement::Dispute(Dispute { flag: self.first(*of)?.1, ground: None })
-            }
-            Action::Resolve(of, outcome) => {
-                Statement::Resolve(Resolve { flag: self.first(*of)?.1, outcome: *outcome })
-            }
+            Action::Dispute(of) => Statement::Dispute(Dispute {
+                flag: self.first(*of)?.1,
+                ground: None,
+            }),
+            Action::Resolve(of, outcome) => Statement::Resolve(Resolve {
+                flag: self.first(*of)?.1,
+                outcome: *outcome,
+            }),
             Action::Cure(of) => {
                 self.first(*of)?;
                 Statement::Cure(Cure {
@@ -301,7 +372,10 @@ impl Backends {
             }),
             Action::Release(of) => {
                 let (write, _) = self.first(*of)?;
-                Statement::Release(Release { feed: write.feed, sequence: write.sequence })
+                Statement::Release(Release {
+                    feed: write.feed,
+                    sequence: write.sequence,
+                })
             }
         };
         Some(vec![one])

@@ -62,21 +62,32 @@ impl EndState<'_> {
         };
         locks::check(ledger, &case, tally)?;
         self.kept(acknowledged, &forked)?;
-        if forked.is_empty() { self.read_again(first) } else { Ok(()) }
+        if forked.is_empty() {
+            self.read_again(first)
+        } else {
+            Ok(())
+        }
     }
 
     /// Members whose feeds are forked: every honest node knows of each.
     fn forked(&self) -> Result<BTreeSet<MemberId>, String> {
-        self.honest.iter().try_for_each(|member| self.proofs_hold(*member))?;
+        self.honest
+            .iter()
+            .try_for_each(|member| self.proofs_hold(*member))?;
         let known = |member: &MemberId| -> BTreeSet<FeedId> {
             self.network.replica(*member).forked_feeds().collect()
         };
         let all: BTreeSet<FeedId> = self.honest.iter().flat_map(known).collect();
         for member in self.honest {
             if let Some(feed) = all.difference(&known(member)).next() {
-                return Err(format!("{member} does not know that feed {feed} has forked"));
+                return Err(format!(
+                    "{member} does not know that feed {feed} has forked"
+                ));
             }
-            if all.contains(&FeedId { member: *member, number: FIRST_FEED }) {
+            if all.contains(&FeedId {
+                member: *member,
+                number: FIRST_FEED,
+            }) {
                 return Err(format!("{member} is honest and has forked its own feed"));
             }
         }
@@ -163,7 +174,9 @@ impl EndState<'_> {
         let expected = NodeState::of(self.network, first, &nobody);
         let read = NodeState::new(&reader.replica, &reader.ledger, &nobody);
         expected.difference(&read).map_or(Ok(()), |difference| {
-            Err(format!("who reads all records again finds other than {first}: {difference}"))
+            Err(format!(
+                "who reads all records again finds other than {first}: {difference}"
+            ))
         })
     }
 }
@@ -179,17 +192,30 @@ struct Reader {
 impl Reader {
     fn new(network: &Network, from: MemberId) -> Self {
         let ledger = MemoryLedger::default();
-        let feed = FeedId { member: from, number: FIRST_FEED };
-        let opening =
-            network.consortium().opening(feed, SigningPrecondition::Careful { last_signed: None });
+        let feed = FeedId {
+            member: from,
+            number: FIRST_FEED,
+        };
+        let opening = network
+            .consortium()
+            .opening(feed, SigningPrecondition::Careful { last_signed: None });
         let replica = Replica::open(&ledger, opening).expect("it opened before");
-        Self { replica, ledger, from, now: network.clock(from) }
+        Self {
+            replica,
+            ledger,
+            from,
+            now: network.clock(from),
+        }
     }
 
     fn take(&mut self, records: Vec<VerifiedRecord>) {
-        let inputs = vec![Input::Records { from: self.from, records }];
+        let inputs = vec![Input::Records {
+            from: self.from,
+            records,
+        }];
         let step = self.replica.step(&self.ledger, self.now, inputs);
-        self.ledger.commit(&step.expect("memory does not fail").changes);
+        self.ledger
+            .commit(&step.expect("memory does not fail").changes);
     }
 }
 
@@ -209,22 +235,36 @@ impl NodeState {
     }
 
     fn new(replica: &Replica, ledger: &MemoryLedger, forked: &BTreeSet<MemberId>) -> Self {
-        let heads = replica.heads().iter().filter(|(feed, _)| !forked.contains(&feed.member));
-        let heads = heads.map(|(feed, head)| (*feed, (head.sequence, head.id))).collect();
+        let heads = replica
+            .heads()
+            .iter()
+            .filter(|(feed, _)| !forked.contains(&feed.member));
+        let heads = heads
+            .map(|(feed, head)| (*feed, (head.sequence, head.id)))
+            .collect();
         let evidence = evidence(ledger).map(|(subject, row)| {
             let mut statements = row.statements;
             statements.retain(|row| !forked.contains(&row.position.member));
             (subject.0.to_vec(), statements)
         });
-        let evidence =
-            evidence.filter(|(_, statements): &(_, Vec<_>)| !statements.is_empty()).collect();
-        Self { heads, evidence, decisions: decisions(ledger) }
+        let evidence = evidence
+            .filter(|(_, statements): &(_, Vec<_>)| !statements.is_empty())
+            .collect();
+        Self {
+            heads,
+            evidence,
+            decisions: decisions(ledger),
+        }
     }
 
     fn difference(&self, other: &Self) -> Option<String> {
         if let Some(feed) = differs(&self.heads, &other.heads) {
             let of = |known: &Self| known.heads.get(feed).map_or(0, |(sequence, _)| *sequence);
-            return Some(format!("feed {feed} ends at {} and {}", of(self), of(other)));
+            return Some(format!(
+                "feed {feed} ends at {} and {}",
+                of(self),
+                of(other)
+            ));
         }
         if let Some(subject) = differs(&self.evidence, &other.evidence) {
             let of = |known: &Self| known.evidence.get(subject).cloned().unwrap_or_default();
@@ -237,7 +277,12 @@ impl NodeState {
         }
         let subject = differs(&self.decisions, &other.decisions)?;
         let of = |known: &Self| known.decisions.get(subject).cloned();
-        Some(format!("on {:.12} they decided {:?} and {:?}", hex(subject), of(self), of(other)))
+        Some(format!(
+            "on {:.12} they decided {:?} and {:?}",
+            hex(subject),
+            of(self),
+            of(other)
+        ))
     }
 }
 
@@ -246,13 +291,18 @@ fn differs<'a, K: Ord, V: PartialEq>(
     a: &'a BTreeMap<K, V>,
     b: &'a BTreeMap<K, V>,
 ) -> Option<&'a K> {
-    a.keys().chain(b.keys()).find(|key| a.get(key) != b.get(key))
+    a.keys()
+        .chain(b.keys())
+        .find(|key| a.get(key) != b.get(key))
 }
 
 /// What a replica remembers of how far feeds are final is what its ledger says.
 fn finality_is_true(replica: &Replica, ledger: &MemoryLedger) -> Result<(), String> {
     let heights = final_heights(ledger, replica.charters()).expect("memory does not fail");
-    match heights.iter().find(|(feed, height)| replica.final_height(**feed) != **height) {
+    match heights
+        .iter()
+        .find(|(feed, height)| replica.final_height(**feed) != **height)
+    {
         Some((feed, height)) => Err(format!(
             "feed {feed} is final up to {height}, and it believes {}",
             replica.final_height(*feed)
@@ -266,7 +316,10 @@ fn finality_is_true(replica: &Replica, ledger: &MemoryLedger) -> Result<(), Stri
 /// # Errors
 /// Which is.
 pub(super) fn queues(member: MemberId, replica: &Replica) -> Result<(), String> {
-    match replica.waiting().find(|(_, _, count)| *count > replica.limits().deferred_records) {
+    match replica
+        .waiting()
+        .find(|(_, _, count)| *count > replica.limits().deferred_records)
+    {
         Some((feed, _, count)) => Err(format!("{member} keeps {count} records of feed {feed}")),
         None => Ok(()),
     }

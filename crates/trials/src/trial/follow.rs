@@ -22,7 +22,9 @@ impl Follower {
 
     /// Whether there is nothing after the last entry that it has seen.
     pub(super) fn is_level(&self, replica: &Replica) -> bool {
-        self.last.as_ref().is_some_and(|last| last.number == replica.counters().journal)
+        self.last
+            .as_ref()
+            .is_some_and(|last| last.number == replica.counters().journal)
     }
 
     /// Reads on.
@@ -41,13 +43,18 @@ impl Follower {
         if let Some(last) = &self.last
             && events.next().as_ref() != Some(last)
         {
-            return Err(format!("journal entry {} was told and is gone or changed", last.number));
+            return Err(format!(
+                "journal entry {} was told and is gone or changed",
+                last.number
+            ));
         }
         for entry in events {
             let expected = self.last.as_ref().map_or(1, |last| last.number + 1);
             if entry.number != expected {
                 let number = entry.number;
-                return Err(format!("journal entry {expected} is missing, {number} comes next"));
+                return Err(format!(
+                    "journal entry {expected} is missing, {number} comes next"
+                ));
             }
             if let JournalEvent::Announced(decided) | JournalEvent::Revised { decided, .. } =
                 &entry.event
@@ -72,15 +79,19 @@ fn has_evidence(
     }
     let known = subject_evidence(ledger, replica.charters(), decided.subject)
         .expect("memory does not fail");
-    let strange = decided.because.iter().find(|id| !known.ids.flags.contains(id));
+    let strange = decided
+        .because
+        .iter()
+        .find(|id| !known.ids.flags.contains(id));
     // Applications and loans are counted and not named. Alone they reduce a limit at most.
     // A backup leaves them out, so a restored member may not have them yet.
     let may_have_activities = !known.ids.activities.is_empty() || replica.missing_statements() > 0;
     let needs_flags = decided.to > Measure::ReduceLimit || !may_have_activities;
     match strange {
-        _ if decided.because.is_empty() && needs_flags => {
-            Err(format!("journal entry {number} announces {} and names no flag", decided.to))
-        }
+        _ if decided.because.is_empty() && needs_flags => Err(format!(
+            "journal entry {number} announces {} and names no flag",
+            decided.to
+        )),
         Some(id) => Err(format!(
             "journal entry {number} announces {} because of {id:.12}, which is no flag on that subject",
             decided.to

@@ -22,22 +22,38 @@ const AGE: Span = Span::from_days(200);
 pub(super) fn sign(signer: &mut RawSigner, applications: u64, now: Time) -> Vec<VerifiedRecord> {
     let (subject, observed_at) = (SubjectTag([0xa9; 32]), now.minus(AGE));
     let (id_type, kind) = (IdType::IdNumber, ActivityKind::Applied);
-    let applied = Activity { subject, id_type, kind, observed_at, case_ref: None, journey: None };
-    let cure = Cure { subject, kind: CureKind::Repaid, case_ref: None };
+    let applied = Activity {
+        subject,
+        id_type,
+        kind,
+        observed_at,
+        case_ref: None,
+        journey: None,
+    };
+    let cure = Cure {
+        subject,
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
     let pair = [Statement::Activity(applied), Statement::Cure(cure)];
-    let signed = (0..applications).flat_map(|_| pair.clone()).map(|statement| {
-        let mut record = signer.sign(signer.earliest(observed_at), &[statement]);
-        erase_activities(&mut record);
-        record
-    });
+    let signed = (0..applications)
+        .flat_map(|_| pair.clone())
+        .map(|statement| {
+            let mut record = signer.sign(signer.earliest(observed_at), &[statement]);
+            erase_activities(&mut record);
+            record
+        });
     signed.collect()
 }
 
 /// The statements whose content a node lacks.
 pub(super) fn holes(ledger: &MemoryLedger) -> Vec<(FeedId, u64, u32)> {
-    let rows =
-        ledger.range(Column::Holes, &[], EXPIRIES, usize::MAX).expect("memory does not fail");
-    rows.iter().filter_map(|(key, _)| hole_of_key(key)).collect()
+    let rows = ledger
+        .range(Column::Holes, &[], EXPIRIES, usize::MAX)
+        .expect("memory does not fail");
+    rows.iter()
+        .filter_map(|(key, _)| hole_of_key(key))
+        .collect()
 }
 
 /// No honest node lacks content that another has, or still asks for what has aged out.
@@ -50,8 +66,10 @@ pub(super) fn all_are_complete(network: &Network, honest: &[MemberId]) -> Result
         row.map(|row| row.verified().expect("a record that was accepted"))
     };
     for &member in honest {
-        let (holes, counted) =
-            (holes(network.ledger(member)), network.replica(member).missing_statements());
+        let (holes, counted) = (
+            holes(network.ledger(member)),
+            network.replica(member).missing_statements(),
+        );
         if holes.len() as u64 != counted {
             return Err(format!(
                 "{member} counts {counted} missing statements, and has {}",
@@ -59,9 +77,13 @@ pub(super) fn all_are_complete(network: &Network, honest: &[MemberId]) -> Result
             ));
         }
         for (feed, sequence, index) in holes {
-            let copies: BTreeMap<_, _> =
-                honest.iter().filter_map(|it| Some((*it, record(*it, feed, sequence)?))).collect();
-            let own = copies.get(&member).ok_or(format!("{member} has a hole without a record"))?;
+            let copies: BTreeMap<_, _> = honest
+                .iter()
+                .filter_map(|it| Some((*it, record(*it, feed, sequence)?)))
+                .collect();
+            let own = copies
+                .get(&member)
+                .ok_or(format!("{member} has a hole without a record"))?;
             let lacks = format!("{member} lacks statement {index} of {feed} #{sequence}");
             if own.header().time < network.now().minus(AGE) {
                 return Err(format!("{lacks}, and has not learned that it aged out"));

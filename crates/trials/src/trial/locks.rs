@@ -23,7 +23,11 @@ mod tests;
 
 /// How long a flag may live at most, as the policy of trials has it.
 const fn max_life(reason: Reason) -> Span {
-    Span::from_secs(if matches!(reason, Reason::Overdue) { 2_400 } else { 2_100 })
+    Span::from_secs(if matches!(reason, Reason::Overdue) {
+        2_400
+    } else {
+        2_100
+    })
 }
 
 /// How long a measure is announced before it is in force, as the policy of trials has it.
@@ -120,9 +124,14 @@ impl FlagHistory {
                 held.for_each(|raised| raised.doubtful = true);
             }
         }
-        let mut said = Self { flags: BTreeMap::new() };
+        let mut said = Self {
+            flags: BTreeMap::new(),
+        };
         for raised in flags {
-            said.flags.entry(raised.flag.subject).or_default().push(raised);
+            said.flags
+                .entry(raised.flag.subject)
+                .or_default()
+                .push(raised);
         }
         said
     }
@@ -169,36 +178,59 @@ fn note(
                     (raised.by.member, raised.by.feed.0, raised.by.sequence) == place
                 });
                 for raised in held {
-                    raised.counts_from.get_or_insert(by.time.max(raised.by.time));
+                    raised
+                        .counts_from
+                        .get_or_insert(by.time.max(raised.by.time));
                 }
             }
         }
         Statement::Dispute(_) | Statement::Resolve(_) => {
-            let about = statement.target().and_then(|id| flags.iter().find(|flag| flag.id == id));
-            let Some(about) = about.map(|flag| (flag.by.member, flag.flag.subject)) else { return };
+            let about = statement
+                .target()
+                .and_then(|id| flags.iter().find(|flag| flag.id == id));
+            let Some(about) = about.map(|flag| (flag.by.member, flag.flag.subject)) else {
+                return;
+            };
             let disputed = |raised: &&mut Raised| (raised.by.member, raised.flag.subject) == about;
-            flags.iter_mut().filter(disputed).for_each(|raised| raised.doubtful = true);
+            flags
+                .iter_mut()
+                .filter(disputed)
+                .for_each(|raised| raised.doubtful = true);
         }
         Statement::Cure(cure) => {
             let cured = |raised: &&mut Raised| own(raised) && raised.flag.subject == cure.subject;
-            flags.iter_mut().filter(cured).for_each(|raised| raised.doubtful = true);
+            flags
+                .iter_mut()
+                .filter(cured)
+                .for_each(|raised| raised.doubtful = true);
         }
         _ => {}
     }
 }
 
 fn group(charters: &Charters, member: MemberId) -> String {
-    charters.newest().group_of(member).unwrap_or_default().to_owned()
+    charters
+        .newest()
+        .group_of(member)
+        .unwrap_or_default()
+        .to_owned()
 }
 
 fn groups(flags: &[Raised], counts: impl Fn(&Raised) -> bool) -> BTreeSet<&str> {
-    flags.iter().filter(|raised| counts(raised)).map(|raised| raised.group.as_str()).collect()
+    flags
+        .iter()
+        .filter(|raised| counts(raised))
+        .map(|raised| raised.group.as_str())
+        .collect()
 }
 
 /// A write that was tried again was done once: the case of a flag is the line of its backend.
 fn said_once(flags: &[Raised], restored: &BTreeSet<MemberId>) -> Result<(), String> {
     let mut known = BTreeSet::new();
-    for raised in flags.iter().filter(|raised| !restored.contains(&raised.by.member)) {
+    for raised in flags
+        .iter()
+        .filter(|raised| !restored.contains(&raised.by.member))
+    {
         if let Some(line) = &raised.flag.case_ref
             && !known.insert((raised.by.member, line))
         {
@@ -211,7 +243,9 @@ fn said_once(flags: &[Raised], restored: &BTreeSet<MemberId>) -> Result<(), Stri
 /// A measure is in force once it was announced, or a graver one, for as long as the notice takes.
 fn in_force_after_notice(scope: &ScopeRow) -> Result<(), String> {
     for step in &scope.effective {
-        let Some(at) = Time::from_micros(step.at) else { continue };
+        let Some(at) = Time::from_micros(step.at) else {
+            continue;
+        };
         let start = at.minus(NOTICE);
         let meanwhile = scope.transitions.iter().filter(|step| {
             Time::from_micros(step.at).is_some_and(|changed| start < changed && changed <= at)
@@ -219,7 +253,10 @@ fn in_force_after_notice(scope: &ScopeRow) -> Result<(), String> {
         let least = meanwhile.map(|step| step.to).min().unwrap_or(u32::MAX);
         let least = least.min(u32::from(scope.announced(start).number()));
         if step.measure > least {
-            return Err(format!("is under measure {} at {at}, before its time", step.measure));
+            return Err(format!(
+                "is under measure {} at {at}, before its time",
+                step.measure
+            ));
         }
     }
     Ok(())
@@ -227,7 +264,10 @@ fn in_force_after_notice(scope: &ScopeRow) -> Result<(), String> {
 
 /// What comes into force when nothing but time passes is told as well.
 fn told_in_time(scope: &ScopeRow, now: Time) -> Result<(), String> {
-    let mut changes = scope.effective.iter().filter_map(|step| Time::from_micros(step.at));
+    let mut changes = scope
+        .effective
+        .iter()
+        .filter_map(|step| Time::from_micros(step.at));
     let is_soon = |at: Time| now.minus(SOON) <= at && at <= now.plus(SOON);
     let in_force = u32::from(scope.in_force(now).number());
     if scope.journaled_measure != in_force && !changes.any(is_soon) {
@@ -260,21 +300,34 @@ pub(super) fn check(
     case: &Case<'_>,
     tally: &mut Tally,
 ) -> Result<(), String> {
-    let Case { charters, now, forked, .. } = *case;
+    let Case {
+        charters,
+        now,
+        forked,
+        ..
+    } = *case;
     let said = FlagHistory::read(ledger, charters, forked);
     let needed = case.witnesses as usize;
     let lock = u32::from(Measure::Lock.number());
     for (subject, flags) in &said.flags {
-        let row = ledger.get(Column::Decisions, subject.as_bytes()).expect("memory does not fail");
+        let row = ledger
+            .get(Column::Decisions, subject.as_bytes())
+            .expect("memory does not fail");
         let row = row.map(|row| DecisionRow::decode(&row).expect("a row that was written"));
         let scope = row.and_then(|row| row.consortium).unwrap_or_default();
         said_once(flags, case.restored)?;
         in_force_after_notice(&scope).map_err(|wrong| format!("{subject:.12} {wrong}"))?;
         told_in_time(&scope, now).map_err(|wrong| format!("{subject:.12} {wrong}"))?;
-        let backs = flags.iter().filter_map(|raised| raised.taken_back.map(|(at, _)| at));
-        let ends =
-            flags.iter().map(|raised| raised.flag.observed_at.plus(max_life(raised.flag.reason)));
-        let changes = scope.transitions.iter().filter_map(|step| Time::from_micros(step.at));
+        let backs = flags
+            .iter()
+            .filter_map(|raised| raised.taken_back.map(|(at, _)| at));
+        let ends = flags
+            .iter()
+            .map(|raised| raised.flag.observed_at.plus(max_life(raised.flag.reason)));
+        let changes = scope
+            .transitions
+            .iter()
+            .filter_map(|step| Time::from_micros(step.at));
         for at in backs.chain(ends).chain(changes).filter(|at| *at <= now) {
             let may = groups(flags, |raised| raised.may_count(at));
             if scope.announced(at) >= Measure::Lock && may.len() < needed {
@@ -285,7 +338,9 @@ pub(super) fn check(
         }
         // A later flag of the same member takes the place of the one before.
         let milder = |raised: &Raised| {
-            let mut same = flags.iter().filter(|other| other.by.member == raised.by.member);
+            let mut same = flags
+                .iter()
+                .filter(|other| other.by.member == raised.by.member);
             same.any(|other| other.flag.severity < Severity::High)
         };
         let must = groups(flags, |raised| raised.must_count(now) && !milder(raised));
@@ -299,16 +354,26 @@ pub(super) fn check(
             let opened = step.from >= lock && step.to < lock;
             let by = |how| {
                 flags.iter().any(|raised| {
-                    raised.taken_back.is_some_and(|(at, by)| at.micros() == step.at && by == how)
+                    raised
+                        .taken_back
+                        .is_some_and(|(at, by)| at.micros() == step.at && by == how)
                 })
             };
-            tally.add(State::OpenedByRecall, u64::from(opened && by(TakenBack::Recalled)));
-            tally.add(State::OpenedByWithdrawal, u64::from(opened && by(TakenBack::Withdrawn)));
+            tally.add(
+                State::OpenedByRecall,
+                u64::from(opened && by(TakenBack::Recalled)),
+            );
+            tally.add(
+                State::OpenedByWithdrawal,
+                u64::from(opened && by(TakenBack::Withdrawn)),
+            );
         }
         let ever = scope.transitions.iter().any(|step| step.to >= lock);
         let in_force = scope.effective.iter().any(|step| step.measure >= lock);
         tally.add(State::NeverInForce, u64::from(ever && !in_force));
-        let released = flags.iter().filter(|raised| raised.counts_from > Some(raised.by.time));
+        let released = flags
+            .iter()
+            .filter(|raised| raised.counts_from > Some(raised.by.time));
         tally.add(State::BreakerReleased, released.count() as u64);
     }
     nobody_is_locked_without_flags(ledger, &said, tally)
@@ -328,7 +393,10 @@ fn nobody_is_locked_without_flags(
         let row = DecisionRow::decode(&row).expect("a row that was written");
         for step in row.consortium.unwrap_or_default().transitions {
             if step.to > u32::from(Measure::ReduceLimit.number()) {
-                return Err(format!("{subject:.12} has {}, and nobody has flagged it", step.to));
+                return Err(format!(
+                    "{subject:.12} has {}, and nobody has flagged it",
+                    step.to
+                ));
             }
             tally.add(State::BorrowedWidely, u64::from(step.to > step.from));
         }

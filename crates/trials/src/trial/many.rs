@@ -27,7 +27,10 @@ impl Trials {
     /// # Panics
     /// When there are more seeds than this machine can count.
     pub fn run<E>(&self, mut take: impl FnMut(Trial, Outcome) -> Result<(), E>) -> Result<(), E> {
-        let trial = |piece: usize| Trial { shape: self.shape, seed: self.from + piece as u64 };
+        let trial = |piece: usize| Trial {
+            shape: self.shape,
+            seed: self.from + piece as u64,
+        };
         let pieces = usize::try_from(self.seeds).expect("so many seeds can be counted");
         let run = |(): &mut (), piece| (piece, trial(piece).run());
         in_order(

@@ -160,7 +160,11 @@ fn add_recoveries(faults: &mut Vec<Fault>, shape: &TrialShape, hostile: &[Member
         crate::consortium::member(u32::try_from(dice.below(shape.members.into())).unwrap_or(0));
     if shape.faults > 0 && dice.permille(500) && !hostile.contains(&member) {
         let until_ms = dice.below(shape.busy_ms());
-        faults.push(Fault { at_ms: 0, until_ms, kind: FaultKind::LateJoin(member) });
+        faults.push(Fault {
+            at_ms: 0,
+            until_ms,
+            kind: FaultKind::LateJoin(member),
+        });
     }
 }
 
@@ -171,7 +175,11 @@ fn add_absences(faults: &mut Vec<Fault>, shape: &TrialShape) {
     for number in 0..turns * shape.absent {
         let turn = number / shape.absent;
         let kind = FaultKind::Crash(crate::consortium::member(number), None);
-        faults.push(Fault { at_ms: start_ms(turn), until_ms: start_ms(turn + 1), kind });
+        faults.push(Fault {
+            at_ms: start_ms(turn),
+            until_ms: start_ms(turn + 1),
+            kind,
+        });
     }
 }
 
@@ -190,10 +198,16 @@ fn sole_witness_down(
             break witness;
         }
     };
-    let Fault { at_ms, until_ms, .. } = *restored;
+    let Fault {
+        at_ms, until_ms, ..
+    } = *restored;
     let back_ms = (until_ms + 60_000).min(shape.busy_ms());
     [
-        Fault { at_ms, until_ms, kind: FaultKind::Partition(vec![member, witness]) },
+        Fault {
+            at_ms,
+            until_ms,
+            kind: FaultKind::Partition(vec![member, witness]),
+        },
         Fault {
             at_ms: until_ms.saturating_sub(1),
             until_ms: back_ms,
@@ -250,31 +264,60 @@ fn draw_fault(shape: &TrialShape, hostile: &[MemberId], dice: &mut Dice) -> Faul
                 let members = (0..shape.members).map(crate::consortium::member);
                 let cut = members.filter(|member| {
                     *member != who
-                        && if half { dice.permille(500) } else { [one, two].contains(member) }
+                        && if half {
+                            dice.permille(500)
+                        } else {
+                            [one, two].contains(member)
+                        }
                 });
                 let cut = cut.collect();
-                return Fault { at_ms, until_ms, kind: FaultKind::Split(who, cut) };
+                return Fault {
+                    at_ms,
+                    until_ms,
+                    kind: FaultKind::Split(who, cut),
+                };
             }
             let what = usize::try_from(dice.below(Attack::ALL.len() as u64)).unwrap_or(0);
             FaultKind::Attack(who, Attack::ALL[what])
         }
     };
-    Fault { at_ms, until_ms, kind }
+    Fault {
+        at_ms,
+        until_ms,
+        kind,
+    }
 }
 
 fn bad_network(dice: &mut Dice) -> Faults {
     match dice.below(5) {
-        0 => Faults { most_delay_ms: 900, ..Faults::NONE },
-        1 => Faults { stalled_permille: 20, stalled_ms: 30_000, ..Faults::NONE },
-        2 => Faults { lost_permille: 200, broken_pulls_permille: 300, ..Faults::NONE },
-        3 => Faults { twice_permille: 300, overtaking_permille: 300, ..Faults::NONE },
+        0 => Faults {
+            most_delay_ms: 900,
+            ..Faults::NONE
+        },
+        1 => Faults {
+            stalled_permille: 20,
+            stalled_ms: 30_000,
+            ..Faults::NONE
+        },
+        2 => Faults {
+            lost_permille: 200,
+            broken_pulls_permille: 300,
+            ..Faults::NONE
+        },
+        3 => Faults {
+            twice_permille: 300,
+            overtaking_permille: 300,
+            ..Faults::NONE
+        },
         _ => Faults::ROUGH,
     }
 }
 
 impl fmt::Display for Plan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.faults.iter().try_for_each(|fault| writeln!(f, "{fault}"))
+        self.faults
+            .iter()
+            .try_for_each(|fault| writeln!(f, "{fault}"))
     }
 }
 
@@ -282,16 +325,31 @@ impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let clock = |ms: u64| {
             let (secs, ms) = (ms / 1_000, ms % 1_000);
-            format!("{:02}:{:02}:{:02}.{ms:03}", secs / 3_600, secs / 60 % 60, secs % 60)
+            format!(
+                "{:02}:{:02}:{:02}.{ms:03}",
+                secs / 3_600,
+                secs / 60 % 60,
+                secs % 60
+            )
         };
-        write!(f, "{} to {}: {}", clock(self.at_ms), clock(self.until_ms), self.kind)
+        write!(
+            f,
+            "{} to {}: {}",
+            clock(self.at_ms),
+            clock(self.until_ms),
+            self.kind
+        )
     }
 }
 
 impl fmt::Display for FaultKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names = |members: &[MemberId]| {
-            members.iter().map(MemberId::as_str).collect::<Vec<_>>().join(", ")
+            members
+                .iter()
+                .map(MemberId::as_str)
+                .collect::<Vec<_>>()
+                .join(", ")
         };
         match self {
             Self::Partition(members) => write!(f, "cut off from the others: {}", names(members)),
@@ -305,14 +363,21 @@ impl fmt::Display for FaultKind {
                 write!(f, "{member} dies before its next commit, and is down")
             }
             Self::Crash(member, Some(CrashPoint::AfterCommit)) => {
-                write!(f, "{member} dies after its next commit, before anybody hears of it")
+                write!(
+                    f,
+                    "{member} dies after its next commit, before anybody hears of it"
+                )
             }
             Self::SlowDisk(member, ms) => write!(f, "the disk of {member} needs {ms} ms a commit"),
             Self::BadNetwork(faults) => write!(f, "{faults}"),
             Self::Clock(member, ms) => write!(f, "the clock of {member} is {ms} ms ahead"),
             Self::LateJoin(member) => write!(f, "{member} has not joined yet"),
             Self::Restore(member, memory) | Self::RestoreBackup(member, memory) => {
-                let source = if matches!(self, Self::Restore(..)) { "copy" } else { "backup" };
+                let source = if matches!(self, Self::Restore(..)) {
+                    "copy"
+                } else {
+                    "backup"
+                };
                 let signed = match memory {
                     Memory::Kept => "knows what it signed last",
                     Memory::Lost => "has forgotten what it signed last",
@@ -352,7 +417,13 @@ impl Attack {
 
 impl fmt::Display for Faults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { least_delay_ms, most_delay_ms, stalled_permille, stalled_ms, .. } = self;
+        let Self {
+            least_delay_ms,
+            most_delay_ms,
+            stalled_permille,
+            stalled_ms,
+            ..
+        } = self;
         write!(f, "frames take {least_delay_ms} to {most_delay_ms} ms")?;
         if *stalled_permille > 0 {
             write!(f, ", {stalled_permille} in 1000 up to {stalled_ms}")?;
@@ -367,7 +438,11 @@ impl fmt::Display for Faults {
             }
         }
         if self.broken_pulls_permille > 0 {
-            write!(f, "; {} in 1000 pulls break off", self.broken_pulls_permille)?;
+            write!(
+                f,
+                "; {} in 1000 pulls break off",
+                self.broken_pulls_permille
+            )?;
         }
         Ok(())
     }

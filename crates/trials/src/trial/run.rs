@@ -23,7 +23,10 @@ use crate::random_statements::hard_flag;
 /// How often every honest node is inspected, ms.
 const INSPECT_EVERY_MS: u64 = 10_000;
 /// The network without faults: clocks differ by less than the charter allows.
-const FAIR: Faults = Faults { skew_ms: 240, ..Faults::NONE };
+const FAIR: Faults = Faults {
+    skew_ms: 240,
+    ..Faults::NONE
+};
 
 pub(super) struct Run {
     network: Network,
@@ -71,11 +74,15 @@ impl Run {
         network.set_trace(trace);
         network.see_every(seen_every(trial));
         let members = network.members();
-        let honest = members.iter().copied().filter(|member| !hostile.contains(member));
+        let honest = members
+            .iter()
+            .copied()
+            .filter(|member| !hostile.contains(member));
         let honest: Vec<MemberId> = honest.collect();
         let mut operations = workload::draw(&trial.shape, kind, trial.seed);
-        for operation in
-            operations.iter_mut().filter(|operation| hostile.contains(&operation.member))
+        for operation in operations
+            .iter_mut()
+            .filter(|operation| hostile.contains(&operation.member))
         {
             // They use their second feed for other things.
             operation.gateway = workload::Gateway::Node;
@@ -94,11 +101,17 @@ impl Run {
             attackers: Attackers::new(trial.seed),
             kind,
             honest,
-            followers: members.iter().map(|member| (*member, Follower::default())).collect(),
+            followers: members
+                .iter()
+                .map(|member| (*member, Follower::default()))
+                .collect(),
             copies: BTreeMap::new(),
             gone: BTreeMap::new(),
             active: BTreeMap::new(),
-            clocks: members.iter().map(|m| (*m, network.clock_ahead(*m))).collect(),
+            clocks: members
+                .iter()
+                .map(|m| (*m, network.clock_ahead(*m)))
+                .collect(),
             waited: BTreeSet::new(),
             holes: BTreeSet::new(),
             tally: Tally::default(),
@@ -112,7 +125,12 @@ impl Run {
         let wrong = self.run_faults(plan).and_then(|()| self.end()).err();
         self.network.note_journals();
         let records = self.network.replica(self.honest[0]).frontier_digest();
-        Outcome { wrong, tally: self.tally, trace: self.network.trace().clone(), records }
+        Outcome {
+            wrong,
+            tally: self.tally,
+            trace: self.network.trace().clone(),
+            records,
+        }
     }
 
     fn now_ms(&self) -> u64 {
@@ -122,7 +140,8 @@ impl Run {
 
     fn run_to(&mut self, at_ms: u64) {
         let ahead = at_ms.saturating_sub(self.now_ms());
-        self.network.run(Span::from_millis(u32::try_from(ahead).unwrap_or(u32::MAX)));
+        self.network
+            .run(Span::from_millis(u32::try_from(ahead).unwrap_or(u32::MAX)));
     }
 
     /// Everything up to the quiet part at the end.
@@ -143,7 +162,9 @@ impl Run {
             match next {
                 Next::Begins(index) => self.begin(index, &plan.faults[index]),
                 Next::Ends(index) => self.end_fault(index),
-                Next::Publish => self.backends.publish_due(at, &mut self.network, &mut self.tally),
+                Next::Publish => self
+                    .backends
+                    .publish_due(at, &mut self.network, &mut self.tally),
                 Next::Inspect => {
                     events.insert((at + INSPECT_EVERY_MS, Next::Inspect));
                     self.inspect()?;
@@ -162,11 +183,13 @@ impl Run {
                 self.network.crash_at_next_commit(*member, *point);
             }
             FaultKind::SlowDisk(member, ms) => {
-                self.network.set_disk(*member, Disk::Slow(Span::from_millis(*ms)));
+                self.network
+                    .set_disk(*member, Disk::Slow(Span::from_millis(*ms)));
             }
             FaultKind::Clock(member, ms) => self.network.set_clock(*member, ms * 1_000),
             FaultKind::Restore(member, _) => {
-                self.copies.insert(index, self.network.ledger(*member).clone());
+                self.copies
+                    .insert(index, self.network.ledger(*member).clone());
             }
             FaultKind::RestoreBackup(member, _) => {
                 let backup = restored(self.network.ledger(*member), &mut erase_activities);
@@ -185,7 +208,9 @@ impl Run {
     }
 
     fn end_fault(&mut self, index: usize) {
-        let Some(fault) = self.active.remove(&index) else { return };
+        let Some(fault) = self.active.remove(&index) else {
+            return;
+        };
         self.network.note(&format!("over: {}", fault.kind));
         match &fault.kind {
             FaultKind::Crash(member, _) => self.start_again(*member),
@@ -246,12 +271,22 @@ impl Run {
     }
 
     fn restore(&mut self, index: usize, member: MemberId, memory: Memory) {
-        let Some(copy) = self.copies.remove(&index) else { return };
+        let Some(copy) = self.copies.remove(&index) else {
+            return;
+        };
         self.tally.add(State::Restored, 1);
-        let memory = if self.is_known_to_all(member) { memory } else { Memory::Kept };
+        let memory = if self.is_known_to_all(member) {
+            memory
+        } else {
+            Memory::Kept
+        };
         for number in [FIRST_FEED, SECOND_FEED] {
             let feed = FeedId { member, number };
-            let others = self.network.members().into_iter().filter(|other| *other != member);
+            let others = self
+                .network
+                .members()
+                .into_iter()
+                .filter(|other| *other != member);
             let known = others.filter_map(|other| self.height(other, feed)).max();
             self.gone.insert(feed, known.unwrap_or(0));
         }
@@ -267,14 +302,20 @@ impl Run {
 
     /// How many records of a feed a member's node has, if it runs.
     fn height(&self, member: MemberId, feed: FeedId) -> Option<u64> {
-        let heads = self.network.is_up(member).then(|| self.network.replica(member).heads())?;
+        let heads = self
+            .network
+            .is_up(member)
+            .then(|| self.network.replica(member).heads())?;
         Some(heads.get(&feed).map_or(0, |head| head.sequence))
     }
 
     /// Whether everybody has all that a member has signed. Only then may a node lose its store and its
     /// memory of what it signed last, and still not fork itself, however bad the network is.
     fn is_known_to_all(&self, member: MemberId) -> bool {
-        let feed = FeedId { member, number: FIRST_FEED };
+        let feed = FeedId {
+            member,
+            number: FIRST_FEED,
+        };
         let height = self.height(member, feed);
         let mut others = self.network.members().into_iter();
         height.is_some() && others.all(|other| self.height(other, feed) == height)
@@ -312,8 +353,10 @@ impl Run {
         self.network.set_faults(FAIR);
         let passed = Span::from_millis(u32::try_from(self.busy_ms).unwrap_or(u32::MAX));
         let quiet = self.lasts.micros() - passed.micros();
-        self.network.run(Span::from_micros(quiet).unwrap_or_default());
-        self.backends.collect_answers(&self.network, &mut self.tally);
+        self.network
+            .run(Span::from_micros(quiet).unwrap_or_default());
+        self.backends
+            .collect_answers(&self.network, &mut self.tally);
         self.inspect()?;
         let taken = self.waited.iter().filter(|(member, feed, sequence)| {
             let head = self.network.replica(*member).heads().get(feed);
@@ -336,9 +379,14 @@ impl Run {
             restored: restored_members,
         };
         let kept = |write: &Acknowledged| {
-            self.gone.get(&write.feed).is_none_or(|last| write.sequence <= *last)
+            self.gone
+                .get(&write.feed)
+                .is_none_or(|last| write.sequence <= *last)
         };
-        let acknowledged = self.backends.acknowledged().filter(|(_, write)| kept(write));
+        let acknowledged = self
+            .backends
+            .acknowledged()
+            .filter(|(_, write)| kept(write));
         end_state.check(acknowledged, &mut self.tally)
     }
 }

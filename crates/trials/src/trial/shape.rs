@@ -26,8 +26,13 @@ pub struct TrialShape {
 
 impl TrialShape {
     /// Twenty members for an hour.
-    pub const USUAL: Self =
-        Self { members: 20, absent: 0, lasts: Span::from_secs(3_600), faults: 16, statements: 10 };
+    pub const USUAL: Self = Self {
+        members: 20,
+        absent: 0,
+        lasts: Span::from_secs(3_600),
+        faults: 16,
+        statements: 10,
+    };
 
     /// How long things happen, ms.
     pub(super) fn busy_ms(&self) -> u64 {
@@ -55,7 +60,12 @@ impl ConsortiumKind {
         let group = dice.weighted(&[(1, 2), (2, 1)]);
         let hostile = u32::try_from(dice.below(u64::from(witnesses))).unwrap_or(0);
         let policy_version = dice.weighted(&[(1, 1), (2, 1), (3, 1)]);
-        Self { witnesses, group, hostile, policy_version }
+        Self {
+            witnesses,
+            group,
+            hostile,
+            policy_version,
+        }
     }
 
     pub(super) fn consortium(self, members: u32) -> Consortium {
@@ -72,8 +82,16 @@ impl ConsortiumKind {
 
     /// A policy in which an hour is long: flags fade or end, disputes lapse.
     fn policy(self) -> String {
-        let Self { witnesses, policy_version, .. } = self;
-        let activity = if policy_version == 1 { "" } else { ACTIVITY_RULES };
+        let Self {
+            witnesses,
+            policy_version,
+            ..
+        } = self;
+        let activity = if policy_version == 1 {
+            ""
+        } else {
+            ACTIVITY_RULES
+        };
         format!(
             r#"
 [policy]

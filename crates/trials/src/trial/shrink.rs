@@ -20,7 +20,9 @@ impl Trial {
             let before = plan.faults.len();
             while from < plan.faults.len() && tries < MAX_TRIES {
                 let mut fewer = plan.clone();
-                fewer.faults.drain(from..(from + piece).min(plan.faults.len()));
+                fewer
+                    .faults
+                    .drain(from..(from + piece).min(plan.faults.len()));
                 tries += 1;
                 match fails(&fewer) {
                     Some(still) => (plan, wrong) = (fewer, still),

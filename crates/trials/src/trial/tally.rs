@@ -98,7 +98,10 @@ impl Tally {
 
     /// The states that were never met.
     pub fn never(&self) -> impl Iterator<Item = State> {
-        State::ALL.iter().copied().filter(|state| self.of(*state) == 0)
+        State::ALL
+            .iter()
+            .copied()
+            .filter(|state| self.of(*state) == 0)
     }
 
     /// Adds what happened in another trial.
@@ -112,13 +115,19 @@ impl Tally {
 
     /// Every count, in one order: what was acknowledged, what was taken in, and each state.
     pub fn counts(&self) -> impl Iterator<Item = u64> + '_ {
-        [self.acknowledged, self.deliveries].into_iter().chain(self.met)
+        [self.acknowledged, self.deliveries]
+            .into_iter()
+            .chain(self.met)
     }
 
     /// The tally of such counts, if there are as many as it takes.
     pub fn of_counts(counts: &[u64]) -> Option<Self> {
         let (&[acknowledged, deliveries], met) = counts.split_first_chunk()?;
-        Some(Self { met: met.try_into().ok()?, deliveries, acknowledged })
+        Some(Self {
+            met: met.try_into().ok()?,
+            deliveries,
+            acknowledged,
+        })
     }
 
     pub(super) const fn add(&mut self, state: State, times: u64) {
@@ -132,9 +141,11 @@ impl Tally {
                 JournalEvent::Equivocation { .. } => State::ForkProved,
                 JournalEvent::Void { from, .. } if *from > 0 => State::FeedVoid,
                 JournalEvent::BranchTaken { .. } => State::BranchTaken,
-                JournalEvent::Statement { kind: "withdraw", subject: None, .. } => {
-                    State::WithdrawnEarly
-                }
+                JournalEvent::Statement {
+                    kind: "withdraw",
+                    subject: None,
+                    ..
+                } => State::WithdrawnEarly,
                 JournalEvent::Tripped { .. } => State::BreakerTripped,
                 JournalEvent::Revised { .. } => State::Revised,
                 JournalEvent::Late { .. } => State::Late,

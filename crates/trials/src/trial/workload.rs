@@ -64,8 +64,13 @@ pub(super) fn draw(shape: &TrialShape, kind: ConsortiumKind, seed: u64) -> Vec<O
     let wanted = u64::from(shape.members) * u64::from(shape.statements);
     let wanted = wanted * u64::try_from(hours_milli).unwrap_or(0) / 1_000;
     let dice = Dice::new(seed ^ 0x5461_6c6b);
-    let mut generator =
-        Generator { shape: *shape, kind, dice, operations: Vec::new(), subjects: 0 };
+    let mut generator = Generator {
+        shape: *shape,
+        kind,
+        dice,
+        operations: Vec::new(),
+        subjects: 0,
+    };
     while (generator.operations.len() as u64) < wanted {
         generator.story();
     }
@@ -83,7 +88,11 @@ struct Generator {
 impl Generator {
     fn story(&mut self) {
         let start = self.dice.below(self.shape.busy_ms());
-        let stories = if self.kind.policy_version == 1 { 20 } else { 24 };
+        let stories = if self.kind.policy_version == 1 {
+            20
+        } else {
+            24
+        };
         match self.dice.below(stories) {
             0..=5 => {
                 let witnesses = 1 + self.dice.below(4);
@@ -123,15 +132,27 @@ impl Generator {
     fn push(&mut self, at_ms: u64, member: MemberId, action: Action) -> usize {
         // What is about something earlier may go through the member's second feed, and overtake it.
         let second = self.dice.permille(100);
-        let gateway = if second { Gateway::Second } else { Gateway::Node };
+        let gateway = if second {
+            Gateway::Second
+        } else {
+            Gateway::Node
+        };
         let at_ms = at_ms.min(self.shape.busy_ms());
-        self.operations.push(Operation { at_ms, member, gateway, action });
+        self.operations.push(Operation {
+            at_ms,
+            member,
+            gateway,
+            action,
+        });
         self.operations.len() - 1
     }
 
     /// The member of an earlier operation publishes something about it.
     fn follow_up(&mut self, operation: usize, within_ms: u64, action: Action) -> usize {
-        let (at, member) = (self.operations[operation].at_ms, self.operations[operation].member);
+        let (at, member) = (
+            self.operations[operation].at_ms,
+            self.operations[operation].member,
+        );
         let at = at + 1 + self.dice.below(within_ms);
         self.push(at, member, action)
     }
@@ -152,15 +173,30 @@ impl Generator {
     /// So many members flag somebody, within so long.
     fn flags(&mut self, start: u64, witnesses: u64, within_ms: u64) -> Vec<usize> {
         let subject = self.subject();
-        let reason = self.dice.weighted(&[(Reason::Overdue, 3), (Reason::FraudSuspected, 1)]);
+        let reason = self
+            .dice
+            .weighted(&[(Reason::Overdue, 3), (Reason::FraudSuspected, 1)]);
         (0..witnesses)
             .map(|_| {
-                let severities = [(Severity::High, 5), (Severity::Critical, 2), (Severity::Low, 1)];
+                let severities = [
+                    (Severity::High, 5),
+                    (Severity::Critical, 2),
+                    (Severity::Low, 1),
+                ];
                 let severity = self.dice.weighted(&severities);
                 let at = start + self.dice.below(within_ms);
                 let member = self.any_member();
                 let subjects = vec![subject];
-                self.push(at, member, Action::Flag { subjects, reason, severity, rule: None })
+                self.push(
+                    at,
+                    member,
+                    Action::Flag {
+                        subjects,
+                        reason,
+                        severity,
+                        rule: None,
+                    },
+                )
             })
             .collect()
     }
@@ -178,7 +214,9 @@ impl Generator {
         let flags = self.flags(start, witnesses, 60_000);
         let dispute = self.respond(flags[0], 300_000, Action::Dispute(flags[0]));
         if self.dice.permille(700) {
-            let outcome = self.dice.weighted(&[(Outcome::Upheld, 1), (Outcome::Rejected, 1)]);
+            let outcome = self
+                .dice
+                .weighted(&[(Outcome::Upheld, 1), (Outcome::Rejected, 1)]);
             let after = self.operations[dispute].at_ms + self.dice.below(400_000);
             let issuer = self.operations[flags[0]].member;
             self.push(after, issuer, Action::Resolve(flags[0], outcome));
@@ -201,9 +239,23 @@ impl Generator {
         let rule = Some(self.operations.len());
         let (reason, severity) = (Reason::Overdue, Severity::High);
         let also = subjects[0];
-        let flag = self.push(start, member, Action::Flag { subjects, reason, severity, rule });
+        let flag = self.push(
+            start,
+            member,
+            Action::Flag {
+                subjects,
+                reason,
+                severity,
+                rule,
+            },
+        );
         for _ in 1..self.kind.witnesses {
-            let action = Action::Flag { subjects: vec![also], reason, severity, rule: None };
+            let action = Action::Flag {
+                subjects: vec![also],
+                reason,
+                severity,
+                rule: None,
+            };
             self.respond(flag, 60_000, action);
         }
         if flagged > QUOTA {
@@ -239,7 +291,9 @@ impl Generator {
         self.follow_up(applied[0], 300_000, Action::Withdraw(applied[0]));
         self.respond(applied[1], 200_000, Action::Dispute(applied[1]));
         if self.dice.permille(600) {
-            let outcome = self.dice.weighted(&[(Outcome::Upheld, 1), (Outcome::Rejected, 1)]);
+            let outcome = self
+                .dice
+                .weighted(&[(Outcome::Upheld, 1), (Outcome::Rejected, 1)]);
             self.follow_up(applied[1], 600_000, Action::Resolve(applied[1], outcome));
         }
     }
@@ -252,7 +306,12 @@ impl Generator {
         for number in first..first + self.kind.group {
             let at = start + self.dice.below(60_000);
             let (reason, severity) = (Reason::Overdue, Severity::Critical);
-            let action = Action::Flag { subjects: subjects.clone(), reason, severity, rule: None };
+            let action = Action::Flag {
+                subjects: subjects.clone(),
+                reason,
+                severity,
+                rule: None,
+            };
             self.push(at, member(number), action);
         }
     }

@@ -17,27 +17,42 @@ const WAITS: [(Memory, u32); 2] = [(Memory::Kept, 10), (Memory::Lost, 600)];
 
 /// m0 starts with its first record. Also returns a second one, which a rollback may have lost.
 fn started(members: u32, group: u32, memory: Memory) -> (Lone, VerifiedRecord) {
-    let shape = Shape { members, group, ..Shape::default() };
+    let shape = Shape {
+        members,
+        group,
+        ..Shape::default()
+    };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
     let mut signer = RawSigner::new(&lone.consortium, feed(0, 1));
     let first = signer.sign(at(0), &[flag(1, at(0))]);
     lone.take(at(1), &[&first]);
-    let head = SignedHead { sequence: 1, id: first.id() };
+    let head = SignedHead {
+        sequence: 1,
+        id: first.id(),
+    };
     lone.reopen_unasked(match memory {
-        Memory::Kept => SigningPrecondition::Careful { last_signed: Some(head) },
+        Memory::Kept => SigningPrecondition::Careful {
+            last_signed: Some(head),
+        },
         Memory::Lost => SigningPrecondition::Unconfirmed { head },
     });
     (lone, signer.sign(at(1), &[flag(2, at(1))]))
 }
 
 fn answer(lone: &mut Lone, members: impl IntoIterator<Item = u32>) {
-    lone.step(lone.now, members.into_iter().map(member).map(knows_nothing).collect());
+    lone.step(
+        lone.now,
+        members.into_iter().map(member).map(knows_nothing).collect(),
+    );
 }
 
 fn names_later_charter(number: u32) -> Input {
     let mut answer = knows_nothing(member(number));
     if let Input::Frontier { charters, .. } = &mut answer {
-        *charters = Some(CharterClaim { version: 2, known: Digest([7; 32]) });
+        *charters = Some(CharterClaim {
+            version: 2,
+            known: Digest([7; 32]),
+        });
     }
     answer
 }
@@ -45,7 +60,10 @@ fn names_later_charter(number: u32) -> Input {
 /// Lets time pass, and returns why the replica does not sign then.
 fn after(lone: &mut Lone, seconds: u32) -> String {
     lone.tick(lone.now.plus(secs(seconds)));
-    lone.replica.not_signing(lone.now).map(|why| why.to_string()).unwrap_or_default()
+    lone.replica
+        .not_signing(lone.now)
+        .map(|why| why.to_string())
+        .unwrap_or_default()
 }
 
 #[track_caller]
@@ -119,7 +137,11 @@ fn the_forecast_of_a_blocked_restart_is_what_happens() {
             answer(&mut lone, 1..=last);
             let present = (1..=last).map(member);
             let forecast = is_restart_blocked(&lone.consortium.charter, member(0), present);
-            assert_eq!(forecast, !after(&mut lone, DAY).is_empty(), "{last} of {members}");
+            assert_eq!(
+                forecast,
+                !after(&mut lone, DAY).is_empty(),
+                "{last} of {members}"
+            );
         }
     }
 }
@@ -128,7 +150,10 @@ fn the_forecast_of_a_blocked_restart_is_what_happens() {
 fn an_answer_that_names_a_later_charter_counts_once_that_has_arrived() {
     for (memory, wait) in WAITS {
         let (mut lone, _) = started(5, 1, memory);
-        lone.step(lone.now, vec![knows_nothing(member(1)), names_later_charter(2)]);
+        lone.step(
+            lone.now,
+            vec![knows_nothing(member(1)), names_later_charter(2)],
+        );
         assert_ne!(after(&mut lone, DAY), "");
         amend(&mut lone, |text| text);
         signs_after(&mut lone, wait);
@@ -150,7 +175,10 @@ fn a_finished_wait_is_not_enough_once_an_answer_names_a_later_charter() {
 fn a_higher_quorum_does_not_stop_a_replica_that_has_signed() {
     let (mut lone, _) = started(3, 1, Memory::Kept);
     answer(&mut lone, [1]);
-    lone.step(at(2), vec![Input::publish(1, drafts(vec![flag(3, at(2))]), None)]);
+    lone.step(
+        at(2),
+        vec![Input::publish(1, drafts(vec![flag(3, at(2))]), None)],
+    );
     amend(&mut lone, |text| format!("quorum = 3\n{text}"));
     assert_eq!(after(&mut lone, 0), "");
 }
@@ -206,7 +234,10 @@ fn publish(network: &mut Network) -> Option<u64> {
 fn a_lost_disk_forks_a_feed_only_if_no_holder_of_the_last_record_answers() {
     // Three of the four others make a record final. m1 and m2 are absent after the loss.
     for (holders, next, forks) in [(3, 3, 0), (2, 2, 1)] {
-        let shape = Shape { members: 5, ..Shape::default() };
+        let shape = Shape {
+            members: 5,
+            ..Shape::default()
+        };
         let mut network = Network::new(Consortium::new(&shape), Faults::NONE, 1);
         assert_eq!(publish(&mut network), Some(1));
         (holders + 1..5).for_each(|it| network.kill(member(it)));

@@ -12,7 +12,13 @@ use crate::network::world::{Lone, RawSigner, at, flag, secs};
 
 /// A node that has received a flag from m1 at time 0.
 fn node(members: u32) -> Lone {
-    let mut lone = Lone::new(Consortium::new(&Shape { members, ..Shape::default() }), feed(0, 1));
+    let mut lone = Lone::new(
+        Consortium::new(&Shape {
+            members,
+            ..Shape::default()
+        }),
+        feed(0, 1),
+    );
     receive(&mut lone, 1, 0, flag(1, at(0)));
     lone
 }
@@ -33,15 +39,31 @@ fn amend(lone: &mut Lone, edit: impl FnOnce(String) -> String) {
     let signers = lone.consortium.members();
     let charter = Consortium::amendment(&lone.consortium.charter, at(1), edit, &signers);
     let step = lone.step(at(1), vec![Input::ApplyCharter { ticket: 1, charter }]);
-    assert_eq!(lone.replica.charters().newest().version, 2, "{:?}", step.effects);
+    assert_eq!(
+        lone.replica.charters().newest().version,
+        2,
+        "{:?}",
+        step.effects
+    );
 }
 
 #[test]
 fn the_interval_grows_above_ten_members_to_at_most_an_hour() {
-    for (members, interval) in [(2, 60), (10, 60), (11, 72), (40, 960), (78, 3_600), (100, 3_600)] {
+    for (members, interval) in [
+        (2, 60),
+        (10, 60),
+        (11, 72),
+        (40, 960),
+        (78, 3_600),
+        (100, 3_600),
+    ] {
         let mut lone = node(members);
         assert_eq!(due(&mut lone, interval - 1, None), [], "{members} members");
-        assert_eq!(due(&mut lone, interval, None), [feed(1, 1)], "{members} members");
+        assert_eq!(
+            due(&mut lone, interval, None),
+            [feed(1, 1)],
+            "{members} members"
+        );
     }
     assert_eq!(default_seen_every(usize::MAX), secs(3_600));
     assert_eq!(due(&mut node(100), 60, Some(secs(60))), [feed(1, 1)]);
@@ -54,8 +76,13 @@ fn the_interval_follows_an_admission_without_a_restart() {
         let start = text.find("[[member]]").expect("it has members");
         text[start..].to_owned()
     };
-    let larger = Consortium::new(&Shape { members: 12, ..Shape::default() });
-    amend(&mut lone, |text| text.replace(&members(&text), &members(&larger.charter.text)));
+    let larger = Consortium::new(&Shape {
+        members: 12,
+        ..Shape::default()
+    });
+    amend(&mut lone, |text| {
+        text.replace(&members(&text), &members(&larger.charter.text))
+    });
     assert_eq!(due(&mut lone, 85, None), []);
     assert_eq!(due(&mut lone, 86, None), [feed(1, 1)]);
 }
@@ -65,10 +92,19 @@ fn only_the_feed_with_a_requested_erasure_is_acknowledged_early() {
     let mut lone = node(100);
     let statement = StatementId([1; 32]);
     for (from, ground) in [(2, EraseGround::Retention), (3, EraseGround::Law)] {
-        receive(&mut lone, from, 10, Statement::Erase(Erase { statement, ground }));
+        receive(
+            &mut lone,
+            from,
+            10,
+            Statement::Erase(Erase { statement, ground }),
+        );
     }
     assert_eq!(due(&mut lone, 69, None), []);
-    assert_eq!(due(&mut lone, 70, Some(secs(600))), [], "a configured interval is exact");
+    assert_eq!(
+        due(&mut lone, 70, Some(secs(600))),
+        [],
+        "a configured interval is exact"
+    );
     assert_eq!(due(&mut lone, 70, None), [feed(3, 1)]);
     assert_eq!(due(&mut lone, 3_599, None), []);
     assert_eq!(due(&mut lone, 3_600, None), [feed(1, 1), feed(2, 1)]);
@@ -77,7 +113,11 @@ fn only_the_feed_with_a_requested_erasure_is_acknowledged_early() {
 #[test]
 fn a_restart_does_not_begin_the_interval_again() {
     let mut lone = node(100);
-    for (every, expected) in [(None, 1_860), (Some(secs(3_600)), 3_600), (Some(secs(600)), 1_860)] {
+    for (every, expected) in [
+        (None, 1_860),
+        (Some(secs(3_600)), 3_600),
+        (Some(secs(600)), 1_860),
+    ] {
         lone.reopen();
         assert_eq!(due(&mut lone, 1_800, every), []);
         assert_eq!(due(&mut lone, expected - 1, every), []);
@@ -89,7 +129,9 @@ fn a_restart_does_not_begin_the_interval_again() {
 #[test]
 fn a_forked_feed_is_acknowledged_once_a_vote_has_chosen_its_branch() {
     let mut lone = node(20);
-    let id = lone.replica.heads()[&feed(1, 1)].id.expect("it has a record");
+    let id = lone.replica.heads()[&feed(1, 1)]
+        .id
+        .expect("it has a record");
     receive(&mut lone, 1, 0, flag(2, at(0)));
     assert_eq!(due(&mut lone, 240, None), []);
     let key = format!("key = \"{}\"\n", lone.consortium.key(feed(1, 1)).public());
@@ -101,7 +143,11 @@ fn a_forked_feed_is_acknowledged_once_a_vote_has_chosen_its_branch() {
 #[test]
 fn an_erased_flag_is_destroyed_after_a_minute_with_a_third_of_the_members_absent() {
     let policy = format!("[limits]\nmin_keep = \"1s\"\n{POLICY}");
-    let shape = Shape { members: 21, policy: &policy, ..Shape::default() };
+    let shape = Shape {
+        members: 21,
+        policy: &policy,
+        ..Shape::default()
+    };
     let mut network = Network::new(Consortium::new(&shape), Faults::NONE, 1);
     network.see_every(None);
     network.publish(member(0), vec![flag(1, at(0))], None);
@@ -115,7 +161,11 @@ fn an_erased_flag_is_destroyed_after_a_minute_with_a_third_of_the_members_absent
     network.run(secs(65));
     for number in 0..14 {
         let entries = journal(network.ledger(member(number)));
-        assert!(entries.iter().any(|entry| matches!(entry.event, JournalEvent::Erased { .. })));
+        assert!(
+            entries
+                .iter()
+                .any(|entry| matches!(entry.event, JournalEvent::Erased { .. }))
+        );
     }
     for number in 14..21 {
         network.restart(member(number));

@@ -17,25 +17,39 @@ pub(crate) fn talk(seed: u64, shape: &Shape<'_>, faults: Faults, rounds: u64) ->
     let mut dice = Dice::new(seed);
     let mut network = Network::new(Consortium::new(shape), faults, dice.next());
     let members = network.members();
-    let feeds: Vec<FeedId> =
-        members.iter().map(|member| FeedId { member: *member, number: FeedNumber(1) }).collect();
+    let feeds: Vec<FeedId> = members
+        .iter()
+        .map(|member| FeedId {
+            member: *member,
+            number: FeedNumber(1),
+        })
+        .collect();
     for _ in 0..rounds {
         let member = members[dice.below(members.len() as u64) as usize];
         match dice.below(12) {
             0 => network.restart(member),
             1 => {
-                let sides: BTreeMap<_, _> =
-                    members.iter().map(|member| (*member, dice.below(2) as u32)).collect();
+                let sides: BTreeMap<_, _> = members
+                    .iter()
+                    .map(|member| (*member, dice.below(2) as u32))
+                    .collect();
                 network.partition(&sides);
             }
             2 | 3 => network.heal(),
             _ => {
                 let known: Vec<StatementId> = network.published().collect();
                 let rules = network.replica(member).charters().newest().rules;
-                let topics = Topics { subjects: 3, statements: &known, feeds: &feeds, rules };
+                let topics = Topics {
+                    subjects: 3,
+                    statements: &known,
+                    feeds: &feeds,
+                    rules,
+                };
                 let now = network.clock(member);
                 let count = 1 + dice.below(3);
-                let said = (0..count).map(|_| statement(&mut dice, &topics, now)).collect();
+                let said = (0..count)
+                    .map(|_| statement(&mut dice, &topics, now))
+                    .collect();
                 network.publish(member, said, None);
             }
         }
@@ -125,7 +139,12 @@ proptest! {
 fn the_talk_reaches_what_it_is_meant_to_test() {
     let (mut locks, mut held, mut forks) = (0, 0, 0);
     for seed in 0..20 {
-        let shape = Shape { members: 5, group: 2, quota: Some((1, "4s")), ..Shape::default() };
+        let shape = Shape {
+            members: 5,
+            group: 2,
+            quota: Some((1, "4s")),
+            ..Shape::default()
+        };
         let mut network = talk(seed, &shape, Faults::ROUGH, 40);
         network.calm();
         let first = network.members()[0];

@@ -59,7 +59,11 @@ fn a_policy_switches_at_one_instant_everywhere_and_leaves_the_past_alone() {
         let revised = |entry: &&interlock_engine::replica::JournalEntry| {
             matches!(entry.event, JournalEvent::Revised { .. })
         };
-        assert_eq!(events.iter().filter(revised).count(), 0, "the past is not decided again");
+        assert_eq!(
+            events.iter().filter(revised).count(),
+            0,
+            "the past is not decided again"
+        );
     }
     agree(&network).expect("alike");
 }
@@ -118,11 +122,16 @@ fn rivals_take_everybody_back_and_the_one_that_names_both_forward_again() {
     network.run(secs(40));
     for number in 0..4 {
         let charters = network.replica(member(number)).charters().clone();
-        assert_eq!(charters.newest().version, 1, "m{number} is back at the version before");
+        assert_eq!(
+            charters.newest().version,
+            1,
+            "m{number} is back at the version before"
+        );
         assert_eq!(charters.rivals().map(|rivals| rivals.ids.len()), Some(2));
         let events = journal(network.ledger(member(number)));
-        let told =
-            events.iter().any(|entry| matches!(entry.event, JournalEvent::CharterForked { .. }));
+        let told = events
+            .iter()
+            .any(|entry| matches!(entry.event, JournalEvent::CharterForked { .. }));
         assert!(told, "m{number} tells of it");
     }
     agree(&network).expect("alike");
@@ -136,7 +145,11 @@ fn rivals_take_everybody_back_and_the_one_that_names_both_forward_again() {
         .map(|id| format!("\"{id}\""))
         .collect();
     let resolve = |text: String| {
-        text.replacen("rules = ", &format!("resolves = [{}]\nrules = ", ids.join(", ")), 1)
+        text.replacen(
+            "rules = ",
+            &format!("resolves = [{}]\nrules = ", ids.join(", ")),
+            1,
+        )
     };
     let from = network.now().plus(secs(1));
     let resolving = Consortium::amendment(&first, from, resolve, &all);
@@ -163,7 +176,11 @@ fn a_rival_of_what_everybody_holds_reaches_everybody() {
     for number in 0..4 {
         let charters = network.replica(member(number)).charters().clone();
         assert_eq!(charters.newest().version, 1, "at m{number}");
-        assert_eq!(charters.rivals().map(|rivals| rivals.ids.len()), Some(2), "at m{number}");
+        assert_eq!(
+            charters.rivals().map(|rivals| rivals.ids.len()),
+            Some(2),
+            "at m{number}"
+        );
     }
 }
 
@@ -179,7 +196,10 @@ fn a_feed_that_has_ended_counts_up_to_its_last_head_and_a_new_one_takes_over() {
         let records = vec![record.clone()];
         network.inject(
             member(0),
-            vec![interlock_engine::replica::Input::Records { from: member(3), records }],
+            vec![interlock_engine::replica::Input::Records {
+                from: member(3),
+                records,
+            }],
         );
     }
     network.run(secs(3));
@@ -200,7 +220,10 @@ fn a_feed_that_has_ended_counts_up_to_its_last_head_and_a_new_one_takes_over() {
     let records = vec![fresh.sign(network.now(), &[flag(3, at(0))])];
     network.inject(
         member(2),
-        vec![interlock_engine::replica::Input::Records { from: member(3), records }],
+        vec![interlock_engine::replica::Input::Records {
+            from: member(3),
+            records,
+        }],
     );
     network.run(secs(5));
     for number in 0..3 {
@@ -219,8 +242,11 @@ fn a_feed_that_has_ended_counts_up_to_its_last_head_and_a_new_one_takes_over() {
     // The old key's holder is told why it cannot sign.
     network.heal();
     network.run(secs(20));
-    let why =
-        network.replica(member(3)).not_signing(network.now()).expect("it must not").to_string();
+    let why = network
+        .replica(member(3))
+        .not_signing(network.now())
+        .expect("it must not")
+        .to_string();
     assert!(why.contains("ended feed"), "{why}");
 }
 
@@ -246,7 +272,11 @@ fn whoever_answers_with_another_charter_is_asked_for_it() {
         (1, Some(Digest([7; 32])), vec![(member(1), 1)]),
     ];
     for (number, (version, known, expected)) in (0..).zip(cases) {
-        let answer = Input::CharterNamed { from: member(1), version, known };
+        let answer = Input::CharterNamed {
+            from: member(1),
+            version,
+            known,
+        };
         let step = lone.step(at(number * 60_000), vec![Input::Dialled(member(1)), answer]);
         assert_eq!(asked(&step), expected, "{version} {known:?}");
     }
@@ -261,12 +291,18 @@ fn amended(lone: &Lone, from: Time, edit: impl FnOnce(String) -> String) -> Sign
 
 /// Rules that this program does not know.
 fn newer_rules(text: &str) -> String {
-    text.replace("rules = 1\n", &format!("rules = {}\n", NEWEST_CHARTER_RULES + 1))
+    text.replace(
+        "rules = 1\n",
+        &format!("rules = {}\n", NEWEST_CHARTER_RULES + 1),
+    )
 }
 
 /// One of the other members sends a charter version.
 fn sent(charter: &SignedCharter) -> Vec<Input> {
-    vec![Input::Charters { from: member(1), charters: vec![charter.clone()] }]
+    vec![Input::Charters {
+        from: member(1),
+        charters: vec![charter.clone()],
+    }]
 }
 
 #[test]
@@ -274,14 +310,30 @@ fn a_version_with_newer_rules_stops_no_replica_and_is_nobodys_fault() {
     let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
     let newer = amended(&lone, at(1), |text| newer_rules(&text));
     let told = |step: &Step| {
-        step.effects.iter().filter(|it| matches!(it, Effect::CharterUnreadable(_))).count()
+        step.effects
+            .iter()
+            .filter(|it| matches!(it, Effect::CharterUnreadable(_)))
+            .count()
     };
-    let blames = |step: &Step| step.effects.iter().any(|it| matches!(it, Effect::Refuse { .. }));
+    let blames = |step: &Step| {
+        step.effects
+            .iter()
+            .any(|it| matches!(it, Effect::Refuse { .. }))
+    };
     let step = lone.step(at(1), sent(&newer));
     assert_eq!((told(&step), blames(&step)), (1, false));
-    assert_eq!(lone.replica.unreadable_charter().map(|charter| charter.version), Some(2));
+    assert_eq!(
+        lone.replica
+            .unreadable_charter()
+            .map(|charter| charter.version),
+        Some(2)
+    );
     let again = lone.step(at(2), sent(&newer));
-    assert_eq!((told(&again), blames(&again)), (0, false), "it is said once");
+    assert_eq!(
+        (told(&again), blames(&again)),
+        (0, false),
+        "it is said once"
+    );
 
     // What was made under that version waits, and all else goes on.
     let consortium = lone.consortium.clone();
@@ -292,8 +344,14 @@ fn a_version_with_newer_rules_stops_no_replica_and_is_nobodys_fault() {
     let counts = outdated.sign(at(3), &[flag(1, at(3))]);
     let step = lone.take(at(3), &[&waits, &counts]);
     assert!(!blames(&step));
-    assert_eq!(lone.replica.waiting().collect::<Vec<_>>(), [(feed(1, 1), 1, 1)]);
-    assert_eq!(lone.replica.heads().keys().collect::<Vec<_>>(), [&feed(2, 1)]);
+    assert_eq!(
+        lone.replica.waiting().collect::<Vec<_>>(),
+        [(feed(1, 1), 1, 1)]
+    );
+    assert_eq!(
+        lone.replica.heads().keys().collect::<Vec<_>>(),
+        [&feed(2, 1)]
+    );
 }
 
 #[test]
@@ -301,12 +359,19 @@ fn records_that_wait_for_an_upgrade_are_neither_refused_nor_pulled_again_and_aga
     let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
     let newer = amended(&lone, at(1), |text| newer_rules(&text));
     lone.step(at(1), sent(&newer));
-    lone.step(at(1), vec![Input::Dialled(member(1)), Input::Heard(member(1))]);
+    lone.step(
+        at(1),
+        vec![Input::Dialled(member(1)), Input::Heard(member(1))],
+    );
     let mut upgraded = RawSigner::new(&lone.consortium, feed(1, 1));
     upgraded.charter_version = 2;
     let (mut refused, mut pulled) = (0, 0);
     let mut count = |step: &Step| {
-        refused += step.effects.iter().filter(|it| matches!(it, Effect::Refuse { .. })).count();
+        refused += step
+            .effects
+            .iter()
+            .filter(|it| matches!(it, Effect::Refuse { .. }))
+            .count();
         pulled += pulls(step);
     };
     let mut time = 1;
@@ -315,14 +380,22 @@ fn records_that_wait_for_an_upgrade_are_neither_refused_nor_pulled_again_and_aga
         let record = upgraded.sign(at(time), &[flag(1, at(time))]);
         count(&lone.take(at(time), &[&record]));
         let (feed, sequence) = (record.header().feed, record.header().sequence);
-        let heads = vec![HeadClaim { feed, sequence, id: record.id() }];
-        count(
-            &lone.step(at(time), vec![frontier(member(1), heads, FrontierCompleteness::Changes)]),
-        );
+        let heads = vec![HeadClaim {
+            feed,
+            sequence,
+            id: record.id(),
+        }];
+        count(&lone.step(
+            at(time),
+            vec![frontier(member(1), heads, FrontierCompleteness::Changes)],
+        ));
     }
     assert_eq!((refused, pulled), (0, 0));
     assert_eq!(
-        lone.replica.waiting().map(|(.., count)| count).sum::<usize>(),
+        lone.replica
+            .waiting()
+            .map(|(.., count)| count)
+            .sum::<usize>(),
         BatchLimits::DEFAULT.deferred_records
     );
     assert_eq!(lone.replica.withholding(at(time + 60_000))[0].signs, []);
@@ -335,7 +408,10 @@ fn a_version_that_resolves_one_with_newer_rules_takes_its_place() {
     let rival = amended(&lone, at(2), |text| text + "# another\n");
     lone.step(at(1), sent(&newer));
     lone.step(at(2), sent(&rival));
-    let unreadable = lone.replica.unreadable_charter().expect("nothing has replaced it");
+    let unreadable = lone
+        .replica
+        .unreadable_charter()
+        .expect("nothing has replaced it");
     let rival = lone.replica.charters().newest().id();
     let resolves = format!("resolves = [\"{}\", \"{rival}\"]\nnonce", unreadable.id);
     let settled = amended(&lone, at(3), |text| text.replace("nonce", &resolves));
@@ -361,7 +437,14 @@ fn a_peer_that_does_not_reach_a_node_is_offered_the_charters_that_it_lacks() {
     let charter = Consortium::amendment(first.newest(), at(1), |text| text, &everyone);
     lone.step(at(0), vec![Input::ApplyCharter { ticket: 1, charter }]);
     let named = |peer: u32, version, known| {
-        [Input::Dialled(member(peer)), Input::CharterNamed { from: member(peer), version, known }]
+        [
+            Input::Dialled(member(peer)),
+            Input::CharterNamed {
+                from: member(peer),
+                version,
+                known,
+            },
+        ]
     };
     let now = lone.replica.charters().known_digest();
     let told = [
@@ -372,7 +455,9 @@ fn a_peer_that_does_not_reach_a_node_is_offered_the_charters_that_it_lacks() {
     ];
     lone.step(at(0), told.into_iter().flatten().collect());
     let every = EXCHANGE_CHARTERS_EVERY.micros() / 1_000;
-    let offers: Vec<_> = (0..=6).flat_map(|turn| offered(&lone.tick(at(turn * every)))).collect();
+    let offers: Vec<_> = (0..=6)
+        .flat_map(|turn| offered(&lone.tick(at(turn * every))))
+        .collect();
     assert_eq!(offers, [(member(1), 2), (member(1), 2)]);
 }
 
@@ -398,7 +483,10 @@ fn only_members_with_a_feed_that_has_not_ended_are_waited_for() {
         text.replace(&id, &format!("{id}status = \"removed\"\n"))
     };
     let new_feed = |number| {
-        format!("[[member.feed]]\nnumber = 2\nkey = \"{}\"\n", feed_key(number, 2).public())
+        format!(
+            "[[member.feed]]\nnumber = 2\nkey = \"{}\"\n",
+            feed_key(number, 2).public()
+        )
     };
     let ended = |text: String, number, next: &str| {
         let key = format!("key = \"{}\"\n", feed_key(number, 1).public());

@@ -20,7 +20,9 @@ const FLAGS: u8 = 150;
 fn flagged(encoding: Encoding) -> (Lone, Vec<StatementId>) {
     let mut lone = lone();
     reopen(&mut lone, encoding);
-    let ids = done(&lone.step(at(0), vec![publish(flags(FLAGS))]), 1).statements.clone();
+    let ids = done(&lone.step(at(0), vec![publish(flags(FLAGS))]), 1)
+        .statements
+        .clone();
     (lone, ids)
 }
 
@@ -29,7 +31,11 @@ fn rows(lone: &Lone, column: Column) -> usize {
 }
 
 fn in_force(lone: &Lone) -> usize {
-    let applied = |number| decision(&lone.ledger, subject(number)).expect("a decision").applied;
+    let applied = |number| {
+        decision(&lone.ledger, subject(number))
+            .expect("a decision")
+            .applied
+    };
     (0..FLAGS).filter(|number| applied(*number) > 0).count()
 }
 
@@ -49,12 +55,20 @@ fn any_page_or_entry_of_the_journal_reads_as_in_plain_rows() {
             let page = read_journal(&batched.ledger, from, most, EntryFilter::All).expect("memory");
             let expected = all.iter().filter(|entry| entry.number >= from).take(most);
             assert!(page.entries.iter().eq(expected), "{most} from {from}");
-            assert_eq!(page.through, page.entries.last().map_or(0, |entry| entry.number));
+            assert_eq!(
+                page.through,
+                page.entries.last().map_or(0, |entry| entry.number)
+            );
             let page = read_journal(&batched.ledger, from, most, EntryFilter::Changes);
             let page = page.expect("memory");
-            let covered = all.iter().filter(|it| (from..=page.through).contains(&it.number));
+            let covered = all
+                .iter()
+                .filter(|it| (from..=page.through).contains(&it.number));
             let changes = covered.filter(|it| !matches!(it.event, JournalEvent::Statement { .. }));
-            assert!(page.entries.iter().eq(changes), "{most} changes from {from}");
+            assert!(
+                page.entries.iter().eq(changes),
+                "{most} changes from {from}"
+            );
             assert_eq!(page.through == 0, from > all.len() as u64);
         }
     }
@@ -65,12 +79,19 @@ fn a_flag_that_is_withdrawn_during_its_notice_leaves_the_other_timers_of_its_bat
     let [plain, batched] = [Encoding::Plain, Encoding::Batched].map(|encoding| {
         let (mut lone, ids) = flagged(encoding);
         let timers = rows(&lone, Column::Timers);
-        lone.step(at(1), vec![publish(ids.into_iter().step_by(2).map(withdraw).collect())]);
+        lone.step(
+            at(1),
+            vec![publish(ids.into_iter().step_by(2).map(withdraw).collect())],
+        );
         // A restart with the other setting must not matter either.
         reopen(&mut lone, Encoding::Plain);
         lone.tick(at(5_001));
         assert_eq!(in_force(&lone), usize::from(FLAGS / 2));
-        (timers, journal(&lone.ledger), lone.ledger.all(Column::Timers).expect("memory"))
+        (
+            timers,
+            journal(&lone.ledger),
+            lone.ledger.all(Column::Timers).expect("memory"),
+        )
     });
     assert_eq!((plain.0, batched.0), (FLAGS.into(), 3));
     assert_eq!((plain.1, plain.2), (batched.1, batched.2));
@@ -79,13 +100,18 @@ fn a_flag_that_is_withdrawn_during_its_notice_leaves_the_other_timers_of_its_bat
 #[test]
 fn a_step_fires_no_more_batches_than_its_limit_needs() {
     let (mut lone, _) = flagged(Encoding::Batched);
-    lone.replica =
-        lone.replica.with_limits(BatchLimits { step_timers: 10, ..BatchLimits::DEFAULT });
+    lone.replica = lone.replica.with_limits(BatchLimits {
+        step_timers: 10,
+        ..BatchLimits::DEFAULT
+    });
     let after_ticks = [(); 3].map(|()| {
         lone.tick(at(5_000));
         in_force(&lone)
     });
-    assert!(after_ticks[0] <= 64 && after_ticks[1] <= 128, "{after_ticks:?}");
+    assert!(
+        after_ticks[0] <= 64 && after_ticks[1] <= 128,
+        "{after_ticks:?}"
+    );
     assert_eq!(after_ticks[2], usize::from(FLAGS));
 }
 
@@ -94,16 +120,25 @@ fn case_numbers_need_no_local_row_and_are_found_through_any_flag_of_the_case() {
     let (mut lone, ids) = flagged(Encoding::Batched);
     assert_eq!(rows(&lone, Column::Local), 0);
     let number = |lone: &Lone, id| own_case_number(&lone.ledger, id).expect("memory");
-    assert!((0..).zip(&ids).all(|(index, id)| number(&lone, *id) == Some(format!("L-{index}"))));
+    assert!(
+        (0..)
+            .zip(&ids)
+            .all(|(index, id)| number(&lone, *id) == Some(format!("L-{index}")))
+    );
 
     // A flag that names its case by the digest has no number of its own.
     let record = records(&lone.ledger).pop().expect("a record");
-    let signed = record.statements(interlock_record::NEWEST_RULES).find(|it| it.1 == ids[7]);
+    let signed = record
+        .statements(interlock_record::NEWEST_RULES)
+        .find(|it| it.1 == ids[7]);
     let Some((_, _, Ok(interlock_record::Statement::Flag(signed)))) = signed else {
         panic!("the record has the flag");
     };
     let change = |it: &mut Flag| (it.case_ref, it.confidence) = (signed.case_ref, 99);
-    let step = lone.step(at(10), vec![publish(vec![flag_of(change, 7, OBSERVED_WHEN_SIGNED)])]);
+    let step = lone.step(
+        at(10),
+        vec![publish(vec![flag_of(change, 7, OBSERVED_WHEN_SIGNED)])],
+    );
     let renewed = done(&step, 1).statements[0];
     assert_ne!(renewed, ids[7]);
     assert_eq!(number(&lone, renewed).as_deref(), Some("L-7"));

@@ -16,7 +16,11 @@ use crate::network::world::{Lone, RawSigner, at, flag, secs};
 
 fn see(signer: &mut RawSigner, ms: i64, record: &VerifiedRecord) -> VerifiedRecord {
     let header = record.header();
-    let head = SeenHead { feed: header.feed, sequence: header.sequence, id: record.id() };
+    let head = SeenHead {
+        feed: header.feed,
+        sequence: header.sequence,
+        id: record.id(),
+    };
     signer.sign(at(ms), &[Statement::Seen(Seen { heads: vec![head] })])
 }
 
@@ -46,7 +50,10 @@ fn a_bundle_shows_that_both_branches_are_final() {
         }
         lone.take(at(9), &[&rival[0]]);
         let stands = proven(&lone, 2, DecisionSelector::AsOf(at(10))).expect("it is final");
-        assert_eq!((stands.statements[0].ineligible, stands.voids.len()), (None, 0));
+        assert_eq!(
+            (stands.statements[0].ineligible, stands.voids.len()),
+            (None, 0)
+        );
         for seer in &mut seers {
             let seen = see(seer, 11, rival.last().expect("one"));
             lone.take(at(12), &[&seen]);
@@ -60,7 +67,11 @@ fn a_bundle_shows_that_both_branches_are_final() {
         );
         assert_eq!(void.decided.announced_now, Measure::None);
         let word = "both branches being final";
-        assert!(void.on_its_word.iter().any(|it| it.contains(word)), "{:?}", void.on_its_word);
+        assert!(
+            void.on_its_word.iter().any(|it| it.contains(word)),
+            "{:?}",
+            void.on_its_word
+        );
         let before =
             proven(&lone, 1, DecisionSelector::AsOf(at(14))).expect("it stands before the fork");
         assert_eq!(before.decided.announced_now, Measure::Review);
@@ -84,7 +95,11 @@ fn a_bundle_shows_that_both_branches_are_final() {
 /// With nobody else, nobody can name a branch: both are void, and that is proven too.
 #[test]
 fn where_there_is_no_other_group_both_branches_are_void() {
-    let shape = Shape { members: 3, group: 3, ..Shape::default() };
+    let shape = Shape {
+        members: 3,
+        group: 3,
+        ..Shape::default()
+    };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
     let consortium = lone.consortium.clone();
     let mut signer = RawSigner::new(&consortium, feed(1, 1));
@@ -102,7 +117,10 @@ fn where_there_is_no_other_group_both_branches_are_void() {
 /// Two of four others name both branches: whoever has the one or the other holds it to be void.
 #[test]
 fn where_both_branches_are_final_both_are_void_everywhere() {
-    let shape = Shape { members: 5, ..Shape::default() };
+    let shape = Shape {
+        members: 5,
+        ..Shape::default()
+    };
     let mut network = Network::new(Consortium::new(&shape), Faults::NONE, 1);
     let consortium = network.consortium().clone();
     // The liar and those who name both speak from signers only.
@@ -114,11 +132,21 @@ fn where_both_branches_are_final_both_are_void_everywhere() {
     ]));
     let mut signer = RawSigner::new(&consortium, feed(4, 1));
     let mut other = signer.clone();
-    let a: Vec<_> = (0..2).map(|i| signer.sign(at(100 + i), &[flag(1, at(0))])).collect();
-    let b: Vec<_> = (0..3).map(|i| other.sign(at(200 + i), &[flag(2, at(0))])).collect();
+    let a: Vec<_> = (0..2)
+        .map(|i| signer.sign(at(100 + i), &[flag(1, at(0))]))
+        .collect();
+    let b: Vec<_> = (0..3)
+        .map(|i| other.sign(at(200 + i), &[flag(2, at(0))]))
+        .collect();
     let push = |network: &mut Network, to: u32, from: u32, record: &VerifiedRecord| {
         let records = vec![record.clone()];
-        network.inject(member(to), vec![Input::Records { from: member(from), records }]);
+        network.inject(
+            member(to),
+            vec![Input::Records {
+                from: member(from),
+                records,
+            }],
+        );
     };
     for (to, branch) in [(0, &a), (1, &b)] {
         for record in branch {
@@ -139,20 +167,33 @@ fn where_both_branches_are_final_both_are_void_everywhere() {
         network.see(member(number));
     }
     network.run(secs(2));
-    network.partition(&BTreeMap::from([(member(4), 9), (member(3), 8), (member(2), 7)]));
+    network.partition(&BTreeMap::from([
+        (member(4), 9),
+        (member(3), 8),
+        (member(2), 7),
+    ]));
     network.run(secs(30));
     for number in [0, 1] {
-        let (replica, ledger) = (network.replica(member(number)), network.ledger(member(number)));
-        let mut voids = journal(ledger).into_iter().filter_map(|entry| match entry.event {
-            JournalEvent::Void { from, .. } => Some(from),
-            _ => None,
-        });
+        let (replica, ledger) = (
+            network.replica(member(number)),
+            network.ledger(member(number)),
+        );
+        let mut voids = journal(ledger)
+            .into_iter()
+            .filter_map(|entry| match entry.event {
+                JournalEvent::Void { from, .. } => Some(from),
+                _ => None,
+            });
         assert_eq!(voids.next_back(), Some(1), "at m{number}");
         journal_is_true(replica, ledger).expect("true");
         let known = if number == 0 { 1 } else { 2 };
         let subject = SubjectTag([known; 32]);
-        let file =
-            export(ledger, replica.charters(), subject, DecisionSelector::AsOf(network.now()));
+        let file = export(
+            ledger,
+            replica.charters(),
+            subject,
+            DecisionSelector::AsOf(network.now()),
+        );
         let verdict = verify(&file.expect("it is proven"), Some(consortium.id()));
         let verdict = verdict.expect("it verifies");
         assert_eq!(verdict.decided.announced_now, Measure::None, "at m{number}");

@@ -23,19 +23,29 @@ fn careful(last_signed: Option<SignedHead>) -> SigningPrecondition {
 const GONE: &str = "the others are gone";
 
 fn forced(last_signed: Option<SignedHead>) -> SigningPrecondition {
-    SigningPrecondition::Forced { reason: GONE.to_owned(), last_signed }
+    SigningPrecondition::Forced {
+        reason: GONE.to_owned(),
+        last_signed,
+    }
 }
 
 /// A replica that was opened just now, in a consortium of so many members and this many a group.
 fn opened(members: u32, group: u32, start: SigningPrecondition) -> Lone {
-    let shape = Shape { members, group, ..Shape::default() };
+    let shape = Shape {
+        members,
+        group,
+        ..Shape::default()
+    };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
     lone.reopen_unasked(start);
     lone
 }
 
 fn why(lone: &Lone) -> String {
-    lone.replica.not_signing(at(0)).map(|why| why.to_string()).unwrap_or_default()
+    lone.replica
+        .not_signing(at(0))
+        .map(|why| why.to_string())
+        .unwrap_or_default()
 }
 
 #[test]
@@ -66,7 +76,11 @@ fn only_a_complete_answer_of_another_group_counts_and_only_once() {
     for same in [2, 3, 2] {
         lone.step(at(0), vec![knows_nothing(member(same))]);
         assert!(why(&lone).contains("1 of the 2 groups"), "{}", why(&lone));
-        assert!(!why(&lone).contains("g1") && why(&lone).contains("g2, g3"), "{}", why(&lone));
+        assert!(
+            !why(&lone).contains("g1") && why(&lone).contains("g2, g3"),
+            "{}",
+            why(&lone)
+        );
     }
     lone.step(at(0), vec![knows_nothing(member(4))]);
     assert_eq!(why(&lone), "");
@@ -78,21 +92,41 @@ fn without_last_signed_a_feed_with_records_waits_for_every_member() {
     lone.step(at(0), vec![knows_nothing(member(2))]);
     assert_eq!(lone.replica.awaited_members(), [3, 4, 5, 6, 7].map(member));
     lone.step(at(0), vec![knows_nothing(member(4))]);
-    assert_eq!((why(&lone), lone.replica.awaited_members()), (String::new(), vec![]));
+    assert_eq!(
+        (why(&lone), lone.replica.awaited_members()),
+        (String::new(), vec![])
+    );
 
     let record = RawSigner::new(&lone.consortium, feed(0, 1)).sign(at(0), &[flag(1, at(0))]);
     lone.take(at(0), &[&record]);
-    assert!(why(&lone).contains("waiting for m1, m3, m5, m6, m7;"), "{}", why(&lone));
+    assert!(
+        why(&lone).contains("waiting for m1, m3, m5, m6, m7;"),
+        "{}",
+        why(&lone)
+    );
     // A later charter version may name more members.
     let mut ahead = knows_nothing(member(1));
     if let Input::Frontier { charters, .. } = &mut ahead {
-        *charters = Some(CharterClaim { version: 2, known: Digest([7; 32]) });
+        *charters = Some(CharterClaim {
+            version: 2,
+            known: Digest([7; 32]),
+        });
     }
-    lone.step(at(0), (2..8).map(member).map(knows_nothing).chain([ahead]).collect());
+    lone.step(
+        at(0),
+        (2..8)
+            .map(member)
+            .map(knows_nothing)
+            .chain([ahead])
+            .collect(),
+    );
     assert_eq!(lone.replica.awaited_members(), [member(1)]);
     assert!(!lone.replica.is_head_confirmed());
     lone.answered();
-    assert_eq!((why(&lone), lone.replica.is_head_confirmed()), (String::new(), true));
+    assert_eq!(
+        (why(&lone), lone.replica.is_head_confirmed()),
+        (String::new(), true)
+    );
 }
 
 #[test]
@@ -105,17 +139,28 @@ fn until_then_a_write_is_refused_and_changes_nothing() {
     let told = format!("{:?}", step.effects);
     assert!(told.contains("NotSigning"), "{told}");
     // The answers may come in the very step that asks.
-    let step = lone.step(at(0), vec![ask(2), knows_nothing(member(1)), knows_nothing(member(2))]);
+    let step = lone.step(
+        at(0),
+        vec![ask(2), knows_nothing(member(1)), knows_nothing(member(2))],
+    );
     assert_eq!(step.signed.map(|signed| signed.sequence), Some(1));
 }
 
 #[test]
 fn an_answer_that_knows_more_is_caught_up_with_first() {
     let mut lone = opened(4, 1, careful(None));
-    let heads = vec![HeadClaim { feed: feed(0, 1), sequence: 3, id: RecordId([1; 32]) }];
+    let heads = vec![HeadClaim {
+        feed: feed(0, 1),
+        sequence: 3,
+        id: RecordId([1; 32]),
+    }];
     let knows = frontier(member(1), heads, FrontierCompleteness::Complete);
     lone.step(at(0), vec![knows, knows_nothing(member(2))]);
-    assert!(why(&lone).contains("others know record 3"), "{}", why(&lone));
+    assert!(
+        why(&lone).contains("others know record 3"),
+        "{}",
+        why(&lone)
+    );
 }
 
 #[test]
@@ -123,22 +168,39 @@ fn the_record_that_was_signed_last_is_waited_for() {
     let mut lone = opened(4, 1, careful(None));
     let consortium = lone.consortium.clone();
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
-    let records: Vec<_> = (0..3).map(|n| signer.sign(at(n), &[flag(1, at(n))])).collect();
+    let records: Vec<_> = (0..3)
+        .map(|n| signer.sign(at(n), &[flag(1, at(n))]))
+        .collect();
     lone.take(at(5), &[&records[0]]);
-    let last = SignedHead { sequence: 3, id: records[2].id() };
+    let last = SignedHead {
+        sequence: 3,
+        id: records[2].id(),
+    };
     lone.reopen_unasked(careful(Some(last)));
     lone.step(at(5), (1..4).map(|n| knows_nothing(member(n))).collect());
     let restored = "has signed record 3 of its feed, but its store ends at record 1";
     assert!(why(&lone).contains(restored), "{}", why(&lone));
     lone.take(at(5), &[&records[1]]);
     // However long it takes: nobody but the operator makes it sign before.
-    let much_later =
-        lone.replica.not_signing(at(1_000_000_000)).map(|why| why.to_string()).unwrap_or_default();
-    assert!(much_later.contains("its store ends at record 2"), "{much_later}");
+    let much_later = lone
+        .replica
+        .not_signing(at(1_000_000_000))
+        .map(|why| why.to_string())
+        .unwrap_or_default();
+    assert!(
+        much_later.contains("its store ends at record 2"),
+        "{much_later}"
+    );
     lone.take(at(5), &[&records[2]]);
     assert_eq!(lone.replica.not_signing(at(1_000_000_000)), None);
     // It is there from the start the next time, and so it is with an older one.
-    for signed in [last, SignedHead { sequence: 2, id: records[1].id() }] {
+    for signed in [
+        last,
+        SignedHead {
+            sequence: 2,
+            id: records[1].id(),
+        },
+    ] {
         lone.reopen_unasked(careful(Some(signed)));
         assert!(why(&lone).contains("0 of the 2 groups"), "{}", why(&lone));
     }
@@ -150,14 +212,30 @@ fn another_record_in_the_place_of_the_last_signed_one_silences_for_good() {
     let consortium = lone.consortium.clone();
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
     let record = signer.sign(at(0), &[flag(1, at(0))]);
-    lone.reopen_unasked(careful(Some(SignedHead { sequence: 1, id: RecordId([7; 32]) })));
+    lone.reopen_unasked(careful(Some(SignedHead {
+        sequence: 1,
+        id: RecordId([7; 32]),
+    })));
     lone.step(at(5), (1..4).map(|n| knows_nothing(member(n))).collect());
     lone.take(at(5), &[&record]);
-    let said =
-        lone.replica.not_signing(at(1_000_000_000)).map(|why| why.to_string()).unwrap_or_default();
-    assert!(said.contains("a different record with that number"), "{said}");
-    lone.reopen_unasked(careful(Some(SignedHead { sequence: 1, id: RecordId([7; 32]) })));
-    assert!(why(&lone).contains("a different record with that number"), "{}", why(&lone));
+    let said = lone
+        .replica
+        .not_signing(at(1_000_000_000))
+        .map(|why| why.to_string())
+        .unwrap_or_default();
+    assert!(
+        said.contains("a different record with that number"),
+        "{said}"
+    );
+    lone.reopen_unasked(careful(Some(SignedHead {
+        sequence: 1,
+        id: RecordId([7; 32]),
+    })));
+    assert!(
+        why(&lone).contains("a different record with that number"),
+        "{}",
+        why(&lone)
+    );
 }
 
 #[test]
@@ -166,9 +244,14 @@ fn a_forced_start_signs_at_once_and_is_journaled_once() {
     assert_eq!(why(&lone), "");
     lone.tick(at(0));
     lone.tick(at(1));
-    let told: Vec<JournalEvent> =
-        journal(&lone.ledger).into_iter().map(|entry| entry.event).collect();
-    let expected = JournalEvent::SigningForced { reason: GONE.to_owned(), given_up: None };
+    let told: Vec<JournalEvent> = journal(&lone.ledger)
+        .into_iter()
+        .map(|entry| entry.event)
+        .collect();
+    let expected = JournalEvent::SigningForced {
+        reason: GONE.to_owned(),
+        given_up: None,
+    };
     assert_eq!(expected.name(), "SIGNING_FORCED");
     assert_eq!(told, [expected]);
 }
@@ -176,7 +259,11 @@ fn a_forced_start_signs_at_once_and_is_journaled_once() {
 /// Members talk, and one of them again and again wakes up on an old copy of its ledger.
 fn restored_again_and_again(seed: u64, memory: Memory, rounds: u64) -> (Network, u64) {
     let mut dice = Dice::new(seed);
-    let mut network = Network::new(Consortium::new(&Shape::default()), Faults::ROUGH, dice.next());
+    let mut network = Network::new(
+        Consortium::new(&Shape::default()),
+        Faults::ROUGH,
+        dice.next(),
+    );
     let mut copy = network.ledger(member(0)).clone();
     let mut signed = 0;
     for _ in 0..rounds {
@@ -192,7 +279,10 @@ fn restored_again_and_again(seed: u64, memory: Memory, rounds: u64) -> (Network,
                 match answer {
                     Ok(_) => signed += u64::from(by == member(0)),
                     Err(refused) => {
-                        assert!(matches!(refused, PublishRefused::NotSigning(_)), "{refused}");
+                        assert!(
+                            matches!(refused, PublishRefused::NotSigning(_)),
+                            "{refused}"
+                        );
                     }
                 }
             }
@@ -219,7 +309,9 @@ proptest! {
 
 #[test]
 fn restored_nodes_do_sign_on() {
-    let signed: u64 = (0..8).map(|seed| restored_again_and_again(seed, Memory::Kept, 40).1).sum();
+    let signed: u64 = (0..8)
+        .map(|seed| restored_again_and_again(seed, Memory::Kept, 40).1)
+        .sum();
     assert!(signed >= 8, "{signed} records");
 }
 
@@ -233,14 +325,17 @@ fn without_its_memory_a_restored_node_still_asks_the_others_first() {
     }
     network.restore(member(0), old, Memory::Lost);
     let early = network.publish(member(0), vec![flag(1, network.clock(member(0)))], None);
-    assert!(network.answer(early).is_some_and(Result::is_err), "nobody has answered yet");
+    assert!(
+        network.answer(early).is_some_and(Result::is_err),
+        "nobody has answered yet"
+    );
     network.run(secs(3));
     let signed = network.publish(member(0), vec![flag(1, network.clock(member(0)))], None);
-    assert!(
-        network.answer(signed).is_some_and(|answer| {
-            answer.as_ref().is_ok_and(|published| published.sequence == 6)
-        })
-    );
+    assert!(network.answer(signed).is_some_and(|answer| {
+        answer
+            .as_ref()
+            .is_ok_and(|published| published.sequence == 6)
+    }));
     network.calm();
     agree(&network).expect("they agree");
     assert_eq!(network.replica(member(1)).counters().equivocations, 0);

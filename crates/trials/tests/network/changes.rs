@@ -70,10 +70,18 @@ impl Lender {
     }
 
     pub(crate) fn by_li(&self, statement: Statement) -> WriteRequest {
-        let Input::Write { mut request, .. } = self.request(1, statement) else { unreachable!() };
-        let Write::Statements { is_audited, .. } = &mut request.write else { unreachable!() };
+        let Input::Write { mut request, .. } = self.request(1, statement) else {
+            unreachable!()
+        };
+        let Write::Statements { is_audited, .. } = &mut request.write else {
+            unreachable!()
+        };
         *is_audited = true;
-        WriteRequest { author: named("li"), oversight: Oversight::Approval, ..*request }
+        WriteRequest {
+            author: named("li"),
+            oversight: Oversight::Approval,
+            ..*request
+        }
     }
 
     /// The id of the request, if the change has to wait.
@@ -86,22 +94,35 @@ impl Lender {
     }
 
     pub(crate) fn answer(&mut self, action: Action, person: Actor) -> Result<(), ActionError> {
-        let request = ActRequest { action, person, token: Some("any".to_owned()), request: None };
+        let request = ActRequest {
+            action,
+            person,
+            token: Some("any".to_owned()),
+            request: None,
+        };
         self.change(request.into(), Vec::new()).map(drop)
     }
 
     pub(crate) fn audited(&self) -> Vec<String> {
-        self.audit_log().iter().map(|it| format!("{} {}", it.by, it.act)).collect()
+        self.audit_log()
+            .iter()
+            .map(|it| format!("{} {}", it.by, it.act))
+            .collect()
     }
 
     pub(crate) fn audit_log(&self) -> Vec<AuditRow> {
         let (mut chain, rows) = (
             AuditChain::default(),
-            self.lone.ledger.range_from(Column::Audit, &[], 100).expect("memory"),
+            self.lone
+                .ledger
+                .range_from(Column::Audit, &[], 100)
+                .expect("memory"),
         );
         let entry = |(number, (_, value)): (u64, &(Vec<u8>, Vec<u8>))| {
             let sealed = <SealedRow as StoredRow>::decode(value).expect("a row");
-            chain.next(number, &sealed.hash.0, &sealed.entry).expect("an intact chain")
+            chain
+                .next(number, &sealed.hash.0, &sealed.entry)
+                .expect("an intact chain")
         };
         (1..).zip(&rows).map(entry).collect()
     }
@@ -125,11 +146,22 @@ fn a_write_waits_if_it_touches_a_severe_flag_although_no_measure_changes() {
         (withdraw(severe), true),
         (withdraw(cure), true),
         // It would also cover the case's next flag.
-        (Statement::Dispute(Dispute { flag: harmless, ground: None }), true),
+        (
+            Statement::Dispute(Dispute {
+                flag: harmless,
+                ground: None,
+            }),
+            true,
+        ),
         // These would overrule a list that has yet to arrive.
         (flag("L-4", mild), true),
         (repaid(1, "L-4"), true),
-        (flag("", |it| (it.applied_measure, it.case_ref) = (Measure::Review, None)), false),
+        (
+            flag("", |it| {
+                (it.applied_measure, it.case_ref) = (Measure::Review, None)
+            }),
+            false,
+        ),
         (
             Statement::Withdraw(Withdraw {
                 statement: harmless,
@@ -140,7 +172,11 @@ fn a_write_waits_if_it_touches_a_severe_flag_although_no_measure_changes() {
         (withdraw(harmless), false),
     ] {
         let before = lender.evidence(1);
-        assert_eq!(lender.waits(lender.by_li(statement.clone())).is_some(), waits, "{statement:?}");
+        assert_eq!(
+            lender.waits(lender.by_li(statement.clone())).is_some(),
+            waits,
+            "{statement:?}"
+        );
         assert_eq!(lender.evidence(1) == before, waits, "{statement:?}");
     }
 }
@@ -164,7 +200,14 @@ fn a_flag_of_the_same_step_and_one_under_an_older_tag_are_seen() {
 fn a_loan_report_waits_although_it_derives_no_statement() {
     let mut lender = strict();
     let write = Write::Loans(batch(vec![report(LoanStatus::Current, 19)]));
-    assert!(lender.waits(WriteRequest { write, ..lender.by_li(repaid(1, "L-1")) }).is_some());
+    assert!(
+        lender
+            .waits(WriteRequest {
+                write,
+                ..lender.by_li(repaid(1, "L-1"))
+            })
+            .is_some()
+    );
     lender.report(overdue(70, 15));
     assert_eq!(lender.flags(1), [Severity::High]);
 }
@@ -173,21 +216,33 @@ fn a_loan_report_waits_although_it_derives_no_statement() {
 fn a_cure_is_not_approved_once_newer_arrears_are_flagged() {
     let mut lender = strict();
     lender.report(overdue(70, 5));
-    let id = lender.waits(lender.by_li(repaid(1, "L-1"))).expect("it waits");
+    let id = lender
+        .waits(lender.by_li(repaid(1, "L-1")))
+        .expect("it waits");
     lender.report(overdue(95, 19));
-    assert_eq!(lender.answer(Action::Approve(id), named("wang")), Err(ActionError::Outdated(id)));
+    assert_eq!(
+        lender.answer(Action::Approve(id), named("wang")),
+        Err(ActionError::Outdated(id))
+    );
     assert_eq!(lender.flags(1), [Severity::Critical]);
 }
 
 #[test]
 fn an_approval_overwrites_no_later_repayment_or_correction() {
-    let corrected = |report| LoanReport { correction: true, ..report };
+    let corrected = |report| LoanReport {
+        correction: true,
+        ..report
+    };
     let stranger = corrected(lender::named(&[(IdType::IdNumber, 7)], overdue(70, 5)));
     for (requested, meanwhile, is_outdated) in [
         (None, report(LoanStatus::Settled, 19), true),
         (None, report(LoanStatus::ReportedInError, 19), true),
         (None, overdue(75, 19), false),
-        (Some(corrected(overdue(65, 5))), corrected(report(LoanStatus::Settled, 5)), true),
+        (
+            Some(corrected(overdue(65, 5))),
+            corrected(report(LoanStatus::Settled, 5)),
+            true,
+        ),
         (Some(overdue(80, 15)), stranger, true),
         (Some(corrected(overdue(65, 5))), overdue(75, 19), false),
     ] {
@@ -200,7 +255,11 @@ fn an_approval_overwrites_no_later_repayment_or_correction() {
         let id = lender.waits(request).expect("it waits");
         lender.report(meanwhile.clone());
         let refusal = lender.answer(Action::Approve(id), named("wang")).err();
-        assert_eq!(refusal, is_outdated.then_some(ActionError::Outdated(id)), "{meanwhile:?}");
+        assert_eq!(
+            refusal,
+            is_outdated.then_some(ActionError::Outdated(id)),
+            "{meanwhile:?}"
+        );
     }
 }
 
@@ -212,7 +271,10 @@ fn a_dispute_that_cannot_open_yet_is_kept() {
         .waits(lender.by_li(Statement::Dispute(Dispute { flag, ground: None })))
         .expect("it waits");
     lender.dispute(flag, Some(interlock_record::Outcome::Rejected));
-    for (days, last) in [(24, "li APPROVAL_REQUESTED"), (120, "(node) APPROVAL_TIMED_OUT")] {
+    for (days, last) in [
+        (24, "li APPROVAL_REQUESTED"),
+        (120, "(node) APPROVAL_TIMED_OUT"),
+    ] {
         lender.now = day(days);
         lender.step(vec![Input::Tick]);
         assert_eq!(lender.audited().pop().as_deref(), Some(last));
@@ -238,12 +300,18 @@ fn only_another_person_approves_and_a_retry_learns_the_answer() {
         lender.answer(Action::Approve(approved), Actor::node()),
         Err(ActionError::NotAPerson(approved))
     );
-    assert_eq!(lender.answer(Action::Approve(approved), named("wang")), Ok(()));
+    assert_eq!(
+        lender.answer(Action::Approve(approved), named("wang")),
+        Ok(())
+    );
     assert_eq!(
         lender.answer(Action::Approve(approved), named("zhao")),
         Err(ActionError::NotPending(approved))
     );
-    assert_eq!(lender.answer(Action::Reject(rejected), named("wang")), Ok(()));
+    assert_eq!(
+        lender.answer(Action::Reject(rejected), named("wang")),
+        Ok(())
+    );
     lender.now = lender.now.plus(APPROVAL_LIFETIME);
     lender.step(vec![Input::Tick]);
 
@@ -254,7 +322,10 @@ fn only_another_person_approves_and_a_retry_learns_the_answer() {
     );
     assert_eq!(
         (b.err(), c.err()),
-        (Some(ActionError::Rejected(rejected)), Some(ActionError::Expired(expired)))
+        (
+            Some(ActionError::Rejected(rejected)),
+            Some(ActionError::Expired(expired))
+        )
     );
     assert_eq!(lender.evidence(1).flags.len(), 1);
     assert_eq!(
@@ -276,9 +347,11 @@ fn an_unanswered_dispute_takes_effect_after_three_days() {
         .waits(lender.by_li(Statement::Dispute(Dispute { flag, ground: None })))
         .expect("it waits");
     let due = lender.now.plus(DISPUTE_TIMEOUT);
-    for (now, disputes) in
-        [(due.minus(Span::from_secs(600)), 0), (due, 1), (due.plus(DISPUTE_TIMEOUT), 1)]
-    {
+    for (now, disputes) in [
+        (due.minus(Span::from_secs(600)), 0),
+        (due, 1),
+        (due.plus(DISPUTE_TIMEOUT), 1),
+    ] {
         lender.now = now;
         lender.restart(true);
         lender.step(vec![Input::Tick]);
@@ -286,7 +359,11 @@ fn an_unanswered_dispute_takes_effect_after_three_days() {
     }
     assert_eq!(
         lender.audited(),
-        ["li APPROVAL_REQUESTED", "li DISPUTE", "(node) APPROVAL_TIMED_OUT"]
+        [
+            "li APPROVAL_REQUESTED",
+            "li DISPUTE",
+            "(node) APPROVAL_TIMED_OUT"
+        ]
     );
 }
 
@@ -301,7 +378,9 @@ fn an_approved_recall_spares_the_flags_raised_since_its_request() {
         reason: None,
         cause: WithdrawCause::Error,
     };
-    let id = lender.waits(lender.by_li(Statement::Recall(recall))).expect("it waits");
+    let id = lender
+        .waits(lender.by_li(Statement::Recall(recall)))
+        .expect("it waits");
     lender.publish(flag("L-2", |it| it.severity = Severity::Critical));
     assert_eq!(lender.answer(Action::Approve(id), named("wang")), Ok(()));
     lender.step(vec![Input::Tick]);
@@ -313,13 +392,25 @@ fn a_report_that_can_no_longer_be_stored_stays_pending() {
     let mut lender = strict();
     lender.report(overdue(70, 5));
     let write = Write::Loans(batch(vec![report(LoanStatus::Settled, 10)]));
-    let request = WriteRequest { write, ..lender.by_li(repaid(1, "L-1")) };
+    let request = WriteRequest {
+        write,
+        ..lender.by_li(repaid(1, "L-1"))
+    };
     let id = lender.waits(request.clone()).expect("it waits");
-    assert_eq!(lender.waits(request), Some(id), "a retry has no key, and is the same request");
-    lender.report(overdue(75, 10));
-    assert_eq!(lender.answer(Action::Approve(id), named("wang")), Err(ActionError::Outdated(id)));
     assert_eq!(
-        PendingChangeRow::pending(&lender.lone.ledger, lender.now).expect("memory").len(),
+        lender.waits(request),
+        Some(id),
+        "a retry has no key, and is the same request"
+    );
+    lender.report(overdue(75, 10));
+    assert_eq!(
+        lender.answer(Action::Approve(id), named("wang")),
+        Err(ActionError::Outdated(id))
+    );
+    assert_eq!(
+        PendingChangeRow::pending(&lender.lone.ledger, lender.now)
+            .expect("memory")
+            .len(),
         1
     );
     assert_eq!(lender.flags(1), [Severity::High]);
@@ -333,12 +424,20 @@ fn a_dispute_whose_answer_a_restore_may_have_lost_waits_three_more_days() {
         .waits(lender.by_li(Statement::Dispute(Dispute { flag, ground: None })))
         .expect("it waits");
     let mut draft = Draft::new(&lender.lone.ledger);
-    draft.put(MetaKey::Loss.bytes().to_vec(), &LossRow { restored: true, ..LossRow::default() });
+    draft.put(
+        MetaKey::Loss.bytes().to_vec(),
+        &LossRow {
+            restored: true,
+            ..LossRow::default()
+        },
+    );
     let restored = draft.into_changes();
     lender.lone.ledger.take(restored);
     for (days, disputes) in [(30, 0), (32, 0), (34, 1)] {
         (lender.now, lender.lone.now) = (day(days), day(days));
-        lender.lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
+        lender
+            .lone
+            .reopen_unasked(SigningPrecondition::Careful { last_signed: None });
         lender.lone.replica = lender.lone.replica.without_clock_check();
         lender.lone.replica.set_seed(Seed::new([5; 32]));
         lender.lone.answered();

@@ -16,7 +16,9 @@ use crate::network::world::{flag, secs};
 fn start(rules: u32, seed: u64) -> Network {
     let mut network = Network::new(Consortium::new(&Shape::default()), Faults::NONE, seed);
     network.run(secs(1));
-    amend(&mut network, 0, |text| text.replace("rules = 1", &format!("rules = {rules}")));
+    amend(&mut network, 0, |text| {
+        text.replace("rules = 1", &format!("rules = {rules}"))
+    });
     network
 }
 
@@ -30,13 +32,20 @@ fn draft(
     from: Time,
     edit: impl FnOnce(String) -> String,
 ) -> SignedCharter {
-    Consortium::amendment(charters(network, at).newest(), from, edit, &[0, 1, 2].map(member))
+    Consortium::amendment(
+        charters(network, at).newest(),
+        from,
+        edit,
+        &[0, 1, 2].map(member),
+    )
 }
 
 /// Applies the next version at a member, and lets one second pass.
 fn amend(network: &mut Network, at: u32, edit: impl FnOnce(String) -> String) {
     let signed = draft(network, at, network.now(), edit);
-    network.amend(member(at), signed).expect("it follows the version in force");
+    network
+        .amend(member(at), signed)
+        .expect("it follows the version in force");
     network.run(secs(1));
 }
 
@@ -67,7 +76,11 @@ fn converge(network: &mut Network) -> usize {
     network.run(secs(40));
     let state = |at| {
         let known = charters(network, at);
-        (known.known_digest(), known.newest().id(), known.unresolved().len())
+        (
+            known.known_digest(),
+            known.newest().id(),
+            known.unresolved().len(),
+        )
     };
     assert_eq!([1, 2, 3].map(state), [state(0); 3]);
     state(0).2
@@ -78,7 +91,10 @@ fn a_version_spreads_at_once_even_just_after_another() {
     let mut network = start(3, 1);
     for (version, at) in (3..).zip([0, 0, 1, 2, 0]) {
         amend(&mut network, at, |text| text);
-        assert_eq!([0, 1, 2, 3].map(|it| charters(&network, it).newest().version), [version; 4]);
+        assert_eq!(
+            [0, 1, 2, 3].map(|it| charters(&network, it).newest().version),
+            [version; 4]
+        );
     }
 }
 
@@ -97,11 +113,17 @@ fn every_conflict_after_a_partition_and_a_restore_is_reported_and_can_be_resolve
             }
             raise(&mut network, at);
         }
-        let refused = network.amend(member(3), stale.clone()).expect_err("it is overtaken");
+        let refused = network
+            .amend(member(3), stale.clone())
+            .expect_err("it is overtaken");
         assert!(refused.contains("overtaken"), "{refused}");
         network.restore(member(3), backup, Memory::Kept);
         if dice.permille(500) {
-            assert_eq!(network.amend(member(3), stale), Ok(3), "the node has forgotten the rival");
+            assert_eq!(
+                network.amend(member(3), stale),
+                Ok(3),
+                "the node has forgotten the rival"
+            );
         }
         network.heal();
 
@@ -142,10 +164,20 @@ fn under_rules_4_a_member_removed_during_a_partition_cannot_complete_a_lock() {
 fn an_outdated_node_applies_no_rival_of_the_version_that_it_cannot_read() {
     let mut network = start(3, 1);
     let rules = format!("rules = {}", NEWEST_CHARTER_RULES + 1);
-    let newer = draft(&network, 0, network.now(), |text| text.replace("rules = 3", &rules));
-    network.inject(member(0), vec![Input::Charters { from: member(1), charters: vec![newer] }]);
+    let newer = draft(&network, 0, network.now(), |text| {
+        text.replace("rules = 3", &rules)
+    });
+    network.inject(
+        member(0),
+        vec![Input::Charters {
+            from: member(1),
+            charters: vec![newer],
+        }],
+    );
     let rival = draft(&network, 0, network.now(), |text| text);
-    let refused = network.amend(member(0), rival).expect_err("it would fork upgraded nodes");
+    let refused = network
+        .amend(member(0), rival)
+        .expect_err("it would fork upgraded nodes");
     assert!(refused.contains("upgrade the program"), "{refused}");
 }
 
@@ -155,25 +187,44 @@ fn an_outdated_node_applies_a_resolution() {
         let mut network = start(3, 1);
         let (base, now) = (charters(&network, 0).newest().clone(), network.now());
         let rules = format!("rules = {}", NEWEST_CHARTER_RULES + 1);
-        let mut sent = vec![draft(&network, 0, now, |text| text.replace("rules = 3", &rules))];
+        let mut sent = vec![draft(&network, 0, now, |text| {
+            text.replace("rules = 3", &rules)
+        })];
         sent.extend(
             (0..rivals).map(|it| draft(&network, 0, now, |text| format!("{text}# {it}\n"))),
         );
-        network.inject(member(0), vec![Input::Charters { from: member(1), charters: sent }]);
-        let unreadable = network.replica(member(0)).unreadable_charter().expect("it has arrived");
+        network.inject(
+            member(0),
+            vec![Input::Charters {
+                from: member(1),
+                charters: sent,
+            }],
+        );
+        let unreadable = network
+            .replica(member(0))
+            .unreadable_charter()
+            .expect("it has arrived");
         let mut ids: Vec<Digest> = charters(&network, 0).known().map(|it| it.id()).collect();
         ids.extend(names_unreadable.then_some(unreadable.id));
         let signers = [0, 1, 2].map(member);
         let signed = Consortium::amendment(&base, now, |text| resolving(&ids, &text), &signers);
-        let named =
-            |version| Input::CharterNamed { from: member(1), version, known: Some(unreadable.id) };
+        let named = |version| Input::CharterNamed {
+            from: member(1),
+            version,
+            known: Some(unreadable.id),
+        };
         if names_unreadable {
             network.inject(member(0), vec![named(4)]);
-            network.amend(member(0), signed.clone()).expect_err("a peer has a successor");
+            network
+                .amend(member(0), signed.clone())
+                .expect_err("a peer has a successor");
             network.inject(member(0), vec![named(3)]);
         }
         assert_eq!(network.amend(member(0), signed), Ok(3), "{rivals} rivals");
-        assert_eq!(network.replica(member(0)).unreadable_charter().is_none(), names_unreadable);
+        assert_eq!(
+            network.replica(member(0)).unreadable_charter().is_none(),
+            names_unreadable
+        );
     }
 }
 
@@ -187,7 +238,9 @@ fn a_superseded_policy_locks_nobody() {
         let edits = [(right, wrong), (wrong, right)];
         for (old, new) in edits.into_iter().take(1 + usize::from(is_superseded)) {
             let signed = draft(&network, 0, from, |text| text.replace(old, new));
-            network.amend(member(0), signed).expect("it follows the version in force");
+            network
+                .amend(member(0), signed)
+                .expect("it follows the version in force");
             network.run(secs(1));
             // This member learns of the correction only after the date, and must revise its lock.
             network.partition(&BTreeMap::from([(member(2), 1)]));
@@ -203,7 +256,10 @@ fn a_superseded_policy_locks_nobody() {
 /// Names a counter that starts in three seconds. Returns that time, and its table in the charter.
 fn name_counter(network: &mut Network) -> (Time, String) {
     let from = network.now().plus(secs(3));
-    let table = format!("[counter]\nkey_check = \"{}\"\nfrom = \"{from}\"\n", "06".repeat(32));
+    let table = format!(
+        "[counter]\nkey_check = \"{}\"\nfrom = \"{from}\"\n",
+        "06".repeat(32)
+    );
     amend(network, 0, |text| {
         let (head, _) = text.split_once("[policy]").expect("it has a policy");
         format!("{head}[policy]\nversion = 3\n{table}")
@@ -216,11 +272,19 @@ fn a_resolution_cannot_drop_a_displaced_counter_that_has_started() {
     let mut network = start(4, 1);
     let winner = draft(&network, 0, network.now().plus(secs(1)), |text| text);
     name_counter(&mut network);
-    network.inject(member(0), vec![Input::Charters { from: member(1), charters: vec![winner] }]);
+    network.inject(
+        member(0),
+        vec![Input::Charters {
+            from: member(1),
+            charters: vec![winner],
+        }],
+    );
     network.run(secs(5));
     let ids = charters(&network, 0).next_resolves();
     let resolution = draft(&network, 0, network.now(), |text| resolving(&ids, &text));
-    let refused = network.amend(member(0), resolution).expect_err("members have switched");
+    let refused = network
+        .amend(member(0), resolution)
+        .expect_err("members have switched");
     assert!(refused.contains("the counter has started"), "{refused}");
 }
 
@@ -233,11 +297,21 @@ fn a_late_cancellation_of_the_counter_is_accepted_only_from_a_peer() {
         .map(|new| draft(&network, 0, network.now(), |text| text.replace(&table, new)));
     network.run(secs(5));
     for late in [cancelling.clone(), moving] {
-        let refused = network.amend(member(0), late).expect_err("its vote took too long");
+        let refused = network
+            .amend(member(0), late)
+            .expect_err("its vote took too long");
         assert!(refused.contains("the counter has started"), "{refused}");
     }
-    network
-        .inject(member(0), vec![Input::Charters { from: member(1), charters: vec![cancelling] }]);
+    network.inject(
+        member(0),
+        vec![Input::Charters {
+            from: member(1),
+            charters: vec![cancelling],
+        }],
+    );
     network.run(secs(15));
-    assert_eq!([0, 1, 2, 3].map(|at| charters(&network, at).counter()), [None; 4]);
+    assert_eq!(
+        [0, 1, 2, 3].map(|at| charters(&network, at).counter()),
+        [None; 4]
+    );
 }

@@ -27,21 +27,42 @@ fn jump(lone: &mut Lone, to: i64) {
 fn restart(lone: &mut Lone, to: i64) {
     lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
     jump(lone, to);
-    lone.step(at(to), lone.consortium.members().into_iter().skip(1).map(knows_nothing).collect());
+    lone.step(
+        at(to),
+        lone.consortium
+            .members()
+            .into_iter()
+            .skip(1)
+            .map(knows_nothing)
+            .collect(),
+    );
 }
 
 fn act(lone: &mut Lone, act: ManualAction) {
     let target = subject(1).into();
-    lone.step(lone.now, vec![Input::write(1, ActRequest::new(target, act, person()))]);
+    lone.step(
+        lone.now,
+        vec![Input::write(1, ActRequest::new(target, act, person()))],
+    );
 }
 
 fn lock_until(lone: &mut Lone, until: i64) {
-    act(lone, ManualAction::Override { measure: Measure::Lock, until: at(until) });
+    act(
+        lone,
+        ManualAction::Override {
+            measure: Measure::Lock,
+            until: at(until),
+        },
+    );
 }
 
 /// A replica with an application, and an override that lasts four hours.
 fn replica(members: u32) -> Lone {
-    let shape = Shape { members, policy: &policy(), ..Shape::default() };
+    let shape = Shape {
+        members,
+        policy: &policy(),
+        ..Shape::default()
+    };
     let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
     let statements = drafts(vec![applied(2, "A-1", at(0))]);
     lone.step(at(0), vec![Input::publish(1, statements, None)]);
@@ -51,14 +72,22 @@ fn replica(members: u32) -> Lone {
 }
 
 fn row<R: StoredRow + Default>(lone: &Lone) -> R {
-    let bytes = lone.ledger.get(R::COLUMN, &subject(1).0).expect("memory does not fail");
-    bytes.map(|bytes| R::decode(&bytes).expect("a valid row")).unwrap_or_default()
+    let bytes = lone
+        .ledger
+        .get(R::COLUMN, &subject(1).0)
+        .expect("memory does not fail");
+    bytes
+        .map(|bytes| R::decode(&bytes).expect("a valid row"))
+        .unwrap_or_default()
 }
 
 /// Whether the override and the application are still stored.
 fn stored(lone: &Lone) -> [bool; 2] {
     let evidence = evidence_of(&lone.ledger, subject(2)).expect("memory does not fail");
-    [row::<LocalRow>(lone).overriding.is_some(), evidence.is_some()]
+    [
+        row::<LocalRow>(lone).overriding.is_some(),
+        evidence.is_some(),
+    ]
 }
 
 fn is_locked(lone: &Lone) -> bool {
@@ -74,8 +103,14 @@ fn is_degraded(lone: &Lone) -> bool {
 }
 
 fn compared(ahead_ms: i64) -> Input {
-    let sample = ClockSample { ahead: ahead_ms * 1_000, round_trip: Span::ZERO };
-    Input::ClockCompared { with: member(1), sample }
+    let sample = ClockSample {
+        ahead: ahead_ms * 1_000,
+        round_trip: Span::ZERO,
+    };
+    Input::ClockCompared {
+        with: member(1),
+        sample,
+    }
 }
 
 #[test]
@@ -93,7 +128,10 @@ fn a_corrected_jump_destroys_nothing() {
             assert_eq!(lone.replica.horizon(lone.now).max(at(0)), at(0), "{case}");
             MOVES[back](&mut lone, 9_000);
             assert_eq!(stored(&lone), [true; 2], "{case}");
-            assert!(is_locked(&lone) && signs(&lone) && !is_degraded(&lone), "{case}");
+            assert!(
+                is_locked(&lone) && signs(&lone) && !is_degraded(&lone),
+                "{case}"
+            );
         }
     }
 }
@@ -122,7 +160,10 @@ fn a_peer_that_disagrees_confirms_nothing() {
         move_clock(&mut lone, 8 * HOUR);
         for second in 1..30 {
             assert!(!signs(&lone));
-            lone.step(at(8 * HOUR + second * 1_000), vec![compared(8 * HOUR), Input::Tick]);
+            lone.step(
+                at(8 * HOUR + second * 1_000),
+                vec![compared(8 * HOUR), Input::Tick],
+            );
             assert!(is_degraded(&lone));
         }
     }
@@ -155,7 +196,10 @@ fn nightly_downtime_neither_degrades_a_lone_member_nor_stops_destruction() {
     let mut lone = replica(1);
     for day in 1..95 {
         restart(&mut lone, day * DAY);
-        assert!(signs(&lone) && !is_degraded(&lone) && !is_locked(&lone), "day {day}");
+        assert!(
+            signs(&lone) && !is_degraded(&lone) && !is_locked(&lone),
+            "day {day}"
+        );
     }
     assert_eq!(stored(&lone), [false; 2]);
 }
@@ -186,7 +230,10 @@ fn an_override_set_by_a_fast_clock_applies_after_the_correction() {
 
 #[test]
 fn an_approval_survives_a_jump() {
-    let consortium = Consortium::new(&Shape { policy: &reviewed(), ..Shape::default() });
+    let consortium = Consortium::new(&Shape {
+        policy: &reviewed(),
+        ..Shape::default()
+    });
     let mut lone = Lone::new(consortium.clone(), feed(0, 1));
     for issuer in [1, 2] {
         let record = RawSigner::new(&consortium, feed(issuer, 1)).sign(at(0), &[flag(1, at(0))]);

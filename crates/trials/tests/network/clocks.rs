@@ -17,14 +17,21 @@ use crate::network::world::{flag_of, secs};
 const HOUR: i64 = 3_600_000_000;
 
 fn network(members: u32) -> Network {
-    let shape = Shape { members, ..Shape::default() };
+    let shape = Shape {
+        members,
+        ..Shape::default()
+    };
     Network::new(Consortium::new(&shape), Faults::NONE, 7)
 }
 
 /// Two members flag a borrower for fraud, which locks for two minutes.
 fn lock(network: &mut Network, number: u8) {
     for by in [member(0), member(1)] {
-        let fraud = flag_of(|flag| flag.reason = Reason::FraudSuspected, number, network.clock(by));
+        let fraud = flag_of(
+            |flag| flag.reason = Reason::FraudSuspected,
+            number,
+            network.clock(by),
+        );
         network.publish(by, vec![fraud], None);
     }
     network.run(secs(4));
@@ -54,11 +61,20 @@ fn told(network: &Network, by: MemberId, number: u8) -> [Measure; 3] {
 
 /// What a member has decided on a borrower, at the true time.
 fn decided(network: &Network, by: MemberId, number: u8) -> [Measure; 3] {
-    let row = network.ledger(by).get(Column::Decisions, &subject(number).0).expect("memory");
-    let row = row.map(|row| DecisionRow::decode(&row).expect("a row")).unwrap_or_default();
+    let row = network
+        .ledger(by)
+        .get(Column::Decisions, &subject(number).0)
+        .expect("memory");
+    let row = row
+        .map(|row| DecisionRow::decode(&row).expect("a row"))
+        .unwrap_or_default();
     let scope = row.consortium.unwrap_or_default();
     let now = network.now();
-    [scope.announced(now), scope.in_force(now), measure(row.applied)]
+    [
+        scope.announced(now),
+        scope.in_force(now),
+        measure(row.applied),
+    ]
 }
 
 fn signs(network: &Network, by: MemberId) -> bool {
@@ -71,7 +87,11 @@ fn a_node_whose_clock_is_ahead_decides_with_the_others_and_signs_nothing() {
     lock(&mut network, 1);
     network.set_clock(member(3), HOUR);
     network.run(secs(10));
-    assert_eq!(told(&network, member(3), 1), [Measure::Lock; 3], "the lock lasts two minutes");
+    assert_eq!(
+        told(&network, member(3), 1),
+        [Measure::Lock; 3],
+        "the lock lasts two minutes"
+    );
     assert!(!signs(&network, member(3)));
     assert!(
         (0..3).all(|other| signs(&network, member(other))),
@@ -81,7 +101,10 @@ fn a_node_whose_clock_is_ahead_decides_with_the_others_and_signs_nothing() {
     assert_eq!(told(&network, member(3), 2), [Measure::Lock; 3]);
     network.set_clock(member(3), 0);
     network.run(secs(10));
-    assert!(signs(&network, member(3)), "nothing was signed ahead of time");
+    assert!(
+        signs(&network, member(3)),
+        "nothing was signed ahead of time"
+    );
     network.run(secs(120));
     assert_eq!(told(&network, member(3), 2), [Measure::None; 3]);
 }
@@ -122,7 +145,11 @@ fn with_one_other_member_the_time_before_is_the_second_witness() {
     for wrong in [HOUR, -HOUR] {
         network.set_clock(one, wrong);
         network.run(secs(10));
-        assert!(!signs(&network, one), "{wrong}: {:?}", network.replica(one).clock());
+        assert!(
+            !signs(&network, one),
+            "{wrong}: {:?}",
+            network.replica(one).clock()
+        );
         let off = network.replica(one).time(network.clock(one)).micros() - network.now().micros();
         assert!(off.abs() < 1_000_000, "{off}");
         assert!(signs(&network, member(0)));

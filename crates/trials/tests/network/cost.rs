@@ -16,7 +16,13 @@ use crate::network::publishing::done;
 use crate::network::world::{Lone, RawSigner, at, flag_of, withdraw};
 
 pub(super) fn lone() -> Lone {
-    Lone::new(Consortium::new(&Shape { members: 2, ..Shape::default() }), feed(0, 1))
+    Lone::new(
+        Consortium::new(&Shape {
+            members: 2,
+            ..Shape::default()
+        }),
+        feed(0, 1),
+    )
 }
 
 /// A flag with a case number on each of so many subjects.
@@ -79,11 +85,20 @@ fn more_flags_in_a_step_need_no_more_reads() {
     let calls = |count| {
         let mut lone = lone();
         [(0, publish(flags(count))), (5_000, Input::Tick)].map(|(ms, input)| {
-            let ledger = Counting { ledger: &lone.ledger, calls: Cell::new(0) };
+            let ledger = Counting {
+                ledger: &lone.ledger,
+                calls: Cell::new(0),
+            };
             lone.replica.note_elapsed(at(ms).since(at(0)));
-            let step = lone.replica.step(&ledger, at(ms), vec![input]).expect("memory");
+            let step = lone
+                .replica
+                .step(&ledger, at(ms), vec![input])
+                .expect("memory");
             let calls = ledger.calls.get();
-            assert_eq!(step.changes.all(Column::Decisions).count(), usize::from(count));
+            assert_eq!(
+                step.changes.all(Column::Decisions).count(),
+                usize::from(count)
+            );
             lone.ledger.commit(&step.changes);
             calls
         })
@@ -96,8 +111,10 @@ fn has(feature: Feature, lone: &Lone) -> bool {
 }
 
 pub(super) fn reopen(lone: &mut Lone, encoding: Encoding) {
-    let opening =
-        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
+    let opening = lone.consortium.opening(
+        lone.feed,
+        SigningPrecondition::Careful { last_signed: None },
+    );
     let replica = Replica::open(&lone.ledger, opening).expect("opens");
     lone.replica = replica.with_encoding(encoding);
     lone.answered();
@@ -112,7 +129,9 @@ fn after_rounds(encodings: [Encoding; 3]) -> Lone {
         let step = lone.step(at(ms), vec![publish(flags(20))]);
         let raised = done(&step, 1).statements.clone();
         assert_eq!(
-            own_case_number(&lone.ledger, raised[7]).expect("memory").as_deref(),
+            own_case_number(&lone.ledger, raised[7])
+                .expect("memory")
+                .as_deref(),
             Some("L-7")
         );
         lone.tick(at(ms + 5_000));
@@ -125,15 +144,28 @@ fn after_rounds(encodings: [Encoding; 3]) -> Lone {
 fn compact_rows_are_smaller_and_say_the_same_as_plain_ones() {
     use Encoding::{Batched, Compact, Plain};
     let plain = after_rounds([Plain; 3]);
-    assert!(!has(Feature::CompactRows, &plain), "an upgrade alone can be rolled back");
-    let mixed = [[Plain, Compact, Plain], [Compact, Plain, Batched], [Batched, Plain, Compact]];
+    assert!(
+        !has(Feature::CompactRows, &plain),
+        "an upgrade alone can be rolled back"
+    );
+    let mixed = [
+        [Plain, Compact, Plain],
+        [Compact, Plain, Batched],
+        [Batched, Plain, Compact],
+    ];
     for encodings in [[Compact; 3], [Batched; 3]].into_iter().chain(mixed) {
         let other = after_rounds(encodings);
         assert!(has(Feature::CompactRows, &other));
-        assert_eq!(has(Feature::BatchedRows, &other), encodings.contains(&Batched));
+        assert_eq!(
+            has(Feature::BatchedRows, &other),
+            encodings.contains(&Batched)
+        );
         assert_eq!(journal(&other.ledger), journal(&plain.ledger));
         let signed = |lone: &Lone| -> Vec<_> {
-            records(&lone.ledger).iter().map(|it| it.signed().encode()).collect()
+            records(&lone.ledger)
+                .iter()
+                .map(|it| it.signed().encode())
+                .collect()
         };
         assert_eq!(signed(&other), signed(&plain));
         assert!(evidence(&other.ledger).eq(evidence(&plain.ledger)));
@@ -142,9 +174,19 @@ fn compact_rows_are_smaller_and_say_the_same_as_plain_ones() {
         }
     }
     let compact = after_rounds([Compact; 3]);
-    for column in [Column::Log, Column::Evidence, Column::Decisions, Column::Local] {
+    for column in [
+        Column::Log,
+        Column::Evidence,
+        Column::Decisions,
+        Column::Local,
+    ] {
         let bytes = |lone: &Lone| -> usize {
-            lone.ledger.all(column).expect("memory").iter().map(|(_, value)| value.len()).sum()
+            lone.ledger
+                .all(column)
+                .expect("memory")
+                .iter()
+                .map(|(_, value)| value.len())
+                .sum()
         };
         assert!(bytes(&compact) * 10 < bytes(&plain) * 9, "{column:?}");
     }
@@ -153,9 +195,15 @@ fn compact_rows_are_smaller_and_say_the_same_as_plain_ones() {
 #[test]
 fn a_step_decides_its_own_records_and_the_next_does_not_go_back() {
     let mut lone = lone();
-    let ids = done(&lone.step(at(0), vec![publish(flags(2))]), 1).statements.clone();
+    let ids = done(&lone.step(at(0), vec![publish(flags(2))]), 1)
+        .statements
+        .clone();
     lone.tick(at(5_000));
-    let applied = |lone: &Lone| decision(&lone.ledger, subject(1)).expect("a decision").applied;
+    let applied = |lone: &Lone| {
+        decision(&lone.ledger, subject(1))
+            .expect("a decision")
+            .applied
+    };
     assert_ne!(applied(&lone), 0);
     // The clock stands still, so the second record is dated a microsecond ahead of it.
     for id in ids {

@@ -60,14 +60,19 @@ fn op() -> impl Strategy<Value = Op> {
 fn settings() -> LocalSettings {
     LocalSettings {
         groups: BTreeMap::from([("good".to_owned(), Measure::Review)]),
-        brake: Some(BrakeSettings { customers: 1, within: Span::from_secs(20) }),
+        brake: Some(BrakeSettings {
+            customers: 1,
+            within: Span::from_secs(20),
+        }),
         ..LocalSettings::default()
     }
 }
 
 fn row<R: StoredRow + Default>(lone: &Lone, column: Column, key: &[u8]) -> R {
     let bytes = lone.ledger.get(column, key).expect("memory");
-    bytes.map(|bytes| R::decode(&bytes).expect("a row")).unwrap_or_default()
+    bytes
+        .map(|bytes| R::decode(&bytes).expect("a row"))
+        .unwrap_or_default()
 }
 
 fn local(lone: &Lone, subject: SubjectTag) -> LocalRow {
@@ -77,7 +82,11 @@ fn local(lone: &Lone, subject: SubjectTag) -> LocalRow {
 /// What must hold whatever was done.
 fn holds(lone: &Lone) {
     let (mut named, mut counts) = (BTreeSet::new(), BTreeMap::new());
-    for (key, value) in lone.ledger.prefix(Column::Local, CUSTOMERS).expect("memory") {
+    for (key, value) in lone
+        .ledger
+        .prefix(Column::Local, CUSTOMERS)
+        .expect("memory")
+    {
         let reference = reference_of_key(&key).expect("a reference").to_owned();
         let customer = CustomerRow::decode(&value).expect("a row");
         *counts.entry(customer.epoch).or_insert(0) += 1;
@@ -89,13 +98,19 @@ fn holds(lone: &Lone) {
     let known = row::<CustomerCountsRow>(lone, Column::Meta, MetaKey::Customers.bytes());
     assert_eq!(known.by_epoch, counts);
     assert_eq!(*lone.replica.customers(), known);
-    assert_eq!(known.cohorts.iter().map(|it| it.count).sum::<u64>(), known.total());
+    assert_eq!(
+        known.cohorts.iter().map(|it| it.count).sum::<u64>(),
+        known.total()
+    );
     let (mut members, mut braked) = (BTreeSet::new(), BTreeSet::new());
     for number in 0..SUBJECTS {
         let subject = subject(number);
         let local = local(lone, subject);
         members.extend(
-            local.customers.iter().map(|it| (subject, it.reference.clone(), it.group.clone())),
+            local
+                .customers
+                .iter()
+                .map(|it| (subject, it.reference.clone(), it.group.clone())),
         );
         if local.braked.is_some() && local.queued.is_some() {
             braked.insert(subject);
@@ -103,12 +118,20 @@ fn holds(lone: &Lone) {
         let decided = row::<DecisionRow>(lone, Column::Decisions, &subject.0);
         let is_good =
             !local.customers.is_empty() && local.customers.iter().all(|it| it.group == "good");
-        assert!(!is_good || measure(decided.applied) <= Measure::Review, "{local:?}");
+        assert!(
+            !is_good || measure(decided.applied) <= Measure::Review,
+            "{local:?}"
+        );
     }
     assert_eq!(members, named);
-    let waiting = lone.ledger.prefix(Column::Local, BRAKED).expect("memory").into_iter();
-    let waiting: BTreeSet<SubjectTag> =
-        waiting.filter_map(|(key, _)| SubjectTag::from_slice(&key[BRAKED.len()..])).collect();
+    let waiting = lone
+        .ledger
+        .prefix(Column::Local, BRAKED)
+        .expect("memory")
+        .into_iter();
+    let waiting: BTreeSet<SubjectTag> = waiting
+        .filter_map(|(key, _)| SubjectTag::from_slice(&key[BRAKED.len()..]))
+        .collect();
     assert_eq!(waiting, braked);
     let brake = row::<BrakeRow>(lone, Column::Meta, MetaKey::Brake.bytes());
     assert_eq!(usize::try_from(brake.waiting), Ok(waiting.len()));
@@ -123,7 +146,10 @@ fn queue_has_no_strangers(lone: &Lone) {
     for (key, _) in lone.ledger.all(Column::Queue).expect("memory") {
         let (_, subject) = timer_of_key(&key).expect("a key");
         let local = local(lone, subject);
-        assert!(!local.customers.is_empty() || local.looked_up_at.is_some(), "{local:?}");
+        assert!(
+            !local.customers.is_empty() || local.looked_up_at.is_some(),
+            "{local:?}"
+        );
     }
 }
 
@@ -138,13 +164,19 @@ fn decisions(lone: &Lone) -> Vec<Vec<(i64, u32)>> {
 }
 
 fn play(policy: &str, ops: Vec<Op>) {
-    let shape = Shape { policy, feeds: 2, ..Shape::default() };
+    let shape = Shape {
+        policy,
+        feeds: 2,
+        ..Shape::default()
+    };
     let lone = || Lone::new(Consortium::new(&shape), feed(3, 1));
     let (mut lone, mut without) = (lone(), lone());
     set(&mut lone, settings());
     let consortium = lone.consortium.clone();
-    let (mut a, mut b) =
-        (RawSigner::new(&consortium, feed(0, 1)), RawSigner::new(&consortium, feed(1, 1)));
+    let (mut a, mut b) = (
+        RawSigner::new(&consortium, feed(0, 1)),
+        RawSigner::new(&consortium, feed(1, 1)),
+    );
     let mut last = None;
     for (step, op) in (1..).zip(ops) {
         let now = at(step * 1_000);
@@ -163,15 +195,28 @@ fn play(policy: &str, ops: Vec<Op>) {
                     without.take(now, &[&back]);
                 }
             }
-            Op::Add { customer, tags, good } => {
-                let by_tag =
-                    |tag| CustomerIdentifier { id_type: None, tags: vec![(1, subject(tag))] };
+            Op::Add {
+                customer,
+                tags,
+                good,
+            } => {
+                let by_tag = |tag| CustomerIdentifier {
+                    id_type: None,
+                    tags: vec![(1, subject(tag))],
+                };
                 let customer = CustomerDraft {
                     reference: format!("C-{customer}"),
-                    group: if good { "good".to_owned() } else { String::new() },
+                    group: if good {
+                        "good".to_owned()
+                    } else {
+                        String::new()
+                    },
                     identifiers: tags.into_iter().map(by_tag).collect(),
                     epoch: 1 + u32::from(good),
-                    peppers: vec![PepperId { epoch: 1, check: u32::from(customer % 2) }],
+                    peppers: vec![PepperId {
+                        epoch: 1,
+                        check: u32::from(customer % 2),
+                    }],
                 };
                 let change = adding(vec![customer]);
                 lone.step(now, vec![Input::write(1, change)]);
@@ -195,7 +240,11 @@ fn play(policy: &str, ops: Vec<Op>) {
                         WriteRequest {
                             key: request,
                             ..WriteRequest::new(
-                                if lets_through { Write::ReleaseBrake } else { Write::KeepBraked },
+                                if lets_through {
+                                    Write::ReleaseBrake
+                                } else {
+                                    Write::KeepBraked
+                                },
                                 person,
                             )
                         },
@@ -219,7 +268,11 @@ fn play(policy: &str, ops: Vec<Op>) {
 /// An ordinary registration.
 pub(crate) fn adding(customers: Vec<CustomerDraft>) -> CustomersChange {
     let kind = interlock_engine::local::RegistrationKind::Update;
-    CustomersChange::Add { customers, kind, person: person() }
+    CustomersChange::Add {
+        customers,
+        kind,
+        person: person(),
+    }
 }
 
 #[test]
@@ -230,9 +283,15 @@ fn after_a_conflict_a_start_restores_the_counts_that_an_older_release_has_droppe
         let customer = CustomerDraft {
             reference: "C-1".to_owned(),
             group: String::new(),
-            identifiers: vec![CustomerIdentifier { id_type: None, tags: vec![(1, subject(1))] }],
+            identifiers: vec![CustomerIdentifier {
+                id_type: None,
+                tags: vec![(1, subject(1))],
+            }],
             epoch: 1,
-            peppers: checks.iter().map(|&check| PepperId { epoch: 1, check }).collect(),
+            peppers: checks
+                .iter()
+                .map(|&check| PepperId { epoch: 1, check })
+                .collect(),
         };
         let step = lone.step(at(5), vec![Input::write(1, adding(vec![customer]))]);
         format!("{:?}", step.effects).contains(" changed: 1")
@@ -242,15 +301,27 @@ fn after_a_conflict_a_start_restores_the_counts_that_an_older_release_has_droppe
     holds(&lone);
     assert!(register(&mut lone, &[1, 2]));
     let charters = lone.consortium.rival_rotations([at(1), at(2)]).into();
-    lone.step(at(5), vec![Input::Charters { from: feed(1, 1).member, charters }]);
+    lone.step(
+        at(5),
+        vec![Input::Charters {
+            from: feed(1, 1).member,
+            charters,
+        }],
+    );
     register(&mut lone, &[]);
-    assert!(register(&mut lone, &[1]), "it ends the doubt about an older release's row");
+    assert!(
+        register(&mut lone, &[1]),
+        "it ends the doubt about an older release's row"
+    );
 
     let counts = lone.replica.customers().clone();
     let mut draft = Draft::new(&lone.ledger);
     draft.put(
         MetaKey::Customers.bytes().to_vec(),
-        &CustomerCountsRow { cohorts: Vec::new(), ..counts.clone() },
+        &CustomerCountsRow {
+            cohorts: Vec::new(),
+            ..counts.clone()
+        },
     );
     let changes = draft.into_changes();
     lone.ledger.commit(&changes);

@@ -16,20 +16,37 @@ use crate::network::world::{flag, secs, withdraw};
 /// Nothing ages, disputes have 20 s and rest for 10.
 fn network(faults: Faults) -> Network {
     let decay = "decay = [{ after = \"5s\", percent = 70 }, { after = \"15s\", percent = 30 }]\n";
-    let policy = POLICY.replace(decay, "").replace("max_life = \"60s\"", "max_life = \"600s\"");
-    Network::new(Consortium::new(&Shape { policy: &policy, ..Shape::default() }), faults, 7)
+    let policy = POLICY
+        .replace(decay, "")
+        .replace("max_life = \"60s\"", "max_life = \"600s\"");
+    Network::new(
+        Consortium::new(&Shape {
+            policy: &policy,
+            ..Shape::default()
+        }),
+        faults,
+        7,
+    )
 }
 
 /// Publishes one statement, which must be well; its id.
 fn say(network: &mut Network, who: u32, statement: Statement) -> StatementId {
     let ticket = network.publish(member(who), vec![statement], None);
-    let done = network.answer(ticket).expect("at once").as_ref().expect("a good statement");
+    let done = network
+        .answer(ticket)
+        .expect("at once")
+        .as_ref()
+        .expect("a good statement");
     done.statements[0]
 }
 
 fn refused(network: &mut Network, who: u32, statement: Statement) -> PublishRefused {
     let ticket = network.publish(member(who), vec![statement], None);
-    network.answer(ticket).expect("at once").clone().expect_err("it means nothing")
+    network
+        .answer(ticket)
+        .expect("at once")
+        .clone()
+        .expect_err("it means nothing")
 }
 
 fn dispute(flag: StatementId) -> Statement {
@@ -55,11 +72,9 @@ fn in_force(network: &Network) -> Vec<Measure> {
     let of = |member: MemberId| {
         let events = journal(network.ledger(member)).into_iter();
         let mut told = events.filter_map(|entry| match entry.event {
-            JournalEvent::Local(LocalEvent::Applied { subject: of, to, .. })
-                if of == subject(1) =>
-            {
-                Some(to)
-            }
+            JournalEvent::Local(LocalEvent::Applied {
+                subject: of, to, ..
+            }) if of == subject(1) => Some(to),
             _ => None,
         });
         told.next_back().unwrap_or(Measure::None)
@@ -69,9 +84,13 @@ fn in_force(network: &Network) -> Vec<Measure> {
 
 /// The open disputes as a node lists them: whether its own, and by whom.
 fn open(ledger: &MemoryLedger) -> Vec<(bool, DisputeRow)> {
-    let rows = ledger.range_from(Column::Disputes, &[], 100).expect("memory");
+    let rows = ledger
+        .range_from(Column::Disputes, &[], 100)
+        .expect("memory");
     let row = |bytes: &[u8]| DisputeRow::decode(bytes).expect("a row");
-    rows.into_iter().map(|(key, value)| (key[0] == 0, row(&value))).collect()
+    rows.into_iter()
+        .map(|(key, value)| (key[0] == 0, row(&value)))
+        .collect()
 }
 
 fn ends(network: &Network, who: u32) -> Vec<(DisputeEnd, interlock_record::Time)> {
@@ -92,19 +111,38 @@ fn true_everywhere(network: &Network) {
 
 #[test]
 fn a_dispute_that_nobody_answers_lapses_everywhere_at_the_deadline_by_itself() {
-    for faults in [Faults::NONE, Faults { skew_ms: 240, ..Faults::NONE }] {
+    for faults in [
+        Faults::NONE,
+        Faults {
+            skew_ms: 240,
+            ..Faults::NONE
+        },
+    ] {
         let mut network = network(faults);
         let [first, _] = locked(&mut network);
         let opened = network.clock(member(2));
         say(&mut network, 2, dispute(first));
         network.run(secs(2));
-        assert_eq!(in_force(&network), [Measure::Review; 4], "the disputed ceiling");
+        assert_eq!(
+            in_force(&network),
+            [Measure::Review; 4],
+            "the disputed ceiling"
+        );
         for who in 0..4 {
             let listed = open(network.ledger(member(who)));
-            let [(own, row)] = &listed[..] else { panic!("{listed:?}") };
-            assert_eq!((*own, row.issuer.as_str()), (who == 0, "m0"), "who must answer");
+            let [(own, row)] = &listed[..] else {
+                panic!("{listed:?}")
+            };
+            assert_eq!(
+                (*own, row.issuer.as_str()),
+                (who == 0, "m0"),
+                "who must answer"
+            );
             assert_eq!(row.deadline - row.since, secs(20).micros());
-            assert_eq!((row.since, row.flag.as_slice()), (opened.micros(), &first.0[..]));
+            assert_eq!(
+                (row.since, row.flag.as_slice()),
+                (opened.micros(), &first.0[..])
+            );
         }
         // Nothing else happens.
         network.run(secs(17));
@@ -113,12 +151,19 @@ fn a_dispute_that_nobody_answers_lapses_everywhere_at_the_deadline_by_itself() {
         for who in 0..4 {
             assert_eq!(open(network.ledger(member(who))), [], "m{who}");
             let told = ends(&network, who);
-            assert_eq!(told, [(DisputeEnd::Lapsed, opened.plus(secs(20)))], "m{who}");
+            assert_eq!(
+                told,
+                [(DisputeEnd::Lapsed, opened.plus(secs(20)))],
+                "m{who}"
+            );
         }
         assert_eq!(in_force(&network), [Measure::Review; 4], "one flag is left");
         // An answer now is too late, and is told so rather than signed.
         let late = refused(&mut network, 0, resolve(first, Outcome::Rejected));
-        assert!(late.to_string().contains("no dispute of it is open"), "{late}");
+        assert!(
+            late.to_string().contains("no dispute of it is open"),
+            "{late}"
+        );
         true_everywhere(&network);
     }
 }
@@ -128,7 +173,10 @@ fn a_rejected_dispute_restores_and_rests_and_may_then_open_anew() {
     let mut network = network(Faults::NONE);
     let [first, second] = locked(&mut network);
     let early = refused(&mut network, 0, resolve(first, Outcome::Rejected));
-    assert!(early.to_string().contains("no dispute of it is open"), "{early}");
+    assert!(
+        early.to_string().contains("no dispute of it is open"),
+        "{early}"
+    );
     say(&mut network, 2, dispute(first));
     network.run(secs(3));
     say(&mut network, 0, resolve(first, Outcome::Rejected));
@@ -137,7 +185,10 @@ fn a_rejected_dispute_restores_and_rests_and_may_then_open_anew() {
     assert_eq!(ends(&network, 3).len(), 1);
     assert_eq!(ends(&network, 3)[0].0, DisputeEnd::Answered);
     let resting = refused(&mut network, 3, dispute(first));
-    assert!(resting.to_string().contains("further ones rest until"), "{resting}");
+    assert!(
+        resting.to_string().contains("further ones rest until"),
+        "{resting}"
+    );
     // Another flag's dispute is another matter.
     say(&mut network, 3, dispute(second));
     network.run(secs(8));
@@ -166,7 +217,11 @@ fn an_upheld_dispute_ends_the_flag_and_flagging_again_does_not_shake_it_off() {
     network.run(secs(3));
     say(&mut network, 0, flag(1, observed));
     network.run(secs(3));
-    assert_eq!(in_force(&network), [Measure::Review; 4], "what was observed before is settled");
+    assert_eq!(
+        in_force(&network),
+        [Measure::Review; 4],
+        "what was observed before is settled"
+    );
     let anew = network.now();
     say(&mut network, 0, flag(1, anew));
     network.run(secs(4));
@@ -178,7 +233,11 @@ fn an_upheld_dispute_ends_the_flag_and_flagging_again_does_not_shake_it_off() {
 fn a_cure_opens_and_its_withdrawal_closes_again() {
     let mut network = network(Faults::NONE);
     locked(&mut network);
-    let cure = Cure { subject: subject(1), kind: CureKind::Repaid, case_ref: None };
+    let cure = Cure {
+        subject: subject(1),
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
     let cure = say(&mut network, 0, Statement::Cure(cure));
     network.run(secs(1));
     assert_eq!(in_force(&network), [Measure::Review; 4]);

@@ -28,7 +28,12 @@ fn rows(document: &str, cells: usize) -> Vec<Vec<String>> {
     let text = fs::read_to_string(root().join(document)).expect("it is there");
     text.lines()
         .filter(|line| line.starts_with("| "))
-        .map(|line| line.trim_matches('|').split('|').map(|cell| cell.trim().to_owned()).collect())
+        .map(|line| {
+            line.trim_matches('|')
+                .split('|')
+                .map(|cell| cell.trim().to_owned())
+                .collect()
+        })
         .filter(|row: &Vec<String>| !matches!(row[0].as_str(), "attack" | "---"))
         .inspect(|row| assert_eq!(row.len(), cells, "expected {cells} cells: {row:?}"))
         .collect()
@@ -36,16 +41,31 @@ fn rows(document: &str, cells: usize) -> Vec<Vec<String>> {
 
 #[test]
 fn every_attack_names_tests_that_exist() {
-    let (attacks, covered) = (rows("docs/internals/security.md", 3), rows("tests/threats.md", 2));
+    let (attacks, covered) = (
+        rows("docs/internals/security.md", 3),
+        rows("tests/threats.md", 2),
+    );
     let first = |rows: &[Vec<String>]| rows.iter().map(|row| row[0].clone()).collect::<Vec<_>>();
-    assert_eq!(first(&attacks), first(&covered), "expected the same attacks in the same order");
+    assert_eq!(
+        first(&attacks),
+        first(&covered),
+        "expected the same attacks in the same order"
+    );
     let sources = sources(&root().join("crates")) + &sources(&root().join("tests"));
     let mut missing = Vec::new();
     for row in &covered {
         let named: Vec<&str> = row[1].split('`').skip(1).step_by(2).collect();
         assert!(!named.is_empty(), "expected a test: {row:?}");
-        missing.extend(named.into_iter().filter(|name| !sources.contains(&format!("fn {name}("))));
+        missing.extend(
+            named
+                .into_iter()
+                .filter(|name| !sources.contains(&format!("fn {name}("))),
+        );
     }
     assert!(missing.is_empty(), "tests that do not exist: {missing:?}");
-    assert!(covered.len() >= 35, "only {} rows were understood", covered.len());
+    assert!(
+        covered.len() >= 35,
+        "only {} rows were understood",
+        covered.len()
+    );
 }

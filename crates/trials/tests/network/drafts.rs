@@ -30,7 +30,9 @@ fn draft_from(network: &Network, from: Time, edit: impl FnOnce(String) -> String
 }
 
 fn draft(network: &Network, comment: &str) -> Arc<Charter> {
-    draft_from(network, network.now(), |text| format!("{text}# {comment}\n"))
+    draft_from(network, network.now(), |text| {
+        format!("{text}# {comment}\n")
+    })
 }
 
 fn try_publish(network: &mut Network, at: u32, draft: &Arc<Charter>) -> DraftResult {
@@ -49,7 +51,12 @@ fn withdraw(network: &mut Network, at: u32, draft: &Charter) -> bool {
 }
 
 fn signature(by: u32, draft: &Charter) -> CharterSignature {
-    CharterSignature::new(member(by), Role::Governance, &governance_key(member(by)), &draft.text)
+    CharterSignature::new(
+        member(by),
+        Role::Governance,
+        &governance_key(member(by)),
+        &draft.text,
+    )
 }
 
 fn ballot(proposer: u32, draft: &Charter, signature: &CharterSignature) -> DraftAction {
@@ -69,7 +76,8 @@ fn vote(network: &mut Network, at: u32, proposer: u32, draft: &Charter) -> bool 
 /// The first draft of a proposer that a member lists.
 fn listed(network: &Network, at: u32, proposer: u32) -> OpenDraft {
     let mut open = network.open_drafts(member(at)).into_iter();
-    open.find(|it| it.proposer == member(proposer)).expect("the draft is listed")
+    open.find(|it| it.proposer == member(proposer))
+        .expect("the draft is listed")
 }
 
 fn offer(network: &Network, from: u32, to: FeedId) -> DraftOffer {
@@ -79,9 +87,19 @@ fn offer(network: &Network, from: u32, to: FeedId) -> DraftOffer {
 
 /// Applies a member's own draft with the signatures that it has collected.
 fn apply(network: &mut Network, at: u32) -> Result<u32, String> {
-    let OpenDraft { charter, signatures, .. } = listed(network, at, at);
+    let OpenDraft {
+        charter,
+        signatures,
+        ..
+    } = listed(network, at, at);
     let signatures = signatures.expect("the draft was published here");
-    network.amend(member(at), SignedCharter { document: charter.text.clone(), signatures })
+    network.amend(
+        member(at),
+        SignedCharter {
+            document: charter.text.clone(),
+            signatures,
+        },
+    )
 }
 
 /// Takes a change through a whole vote.
@@ -112,7 +130,10 @@ fn a_proposer_keeps_signatures_while_voters_are_down_and_nothing_applies_by_itse
     network.restart(member(0));
     network.exchange_drafts();
     assert!(!listed(&network, 1, 0).vote_undelivered);
-    assert!(!listed(&network, 0, 0).awaits_signature, "the quorum is complete");
+    assert!(
+        !listed(&network, 0, 0).awaits_signature,
+        "the quorum is complete"
+    );
     network.run(secs(5));
     for at in 1..4 {
         network.kill(member(at));
@@ -134,9 +155,18 @@ fn a_member_that_republishes_a_draft_gets_only_the_votes_that_name_it() {
     }
     vote(&mut network, 3, 2, &next);
     network.exchange_drafts();
-    assert_eq!(listed(&network, 0, 0).signatures, Some(vec![signature(1, &next)]));
-    assert_eq!(listed(&network, 2, 2).signatures, Some(vec![signature(3, &next)]));
-    assert!(listed(&network, 1, 2).signed_rivals.is_empty(), "a document is not its own rival");
+    assert_eq!(
+        listed(&network, 0, 0).signatures,
+        Some(vec![signature(1, &next)])
+    );
+    assert_eq!(
+        listed(&network, 2, 2).signatures,
+        Some(vec![signature(3, &next)])
+    );
+    assert!(
+        listed(&network, 1, 2).signed_rivals.is_empty(),
+        "a document is not its own rival"
+    );
 }
 
 #[test]
@@ -159,7 +189,10 @@ fn publishing_again_regains_the_votes_after_a_restore_or_a_withdrawal() {
 
 #[test]
 fn a_signed_rival_is_named_to_the_whole_group_after_a_restore_and_after_its_withdrawal() {
-    let shape = Shape { group: 2, ..Shape::default() };
+    let shape = Shape {
+        group: 2,
+        ..Shape::default()
+    };
     let mut network = Network::new(Consortium::new(&shape), Faults::NONE, 1);
     let backup = network.ledger(member(3)).clone();
     let (first, second) = (draft(&network, "first"), draft(&network, "second"));
@@ -171,7 +204,10 @@ fn a_signed_rival_is_named_to_the_whole_group_after_a_restore_and_after_its_with
     network.exchange_drafts();
     let is_warned =
         |network: &Network, at| listed(network, at, 1).signed_rivals.contains(&first.id());
-    assert_eq!([0, 1, 2, 3].map(|at| is_warned(&network, at)), [false, false, true, true]);
+    assert_eq!(
+        [0, 1, 2, 3].map(|at| is_warned(&network, at)),
+        [false, false, true, true]
+    );
 
     vote(&mut network, 2, 0, &first);
     assert!(withdraw(&mut network, 0, &first));
@@ -195,7 +231,9 @@ fn a_member_votes_with_its_old_and_its_new_governance_key() {
     assert!(seen.awaits_signature);
     assert_eq!(seen.quorums.map(|it| it.signed.len()), [3, 2]);
     let signed = CharterSignature::new(member(1), Role::Governance, &new, &next.text);
-    network.change_drafts(member(1), ballot(0, &next, &signed)).expect("the draft names the key");
+    network
+        .change_drafts(member(1), ballot(0, &next, &signed))
+        .expect("the draft names the key");
     network.exchange_drafts();
     assert_eq!(apply(&mut network, 0), Ok(2));
 }
@@ -208,9 +246,22 @@ fn an_applied_draft_leaves_every_store_and_an_overtaken_one_stays_with_its_propo
     vote(&mut network, 1, 3, &rival);
     adopt(&mut network, |text| text);
     let proposer = network.replica(member(3));
-    let overtaken = |now| proposer.mailbox().overtaken_drafts(proposer.charters(), now).len();
+    let overtaken = |now| {
+        proposer
+            .mailbox()
+            .overtaken_drafts(proposer.charters(), now)
+            .len()
+    };
     assert_eq!(overtaken(network.now()), 1);
-    assert_eq!(overtaken(rival.effective_from.expect("it has a date").plus(DRAFT_EXPIRY)), 0);
+    assert_eq!(
+        overtaken(
+            rival
+                .effective_from
+                .expect("it has a date")
+                .plus(DRAFT_EXPIRY)
+        ),
+        0
+    );
     let peer = rival.feeds().next().expect("the charter has feeds");
     assert!(offer(&network, 3, peer).drafts.is_empty());
     assert!(withdraw(&mut network, 3, &rival));
@@ -230,7 +281,9 @@ fn a_draft_can_supersede_a_pending_version_and_arrive_before_it() {
     let first = network.consortium().charter.clone();
     let raise = |text: String| text.replace("rules = 1", "rules = 4");
     let pending = Consortium::amendment(&first, from, raise, &[0, 1, 2].map(member));
-    network.amend(member(0), pending).expect("a quorum has signed it");
+    network
+        .amend(member(0), pending)
+        .expect("a quorum has signed it");
     let correction = draft_from(&network, from, |text| text);
     publish(&mut network, 0, &correction);
     assert!(network.open_drafts(member(1)).is_empty());

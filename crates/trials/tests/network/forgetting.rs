@@ -44,23 +44,39 @@ struct World {
 
 /// Whether the bytes contain a tag. That of subject 0 is all zeros, which other rows may have too.
 fn has_tag(bytes: &[u8]) -> bool {
-    bytes.windows(32).any(|it| (1..SUBJECTS).any(|number| it == subject(number).0))
+    bytes
+        .windows(32)
+        .any(|it| (1..SUBJECTS).any(|number| it == subject(number).0))
 }
 
 fn erase(statement: StatementId) -> Statement {
-    Statement::Erase(Erase { statement, ground: EraseGround::Retention })
+    Statement::Erase(Erase {
+        statement,
+        ground: EraseGround::Retention,
+    })
 }
 
 impl World {
     fn new(rules: u32, settings: LocalSettings) -> Self {
         let policy = reviewed().replace("version = 1", &format!("version = {rules}"));
         let policy = format!("[limits]\nmin_keep = \"5s\"\nretention = \"30d\"\n{policy}");
-        let shape = Shape { policy: &policy, quota: Some((3, "4s")), ..Shape::default() };
+        let shape = Shape {
+            policy: &policy,
+            quota: Some((3, "4s")),
+            ..Shape::default()
+        };
         let mut lone = Lone::new(Consortium::new(&shape), feed(0, 1));
         restart(&mut lone, settings);
         lone.replica.set_seed(Seed::new([5; 32]));
-        let others = (1..4).map(|it| RawSigner::new(&lone.consortium, feed(it, 1))).collect();
-        Self { lone, others, on_disk: BTreeSet::new(), requests: 0 }
+        let others = (1..4)
+            .map(|it| RawSigner::new(&lone.consortium, feed(it, 1)))
+            .collect();
+        Self {
+            lone,
+            others,
+            on_disk: BTreeSet::new(),
+            requests: 0,
+        }
     }
 
     fn step(&mut self, input: Input) -> Step {
@@ -75,7 +91,9 @@ impl World {
             }
         }
         for effect in &step.effects {
-            let Effect::Destroy(destruction) = effect else { continue };
+            let Effect::Destroy(destruction) = effect else {
+                continue;
+            };
             self.on_disk.retain(|(column, key)| {
                 let mut purged = destruction.rows.iter();
                 let value = self.lone.ledger.get(*column, key).expect("memory");
@@ -102,8 +120,10 @@ impl World {
             seed: Some(Seed::new([self.requests as u8; 32])),
             ..SaltedDraft::new(u128::from(self.requests).to_be_bytes(), statement)
         };
-        let request =
-            Some(IdempotencyKey::new(format!("key-{}", self.requests), Digest([0xaa; 32])));
+        let request = Some(IdempotencyKey::new(
+            format!("key-{}", self.requests),
+            Digest([0xaa; 32]),
+        ));
         let step = self.step(Input::publish(1, vec![draft], request));
         let published = step.effects.into_iter().filter_map(|effect| match effect {
             Effect::Written { response, .. } => response.published()?.ok(),
@@ -116,7 +136,10 @@ impl World {
     fn receive(&mut self, member: usize, statement: Statement) -> StatementId {
         let record = self.others[member - 1].sign(self.lone.now, &[statement]);
         let (from, id) = (record.header().feed.member, id(&record, 0));
-        self.step(Input::Records { from, records: vec![record] });
+        self.step(Input::Records {
+            from,
+            records: vec![record],
+        });
         id
     }
 
@@ -125,7 +148,11 @@ impl World {
         for member in 1..4 {
             let heads = self.lone.replica.heads().iter().filter_map(|(of, head)| {
                 let id = head.id.filter(|_| *of != feed(member, 1))?;
-                Some(SeenHead { feed: *of, sequence: head.sequence, id })
+                Some(SeenHead {
+                    feed: *of,
+                    sequence: head.sequence,
+                    id,
+                })
             });
             let heads: Vec<_> = heads.collect();
             if !heads.is_empty() {
@@ -138,12 +165,19 @@ impl World {
     /// Has every member erase its statements that are past the charter's retention.
     fn erase_expired(&mut self) {
         for member in 0..4 {
-            let Lone { ledger, replica, now, .. } = &self.lone;
+            let Lone {
+                ledger,
+                replica,
+                now,
+                ..
+            } = &self.lone;
             let round = RetentionRound::begin(ledger, replica.charters(), feed(member, 1), *now);
             let mut round = round.expect("memory");
             let mut all = Vec::new();
             loop {
-                let found = round.scan(ledger, replica.charters(), 10_000).expect("memory");
+                let found = round
+                    .scan(ledger, replica.charters(), 10_000)
+                    .expect("memory");
                 all.extend(found.expired);
                 if !found.more {
                     break;
@@ -166,8 +200,10 @@ impl World {
 
     fn register(&mut self, tags: [u8; 2]) {
         let identifiers = BTreeSet::from(tags).into_iter();
-        let identifiers = identifiers
-            .map(|it| CustomerIdentifier { id_type: None, tags: vec![(1, subject(it))] });
+        let identifiers = identifiers.map(|it| CustomerIdentifier {
+            id_type: None,
+            tags: vec![(1, subject(it))],
+        });
         let (reference, identifiers) = ("C-1".to_owned(), identifiers.collect());
         let customer = CustomerDraft {
             reference,
@@ -180,14 +216,21 @@ impl World {
     }
 
     fn unregister(&mut self) {
-        let change =
-            CustomersChange::Remove(vec!["C-1".to_owned()], interlock_engine::local::Actor::node());
+        let change = CustomersChange::Remove(
+            vec!["C-1".to_owned()],
+            interlock_engine::local::Actor::node(),
+        );
         self.step(Input::write(1, change));
     }
 
     fn do_anything(&mut self, dice: &mut Dice, rules: u32, known: &mut Vec<StatementId>) {
         let feeds: Vec<FeedId> = (0..4).map(|number| feed(number, 1)).collect();
-        let topics = Topics { subjects: SUBJECTS, statements: known, feeds: &feeds, rules };
+        let topics = Topics {
+            subjects: SUBJECTS,
+            statements: known,
+            feeds: &feeds,
+            rules,
+        };
         let now = self.lone.now;
         let mut said = statement(dice, &topics, now);
         if let Statement::Flag(flag) = &mut said {
@@ -200,7 +243,10 @@ impl World {
             0..=6 => known.push(self.receive(1 + dice.below(3) as usize, said)),
             7..=13 => {
                 // The borrower may have had another tag under an earlier pepper.
-                let tags = said.subject().filter(|it| it.0[0] != one).map(|it| vec![one, it.0[0]]);
+                let tags = said
+                    .subject()
+                    .filter(|it| it.0[0] != one)
+                    .map(|it| vec![one, it.0[0]]);
                 known.extend(self.publish(said, &tags.unwrap_or_default()));
             }
             14 => known.extend(self.publish(applied(one, "A-1", now), &[])),
@@ -209,10 +255,28 @@ impl World {
                 report.state.as_of = now.micros();
                 self.step(Input::write(1, batch(vec![report])));
             }
-            16 => self.act(one, ManualAction::Override { measure: Measure::Freeze, until }),
-            17 => self.act(one, ManualAction::Exempt { greatest: Measure::Review, until }),
+            16 => self.act(
+                one,
+                ManualAction::Override {
+                    measure: Measure::Freeze,
+                    until,
+                },
+            ),
+            17 => self.act(
+                one,
+                ManualAction::Exempt {
+                    greatest: Measure::Review,
+                    until,
+                },
+            ),
             18 => self.act(one, ManualAction::Lift(ActKind::Override)),
-            19 => self.act(one, ManualAction::Confirm { measure: Measure::Lock, seen_since: None }),
+            19 => self.act(
+                one,
+                ManualAction::Confirm {
+                    measure: Measure::Lock,
+                    seen_since: None,
+                },
+            ),
             20 => self.register([one, other]),
             21 => _ = self.step(Input::LookedUp(subject(one))),
             _ => self.pass_to(now.plus(secs(dice.below(8) as u32))),
@@ -220,14 +284,20 @@ impl World {
     }
 
     fn row<R: StoredRow>(&self, number: u8) -> Option<R> {
-        let bytes = self.lone.ledger.get(R::COLUMN, &subject(number).0).expect("memory");
+        let bytes = self
+            .lone
+            .ledger
+            .get(R::COLUMN, &subject(number).0)
+            .expect("memory");
         bytes.map(|bytes| R::decode(&bytes).expect("a valid row"))
     }
 
     /// How many rows the columns have whose keys or values are all about some subject.
     fn subject_rows(&self) -> Vec<(Column, usize)> {
         use Column::{Decisions, Disputes, Evidence, Local, Queue, Revisits, Simulated, Timers};
-        let columns = [Evidence, Decisions, Timers, Revisits, Local, Queue, Disputes, Simulated];
+        let columns = [
+            Evidence, Decisions, Timers, Revisits, Local, Queue, Disputes, Simulated,
+        ];
         let counts = columns.map(|column| (column, count(&self.lone.ledger, column)));
         counts.into_iter().filter(|(_, rows)| *rows > 0).collect()
     }
@@ -287,7 +357,10 @@ fn a_case_number_and_a_notice_go_with_their_flag_without_any_setting() {
         let notice = notice_ref(&world.lone.ledger, &local, other).expect("memory");
         (local.cases.len(), local.notices.len(), case.zip(notice))
     };
-    assert_eq!(take_back(wrong), (1, 1, Some(("L-2".to_owned(), "N-2".to_owned()))));
+    assert_eq!(
+        take_back(wrong),
+        (1, 1, Some(("L-2".to_owned(), "N-2".to_owned())))
+    );
     assert_eq!(take_back(other), (0, 0, None));
     assert_eq!(world.subject_rows(), []);
 }
@@ -300,7 +373,9 @@ fn an_erased_flag_leaves_no_case_number_or_timer_in_its_batch() {
     let ids = done(&published, 1).statements.clone();
     let waits = |ledger: &MemoryLedger| {
         let timers = ledger.all(Column::Timers).expect("memory");
-        timers.iter().any(|(key, value)| timer_subjects(key, value).any(|it| it == subject(1)))
+        timers
+            .iter()
+            .any(|(key, value)| timer_subjects(key, value).any(|it| it == subject(1)))
     };
     assert!(waits(&world.lone.ledger) && count(&world.lone.ledger, Column::Timers) == 1);
     world.publish(withdraw(ids[1]), &[]);
@@ -309,9 +384,14 @@ fn an_erased_flag_leaves_no_case_number_or_timer_in_its_batch() {
     world.pass_to(at(60_000));
     let ledger = &world.lone.ledger;
     let log = ledger.all(Column::Log).expect("memory");
-    let cases = log.iter().flat_map(|(_, row)| LogRow::decode(row).expect("a row").cases);
+    let cases = log
+        .iter()
+        .flat_map(|(_, row)| LogRow::decode(row).expect("a row").cases);
     assert!(cases.map(|case| case.len()).eq([3, 0, 3]));
-    assert_eq!(own_case_number(ledger, ids[2]).expect("memory").as_deref(), Some("L-2"));
+    assert_eq!(
+        own_case_number(ledger, ids[2]).expect("memory").as_deref(),
+        Some("L-2")
+    );
     assert!(!waits(ledger));
 }
 
@@ -323,10 +403,19 @@ fn the_first_sweep_removes_what_a_released_program_left_of_an_erased_flag() {
     world.pass_to(at(60_000));
     let before = world.lone.ledger.clone();
     let mut left = Draft::new(&before);
-    let known = evidence_of(&before, subject(1)).expect("memory").expect("two statements");
-    left.remove_evidence(subject(1), (known.statements[0].position, flag)).expect("memory");
-    left.put(subject(1).0.to_vec(), &world.row::<LocalRow>(1).expect("a case and a notice"));
-    let decided = DecisionRow { applied_since: Some(1), ..DecisionRow::default() };
+    let known = evidence_of(&before, subject(1))
+        .expect("memory")
+        .expect("two statements");
+    left.remove_evidence(subject(1), (known.statements[0].position, flag))
+        .expect("memory");
+    left.put(
+        subject(1).0.to_vec(),
+        &world.row::<LocalRow>(1).expect("a case and a notice"),
+    );
+    let decided = DecisionRow {
+        applied_since: Some(1),
+        ..DecisionRow::default()
+    };
     left.put(subject(1).0.to_vec(), &decided);
     world.publish(erase(flag), &[]);
     world.finalise();
@@ -344,22 +433,45 @@ fn customers_live_actions_and_live_flags_keep_their_rows() {
     let mut world = World::new(3, keeping(16));
     let flag = world.flag("L-1");
     world.register([2, 2]);
-    world.act(3, ManualAction::Exempt { greatest: Measure::Review, until: day(29) });
+    world.act(
+        3,
+        ManualAction::Exempt {
+            greatest: Measure::Review,
+            until: day(29),
+        },
+    );
     world.pass_to(day(1));
     let rows = |world: &World| [1, 2, 3].map(|it| world.row::<LocalRow>(it).expect("a row"));
     let before = rows(&world);
     (2..29).for_each(|number| world.pass_to(day(number)));
     assert_eq!(rows(&world), before);
-    assert_eq!(own_case_number(&world.lone.ledger, flag).expect("memory").as_deref(), Some("L-1"));
+    assert_eq!(
+        own_case_number(&world.lone.ledger, flag)
+            .expect("memory")
+            .as_deref(),
+        Some("L-1")
+    );
 }
 
 #[test]
 fn a_lifted_action_stays_void_until_no_older_one_is_left() {
     let mut world = World::new(3, keeping(16));
-    world.act(2, ManualAction::Exempt { greatest: Measure::Review, until: day(10) });
+    world.act(
+        2,
+        ManualAction::Exempt {
+            greatest: Measure::Review,
+            until: day(10),
+        },
+    );
     // As a lift by a bare tag leaves it, which voids older actions under the identifier's other tags.
     let mut draft = Draft::new(&world.lone.ledger);
-    draft.put(subject(1).0.to_vec(), &LocalRow { exemptions_from: 2, ..LocalRow::default() });
+    draft.put(
+        subject(1).0.to_vec(),
+        &LocalRow {
+            exemptions_from: 2,
+            ..LocalRow::default()
+        },
+    );
     let changes = draft.into_changes();
     world.lone.ledger.commit(&changes);
     for (days, is_kept) in [(1..10, true), (10..14, false)] {

@@ -27,9 +27,16 @@ struct Stage {
 
 impl Stage {
     fn new(honest: u32, members: u32, faults: Faults, seed: u64) -> Self {
-        let shape = Shape { members, ..Shape::default() };
+        let shape = Shape {
+            members,
+            ..Shape::default()
+        };
         let network = Network::new(Consortium::new(&shape), faults, seed);
-        let mut stage = Self { network, honest, members };
+        let mut stage = Self {
+            network,
+            honest,
+            members,
+        };
         stage.partition(&[]);
         stage
     }
@@ -45,7 +52,10 @@ impl Stage {
     fn push(&mut self, to: u32, from: u32, records: &[VerifiedRecord]) {
         for record in records {
             let records = vec![record.clone()];
-            let input = Input::Records { from: member(from), records };
+            let input = Input::Records {
+                from: member(from),
+                records,
+            };
             self.network.inject(member(to), vec![input]);
         }
     }
@@ -80,7 +90,9 @@ impl Stage {
 /// Records of one branch, each with a flag, appended to those that the signer has signed.
 fn more(signer: &mut RawSigner, records: &mut Vec<VerifiedRecord>, count: i64, subject: u8) {
     for _ in 0..count {
-        let ms = records.last().map_or(0, |last| last.header().time.micros() / 1_000);
+        let ms = records
+            .last()
+            .map_or(0, |last| last.header().time.micros() / 1_000);
         let ms = ms - at(0).micros() / 1_000 + 1;
         records.push(signer.sign(at(ms.max(1)), &[flag(subject, at(0))]));
     }
@@ -107,7 +119,11 @@ fn a_feed_that_forks_again_after_that_was_settled_is_judged_again() {
     stage.see(&[0, 1, 2]);
     stage.push(3, 4, &b);
     stage.network.run(secs(2));
-    assert_eq!(stage.known(3).voids, BTreeMap::new(), "the first branch is final");
+    assert_eq!(
+        stage.known(3).voids,
+        BTreeMap::new(),
+        "the first branch is final"
+    );
     // It goes on, and forks in its seventh record.
     more(&mut signer, &mut a, 1, 1);
     let (mut other, mut c) = (signer.clone(), a.clone());
@@ -120,7 +136,10 @@ fn a_feed_that_forks_again_after_that_was_settled_is_judged_again() {
     stage.partition(&[]);
     stage.network.run(secs(30));
     stage.alike().expect("alike");
-    assert_eq!(stage.known(0).voids, BTreeMap::from([(feed(4, 1).to_string(), 7)]));
+    assert_eq!(
+        stage.known(0).voids,
+        BTreeMap::from([(feed(4, 1).to_string(), 7)])
+    );
     assert_eq!(stage.known(0).lines[&feed(4, 1).to_string()].len(), 6);
 }
 
@@ -137,10 +156,16 @@ fn a_final_branch_is_fetched_after_a_restart_too() {
     // m3 hears of the fork, and of who has seen the other branch, but not the branch itself.
     stage.push(3, 4, &a[2..3]);
     let said = interlock_trials::checks::records(stage.network.ledger(member(0)));
-    let said: Vec<_> = said.into_iter().filter(|it| it.header().feed.member != member(4)).collect();
+    let said: Vec<_> = said
+        .into_iter()
+        .filter(|it| it.header().feed.member != member(4))
+        .collect();
     stage.push(3, 4, &said);
     stage.network.run(secs(2));
-    assert_eq!(stage.known(3).voids.values().copied().collect::<Vec<_>>(), [3]);
+    assert_eq!(
+        stage.known(3).voids.values().copied().collect::<Vec<_>>(),
+        [3]
+    );
     stage.network.restart(member(3));
     stage.partition(&[]);
     stage.network.run(secs(30));
@@ -163,7 +188,11 @@ fn members_that_name_different_heads_of_one_branch_make_it_final_together() {
     stage.network.run(secs(30));
     stage.alike().expect("alike");
     let known = stage.known(3);
-    assert_eq!(known.voids, BTreeMap::new(), "three of four others have named it or a later one");
+    assert_eq!(
+        known.voids,
+        BTreeMap::new(),
+        "three of four others have named it or a later one"
+    );
     assert_eq!(
         known.lines[&feed(4, 1).to_string()].last(),
         a.last().map(VerifiedRecord::id).as_ref()
@@ -195,9 +224,16 @@ fn a_feed_that_forks_without_end_keeps_what_is_final_and_proofs_are_bounded() {
     stage.partition(&[]);
     stage.network.run(secs(30));
     stage.alike().expect("alike");
-    assert_eq!(stage.known(3).lines[&feed(4, 1).to_string()].len(), MAX_FORKS_PER_FEED + 6);
+    assert_eq!(
+        stage.known(3).lines[&feed(4, 1).to_string()].len(),
+        MAX_FORKS_PER_FEED + 6
+    );
     for number in 0..4 {
-        let proofs = stage.network.replica(member(number)).counters().equivocations;
+        let proofs = stage
+            .network
+            .replica(member(number))
+            .counters()
+            .equivocations;
         assert_eq!(proofs, MAX_FORKS_PER_FEED as u64, "m{number}");
     }
 }
@@ -216,8 +252,16 @@ struct Liars<'a> {
 
 impl<'a> Liars<'a> {
     fn new(stage: &Stage, consortium: &'a Consortium) -> Self {
-        let signer = |liar| (liar, vec![(RawSigner::new(consortium, feed(liar, 1)), Vec::new())]);
-        Self { consortium, branches: (stage.honest..stage.members).map(signer).collect() }
+        let signer = |liar| {
+            (
+                liar,
+                vec![(RawSigner::new(consortium, feed(liar, 1)), Vec::new())],
+            )
+        };
+        Self {
+            consortium,
+            branches: (stage.honest..stage.members).map(signer).collect(),
+        }
     }
 
     /// One of them signs more records, now and then on a new branch, and shows them to somebody.
@@ -236,15 +280,23 @@ impl<'a> Liars<'a> {
         let length = branches[which].1.len() as u64;
         if length > 0 && branches.len() < MOST_BRANCHES && dice.permille(400) {
             let kept = dice.below(length) as usize;
-            let branch = (branches[which].0.clone(), branches[which].1[..kept].to_vec());
+            let branch = (
+                branches[which].0.clone(),
+                branches[which].1[..kept].to_vec(),
+            );
             branches.push(rewound(branch));
             which = branches.len() - 1;
         }
         let (signer, records) = &mut branches[which];
         for _ in 0..dice.below(4) {
-            let time = signer.head.time.map_or(at(1), |last| last.plus(Span::from_millis(1)));
+            let time = signer
+                .head
+                .time
+                .map_or(at(1), |last| last.plus(Span::from_millis(1)));
             let said = match dice.below(3) {
-                0 if !heads.is_empty() => Statement::Seen(Seen { heads: heads.clone() }),
+                0 if !heads.is_empty() => Statement::Seen(Seen {
+                    heads: heads.clone(),
+                }),
                 _ => flag(dice.below(4) as u8, at(0)),
             };
             records.push(signer.sign(time, &[said]));
@@ -277,8 +329,13 @@ impl<'a> Liars<'a> {
     /// What an honest member has signed, for who has its key.
     fn known(&self, whose: u32, stage: &Stage) -> Branch {
         let all = interlock_trials::checks::records(stage.network.ledger(member(0)));
-        let own = all.into_iter().filter(|record| record.header().feed == feed(whose, 1));
-        rewound((RawSigner::new(self.consortium, feed(whose, 1)), own.collect()))
+        let own = all
+            .into_iter()
+            .filter(|record| record.header().feed == feed(whose, 1));
+        rewound((
+            RawSigner::new(self.consortium, feed(whose, 1)),
+            own.collect(),
+        ))
     }
 
     /// Some heads of the liars' branches, or such as do not exist, and what an honest member has.
@@ -289,14 +346,22 @@ impl<'a> Liars<'a> {
                 let record = &records[dice.below(records.len() as u64) as usize];
                 let header = record.header();
                 let (feed, sequence) = (header.feed, header.sequence);
-                heads.push(SeenHead { feed, sequence, id: record.id() });
+                heads.push(SeenHead {
+                    feed,
+                    sequence,
+                    id: record.id(),
+                });
             }
         }
         heads.truncate(8);
         let honest = member(dice.below(u64::from(stage.honest)) as u32);
         for (feed, head) in stage.network.replica(honest).heads().iter().take(8) {
             let Some(id) = head.id else { continue };
-            heads.push(SeenHead { feed: *feed, sequence: head.sequence, id });
+            heads.push(SeenHead {
+                feed: *feed,
+                sequence: head.sequence,
+                id,
+            });
         }
         if dice.permille(200) {
             for head in &mut heads {
@@ -325,7 +390,11 @@ fn rewound((mut signer, mut records): Branch) -> Branch {
 /// Everybody does what they like for a while; then honest members are left alone with each other.
 fn play(seed: u64, honest: u32, members: u32) -> Stage {
     let mut dice = Dice::new(seed);
-    let faults = if dice.permille(500) { Faults::ROUGH } else { Faults::NONE };
+    let faults = if dice.permille(500) {
+        Faults::ROUGH
+    } else {
+        Faults::NONE
+    };
     let mut stage = Stage::new(honest, members, faults, dice.next());
     let consortium = stage.network.consortium().clone();
     let mut liars = Liars::new(&stage, &consortium);
@@ -334,8 +403,9 @@ fn play(seed: u64, honest: u32, members: u32) -> Stage {
         match dice.below(16) {
             0 => stage.network.restart(member(one)),
             1 => {
-                let sides: Vec<_> =
-                    (0..honest).map(|number| (number, dice.below(3) as u32)).collect();
+                let sides: Vec<_> = (0..honest)
+                    .map(|number| (number, dice.below(3) as u32))
+                    .collect();
                 stage.partition(&sides);
             }
             2 => stage.partition(&[(one, 1)]),
@@ -345,11 +415,15 @@ fn play(seed: u64, honest: u32, members: u32) -> Stage {
             7 => liars.partition(&mut stage, &mut dice),
             8 => {
                 let clock = stage.network.clock(member(one));
-                stage.network.publish(member(one), vec![flag(dice.below(4) as u8, clock)], None);
+                stage
+                    .network
+                    .publish(member(one), vec![flag(dice.below(4) as u8, clock)], None);
             }
             _ => liars.act(&mut stage, &mut dice),
         }
-        stage.network.run(Span::from_millis(dice.below(1_200) as u32));
+        stage
+            .network
+            .run(Span::from_millis(dice.below(1_200) as u32));
     }
     stage.network.set_faults(faults.calm());
     stage.partition(&[]);
@@ -385,7 +459,10 @@ fn the_play_reaches_what_it_is_meant_to_test() {
         }
         let voids = stage.known(1).voids;
         void += voids.len();
-        settled += forked.keys().filter(|feed| !voids.contains_key(&feed.to_string())).count();
+        settled += forked
+            .keys()
+            .filter(|feed| !voids.contains_key(&feed.to_string()))
+            .count();
         again += forked.values().filter(|places| places.len() > 1).count();
     }
     let reached = [taken, void, settled, again];
@@ -394,5 +471,7 @@ fn the_play_reaches_what_it_is_meant_to_test() {
 
 #[test]
 fn a_replica_that_switches_to_a_shorter_branch_fetches_the_rest_of_it() {
-    play(16_082_385_154_921_415_835, 4, 6).alike().expect("alike");
+    play(16_082_385_154_921_415_835, 4, 6)
+        .alike()
+        .expect("alike");
 }

@@ -19,7 +19,8 @@ fn lender() -> Lender {
 
 impl Lender {
     pub(crate) fn unsupervised(&mut self, change: Write, author: Actor) -> WriteOutcome {
-        self.change(WriteRequest::new(change, author), Vec::new()).expect("it is applied")
+        self.change(WriteRequest::new(change, author), Vec::new())
+            .expect("it is applied")
     }
 
     pub(crate) fn import(&mut self, reports: Vec<LoanReport>) -> u64 {
@@ -31,7 +32,10 @@ impl Lender {
         };
         author.import = Some(id);
         self.unsupervised(
-            Write::Loans(LoanBatch { author: author.clone(), ..batch(reports) }),
+            Write::Loans(LoanBatch {
+                author: author.clone(),
+                ..batch(reports)
+            }),
             author,
         );
         self.unsupervised(Write::FinishImport(id), Actor::node());
@@ -43,7 +47,10 @@ impl Lender {
         for _page in 0..2 {
             self.step(vec![Input::Tick]);
         }
-        ImportRow::find(&self.lone.ledger, id).expect("memory").expect("it exists").state()
+        ImportRow::find(&self.lone.ledger, id)
+            .expect("memory")
+            .expect("it exists")
+            .state()
     }
 
     /// What counts under both documents, and the loan's states.
@@ -51,10 +58,17 @@ impl Lender {
         let states = self.loan("L-1").map(|it| {
             (
                 it.row.latest.as_of,
-                it.row.history.iter().map(|it| it.state.as_of).collect::<Vec<_>>(),
+                it.row
+                    .history
+                    .iter()
+                    .map(|it| it.state.as_of)
+                    .collect::<Vec<_>>(),
             )
         });
-        ([1, 2].map(|tag| (self.counting(tag), self.history(tag))), states)
+        (
+            [1, 2].map(|tag| (self.counting(tag), self.history(tag))),
+            states,
+        )
     }
 }
 
@@ -124,7 +138,10 @@ fn an_undo_revives_no_flag_that_has_ended_for_another_reason() {
         let mut lender = lender();
         let first = lender.report(overdue(60, 1)).ids[0];
         let id = lender.import(vec![overdue(90, 5)]);
-        let second = lender.loan("L-1").and_then(|it| it.flag).expect("it is flagged");
+        let second = lender
+            .loan("L-1")
+            .and_then(|it| it.flag)
+            .expect("it is flagged");
         match ending {
             0 => drop(lender.publish(withdraw(first))),
             1 => drop(lender.publish(repaid(1, "L-1"))),
@@ -148,11 +165,17 @@ fn wrong_flags_end_at_once_and_earlier_ones_wait_for_the_quota_across_a_restart(
     lender.restart(false);
     lender.report(overdue(30, 1));
     let id = lender.import(vec![overdue(90, 5)]);
-    assert_eq!((lender.undo(id), lender.flags(1)), (ImportState::Undoing, Vec::new()));
+    assert_eq!(
+        (lender.undo(id), lender.flags(1)),
+        (ImportState::Undoing, Vec::new())
+    );
     lender.now = lender.now.plus(Span::from_days(1));
     lender.restart(false);
     lender.step(vec![Input::Tick]);
-    assert_eq!((lender.flags(1), lender.undo(id)), (vec![Severity::Medium], ImportState::Undone));
+    assert_eq!(
+        (lender.flags(1), lender.undo(id)),
+        (vec![Severity::Medium], ImportState::Undone)
+    );
 }
 
 #[test]
@@ -163,7 +186,10 @@ fn a_person_who_repeats_imported_rows_does_not_keep_them_from_an_undo() {
         author: crate::network::changes::named("li"),
         ..batch(vec![overdue(90, 5)])
     });
-    assert_eq!((lender.undo(id), lender.flags(1)), (ImportState::Undone, Vec::new()));
+    assert_eq!(
+        (lender.undo(id), lender.flags(1)),
+        (ImportState::Undone, Vec::new())
+    );
 }
 
 #[test]
@@ -171,8 +197,10 @@ fn a_document_stays_exactly_if_a_remaining_report_names_it() {
     for (as_of, has_passport) in [(1, false), (1, true), (9, false), (9, true)] {
         for is_imported in [false, true] {
             let (mut undoing, mut spared) = (lender(), lender());
-            let (id, other) =
-                (undoing.import(vec![any_report(5, 5, true)]), any_report(as_of, 4, has_passport));
+            let (id, other) = (
+                undoing.import(vec![any_report(5, 5, true)]),
+                any_report(as_of, 4, has_passport),
+            );
             spared.report(other.clone());
             if is_imported {
                 undoing.import(vec![other]);
@@ -180,7 +208,11 @@ fn a_document_stays_exactly_if_a_remaining_report_names_it() {
                 undoing.report(other);
             }
             undoing.undo(id);
-            assert_eq!(undoing.outcome(), spared.outcome(), "{as_of} {has_passport} {is_imported}");
+            assert_eq!(
+                undoing.outcome(),
+                spared.outcome(),
+                "{as_of} {has_passport} {is_imported}"
+            );
         }
     }
 }

@@ -15,7 +15,13 @@ use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, id, with
 const NOTICE: i64 = 2_000_000;
 
 fn lone() -> Lone {
-    Lone::new(Consortium::new(&Shape { feeds: 2, ..Shape::default() }), feed(3, 1))
+    Lone::new(
+        Consortium::new(&Shape {
+            feeds: 2,
+            ..Shape::default()
+        }),
+        feed(3, 1),
+    )
 }
 
 /// A node after its flag, which counts for its own member alone, has taken effect; and the flag's record.
@@ -35,10 +41,14 @@ fn micros(micros: i64) -> Time {
 
 /// Every change of the measure in force that was told of a subject.
 fn in_force(lone: &Lone, own: bool) -> Vec<(Measure, Measure)> {
-    let told = journal(&lone.ledger).into_iter().filter_map(|entry| match entry.event {
-        JournalEvent::Effective(decided) if decided.own == own => Some((decided.from, decided.to)),
-        _ => None,
-    });
+    let told = journal(&lone.ledger)
+        .into_iter()
+        .filter_map(|entry| match entry.event {
+            JournalEvent::Effective(decided) if decided.own == own => {
+                Some((decided.from, decided.to))
+            }
+            _ => None,
+        });
     told.collect()
 }
 
@@ -109,11 +119,21 @@ fn a_lock_taken_back_one_microsecond_too_late_was_in_force_for_one() {
     let (mut lone, [a, b, back]) = taken_back_after(NOTICE + 1);
     lone.take(micros(0), &[&a, &b]);
     lone.tick(micros(NOTICE - 1));
-    assert_eq!(in_force(&lone, false), [(Measure::None, Measure::Review)], "from the first flag");
+    assert_eq!(
+        in_force(&lone, false),
+        [(Measure::None, Measure::Review)],
+        "from the first flag"
+    );
     lone.tick(micros(NOTICE));
-    assert_eq!(in_force(&lone, false).last(), Some(&(Measure::Review, Measure::Lock)));
+    assert_eq!(
+        in_force(&lone, false).last(),
+        Some(&(Measure::Review, Measure::Lock))
+    );
     lone.take(micros(NOTICE + 1), &[&back]);
-    assert_eq!(in_force(&lone, false).last(), Some(&(Measure::Lock, Measure::Review)));
+    assert_eq!(
+        in_force(&lone, false).last(),
+        Some(&(Measure::Lock, Measure::Review))
+    );
 }
 
 #[test]
@@ -121,9 +141,15 @@ fn what_comes_with_the_tick_counts_before_the_tick() {
     for inputs_first in [true, false] {
         let (mut lone, [a, b, back]) = taken_back_after(NOTICE - 10);
         lone.take(micros(0), &[&a, &b]);
-        let records = Input::Records { from: member(0), records: vec![back] };
-        let inputs =
-            if inputs_first { vec![records, Input::Tick] } else { vec![Input::Tick, records] };
+        let records = Input::Records {
+            from: member(0),
+            records: vec![back],
+        };
+        let inputs = if inputs_first {
+            vec![records, Input::Tick]
+        } else {
+            vec![Input::Tick, records]
+        };
         lone.step(micros(NOTICE), inputs);
         assert_eq!(in_force(&lone, false), [(Measure::None, Measure::Review)]);
     }
@@ -161,9 +187,16 @@ fn timers_that_fell_due_while_the_node_was_down_are_told_once_and_with_their_own
     );
     let told = journal_lines(&journal(&down.ledger));
     let announced = |journal_lines: &[String]| -> Vec<String> {
-        journal_lines.iter().filter(|tale| tale.starts_with("announced")).cloned().collect()
+        journal_lines
+            .iter()
+            .filter(|tale| tale.starts_with("announced"))
+            .cloned()
+            .collect()
     };
-    assert_eq!(announced(&told), announced(&journal_lines(&journal(&up.ledger))));
+    assert_eq!(
+        announced(&told),
+        announced(&journal_lines(&journal(&up.ledger)))
+    );
     journal_is_true(&down.replica, &down.ledger).expect("true");
 }
 
@@ -179,8 +212,10 @@ fn more_timers_than_a_step_fires_are_fired_by_the_next() {
         SubjectTag(tag)
     };
     for chunk in (0..count).collect::<Vec<_>>().chunks(256) {
-        let flags: Vec<_> =
-            chunk.iter().map(|n| flag_of(|flag| flag.subject = tag(*n), 1, at(0))).collect();
+        let flags: Vec<_> = chunk
+            .iter()
+            .map(|n| flag_of(|flag| flag.subject = tag(*n), 1, at(0)))
+            .collect();
         let time = micros(chunk[0] as i64);
         lone.take(at(1), &[&signer.sign(time, &flags)]);
     }
@@ -190,7 +225,10 @@ fn more_timers_than_a_step_fires_are_fired_by_the_next() {
     assert_eq!(reviewed(&lone), BatchLimits::DEFAULT.step_timers);
     lone.tick(at(3_000));
     assert_eq!(reviewed(&lone), count);
-    assert!(lone.tick(at(3_001)).changes.is_empty(), "nothing is told twice");
+    assert!(
+        lone.tick(at(3_001)).changes.is_empty(),
+        "nothing is told twice"
+    );
 }
 
 #[test]
@@ -228,7 +266,11 @@ fn a_revision_names_the_first_entry_that_is_no_longer_so() {
     lone.take(micros(NOTICE + 500_000), &[&back]);
     assert_eq!(
         journal_lines(&journal(&lone.ledger))[3..],
-        ["effective REVIEW>LOCK at 2", "announced LOCK>REVIEW at 1", "effective LOCK>REVIEW at 1",]
+        [
+            "effective REVIEW>LOCK at 2",
+            "announced LOCK>REVIEW at 1",
+            "effective LOCK>REVIEW at 1",
+        ]
     );
     // A withdrawal from before the flag itself changes what was announced first.
     let consortium = lone.consortium.clone();
@@ -284,7 +326,11 @@ fn a_member_s_own_decision_parts_from_the_consortium_s() {
             "effective REVIEW>FREEZE at 9 (own)",
         ]
     );
-    let row = lone.ledger.get(Column::Decisions, &subject(1).0).expect("read").expect("there");
+    let row = lone
+        .ledger
+        .get(Column::Decisions, &subject(1).0)
+        .expect("read")
+        .expect("there");
     assert!(DecisionRow::decode(&row).expect("a row").own.is_some());
 }
 
@@ -296,7 +342,11 @@ fn a_member_s_own_decision_meets_the_consortium_s_where_the_past_is_the_same_aga
     let back = withdraw(interlock_record::statement_id(&raised, 0));
     let back = RawSigner::new(&consortium, feed(3, 2)).sign(at(-1), &[back]);
     lone.take(at(3_000), &[&back]);
-    let row = lone.ledger.get(Column::Decisions, &subject(1).0).expect("read").expect("there");
+    let row = lone
+        .ledger
+        .get(Column::Decisions, &subject(1).0)
+        .expect("read")
+        .expect("there");
     assert!(DecisionRow::decode(&row).expect("a row").own.is_none());
     let others = RawSigner::new(&consortium, feed(0, 1)).sign(at(4_000), &[flag(1, at(4_000))]);
     lone.take(at(4_000), &[&others]);

@@ -29,14 +29,21 @@ fn in_full(
 ) -> ScopeRow {
     let known = subject_evidence(ledger, charters, subject).expect("memory does not fail");
     let policies = charters.policies();
-    let setting = EvaluationContext { policies, members: charters.member_ids(), view };
+    let setting = EvaluationContext {
+        policies,
+        members: charters.member_ids(),
+        view,
+    };
     scope_row(&timeline(&setting, &known.evidence), &known.ids, policies)
 }
 
 fn without_journal(scope: Option<ScopeRow>) -> ScopeRow {
     let mut scope = scope.unwrap_or_default();
     (scope.journaled_measure, scope.journaled_through) = (0, 0);
-    scope.transitions.iter_mut().for_each(|step| step.number = 0);
+    scope
+        .transitions
+        .iter_mut()
+        .for_each(|step| step.number = 0);
     scope
 }
 
@@ -61,7 +68,10 @@ fn check(lone: &Lone, subjects: u8) -> Result<(), TestCaseError> {
             view,
         };
         let changes = protection(&setting, &known.evidence);
-        prop_assert_eq!(row.protection, changes.iter().map(|at| at.micros()).collect::<Vec<_>>());
+        prop_assert_eq!(
+            row.protection,
+            changes.iter().map(|at| at.micros()).collect::<Vec<_>>()
+        );
     }
     Ok(())
 }
@@ -102,7 +112,13 @@ impl Talk {
                 points = { LOW = 50, MEDIUM = 50, HIGH = 50, CRITICAL = 50 }\n";
         }
         let quota = dice.permille(500).then_some((4, "300ms"));
-        let shape = Shape { members: 5, feeds: 2, quota, policy: &policy, ..Shape::default() };
+        let shape = Shape {
+            members: 5,
+            feeds: 2,
+            quota,
+            policy: &policy,
+            ..Shape::default()
+        };
         let consortium = Consortium::new(&shape);
         let feeds = (0..4).flat_map(|number| [feed(number, 1), feed(number, 2)]);
         let sources = feeds.map(|feed| Source {
@@ -131,10 +147,16 @@ impl Talk {
         let own = feeds[speaker];
         let ids: Vec<StatementId> = self.said.iter().map(|(id, _)| *id).collect();
         let rules = self.lone.replica.charters().newest().rules;
-        let topics = Topics { subjects: self.subjects, statements: &ids, feeds: &feeds, rules };
+        let topics = Topics {
+            subjects: self.subjects,
+            statements: &ids,
+            feeds: &feeds,
+            rules,
+        };
         let count = 1 + self.dice.below(4);
-        let mut statements: Vec<Statement> =
-            (0..count).map(|_| statement(&mut self.dice, &topics, now)).collect();
+        let mut statements: Vec<Statement> = (0..count)
+            .map(|_| statement(&mut self.dice, &topics, now))
+            .collect();
         for statement in &mut statements {
             if let Statement::Flag(flag) = statement
                 && self.long_flags
@@ -143,16 +165,28 @@ impl Talk {
                 flag.evidence_digest = Some(Digest([1; 32]));
             }
         }
-        let last_own = self.said.iter().rev().find(|(_, issuer)| *issuer == own.member).copied();
+        let last_own = self
+            .said
+            .iter()
+            .rev()
+            .find(|(_, issuer)| *issuer == own.member)
+            .copied();
         if let Some((statement, _)) = last_own.filter(|_| self.dice.permille(30)) {
             let ground = EraseGround::Error;
             statements.push(Statement::Erase(Erase { statement, ground }));
         }
         if self.dice.permille(40) {
-            let heads = self.sources.iter().filter(|source| source.feed.member != own.member);
+            let heads = self
+                .sources
+                .iter()
+                .filter(|source| source.feed.member != own.member);
             let heads = heads.filter_map(|source| {
                 let head = &source.signer.head;
-                Some(SeenHead { feed: source.feed, sequence: head.sequence, id: head.id? })
+                Some(SeenHead {
+                    feed: source.feed,
+                    sequence: head.sequence,
+                    id: head.id?,
+                })
             });
             let heads: Vec<SeenHead> = heads.collect();
             if !heads.is_empty() {
@@ -162,11 +196,14 @@ impl Talk {
         let source = &mut self.sources[speaker];
         let before = source.signer.clone();
         let record = source.signer.sign(source.signer.earliest(now), &statements);
-        self.said.extend((0..statements.len()).map(|n| (id(&record, n as u32), own.member)));
+        self.said
+            .extend((0..statements.len()).map(|n| (id(&record, n as u32), own.member)));
         source.under_way.push(record);
         if self.dice.permille(3) {
             let mut other = before;
-            source.under_way.push(other.sign(other.earliest(at(self.ms + 1)), &[flag(0, now)]));
+            source
+                .under_way
+                .push(other.sign(other.earliest(at(self.ms + 1)), &[flag(0, now)]));
         }
     }
 
@@ -177,22 +214,33 @@ impl Talk {
             let source = self.dice.below(self.sources.len() as u64) as usize;
             self.sources[source].silent_until = round + self.dice.below(60);
         }
-        let set_back = if self.dice.permille(20) { self.dice.below(5_000) as i64 } else { 0 };
+        let set_back = if self.dice.permille(20) {
+            self.dice.below(5_000) as i64
+        } else {
+            0
+        };
         let now = at(self.ms - set_back);
-        let heard = self.sources.iter_mut().filter(|source| source.silent_until <= round);
-        let arrived: Vec<_> = heard.flat_map(|source| source.under_way.drain(..)).collect();
+        let heard = self
+            .sources
+            .iter_mut()
+            .filter(|source| source.silent_until <= round);
+        let arrived: Vec<_> = heard
+            .flat_map(|source| source.under_way.drain(..))
+            .collect();
         self.lone.take(now, &arrived.iter().collect::<Vec<_>>());
         if self.dice.permille(50) {
             // It counts at its issuer only.
             let own = flag_of(|flag| flag.reason = Reason::PolicyChange, 0, at(0));
             let statements = drafts(vec![own]);
-            self.lone.step(now, vec![Input::publish(round, statements, None)]);
+            self.lone
+                .step(now, vec![Input::publish(round, statements, None)]);
         }
         if self.dice.permille(4) {
             self.amend(round, now);
         }
         if self.dice.permille(10) {
-            self.lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
+            self.lone
+                .reopen_unasked(SigningPrecondition::Careful { last_signed: None });
             self.lone.answered();
         }
         while self.lone.replica.is_revisiting() {
@@ -208,7 +256,8 @@ impl Talk {
         let edit = |text: String| text.replacen("max_life = \"60s\"", &life, 1);
         let signers: Vec<MemberId> = (0..4).map(member).collect();
         let charter = Consortium::amendment(&charter, from, edit, &signers);
-        self.lone.step(now, vec![Input::ApplyCharter { ticket, charter }]);
+        self.lone
+            .step(now, vec![Input::ApplyCharter { ticket, charter }]);
     }
 }
 
@@ -244,7 +293,8 @@ struct Counted<'a> {
 impl Ledger for Counted<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         let value = self.ledger.get(column, key)?;
-        self.read.set(self.read.get() + value.as_ref().map_or(0, Vec::len));
+        self.read
+            .set(self.read.get() + value.as_ref().map_or(0, Vec::len));
         Ok(value)
     }
 
@@ -256,7 +306,10 @@ impl Ledger for Counted<'_> {
         most: usize,
     ) -> Result<Vec<Row>, LedgerError> {
         let rows = self.ledger.range(column, from, to, most)?;
-        let bytes: usize = rows.iter().map(|(key, value)| key.len() + value.len()).sum();
+        let bytes: usize = rows
+            .iter()
+            .map(|(key, value)| key.len() + value.len())
+            .sum();
         self.read.set(self.read.get() + bytes);
         Ok(rows)
     }
@@ -277,10 +330,21 @@ fn bytes_for_more_flags(dead: i64, take_back: bool) -> usize {
         }
         for record in records {
             let time = record.header().time;
-            let inputs =
-                vec![Input::Records { from: member(0), records: vec![record] }, Input::Tick];
-            let ledger = Counted { ledger: &lone.ledger, read: Cell::new(0) };
-            let step = lone.replica.step(&ledger, time, inputs).expect("memory does not fail");
+            let inputs = vec![
+                Input::Records {
+                    from: member(0),
+                    records: vec![record],
+                },
+                Input::Tick,
+            ];
+            let ledger = Counted {
+                ledger: &lone.ledger,
+                read: Cell::new(0),
+            };
+            let step = lone
+                .replica
+                .step(&ledger, time, inputs)
+                .expect("memory does not fail");
             let written = step.changes.iter();
             let written = written.map(|(_, key, value)| key.len() + value.map_or(0, <[u8]>::len));
             if number >= dead {
@@ -294,7 +358,10 @@ fn bytes_for_more_flags(dead: i64, take_back: bool) -> usize {
 
 fn check_cost_after(dead: i64, take_back: bool) {
     let [few, many] = [1_500, dead].map(|dead| bytes_for_more_flags(dead, take_back));
-    assert!(many < few * 3 / 2, "{many} bytes after {dead} dead flags, {few} after 1,500");
+    assert!(
+        many < few * 3 / 2,
+        "{many} bytes after {dead} dead flags, {few} after 1,500"
+    );
 }
 
 #[test]
@@ -304,12 +371,19 @@ fn a_dispute_of_a_dead_flag_binds_the_next_one() {
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
     let mut records: Vec<VerifiedRecord> = Vec::new();
     for number in 0..800 {
-        let reason = if number % 2 == 0 { Reason::Overdue } else { Reason::FraudSuspected };
+        let reason = if number % 2 == 0 {
+            Reason::Overdue
+        } else {
+            Reason::FraudSuspected
+        };
         let now = at(number * 20);
         records.push(signer.sign(now, &[flag_of(|flag| flag.reason = reason, 1, now)]));
         lone.take(now, &[records.last().expect("it is there")]);
         if number == 500 {
-            let dispute = Statement::Dispute(Dispute { flag: id(&records[3], 0), ground: None });
+            let dispute = Statement::Dispute(Dispute {
+                flag: id(&records[3], 0),
+                ground: None,
+            });
             let now = at(number * 20 + 1);
             let said = RawSigner::new(&consortium, feed(1, 1)).sign(now, &[dispute]);
             lone.take(now, &[&said]);

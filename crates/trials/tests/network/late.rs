@@ -16,7 +16,12 @@ use interlock_trials::random_statements::subject;
 use crate::network::world::{Lone, RawSigner, at, flag, flag_of, id, pulls, withdraw};
 
 fn shape() -> Shape<'static> {
-    Shape { members: 5, feeds: 2, quota: Some((2, "10s")), ..Shape::default() }
+    Shape {
+        members: 5,
+        feeds: 2,
+        quota: Some((2, "10s")),
+        ..Shape::default()
+    }
 }
 
 /// What a replica makes of records that come in the order in which they were made.
@@ -59,8 +64,10 @@ fn same_in_any_order(consortium: &Consortium, records: &[VerifiedRecord]) -> Ver
 fn two_flags(consortium: &Consortium) -> (RawSigner, Vec<VerifiedRecord>) {
     let mut first = RawSigner::new(consortium, feed(0, 1));
     let mut second = RawSigner::new(consortium, feed(1, 1));
-    let records =
-        vec![first.sign(at(0), &[flag(1, at(0))]), second.sign(at(100), &[flag(1, at(100))])];
+    let records = vec![
+        first.sign(at(0), &[flag(1, at(0))]),
+        second.sign(at(100), &[flag(1, at(100))]),
+    ];
     (first, records)
 }
 
@@ -128,12 +135,16 @@ fn a_recall_and_a_flag_in_one_record() {
             cause: WithdrawCause::Error,
         })
     };
-    for (said, left) in
-        [(vec![flag(1, at(0)), recall()], false), (vec![recall(), flag(1, at(0))], true)]
-    {
+    for (said, left) in [
+        (vec![flag(1, at(0)), recall()], false),
+        (vec![recall(), flag(1, at(0))], true),
+    ] {
         let mut first = RawSigner::new(&consortium, feed(0, 1));
         let mut second = RawSigner::new(&consortium, feed(1, 1));
-        let records = vec![first.sign(at(0), &said), second.sign(at(1), &[flag(1, at(1))])];
+        let records = vec![
+            first.sign(at(0), &said),
+            second.sign(at(1), &[flag(1, at(1))]),
+        ];
         let verdicts = same_in_any_order(&consortium, &records);
         assert_eq!(verdicts.announced(Measure::Lock), left);
     }
@@ -153,9 +164,15 @@ fn releases_before_the_record_that_they_release() {
             .sign(time, &[Statement::Release(Release { feed, sequence: 1 })])
     };
     let held = same_in_any_order(&consortium, &records);
-    assert!(!held.announced(Measure::Lock), "the breaker holds three flags of two");
+    assert!(
+        !held.announced(Measure::Lock),
+        "the breaker holds three flags of two"
+    );
     records.push(release(at(-500), 2));
-    assert!(!same_in_any_order(&consortium, &records).announced(Measure::Lock), "one of two");
+    assert!(
+        !same_in_any_order(&consortium, &records).announced(Measure::Lock),
+        "one of two"
+    );
     records.push(release(at(400), 3));
     assert!(same_in_any_order(&consortium, &records).announced(Measure::Lock));
 }
@@ -167,13 +184,32 @@ fn disputes_resolves_cures_and_receipts_before_their_flags() {
     let first = id(&records[0], 0);
     let mut other = RawSigner::new(&consortium, feed(0, 2));
     let mut third = RawSigner::new(&consortium, feed(2, 1));
-    records
-        .push(third.sign(at(1_000), &[Statement::Dispute(Dispute { flag: first, ground: None })]));
-    let resolve = Resolve { flag: first, outcome: Outcome::Rejected };
-    let cure = Cure { subject: subject(1), kind: CureKind::Repaid, case_ref: None };
-    records.push(other.sign(at(2_000), &[Statement::Resolve(resolve), Statement::Cure(cure)]));
+    records.push(third.sign(
+        at(1_000),
+        &[Statement::Dispute(Dispute {
+            flag: first,
+            ground: None,
+        })],
+    ));
+    let resolve = Resolve {
+        flag: first,
+        outcome: Outcome::Rejected,
+    };
+    let cure = Cure {
+        subject: subject(1),
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
+    records.push(other.sign(
+        at(2_000),
+        &[Statement::Resolve(resolve), Statement::Cure(cure)],
+    ));
     let cure = id(records.last().expect("there"), 1);
-    let receipt = Receipt { subject: subject(1), measure: Measure::Lock, caused_by: vec![first] };
+    let receipt = Receipt {
+        subject: subject(1),
+        measure: Measure::Lock,
+        caused_by: vec![first],
+    };
     records.push(third.sign(at(2_500), &[Statement::Receipt(receipt)]));
     records.push(other.sign(at(3_000), &[withdraw(cure)]));
     let verdicts = same_in_any_order(&consortium, &records);
@@ -239,23 +275,39 @@ fn what_waits_is_bounded_and_pulled_again_when_its_time_comes() {
     let consortium = Consortium::new(&Shape::default());
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
     let count = BatchLimits::DEFAULT.deferred_records as i64 + 50;
-    let records: Vec<VerifiedRecord> =
-        (0..count).map(|n| signer.sign(at(10_000 + n), &[flag(1, at(10_000))])).collect();
+    let records: Vec<VerifiedRecord> = (0..count)
+        .map(|n| signer.sign(at(10_000 + n), &[flag(1, at(10_000))]))
+        .collect();
     let mut lone = Lone::new(consortium.clone(), feed(3, 1));
-    lone.step(at(0), vec![Input::Heard(member(0)), Input::Dialled(member(0))]);
+    lone.step(
+        at(0),
+        vec![Input::Heard(member(0)), Input::Dialled(member(0))],
+    );
     let mut asked = 0;
     for tick in 0..60 {
         let all: Vec<&VerifiedRecord> = records.iter().collect();
-        let step = if tick == 0 { lone.take(at(0), &all) } else { lone.tick(at(tick * 500)) };
+        let step = if tick == 0 {
+            lone.take(at(0), &all)
+        } else {
+            lone.tick(at(tick * 500))
+        };
         asked += pulls(&step);
         for effect in step.effects {
-            let interlock_engine::replica::Effect::Pull { from, ranges } = effect else { continue };
+            let interlock_engine::replica::Effect::Pull { from, ranges } = effect else {
+                continue;
+            };
             let range = ranges[0];
             let asked = records[range.first as usize - 1..range.last as usize].to_vec();
             let ended = interlock_engine::replica::PullEnd::Complete;
             lone.step(
                 at(tick * 500),
-                vec![Input::Records { from, records: asked }, Input::PullEnded { from, ended }],
+                vec![
+                    Input::Records {
+                        from,
+                        records: asked,
+                    },
+                    Input::PullEnded { from, ended },
+                ],
             );
         }
     }

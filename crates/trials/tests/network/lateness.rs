@@ -15,7 +15,10 @@ const HOUR: i64 = 3_600_000;
 
 fn lone() -> Lone {
     let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
-    lone.step(at(0), vec![Input::Heard(member(1)), Input::Dialled(member(1))]);
+    lone.step(
+        at(0),
+        vec![Input::Heard(member(1)), Input::Dialled(member(1))],
+    );
     lone
 }
 
@@ -27,7 +30,10 @@ fn tells(lone: &mut Lone, now: Time, head: Option<&VerifiedRecord>) {
         id: record.id(),
     });
     let heads = head.into_iter().collect();
-    lone.step(now, vec![frontier(member(1), heads, FrontierCompleteness::Changes)]);
+    lone.step(
+        now,
+        vec![frontier(member(1), heads, FrontierCompleteness::Changes)],
+    );
 }
 
 fn late(lone: &Lone) -> Vec<(u64, Time)> {
@@ -44,7 +50,9 @@ fn bursts(lone: &Lone) -> Vec<(u64, u64)> {
     let events = journal(&lone.ledger).into_iter();
     events
         .filter_map(|entry| match entry.event {
-            JournalEvent::LateBurst { sequence, flags, .. } => Some((sequence, flags)),
+            JournalEvent::LateBurst {
+                sequence, flags, ..
+            } => Some((sequence, flags)),
             _ => None,
         })
         .collect()
@@ -64,19 +72,27 @@ fn times_invented_over_an_issuers_own_silence_are_late_and_many_are_an_alarm() {
     }
     let level = 23 * HOUR;
     // Within the hour before the last time of being level it is as it may be, and then it is not.
-    let invented: Vec<_> = (1..=25).map(|n| signer.sign(at(n), &[flag(2, at(n))])).collect();
+    let invented: Vec<_> = (1..=25)
+        .map(|n| signer.sign(at(n), &[flag(2, at(n))]))
+        .collect();
     let now = at(level + 1_000);
     let all: Vec<&VerifiedRecord> = invented.iter().collect();
     lone.take(now, &all);
     assert_eq!(late(&lone).len(), 25);
     assert_eq!(late(&lone)[0], (2, at(1)));
-    assert_eq!(bursts(&lone), vec![(1 + LATE_BURST_FLAGS, LATE_BURST_FLAGS)]);
+    assert_eq!(
+        bursts(&lone),
+        vec![(1 + LATE_BURST_FLAGS, LATE_BURST_FLAGS)]
+    );
     assert_eq!(lone.replica.late_feeds(now), vec![feed(1, 1)]);
     assert!(lone.replica.late_feeds(at(48 * HOUR)).is_empty());
     assert_eq!(lone.replica.counters().late_records, 25);
     assert_eq!(lone.replica.counters().late_bursts, 1);
     let edge = [level - HOUR - 1, level - HOUR, level];
-    let more: Vec<_> = edge.iter().map(|ms| signer.sign(at(*ms), &[flag(3, at(*ms))])).collect();
+    let more: Vec<_> = edge
+        .iter()
+        .map(|ms| signer.sign(at(*ms), &[flag(3, at(*ms))]))
+        .collect();
     let all: Vec<&VerifiedRecord> = more.iter().collect();
     lone.take(now, &all);
     assert_eq!(late(&lone)[25..], [(27, at(edge[0]))]);
@@ -106,11 +122,18 @@ fn what_is_caught_up_with_is_not_late() {
     lone.take(at(10), &[&first]);
     tells(&mut lone, at(100), Some(&first));
     // This node was cut off for two days; its issuer was not idle.
-    lone.step(at(200), vec![Input::Unheard(member(1)), Input::DialLost(member(1))]);
-    let missed: Vec<_> =
-        (1..48).map(|hour| signer.sign(at(hour * HOUR), &[flag(1, at(hour * HOUR))])).collect();
+    lone.step(
+        at(200),
+        vec![Input::Unheard(member(1)), Input::DialLost(member(1))],
+    );
+    let missed: Vec<_> = (1..48)
+        .map(|hour| signer.sign(at(hour * HOUR), &[flag(1, at(hour * HOUR))]))
+        .collect();
     let mut now = 48 * HOUR;
-    lone.step(at(now), vec![Input::Heard(member(1)), Input::Dialled(member(1))]);
+    lone.step(
+        at(now),
+        vec![Input::Heard(member(1)), Input::Dialled(member(1))],
+    );
     let last = missed.last();
     for record in &missed {
         // The repair may take hours: while it lasts the node is not level.
@@ -121,7 +144,10 @@ fn what_is_caught_up_with_is_not_late() {
         let ended = PullEnd::Complete;
         lone.step(
             at(now),
-            vec![Input::Records { from, records }, Input::PullEnded { from, ended }],
+            vec![
+                Input::Records { from, records },
+                Input::PullEnded { from, ended },
+            ],
         );
     }
     assert_eq!(lone.replica.heads()[&feed(1, 1)].sequence, 48);
@@ -142,8 +168,19 @@ fn it_is_the_issuers_own_word_that_counts() {
     let second = signer.sign(at(1), &[flag(1, at(1))]);
     lone.take(at(10), &[&first]);
     // Another member that knows no more proves nothing of what the issuer had signed.
-    let claim = HeadClaim { feed: feed(1, 1), sequence: 1, id: first.id() };
-    lone.step(at(9 * HOUR), vec![frontier(member(2), vec![claim], FrontierCompleteness::Changes)]);
+    let claim = HeadClaim {
+        feed: feed(1, 1),
+        sequence: 1,
+        id: first.id(),
+    };
+    lone.step(
+        at(9 * HOUR),
+        vec![frontier(
+            member(2),
+            vec![claim],
+            FrontierCompleteness::Changes,
+        )],
+    );
     // And the issuer says that there is more.
     tells(&mut lone, at(9 * HOUR), Some(&second));
     lone.take(at(10 * HOUR), &[&second]);

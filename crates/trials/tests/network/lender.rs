@@ -46,7 +46,11 @@ pub(crate) fn day(number: i64) -> Time {
 /// An identifier with these tags, of which the last is current.
 pub(crate) fn identifier(id_type: IdType, tags: &[u8]) -> IdentifierTags {
     let all: Vec<_> = tags.iter().copied().map(subject).collect();
-    IdentifierTags { id_type: Some(id_type), current: all[all.len() - 1], all }
+    IdentifierTags {
+        id_type: Some(id_type),
+        current: all[all.len() - 1],
+        all,
+    }
 }
 
 /// A report on loan L-1 of the borrower with tag 1.
@@ -56,7 +60,12 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         loan: "L-1".to_owned(),
         borrower: vec![identifier(IdType::IdNumber, &[1])],
         epochs: vec![1],
-        state: LoanState { as_of, status: status.into(), applied_measure, ..LoanState::default() },
+        state: LoanState {
+            as_of,
+            status: status.into(),
+            applied_measure,
+            ..LoanState::default()
+        },
         correction: false,
         new_facts: false,
         granted_at: None,
@@ -76,11 +85,17 @@ pub(crate) fn with_activity(mut report: LoanReport) -> LoanReport {
 }
 
 pub(crate) fn numbered(loan: &str, report: LoanReport) -> LoanReport {
-    LoanReport { loan: loan.to_owned(), ..report }
+    LoanReport {
+        loan: loan.to_owned(),
+        ..report
+    }
 }
 
 pub(crate) fn named(identifiers: &[(IdType, u8)], report: LoanReport) -> LoanReport {
-    let borrower = identifiers.iter().map(|(id_type, tag)| identifier(*id_type, &[*tag])).collect();
+    let borrower = identifiers
+        .iter()
+        .map(|(id_type, tag)| identifier(*id_type, &[*tag]))
+        .collect();
     LoanReport { borrower, ..report }
 }
 
@@ -111,12 +126,20 @@ pub(crate) fn reported(step: Step) -> Result<LoansReported, PublishRefused> {
 }
 
 pub(crate) fn case_flag(tag: u8, case: &str, severity: Severity, observed_at: Time) -> Statement {
-    flag_of(|it| (it.case_ref, it.severity) = (Some(case.to_owned()), severity), tag, observed_at)
+    flag_of(
+        |it| (it.case_ref, it.severity) = (Some(case.to_owned()), severity),
+        tag,
+        observed_at,
+    )
 }
 
 pub(crate) fn repaid(tag: u8, case: &str) -> Statement {
     let case_ref = Some(case.to_owned());
-    Statement::Cure(Cure { subject: subject(tag), kind: CureKind::Repaid, case_ref })
+    Statement::Cure(Cure {
+        subject: subject(tag),
+        kind: CureKind::Repaid,
+        case_ref,
+    })
 }
 
 pub(crate) struct Lender {
@@ -143,12 +166,25 @@ impl Lender {
         limits: &str,
     ) -> Self {
         let policy = format!("[limits]\n{limits}\n[policy]\nversion = {rules}{POLICY}");
-        let shape = Shape { members: 2, feeds, quota, policy: &policy, ..Shape::default() };
-        Self { lone: Lone::new(Consortium::new(&shape), feed(0, 1)), now: day(20), tags: vec![1] }
+        let shape = Shape {
+            members: 2,
+            feeds,
+            quota,
+            policy: &policy,
+            ..Shape::default()
+        };
+        Self {
+            lone: Lone::new(Consortium::new(&shape), feed(0, 1)),
+            now: day(20),
+            tags: vec![1],
+        }
     }
 
     pub(crate) fn configured(mut self, loans: LoanSettings) -> Self {
-        self.restart_with(LocalSettings { loans, ..LocalSettings::default() });
+        self.restart_with(LocalSettings {
+            loans,
+            ..LocalSettings::default()
+        });
         self.step(vec![Input::Tick]);
         self
     }
@@ -160,7 +196,13 @@ impl Lender {
     }
 
     pub(crate) fn previewed(&mut self, request: WriteRequest) -> WriteResponse {
-        let preview = Input::write(1, WriteRequest { mode: WriteMode::Preview, ..request });
+        let preview = Input::write(
+            1,
+            WriteRequest {
+                mode: WriteMode::Preview,
+                ..request
+            },
+        );
         let Effect::Written { response, .. } = self.step(vec![preview]).effects.remove(0) else {
             panic!("a caller is answered first")
         };
@@ -169,17 +211,28 @@ impl Lender {
 
     /// Reports a batch, and checks that its preview says the same and writes nothing.
     pub(crate) fn submit(&mut self, batch: LoanBatch) -> Vec<LoanOutcome> {
-        let preview =
-            Input::write(1, WriteRequest { mode: WriteMode::Preview, ..batch.clone().into() });
+        let preview = Input::write(
+            1,
+            WriteRequest {
+                mode: WriteMode::Preview,
+                ..batch.clone().into()
+            },
+        );
         let step = self.lone.step(self.now, vec![preview]);
         assert!(step.changes.is_empty(), "{step:?}");
         let previewed = reported(step).expect("it signs").outcomes;
         let step = self.step(vec![Input::write(1, batch)]);
         let outcomes = reported(step).expect("it signs").outcomes;
         for (one, other) in previewed.iter().zip(&outcomes) {
-            assert_eq!((one.result, &one.statements), (other.result, &other.statements));
+            assert_eq!(
+                (one.result, &one.statements),
+                (other.result, &other.statements)
+            );
             // A preview does not know the sequence number of a held record.
-            assert!(one.caveat == other.caveat || one.result == LoanResult::Held, "{one:?}");
+            assert!(
+                one.caveat == other.caveat || one.result == LoanResult::Held,
+                "{one:?}"
+            );
         }
         outcomes
     }
@@ -192,7 +245,11 @@ impl Lender {
         let names = statement.subject().is_some() || matches!(statement, Statement::Dispute(_));
         let borrower = Vec::from_iter(names.then(|| identifier(IdType::IdNumber, &self.tags)));
         let seed = Some(Seed::new([4; 32]));
-        let draft = SaltedDraft { borrower, seed, ..SaltedDraft::new([9; 16], statement) };
+        let draft = SaltedDraft {
+            borrower,
+            seed,
+            ..SaltedDraft::new([9; 16], statement)
+        };
         Input::publish(ticket, vec![draft], None)
     }
 
@@ -205,9 +262,14 @@ impl Lender {
         let Statement::Flag(flag) = case_flag(1, "L-1", Severity::High, day(1)) else {
             unreachable!()
         };
-        let phone = Flag { subject: subject(2), id_type: IdType::Phone, ..flag.clone() };
-        let statements =
-            [flag, phone].map(|it| SaltedDraft::new([8; 16], Statement::Flag(it))).into();
+        let phone = Flag {
+            subject: subject(2),
+            id_type: IdType::Phone,
+            ..flag.clone()
+        };
+        let statements = [flag, phone]
+            .map(|it| SaltedDraft::new([8; 16], Statement::Flag(it)))
+            .into();
         done(&self.step(vec![Input::publish(1, statements, None)]), 1).statements[0]
     }
 
@@ -223,8 +285,18 @@ impl Lender {
     }
 
     pub(crate) fn reader(&self) -> EvidenceReader<'_> {
-        let Lone { ledger, replica, feed, .. } = &self.lone;
-        EvidenceReader { ledger, charters: replica.charters(), member: feed.member, now: self.now }
+        let Lone {
+            ledger,
+            replica,
+            feed,
+            ..
+        } = &self.lone;
+        EvidenceReader {
+            ledger,
+            charters: replica.charters(),
+            member: feed.member,
+            now: self.now,
+        }
     }
 
     pub(crate) fn loan(&self, number: &str) -> Option<StoredLoan> {
@@ -232,8 +304,12 @@ impl Lender {
     }
 
     pub(crate) fn evidence(&self, tag: u8) -> Evidence {
-        let EvidenceReader { ledger, charters, .. } = self.reader();
-        subject_evidence(ledger, charters, subject(tag)).expect("memory").evidence
+        let EvidenceReader {
+            ledger, charters, ..
+        } = self.reader();
+        subject_evidence(ledger, charters, subject(tag))
+            .expect("memory")
+            .evidence
     }
 
     /// The severities of the flags that have points on a tag, and its number of running loans.
@@ -241,25 +317,52 @@ impl Lender {
         let (charters, evidence) = (self.reader().charters, self.evidence(tag));
         let (policies, members) = (charters.policies(), charters.member_ids());
         let explained = explain(
-            &EvaluationContext { policies, members, view: Perspective::Consortium },
+            &EvaluationContext {
+                policies,
+                members,
+                view: Perspective::Consortium,
+            },
             &evidence,
             self.now,
         );
-        let flags = evidence.flags.iter().zip(&explained.flags).filter(|(_, it)| it.points > 0);
-        (flags.map(|(flag, _)| flag.severity).collect(), explained.counts.loans)
+        let flags = evidence
+            .flags
+            .iter()
+            .zip(&explained.flags)
+            .filter(|(_, it)| it.points > 0);
+        (
+            flags.map(|(flag, _)| flag.severity).collect(),
+            explained.counts.loans,
+        )
     }
 
     /// The attributes that a look-up of this tag alone would give.
     pub(crate) fn attributes(&self, tag: u8) -> Attributes {
         let (charters, evidence) = (self.reader().charters, self.evidence(tag));
         let (policies, members) = (charters.policies(), charters.member_ids());
-        let context = EvaluationContext { policies, members, view: Perspective::Consortium };
-        attributes(&context, &[&evidence], Coverage { flags: day(0), activities: day(0) }, self.now)
+        let context = EvaluationContext {
+            policies,
+            members,
+            view: Perspective::Consortium,
+        };
+        attributes(
+            &context,
+            &[&evidence],
+            Coverage {
+                flags: day(0),
+                activities: day(0),
+            },
+            self.now,
+        )
     }
 
     /// The months in arrears within two years, and their worst severity.
     pub(crate) fn history(&self, tag: u8) -> (u32, Option<Severity>) {
-        let longest = self.attributes(tag).overdue.pop().expect("there are windows");
+        let longest = self
+            .attributes(tag)
+            .overdue
+            .pop()
+            .expect("there are windows");
         (longest.overdue_months, longest.worst_severity)
     }
 

@@ -15,7 +15,11 @@ use proptest::prelude::*;
 use crate::network::world::{Lone, RawSigner, at, flag, frontier, pulls, secs};
 
 fn claim(feed: interlock_record::FeedId, sequence: u64) -> HeadClaim {
-    HeadClaim { feed, sequence, id: RecordId([0xaa; 32]) }
+    HeadClaim {
+        feed,
+        sequence,
+        id: RecordId([0xaa; 32]),
+    }
 }
 
 fn tells(from: interlock_record::MemberId, heads: Vec<HeadClaim>) -> Input {
@@ -25,7 +29,10 @@ fn tells(from: interlock_record::MemberId, heads: Vec<HeadClaim>) -> Input {
 fn lone() -> Lone {
     let mut lone = Lone::new(Consortium::new(&Shape::default()), feed(0, 1));
     for peer in 1..4 {
-        lone.step(at(0), vec![Input::Heard(member(peer)), Input::Dialled(member(peer))]);
+        lone.step(
+            at(0),
+            vec![Input::Heard(member(peer)), Input::Dialled(member(peer))],
+        );
     }
     lone
 }
@@ -51,8 +58,11 @@ fn a_liar_that_always_claims_one_more_silences_a_replica_only_once() {
     let patience = OWN_FEED_TIMEOUT.micros() / 1_000_000;
     let mut refused = 0;
     for round in 0..2 * patience {
-        let own =
-            network.replica(member(0)).heads().get(&feed(0, 1)).map_or(0, |head| head.sequence);
+        let own = network
+            .replica(member(0))
+            .heads()
+            .get(&feed(0, 1))
+            .map_or(0, |head| head.sequence);
         let heads = vec![claim(feed(0, 1), own + 1)];
         network.inject(member(0), vec![tells(member(1), heads)]);
         let ticket = network.publish(member(0), vec![flag(1, network.clock(member(0)))], None);
@@ -67,20 +77,34 @@ fn a_liar_that_always_claims_one_more_silences_a_replica_only_once() {
 #[test]
 fn an_honest_answer_that_the_own_feed_is_longer_is_waited_for_and_taken() {
     let consortium = Consortium::new(&Shape::default());
-    let slow = Faults { least_delay_ms: 100, most_delay_ms: 100, ..Faults::NONE };
+    let slow = Faults {
+        least_delay_ms: 100,
+        most_delay_ms: 100,
+        ..Faults::NONE
+    };
     let mut network = Network::new(consortium.clone(), slow, 1);
     // What this node signed before its disk was restored from an old copy.
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
-    let records: Vec<_> =
-        (0..20).map(|n| signer.sign(at(n - 1_000), &[flag(1, at(n - 1_000))])).collect();
+    let records: Vec<_> = (0..20)
+        .map(|n| signer.sign(at(n - 1_000), &[flag(1, at(n - 1_000))]))
+        .collect();
     network.partition(&BTreeMap::from([(member(0), 1)]));
-    network.inject(member(1), vec![Input::Records { from: member(0), records }]);
+    network.inject(
+        member(1),
+        vec![Input::Records {
+            from: member(0),
+            records,
+        }],
+    );
     network.heal();
     network.run(Span::from_millis(150));
     let silent = network.publish(member(0), vec![flag(1, network.clock(member(0)))], None);
     network.run(secs(3));
     let signed = network.publish(member(0), vec![flag(1, network.clock(member(0)))], None);
-    assert!(network.answer(silent).is_some_and(Result::is_err), "it might fork itself");
+    assert!(
+        network.answer(silent).is_some_and(Result::is_err),
+        "it might fork itself"
+    );
     assert!(network.answer(signed).is_some_and(Result::is_ok));
     network.calm();
     agree(&network).expect("they agree");
@@ -92,7 +116,9 @@ fn an_honest_answer_that_the_own_feed_is_longer_is_waited_for_and_taken() {
 fn a_peer_that_does_not_deliver_what_it_claims_is_asked_ever_more_rarely() {
     let mut network = Network::new(Consortium::new(&Shape::default()), Faults::NONE, 1);
     for round in 0..300 {
-        let heads = (1..4).map(|number| claim(feed(number, 1), 1_000 + round)).collect();
+        let heads = (1..4)
+            .map(|number| claim(feed(number, 1), 1_000 + round))
+            .collect();
         network.inject(member(0), vec![tells(member(1), heads)]);
         network.run(Span::from_millis(100));
     }
@@ -118,7 +144,13 @@ fn a_peer_that_claims_other_records_for_known_places_is_not_asked_without_end() 
         let step = lone.step(now, vec![tells(member(1), heads)]);
         asked += pulls(&step);
         if pulls(&step) > 0 {
-            lone.step(now, vec![Input::PullEnded { from: member(1), ended: PullEnd::Complete }]);
+            lone.step(
+                now,
+                vec![Input::PullEnded {
+                    from: member(1),
+                    ended: PullEnd::Complete,
+                }],
+            );
         }
     }
     assert!((1..=12).contains(&asked), "{asked} pulls in 10 s");
@@ -146,10 +178,18 @@ fn claims_of_any_size_and_of_unknown_feeds_are_harmless() {
         .flatten()
         .map(|range| range.feed)
         .collect();
-    assert!(asked.iter().all(|feed| lone.consortium.charter.feed(*feed).is_some()), "{asked:?}");
+    assert!(
+        asked
+            .iter()
+            .all(|feed| lone.consortium.charter.feed(*feed).is_some()),
+        "{asked:?}"
+    );
     // A member that the charter does not name is nobody.
     lone.step(at(1), vec![tells(member(77), heads)]);
-    lone.step(at(2), vec![Input::Heard(member(77)), Input::Dialled(member(77))]);
+    lone.step(
+        at(2),
+        vec![Input::Heard(member(77)), Input::Dialled(member(77))],
+    );
     assert!(lone.replica.peers().iter().any(|peer| peer.behind > 0));
 }
 
@@ -162,7 +202,10 @@ fn a_gap_is_refused_and_filled() {
     drop(signer);
     let step = lone.take(at(2), &[&second]);
     let refused = step.effects.iter().any(|effect| {
-        matches!(effect, interlock_engine::replica::Effect::Refuse { code: "GAP", .. })
+        matches!(
+            effect,
+            interlock_engine::replica::Effect::Refuse { code: "GAP", .. }
+        )
     });
     assert!(refused && lone.replica.heads().is_empty());
     let asked = pulls(&step) + pulls(&lone.tick(at(400)));
@@ -188,7 +231,10 @@ fn what_is_pushed_during_a_pull_waits_for_what_the_pull_brings() {
     assert_eq!(asked, 1);
     lone.take(at(801), &[&others[3]]);
     lone.take(at(802), &[&others[0], &others[1]]);
-    let ended = Input::PullEnded { from: member(2), ended: PullEnd::Complete };
+    let ended = Input::PullEnded {
+        from: member(2),
+        ended: PullEnd::Complete,
+    };
     assert_eq!(pulls(&lone.step(at(803), vec![ended])), 1);
     assert_eq!(lone.replica.heads()[&feed(2, 1)].sequence, 2);
 }
@@ -197,7 +243,10 @@ fn what_is_pushed_during_a_pull_waits_for_what_the_pull_brings() {
 fn a_peer_that_is_reached_anew_is_told_of_forks_and_nobody_else_is() {
     let mut lone = lone();
     let [mut one, mut other] = [(), ()].map(|()| RawSigner::new(&lone.consortium, feed(1, 1)));
-    let [one, other] = [one.sign(at(0), &[flag(1, at(0))]), other.sign(at(0), &[flag(2, at(0))])];
+    let [one, other] = [
+        one.sign(at(0), &[flag(1, at(0))]),
+        other.sign(at(0), &[flag(2, at(0))]),
+    ];
     let spread = |step: &interlock_engine::replica::Step| -> Vec<_> {
         let effects = step.effects.iter();
         effects
@@ -208,7 +257,11 @@ fn a_peer_that_is_reached_anew_is_told_of_forks_and_nobody_else_is() {
             .collect()
     };
     lone.take(at(0), &[&one]);
-    assert_eq!(spread(&lone.take(at(1), &[&other])), [(None, 1)], "it is news to all");
+    assert_eq!(
+        spread(&lone.take(at(1), &[&other])),
+        [(None, 1)],
+        "it is news to all"
+    );
     // One that misses frames for want of room is reached anew again and again.
     let reached = lone.step(at(2), vec![Input::Dialled(member(2))]);
     assert_eq!(spread(&reached), [(Some(member(2)), 1)]);

@@ -10,11 +10,19 @@ const DAY_MS: i64 = 86_400_000;
 
 fn limited(limits: &str, feeds: u32) -> Consortium {
     let policy = format!("[limits]\n{limits}\n{POLICY}");
-    Consortium::new(&Shape { policy: &policy, feeds, ..Shape::default() })
+    Consortium::new(&Shape {
+        policy: &policy,
+        feeds,
+        ..Shape::default()
+    })
 }
 
 fn count(lone: &Lone, subject: u8) -> (usize, usize) {
-    let known = subject_evidence(&lone.ledger, lone.replica.charters(), SubjectTag([subject; 32]));
+    let known = subject_evidence(
+        &lone.ledger,
+        lone.replica.charters(),
+        SubjectTag([subject; 32]),
+    );
     let evidence = known.expect("memory").evidence;
     (evidence.flags.len(), evidence.disputes.len())
 }
@@ -26,14 +34,19 @@ fn statements_of_a_feed_and_day_count_up_to_the_limit() {
     let mut signer = RawSigner::new(&consortium, feed(1, 1));
     let two = signer.sign(at(1), &[flag(1, at(0)), flag(2, at(0))]);
     let four = signer.sign(at(2), &[flag(3, at(0)), flag(4, at(0))]);
-    let next_day = signer.sign(at(DAY_MS), &[flag(5, at(0)), flag(6, at(0)), flag(7, at(0))]);
+    let next_day = signer.sign(
+        at(DAY_MS),
+        &[flag(5, at(0)), flag(6, at(0)), flag(7, at(0))],
+    );
     let above = signer.sign(at(DAY_MS + 1), &[flag(8, at(0))]);
     lone.take(at(3), &[&two, &four]);
     lone.reopen();
     lone.take(at(DAY_MS + 2), &[&next_day]);
     lone.reopen();
     lone.take(at(DAY_MS + 3), &[&above]);
-    let counted: Vec<u8> = (1..=8).filter(|subject| count(&lone, *subject).0 == 1).collect();
+    let counted: Vec<u8> = (1..=8)
+        .filter(|subject| count(&lone, *subject).0 == 1)
+        .collect();
     assert_eq!(counted, [1, 2, 3, 5, 6, 7], "three a day");
 }
 
@@ -52,14 +65,19 @@ fn disputed(order: &[usize]) -> Vec<u8> {
     let records: Vec<_> = (0..)
         .zip(times)
         .map(|(index, (signer, time))| {
-            let dispute = Statement::Dispute(Dispute { flag: id(&flags, index), ground: None });
+            let dispute = Statement::Dispute(Dispute {
+                flag: id(&flags, index),
+                ground: None,
+            });
             signers[signer].sign(at(time), &[dispute])
         })
         .collect();
     for index in order {
         lone.take(at(DAY_MS + 10), &[&records[*index]]);
     }
-    (1..=4).filter(|subject| count(&lone, *subject).1 == 1).collect()
+    (1..=4)
+        .filter(|subject| count(&lone, *subject).1 == 1)
+        .collect()
 }
 
 #[test]

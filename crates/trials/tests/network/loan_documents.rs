@@ -23,7 +23,10 @@ const RENEWED: (IdType, u8) = (IdType::Passport, 3);
 fn a_write_about_one_document_covers_the_others() {
     type Write = fn(&mut Lender, StatementId);
     let writes: [(Write, bool); 5] = [
-        (|it, _| drop(it.report(named(&[PASSPORT], report(Settled, 9)))), true),
+        (
+            |it, _| drop(it.report(named(&[PASSPORT], report(Settled, 9)))),
+            true,
+        ),
         (|it, _| drop(it.publish(repaid(2, "L-1"))), true),
         (
             |it, _| {
@@ -43,9 +46,15 @@ fn a_write_about_one_document_covers_the_others() {
         let report = named(&[ID, PASSPORT, RENEWED], overdue(95, 5));
         let outcome = lender.report(report.clone());
         assert_eq!([1, 2, 3].map(|tag| lender.flags(tag)), [[Critical]; 3]);
-        let on_passport = outcome.statements.iter().position(|it| it.subject() == Some(subject(2)));
+        let on_passport = outcome
+            .statements
+            .iter()
+            .position(|it| it.subject() == Some(subject(2)));
         lender.tags = vec![2];
-        write(&mut lender, outcome.ids[on_passport.expect("it is flagged")]);
+        write(
+            &mut lender,
+            outcome.ids[on_passport.expect("it is flagged")],
+        );
         lender.report(report);
         for tag in 1..=3 {
             assert_eq!(
@@ -61,13 +70,22 @@ fn a_write_about_one_document_covers_the_others() {
 fn an_erasure_reaches_every_copy() {
     let mut lender = Lender::new(3);
     let report = named(&[ID, PASSPORT], overdue(95, 5));
-    lender.submit(LoanBatch { is_backfill: true, ..batch(vec![report.clone()]) });
+    lender.submit(LoanBatch {
+        is_backfill: true,
+        ..batch(vec![report.clone()])
+    });
     let statement = lender.report(report.clone()).ids[0];
     assert_eq!([1, 2].map(|tag| lender.evidence(tag).flags.len()), [2, 2]);
     lender.publish(withdraw(statement));
-    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Error }));
+    lender.publish(Statement::Erase(Erase {
+        statement,
+        ground: EraseGround::Error,
+    }));
     for is_backfill in [false, true] {
-        let outcomes = lender.submit(LoanBatch { is_backfill, ..batch(vec![report.clone()]) });
+        let outcomes = lender.submit(LoanBatch {
+            is_backfill,
+            ..batch(vec![report.clone()])
+        });
         assert_eq!(outcomes[0].caveat, Some(LoanCaveat::FlagEnded));
     }
     assert_eq!([1, 2].map(|tag| lender.evidence(tag).flags.len()), [0, 0]);
@@ -78,14 +96,24 @@ fn erasing_a_corrected_flag_leaves_the_true_ones() {
     let wrong = named(&[ID, PASSPORT], overdue(95, 5));
     let mut other_measure = wrong.clone();
     other_measure.state.applied_measure = Measure::Freeze.number().into();
-    for (right, erased, on_passport) in
-        [(overdue(95, 5), 1, vec![]), (other_measure, 0, vec![Critical])]
-    {
+    for (right, erased, on_passport) in [
+        (overdue(95, 5), 1, vec![]),
+        (other_measure, 0, vec![Critical]),
+    ] {
         let mut lender = Lender::new(3);
         let statement = lender.report(wrong.clone()).ids[erased];
-        lender.report(LoanReport { correction: true, ..right });
-        lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Error }));
-        assert_eq!([1, 2].map(|tag| lender.flags(tag)), [vec![Critical], on_passport]);
+        lender.report(LoanReport {
+            correction: true,
+            ..right
+        });
+        lender.publish(Statement::Erase(Erase {
+            statement,
+            ground: EraseGround::Error,
+        }));
+        assert_eq!(
+            [1, 2].map(|tag| lender.flags(tag)),
+            [vec![Critical], on_passport]
+        );
     }
 }
 
@@ -93,13 +121,21 @@ fn erasing_a_corrected_flag_leaves_the_true_ones() {
 fn upholding_a_strangers_dispute_does_not_clear_the_real_borrower() {
     for rules in [2, 3] {
         let mut lender = Lender::new(rules);
-        let flag = lender.report(named(&[ID, PASSPORT], with_activity(overdue(95, 5)))).ids[1];
+        let flag = lender
+            .report(named(&[ID, PASSPORT], with_activity(overdue(95, 5))))
+            .ids[1];
         lender.tags = vec![2];
         let ground = (rules == 3).then_some(DisputeGround::NotMine);
         lender.publish(Statement::Dispute(Dispute { flag, ground }));
-        lender.report(LoanReport { correction: true, ..with_activity(overdue(95, 5)) });
+        lender.report(LoanReport {
+            correction: true,
+            ..with_activity(overdue(95, 5))
+        });
         lender.resolve(flag, Outcome::Upheld);
-        assert_eq!([1, 2].map(|tag| lender.counting(tag)), [(vec![Critical], 1), (vec![], 0)]);
+        assert_eq!(
+            [1, 2].map(|tag| lender.counting(tag)),
+            [(vec![Critical], 1), (vec![], 0)]
+        );
         assert_eq!(lender.attributes(1).open_disputes, 0);
         assert_eq!(kinds(&lender.report(overdue(65, 9))), "HIGH");
     }
@@ -110,14 +146,23 @@ fn the_answer_to_a_stranger_leaves_the_real_borrowers_own_dispute() {
     for outcome in [Outcome::Upheld, Outcome::Rejected] {
         let mut lender = Lender::new(3);
         let flags = lender.report(named(&[ID, PASSPORT], overdue(95, 5))).ids;
-        lender.report(LoanReport { correction: true, ..overdue(95, 5) });
+        lender.report(LoanReport {
+            correction: true,
+            ..overdue(95, 5)
+        });
         for tag in [2, 1] {
             lender.tags = vec![tag];
             lender.dispute(flags[usize::from(tag) - 1], None);
         }
-        let role = lender.reader().open_dispute_role(subject(1), flags[0]).expect("memory");
+        let role = lender
+            .reader()
+            .open_dispute_role(subject(1), flags[0])
+            .expect("memory");
         lender.resolve(flags[1], outcome);
-        assert_eq!((role.is_copy, lender.attributes(1).open_disputes), (false, 1));
+        assert_eq!(
+            (role.is_copy, lender.attributes(1).open_disputes),
+            (false, 1)
+        );
     }
 }
 
@@ -125,7 +170,10 @@ fn the_answer_to_a_stranger_leaves_the_real_borrowers_own_dispute() {
 fn a_first_report_that_is_marked_as_a_correction_removes_no_further_document() {
     let mut lender = Lender::new(3);
     lender.report(named(&[ID, PASSPORT], overdue(65, 1)));
-    lender.report(LoanReport { correction: true, ..overdue(95, 5) });
+    lender.report(LoanReport {
+        correction: true,
+        ..overdue(95, 5)
+    });
     assert_eq!(lender.flags(2), [Critical]);
 }
 
@@ -135,7 +183,10 @@ fn a_phone_takes_the_flag_when_the_only_document_was_an_error() {
     lender.report(named(&[ID, phone], overdue(65, 1)));
     lender.report(named(&[phone], overdue(95, 5)));
     lender.report(report(ReportedInError, 1));
-    assert_eq!([1, 4].map(|tag| lender.flags(tag)), [vec![], vec![Critical]]);
+    assert_eq!(
+        [1, 4].map(|tag| lender.flags(tag)),
+        [vec![], vec![Critical]]
+    );
 }
 
 #[test]
@@ -144,7 +195,12 @@ fn a_past_correction_removes_a_document_that_no_later_report_names() {
     lender.report(named(&[ID, PASSPORT], overdue(65, 1)));
     lender.report(overdue(95, 5));
     assert_eq!(
-        lender.report(LoanReport { correction: true, ..overdue(65, 1) }).result,
+        lender
+            .report(LoanReport {
+                correction: true,
+                ..overdue(65, 1)
+            })
+            .result,
         LoanResult::Stored
     );
     assert_eq!(
@@ -171,8 +227,10 @@ fn a_correction_keeps_a_document_that_its_report_never_named() {
         let mut lender = Lender::new(3);
         lender.report(named(&[ID, PASSPORT], overdue(35, 1)));
         lender.report(named(&[kept], overdue(65, 5)));
-        let outcome =
-            lender.report(LoanReport { correction: true, ..named(&[kept], overdue(95, 5)) });
+        let outcome = lender.report(LoanReport {
+            correction: true,
+            ..named(&[kept], overdue(95, 5))
+        });
         assert_eq!(
             (outcome.caveat, outcome.borrower_corrected),
             (Some(LoanCaveat::DocumentKept(day(1))), false)
@@ -186,15 +244,24 @@ fn a_document_from_a_backfill_gets_the_current_flag_with_the_next_report() {
     let mut lender = Lender::new(3);
     let both = named(&[ID, PASSPORT], overdue(95, 5));
     lender.report(overdue(95, 5));
-    lender.submit(LoanBatch { is_backfill: true, ..batch(vec![both.clone()]) });
+    lender.submit(LoanBatch {
+        is_backfill: true,
+        ..batch(vec![both.clone()])
+    });
     assert_eq!(lender.flags(2), []);
     assert_eq!(kinds(&lender.report(both.clone())), "CRITICAL");
-    assert_eq!((kinds(&lender.report(both)).as_str(), lender.flags(2)), ("", vec![Critical]));
+    assert_eq!(
+        (kinds(&lender.report(both)).as_str(), lender.flags(2)),
+        ("", vec![Critical])
+    );
 }
 
 #[test]
 fn a_renewed_passport_gets_the_flag_and_the_history() {
-    let mut lender = Lender { now: day(100), ..Lender::new(3) };
+    let mut lender = Lender {
+        now: day(100),
+        ..Lender::new(3)
+    };
     lender.report(named(&[PASSPORT], overdue(65, 40)));
     assert_eq!(
         kinds(&lender.report(named(&[PASSPORT, RENEWED], overdue(95, 70)))),
@@ -202,21 +269,38 @@ fn a_renewed_passport_gets_the_flag_and_the_history() {
     );
     lender.report(named(&[RENEWED], overdue(65, 99)));
     for tag in [2, 3] {
-        assert_eq!((lender.flags(tag), lender.history(tag)), (vec![High], (3, Some(Critical))));
+        assert_eq!(
+            (lender.flags(tag), lender.history(tag)),
+            (vec![High], (3, Some(Critical)))
+        );
     }
 }
 
 #[test]
 fn a_correction_removes_only_the_document_that_it_omits() {
     let mut lender = Lender::new(3);
-    let (earlier, wrong) =
-        (named(&[ID, PASSPORT], overdue(65, 1)), named(&[ID, PASSPORT], overdue(95, 5)));
+    let (earlier, wrong) = (
+        named(&[ID, PASSPORT], overdue(65, 1)),
+        named(&[ID, PASSPORT], overdue(95, 5)),
+    );
     lender.report(wrong.clone());
     lender.report(earlier.clone());
-    let past = LoanReport { correction: true, ..overdue(65, 1) };
-    assert_eq!(lender.report(past).caveat, Some(LoanCaveat::DocumentKept(day(5))));
-    let outcome = lender.report(LoanReport { correction: true, ..overdue(95, 5) });
-    assert_eq!((outcome.result, kinds(&outcome).as_str()), (LoanResult::Stored, "ERROR ERROR"));
+    let past = LoanReport {
+        correction: true,
+        ..overdue(65, 1)
+    };
+    assert_eq!(
+        lender.report(past).caveat,
+        Some(LoanCaveat::DocumentKept(day(5)))
+    );
+    let outcome = lender.report(LoanReport {
+        correction: true,
+        ..overdue(95, 5)
+    });
+    assert_eq!(
+        (outcome.result, kinds(&outcome).as_str()),
+        (LoanResult::Stored, "ERROR ERROR")
+    );
     assert_eq!(outcome.caveat, Some(LoanCaveat::DocumentRemoved));
     lender.report(wrong);
     lender.report(earlier);
@@ -249,8 +333,14 @@ fn the_outcome_says_that_a_new_document_waits_for_a_dispute() {
     let flag = lender.report(overdue(65, 1)).ids[0];
     lender.dispute(flag, None);
     let outcome = lender.report(named(&[ID, PASSPORT], overdue(95, 5)));
-    assert_eq!((outcome.caveat, lender.flags(2)), (Some(LoanCaveat::DocumentWaits), vec![]));
-    assert_eq!(kinds(&lender.report(named(&[ID, PASSPORT], overdue(95, 5)))), "");
+    assert_eq!(
+        (outcome.caveat, lender.flags(2)),
+        (Some(LoanCaveat::DocumentWaits), vec![])
+    );
+    assert_eq!(
+        kinds(&lender.report(named(&[ID, PASSPORT], overdue(95, 5)))),
+        ""
+    );
 }
 
 #[test]
@@ -266,11 +356,19 @@ fn two_identity_numbers_get_a_warning() {
 
 #[test]
 fn a_loan_upheld_as_not_mine_stops_running() {
-    for (ground, running) in [(DisputeGround::NotMine, 0), (DisputeGround::WrongDetails, 1)] {
+    for (ground, running) in [
+        (DisputeGround::NotMine, 0),
+        (DisputeGround::WrongDetails, 1),
+    ] {
         let mut lender = Lender::new(3);
-        let flag = lender.report(named(&[ID, PASSPORT], with_activity(overdue(95, 5)))).ids[1];
+        let flag = lender
+            .report(named(&[ID, PASSPORT], with_activity(overdue(95, 5))))
+            .ids[1];
         lender.tags = vec![2];
-        lender.publish(Statement::Dispute(Dispute { flag, ground: Some(ground) }));
+        lender.publish(Statement::Dispute(Dispute {
+            flag,
+            ground: Some(ground),
+        }));
         lender.resolve(flag, Outcome::Upheld);
         assert_eq!(lender.counting(1), (vec![], running));
         lender.report(with_activity(overdue(96, 6)));
@@ -282,11 +380,18 @@ fn a_loan_upheld_as_not_mine_stops_running() {
 fn a_late_link_between_two_passports_lets_the_history_return() {
     let (mut lender, arrears) = (Lender::new(3), named(&[PASSPORT], overdue(95, 1)));
     lender.report(arrears.clone());
-    assert!(lender.report(named(&[RENEWED], report(Settled, 9))).borrower_corrected);
+    assert!(
+        lender
+            .report(named(&[RENEWED], report(Settled, 9)))
+            .borrower_corrected
+    );
     let link = lender.report(named(&[PASSPORT, RENEWED], report(Settled, 5)));
     assert_eq!(link.caveat, Some(LoanCaveat::HistoryIncomplete(day(1))));
     backfill(&mut lender, vec![arrears]);
-    assert_eq!([2, 3].map(|tag| lender.history(tag)), [(1, Some(Critical)); 2]);
+    assert_eq!(
+        [2, 3].map(|tag| lender.history(tag)),
+        [(1, Some(Critical)); 2]
+    );
 }
 
 #[test]

@@ -7,7 +7,10 @@ use super::lender::{Lender, report};
 use super::loan_history::{corrected, of_other};
 
 fn dated(granted_at: i64, as_of: i64) -> LoanReport {
-    LoanReport { granted_at: Some(granted_at), ..report(Current, as_of) }
+    LoanReport {
+        granted_at: Some(granted_at),
+        ..report(Current, as_of)
+    }
 }
 
 fn date(lender: &Lender) -> Option<i64> {
@@ -30,7 +33,11 @@ fn the_latest_report_with_a_date_decides_and_a_repeat_changes_nothing() {
         (of_other(report(Current, 7)), LoanResult::Stored, None),
     ] {
         let outcome = lender.report(sent.clone());
-        assert_eq!((outcome.result, date(&lender)), (result, expected), "{sent:?}");
+        assert_eq!(
+            (outcome.result, date(&lender)),
+            (result, expected),
+            "{sent:?}"
+        );
         assert_eq!(outcome.statements, []);
     }
 }
@@ -43,14 +50,20 @@ fn an_undo_brings_back_the_earlier_date_and_few_dates_are_kept() {
         lender.report(dated(as_of, as_of));
     }
     let import = lender.import((11..20).map(|as_of| dated(11, as_of)).collect());
-    assert_eq!(lender.loan("L-1").map(|it| it.row.grant_dates.len()), Some(8));
+    assert_eq!(
+        lender.loan("L-1").map(|it| it.row.grant_dates.len()),
+        Some(8)
+    );
     lender.undo(import);
     assert_eq!(date(&lender), Some(10));
 }
 
 #[test]
 fn a_named_application_stays_until_it_is_replaced_voided_or_undone() {
-    let naming = |digest, as_of| LoanReport { application: Some(digest), ..report(Current, as_of) };
+    let naming = |digest, as_of| LoanReport {
+        application: Some(digest),
+        ..report(Current, as_of)
+    };
     let named = |lender: &Lender| lender.loan("L-1").expect("it is stored").row.application();
     let mut lender = Lender::new(3);
     lender.restart(false);
@@ -65,7 +78,11 @@ fn a_named_application_stays_until_it_is_replaced_voided_or_undone() {
         (naming(3, 6), LoanResult::Stored, Some(3)),
     ] {
         let outcome = lender.report(sent.clone());
-        assert_eq!((outcome.result, named(&lender)), (result, expected), "{sent:?}");
+        assert_eq!(
+            (outcome.result, named(&lender)),
+            (result, expected),
+            "{sent:?}"
+        );
     }
     let import = lender.import(vec![naming(4, 7)]);
     assert_eq!(named(&lender), Some(4));

@@ -17,7 +17,10 @@ use crate::network::loan_history::{backfill, corrected, of_other, sold_to};
 const HOUR: i64 = 3_600_000_000;
 
 fn strict() -> Lender {
-    Lender::new(3).configured(LoanSettings { is_strict: true, ..LoanSettings::default() })
+    Lender::new(3).configured(LoanSettings {
+        is_strict: true,
+        ..LoanSettings::default()
+    })
 }
 
 /// Moves a report to this hour of its date in UTC.
@@ -34,7 +37,10 @@ fn a_late_row_for_another_person_changes_nothing_and_warns() {
         let before = lender.loan("L-1").map(|it| it.row);
         let outcome = lender.report(of_other(stray));
         assert_eq!((outcome.result, outcome.ids), (Superseded, vec![]));
-        assert!(matches!(outcome.caveat, Some(LoanCaveat::OtherBorrower | LoanCaveat::Conflict)));
+        assert!(matches!(
+            outcome.caveat,
+            Some(LoanCaveat::OtherBorrower | LoanCaveat::Conflict)
+        ));
         assert_eq!(lender.loan("L-1").map(|it| it.row), before);
     }
 }
@@ -56,15 +62,20 @@ fn a_late_contradiction_is_refused_only_in_strict_mode() {
 fn a_report_without_a_document_keeps_the_borrower() {
     let mut lender = strict();
     lender.report(overdue(5, 1));
-    for (as_of, identifier) in
-        [(2, (IdType::Phone, 2)), (3, (IdType::Phone, 3)), (4, (IdType::BankCard, 4))]
-    {
+    for (as_of, identifier) in [
+        (2, (IdType::Phone, 2)),
+        (3, (IdType::Phone, 3)),
+        (4, (IdType::BankCard, 4)),
+    ] {
         let outcome = lender.report(named(&[identifier], overdue(124, as_of)));
         assert_eq!(
             (kinds(&outcome).as_str(), outcome.caveat),
             ("CRITICAL", Some(LoanCaveat::BorrowerAssumed))
         );
-        assert_eq!((lender.flags(1), lender.flags(identifier.1)), (vec![Critical], vec![]));
+        assert_eq!(
+            (lender.flags(1), lender.flags(identifier.1)),
+            (vec![Critical], vec![])
+        );
     }
 }
 
@@ -73,16 +84,30 @@ fn moving_a_loan_or_flagging_a_sold_one_warns_and_must_be_confirmed_in_strict_mo
     use LoanCaveat::{BorrowerChanged, FlaggedAfterSale, UnconfirmedBorrower, UnconfirmedBuyBack};
     let sale = sold_to(feed(1, 1).member.as_str(), 1);
     for (first, second, warning, refusal) in [
-        (overdue(95, 1), of_other(overdue(95, 2)), BorrowerChanged, UnconfirmedBorrower),
-        (sale, overdue(95, 2), FlaggedAfterSale(day(1)), UnconfirmedBuyBack(day(1))),
+        (
+            overdue(95, 1),
+            of_other(overdue(95, 2)),
+            BorrowerChanged,
+            UnconfirmedBorrower,
+        ),
+        (
+            sale,
+            overdue(95, 2),
+            FlaggedAfterSale(day(1)),
+            UnconfirmedBuyBack(day(1)),
+        ),
     ] {
         let mut lender = Lender::new(3);
         lender.report(first.clone());
         let outcome = lender.report(second.clone());
         assert_eq!((outcome.result, outcome.caveat), (Stored, Some(warning)));
-        for confirmed in
-            [corrected(second.clone()), LoanReport { new_facts: true, ..second.clone() }]
-        {
+        for confirmed in [
+            corrected(second.clone()),
+            LoanReport {
+                new_facts: true,
+                ..second.clone()
+            },
+        ] {
             let mut lender = strict();
             lender.report(first.clone());
             let outcome = lender.report(second.clone());
@@ -91,7 +116,10 @@ fn moving_a_loan_or_flagging_a_sold_one_warns_and_must_be_confirmed_in_strict_mo
                 (Refused, Some(refusal), vec![])
             );
             assert_eq!(lender.report(confirmed).result, Stored);
-            let next_night = LoanReport { state: overdue(96, 3).state, ..second.clone() };
+            let next_night = LoanReport {
+                state: overdue(96, 3).state,
+                ..second.clone()
+            };
             assert_eq!(kinds(&lender.report(next_night)), "CRITICAL");
         }
     }
@@ -100,7 +128,11 @@ fn moving_a_loan_or_flagging_a_sold_one_warns_and_must_be_confirmed_in_strict_mo
 #[test]
 fn following_the_warning_repairs_a_loan_that_was_moved_by_mistake() {
     let mut lender = Lender::new(3);
-    for report in [overdue(95, 1), of_other(overdue(5, 2)), corrected(overdue(5, 2))] {
+    for report in [
+        overdue(95, 1),
+        of_other(overdue(5, 2)),
+        corrected(overdue(5, 2)),
+    ] {
         lender.report(report);
     }
     backfill(&mut lender, vec![corrected(overdue(95, 1))]);
@@ -117,10 +149,19 @@ fn a_correction_matches_the_only_report_of_its_date() {
         lender.report(at_hour(12, overdue(95, 5)));
         let correction = at_hour(hour, corrected(report(Current, 5)));
         let outcome = lender.report(correction.clone());
-        assert!(matches!(outcome.caveat, Some(LoanCaveat::CorrectionMatched(_))), "{outcome:?}");
-        assert_eq!((kinds(&outcome).as_str(), lender.history(1)), ("ERROR", (0, None)));
+        assert!(
+            matches!(outcome.caveat, Some(LoanCaveat::CorrectionMatched(_))),
+            "{outcome:?}"
+        );
+        assert_eq!(
+            (kinds(&outcome).as_str(), lender.history(1)),
+            ("ERROR", (0, None))
+        );
         lender.report(at_hour(15, overdue(5, 5)));
-        assert_eq!((lender.report(correction).result, lender.flags(1)), (Unchanged, vec![Low]));
+        assert_eq!(
+            (lender.report(correction).result, lender.flags(1)),
+            (Unchanged, vec![Low])
+        );
     }
 }
 
@@ -132,7 +173,9 @@ fn a_correction_that_matches_no_report_or_several_warns() {
             lender.report(at_hour(*hour, overdue(95, 5)));
         }
         let outcome = lender.report(at_hour(11, corrected(report(Current, 5))));
-        let nearest = stored.first().map(|hour| at_hour(*hour, overdue(95, 5)).state.as_of);
+        let nearest = stored
+            .first()
+            .map(|hour| at_hour(*hour, overdue(95, 5)).state.as_of);
         let warning =
             LoanCaveat::NothingCorrected(nearest.and_then(interlock_record::Time::from_micros));
         assert_eq!((outcome.result, outcome.caveat), (Stored, Some(warning)));
@@ -144,10 +187,16 @@ fn a_plain_date_matches_between_an_import_and_a_report_on_a_utc_server() {
     for (stored, correcting) in [(-8, 0), (0, -8)] {
         let mut lender = Lender::new(3);
         for date in 4..=6 {
-            lender.report(at_hour(stored, overdue(if date == 5 { 95 } else { 5 }, date)));
+            lender.report(at_hour(
+                stored,
+                overdue(if date == 5 { 95 } else { 5 }, date),
+            ));
         }
         lender.report(at_hour(correcting, corrected(overdue(5, 5))));
-        assert_eq!((lender.flags(1), lender.history(1).1), (vec![Low], Some(Low)));
+        assert_eq!(
+            (lender.flags(1), lender.history(1).1),
+            (vec![Low], Some(Low))
+        );
     }
 }
 
@@ -155,15 +204,24 @@ fn a_plain_date_matches_between_an_import_and_a_report_on_a_utc_server() {
 fn corrections_that_are_dated_now_can_go_back_and_forth() {
     let mut lender = Lender::new(3);
     lender.report(at_hour(9, overdue(95, 5)));
-    for (hour, state, flags) in
-        [(10, report(Current, 5), 0), (11, overdue(95, 5), 1), (12, report(Current, 5), 0)]
-    {
+    for (hour, state, flags) in [
+        (10, report(Current, 5), 0),
+        (11, overdue(95, 5), 1),
+        (12, report(Current, 5), 0),
+    ] {
         assert_eq!(
-            (lender.report(at_hour(hour, corrected(state))).result, lender.flags(1).len()),
+            (
+                lender.report(at_hour(hour, corrected(state))).result,
+                lender.flags(1).len()
+            ),
             (Stored, flags)
         );
     }
-    assert_eq!(lender.report(at_hour(11, corrected(overdue(95, 5)))).result, Refused, "a retry");
+    assert_eq!(
+        lender.report(at_hour(11, corrected(overdue(95, 5)))).result,
+        Refused,
+        "a retry"
+    );
 }
 
 #[test]
@@ -173,7 +231,10 @@ fn an_earlier_hour_matches_an_error_or_a_change_of_borrower() {
         lender.report(at_hour(12, overdue(95, 5)));
         lender.report(at_hour(12, corrected(wrong)));
         let outcome = lender.report(at_hour(9, corrected(of_other(overdue(5, 5)))));
-        assert!(matches!(outcome.caveat, Some(LoanCaveat::CorrectionMatched(_))), "{outcome:?}");
+        assert!(
+            matches!(outcome.caveat, Some(LoanCaveat::CorrectionMatched(_))),
+            "{outcome:?}"
+        );
         assert_eq!((lender.flags(1), lender.flags(2)), (vec![], vec![Low]));
     }
 }
@@ -184,7 +245,10 @@ fn a_correction_warns_if_its_date_has_reports_on_both_borrowers() {
     lender.report(at_hour(10, overdue(95, 5)));
     lender.report(at_hour(12, of_other(overdue(95, 5))));
     let outcome = lender.report(at_hour(9, corrected(of_other(overdue(5, 5)))));
-    assert!(matches!(outcome.caveat, Some(LoanCaveat::NothingCorrected(_))), "{outcome:?}");
+    assert!(
+        matches!(outcome.caveat, Some(LoanCaveat::NothingCorrected(_))),
+        "{outcome:?}"
+    );
     assert_eq!(lender.flags(2), [Critical]);
 }
 
@@ -192,16 +256,31 @@ fn a_correction_warns_if_its_date_has_reports_on_both_borrowers() {
 fn a_held_flag_hides_no_warning() {
     use LoanCaveat::{BorrowerChanged, FlaggedAfterSale, NothingCorrected};
     for (first, second, warning) in [
-        (report(Current, 1), of_other(overdue(95, 2)), BorrowerChanged),
-        (report(Current, 1), corrected(overdue(95, 2)), NothingCorrected(Some(day(1)))),
-        (sold_to(member(1).as_str(), 1), overdue(95, 2), FlaggedAfterSale(day(1))),
+        (
+            report(Current, 1),
+            of_other(overdue(95, 2)),
+            BorrowerChanged,
+        ),
+        (
+            report(Current, 1),
+            corrected(overdue(95, 2)),
+            NothingCorrected(Some(day(1))),
+        ),
+        (
+            sold_to(member(1).as_str(), 1),
+            overdue(95, 2),
+            FlaggedAfterSale(day(1)),
+        ),
     ] {
         let mut lender = Lender::with(3, Some((1, "1h")), "");
         lender.report(numbered("L-2", overdue(5, 1)));
         lender.report(first);
         let effect = lender.previewed(batch(vec![second.clone()]).into()).effect;
         assert!(
-            effect.expect("a preview has one").warnings.contains(&EffectWarning::Loan(warning))
+            effect
+                .expect("a preview has one")
+                .warnings
+                .contains(&EffectWarning::Loan(warning))
         );
         let outcome = lender.report(second);
         assert_eq!(outcome.result, Held);
@@ -223,7 +302,9 @@ fn a_pending_correction_is_outdated_when_the_report_of_its_date_changes() {
         request.write = Write::Loans(batch(vec![at_hour(9, corrected(overdue(65, 5)))]));
         let id = lender.waits(request).expect("it waits");
         lender.report(meanwhile);
-        let refusal = lender.answer(Action::Approve(id), changes::named("wang")).err();
+        let refusal = lender
+            .answer(Action::Approve(id), changes::named("wang"))
+            .err();
         assert_eq!(refusal, is_outdated.then_some(ActionError::Outdated(id)));
     }
 }
@@ -239,13 +320,20 @@ fn only_a_report_with_a_document_moves_the_loan_to_a_new_pepper_epoch() {
     };
     let rotated = Consortium::amendment(first, day(21), rotate, &[member(0), member(1)]);
     lender.now = day(21);
-    lender.step(vec![Input::Charters { from: member(1), charters: vec![rotated] }]);
-    for (as_of, id_type, tags, epoch) in
-        [(2, IdType::Phone, [3, 4], 1), (3, IdType::IdNumber, [1, 2], 2)]
-    {
+    lender.step(vec![Input::Charters {
+        from: member(1),
+        charters: vec![rotated],
+    }]);
+    for (as_of, id_type, tags, epoch) in [
+        (2, IdType::Phone, [3, 4], 1),
+        (3, IdType::IdNumber, [1, 2], 2),
+    ] {
         let borrower = vec![identifier(id_type, &tags)];
-        let outcome =
-            lender.report(LoanReport { borrower, epochs: vec![1, 2], ..overdue(95, as_of) });
+        let outcome = lender.report(LoanReport {
+            borrower,
+            epochs: vec![1, 2],
+            ..overdue(95, as_of)
+        });
         assert_eq!(outcome.result, Stored);
         assert_eq!(lender.loan("L-1").map(|it| it.row.epoch), Some(epoch));
     }

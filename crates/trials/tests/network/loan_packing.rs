@@ -14,13 +14,26 @@ use crate::network::loan_renewals::every;
 impl Lender {
     /// The number of entries in the stored history of the only loan.
     fn stored_entries(&self) -> usize {
-        let rows = self.lone.ledger.prefix(Column::Retention, LOANS).expect("memory");
-        PackedLoanRow::decode(&rows[0].1).expect("it is a loan").0.history.len()
+        let rows = self
+            .lone
+            .ledger
+            .prefix(Column::Retention, LOANS)
+            .expect("memory");
+        PackedLoanRow::decode(&rows[0].1)
+            .expect("it is a loan")
+            .0
+            .history
+            .len()
     }
 
     fn unpack_rows(&mut self) {
         let mut draft = Draft::new(&self.lone.ledger);
-        for (key, value) in self.lone.ledger.prefix(Column::Retention, LOANS).expect("memory") {
+        for (key, value) in self
+            .lone
+            .ledger
+            .prefix(Column::Retention, LOANS)
+            .expect("memory")
+        {
             draft.put(key, &LoanRow::decode(&value).expect("it is a loan"));
         }
         let changes = draft.into_changes();
@@ -33,8 +46,14 @@ fn next_report(last: &LoanReport, today: i64, dice: &mut Dice) -> LoanReport {
     let mut next = match dice.below(70) {
         0 | 1 => report(Current, today),
         2 => report([Sold, Settled][usize::from(dice.below(2) == 0)], today),
-        3..7 => overdue([1, 25, 55, 85][usize::try_from(dice.below(4)).expect("small")], today),
-        7 => named(&[(IdType::IdNumber, 1), (IdType::Passport, 2)], last.clone()),
+        3..7 => overdue(
+            [1, 25, 55, 85][usize::try_from(dice.below(4)).expect("small")],
+            today,
+        ),
+        7 => named(
+            &[(IdType::IdNumber, 1), (IdType::Passport, 2)],
+            last.clone(),
+        ),
         8 => with_activity(last.clone()),
         _ => last.clone(),
     };
@@ -52,16 +71,26 @@ fn a_packed_row_gives_the_same_outcomes_and_states_as_a_plain_one() {
     for seed in 0..40 {
         let mut dice = Dice::new(seed);
         // Two seeds outlast the limit of 400 states and the retention.
-        let limits = if seed == 1 { "retention = \"365d\"\nmin_keep = \"1d\"" } else { "" };
+        let limits = if seed == 1 {
+            "retention = \"365d\"\nmin_keep = \"1d\""
+        } else {
+            ""
+        };
         let quota = (seed % 4 == 3).then_some((4, "24h"));
         let mut lenders = [(); 2].map(|()| Lender::with(3, quota, limits).configured(every(6)));
         let (mut sent, mut imports) = (vec![overdue(80, 20)], Vec::new());
         for today in 21..if seed < 2 { 450 } else { 90 } {
             let tonight = next_report(&sent[sent.len() - 1], today, &mut dice);
             let earlier = usize::try_from(dice.below(sent.len() as u64)).expect("small");
-            let (event, mut past) =
-                (dice.below(if seed < 2 { 8 } else { 90 }), sent[earlier].clone());
-            let event = if seed < 2 && event > 0 { u64::MAX } else { event };
+            let (event, mut past) = (
+                dice.below(if seed < 2 { 8 } else { 90 }),
+                sent[earlier].clone(),
+            );
+            let event = if seed < 2 && event > 0 {
+                u64::MAX
+            } else {
+                event
+            };
             past.correction = (1..4).contains(&event);
             match event {
                 1 | 2 => (past.state.status, past.state.days_overdue) = (Current.into(), 0),
@@ -109,7 +138,9 @@ fn a_packed_row_gives_the_same_outcomes_and_states_as_a_plain_one() {
             });
             assert_eq!(packed, plain, "seed {seed}, day {today}");
             packed_nights += u32::from(
-                packed.1.is_some_and(|it| lenders[0].stored_entries() < it.history.len()),
+                packed
+                    .1
+                    .is_some_and(|it| lenders[0].stored_entries() < it.history.len()),
             );
             sent.push(tonight);
         }
@@ -120,7 +151,12 @@ fn a_packed_row_gives_the_same_outcomes_and_states_as_a_plain_one() {
 #[test]
 fn existing_states_are_packed_with_the_setting_and_unpacked_without_it() {
     let format = |it: &Lender| {
-        (it.stored_entries(), Feature::PackedLoans.is_used_by(&it.lone.ledger).expect("memory"))
+        (
+            it.stored_entries(),
+            Feature::PackedLoans
+                .is_used_by(&it.lone.ledger)
+                .expect("memory"),
+        )
     };
     let mut lender = Lender::new(3);
     for as_of in 1..20 {
@@ -133,7 +169,10 @@ fn existing_states_are_packed_with_the_setting_and_unpacked_without_it() {
     lender = lender.configured(every(14));
     assert_eq!(format(&lender), (2, true));
     lender = lender.configured(LoanSettings::default());
-    assert_eq!((format(&lender), lender.loan("L-1").map(|it| it.row)), ((20, false), row));
+    assert_eq!(
+        (format(&lender), lender.loan("L-1").map(|it| it.row)),
+        ((20, false), row)
+    );
 }
 
 #[test]
@@ -143,7 +182,9 @@ fn the_format_stays_while_a_packed_row_that_seemed_expired_does() {
     for as_of in 1..6 {
         // A scan of this many rows takes two steps.
         lender.submit(batch(
-            (0..300).map(|it| numbered(&it.to_string(), report(Current, as_of))).collect(),
+            (0..300)
+                .map(|it| numbered(&it.to_string(), report(Current, as_of)))
+                .collect(),
         ));
     }
     lender.now = day(386);
@@ -153,6 +194,11 @@ fn the_format_stays_while_a_packed_row_that_seemed_expired_does() {
     for (entries, is_used) in [(2, true), (5, true), (5, false)] {
         lender.step(vec![Input::Tick]);
         assert_eq!(lender.stored_entries(), entries);
-        assert_eq!(Feature::PackedLoans.is_used_by(&lender.lone.ledger).expect("memory"), is_used);
+        assert_eq!(
+            Feature::PackedLoans
+                .is_used_by(&lender.lone.ledger)
+                .expect("memory"),
+            is_used
+        );
     }
 }

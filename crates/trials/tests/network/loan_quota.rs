@@ -36,9 +36,10 @@ pub(super) fn wait(lender: &mut Lender, hours: u32) {
 #[test]
 fn an_easing_takes_effect_at_once_and_is_signed_later_even_after_a_restart() {
     for within_quota in [false, true] {
-        for (easing, cause) in
-            [(overdue(5, 2), "EXPIRED_EARLY"), (corrected(overdue(5, 1)), "ERROR")]
-        {
+        for (easing, cause) in [
+            (overdue(5, 2), "EXPIRED_EARLY"),
+            (corrected(overdue(5, 1)), "ERROR"),
+        ] {
             let (mut lender, _) = at_quota();
             let sent = [
                 (easing.clone(), Stored, cause),
@@ -46,20 +47,30 @@ fn an_easing_takes_effect_at_once_and_is_signed_later_even_after_a_restart() {
                 (overdue(6, 3), Stored, ""),
             ];
             for (report, result, statements) in sent {
-                let outcome =
-                    lender.submit(LoanBatch { within_quota, ..batch(vec![report]) }).remove(0);
+                let outcome = lender
+                    .submit(LoanBatch {
+                        within_quota,
+                        ..batch(vec![report])
+                    })
+                    .remove(0);
                 assert_eq!(
                     (outcome.result, kinds(&outcome).as_str(), outcome.after),
                     (result, statements, Measure::None)
                 );
-                assert!(matches!(outcome.caveat, Some(LoanCaveat::FlagWaits(_))), "{outcome:?}");
+                assert!(
+                    matches!(outcome.caveat, Some(LoanCaveat::FlagWaits(_))),
+                    "{outcome:?}"
+                );
             }
             let reported_at = lender.loan("L-1").map(|it| it.row.reported_at);
             let mut lender = lender.configured(LoanSettings::default());
             wait(&mut lender, 1);
             assert_eq!(lender.flags(1), [Low]);
             wait(&mut lender, 3);
-            assert_eq!((lender.flags(1), lender.evidence(1).flags.len()), (vec![Low], 3));
+            assert_eq!(
+                (lender.flags(1), lender.evidence(1).flags.len()),
+                (vec![Low], 3)
+            );
             assert_eq!(lender.loan("L-1").map(|it| it.row.reported_at), reported_at);
             assert!(
                 lender
@@ -76,18 +87,30 @@ fn an_easing_takes_effect_at_once_and_is_signed_later_even_after_a_restart() {
 #[test]
 fn the_breaker_still_stops_new_and_more_severe_flags() {
     for (within_quota, result) in [(false, Held), (true, Refused)] {
-        let passport = named(&[(IdType::IdNumber, 1), (IdType::Passport, 2)], overdue(5, 3));
+        let passport = named(
+            &[(IdType::IdNumber, 1), (IdType::Passport, 2)],
+            overdue(5, 3),
+        );
         for reports in [
             [overdue(5, 2), overdue(35, 3)],
             [report(Current, 2), overdue(5, 3)],
             [overdue(96, 2), passport],
         ] {
             let (mut lender, _) = at_quota();
-            let results = reports
-                .map(|it| lender.submit(LoanBatch { within_quota, ..batch(vec![it]) })[0].result);
+            let results = reports.map(|it| {
+                lender.submit(LoanBatch {
+                    within_quota,
+                    ..batch(vec![it])
+                })[0]
+                    .result
+            });
             assert_eq!((results, lender.flags(1)), ([Stored, result], vec![]));
             wait(&mut lender, 3);
-            assert!(lender.flags(1).iter().all(|it| *it == Low), "{:?}", lender.flags(1));
+            assert!(
+                lender.flags(1).iter().all(|it| *it == Low),
+                "{:?}",
+                lender.flags(1)
+            );
         }
     }
 }
@@ -101,7 +124,10 @@ fn a_waiting_renewal_does_not_undo_what_has_happened_since() {
         (|it, flag| drop(it.publish(withdraw(flag))), 0, 0),
         (
             |it, statement| {
-                drop(it.publish(Statement::Erase(Erase { statement, ground: EraseGround::Law })));
+                drop(it.publish(Statement::Erase(Erase {
+                    statement,
+                    ground: EraseGround::Law,
+                })));
             },
             0,
             0,
@@ -119,9 +145,17 @@ fn a_waiting_renewal_does_not_undo_what_has_happened_since() {
         event(&mut lender, flag);
         wait(&mut lender, 3);
         assert_eq!(kinds(&lender.report(renewal)), "", "event {index}");
-        let renewals =
-            lender.evidence(1).flags.iter().filter(|it| it.observed_at == day(2)).count();
-        assert_eq!((lender.flags(1).len(), renewals), (counting, signed), "event {index}");
+        let renewals = lender
+            .evidence(1)
+            .flags
+            .iter()
+            .filter(|it| it.observed_at == day(2))
+            .count();
+        assert_eq!(
+            (lender.flags(1).len(), renewals),
+            (counting, signed),
+            "event {index}"
+        );
     }
 }
 
@@ -131,7 +165,10 @@ fn undoing_a_waiting_easing_brings_back_the_flag() {
     let import = lender.import(vec![overdue(5, 2)]);
     lender.undo(import);
     wait(&mut lender, 4);
-    assert_eq!((lender.flags(1), lender.evidence(1).flags.len()), (vec![Critical], 2));
+    assert_eq!(
+        (lender.flags(1), lender.evidence(1).flags.len()),
+        (vec![Critical], 2)
+    );
 }
 
 #[test]
@@ -145,7 +182,10 @@ fn a_late_report_is_superseded_although_its_history_has_to_wait() {
         (Superseded, Stored, (0, None))
     );
     wait(&mut lender, 1);
-    assert_eq!((lender.history(2), lender.flags(2)), ((1, Some(Critical)), vec![]));
+    assert_eq!(
+        (lender.history(2), lender.flags(2)),
+        ((1, Some(Critical)), vec![])
+    );
 }
 
 #[test]
@@ -162,8 +202,16 @@ fn renewals_that_are_due_together_leave_room_for_a_new_write_off() {
     };
     lender.submit(book(5, 1));
     wait(&mut lender, 1);
-    assert!(lender.submit(book(6, 15)).iter().all(|it| it.result == Stored));
-    assert_eq!((lender.flags(6), lender.evidence(5).flags.len()), (vec![Critical], 1));
+    assert!(
+        lender
+            .submit(book(6, 15))
+            .iter()
+            .all(|it| it.result == Stored)
+    );
+    assert_eq!(
+        (lender.flags(6), lender.evidence(5).flags.len()),
+        (vec![Critical], 1)
+    );
     wait(&mut lender, 1);
     assert_eq!(lender.evidence(5).flags.len(), 2);
 }
@@ -177,7 +225,11 @@ fn improving_arrears_are_never_overstated_and_end_as_without_a_quota() {
         let mut reports = Vec::new();
         for as_of in 2..10 {
             days = days.saturating_sub(u32::try_from(dice.below(22)).expect("small"));
-            reports.push(if days == 0 { report(Current, as_of) } else { overdue(days, as_of) });
+            reports.push(if days == 0 {
+                report(Current, as_of)
+            } else {
+                overdue(days, as_of)
+            });
         }
         reports.sort_by_cached_key(|_| dice.below(3));
         for report in reports {
@@ -197,7 +249,11 @@ fn improving_arrears_are_never_overstated_and_end_as_without_a_quota() {
 
 #[test]
 fn ending_the_eased_flag_cancels_the_easing_and_needs_a_second_person() {
-    for cause in [Some(WithdrawCause::Other), Some(WithdrawCause::Repaid), None] {
+    for cause in [
+        Some(WithdrawCause::Other),
+        Some(WithdrawCause::Repaid),
+        None,
+    ] {
         let ((mut lender, statement), mut easing) = (at_quota(), overdue(65, 2));
         easing.state.rule_version = recall().rule_version;
         lender.report(easing);
@@ -205,7 +261,10 @@ fn ending_the_eased_flag_cancels_the_easing_and_needs_a_second_person() {
             Statement::Withdraw(Withdraw { statement, cause })
         });
         let preview = lender.previewed(lender.by_li(end.clone()));
-        assert!(preview.preview.is_some_and(|it| it.needs_approval), "{cause:?}");
+        assert!(
+            preview.preview.is_some_and(|it| it.needs_approval),
+            "{cause:?}"
+        );
         lender.publish(end);
         wait(&mut lender, 2);
         assert_eq!(lender.flags(1), [], "{cause:?}");
@@ -217,8 +276,12 @@ fn a_refused_write_off_with_a_milder_measure_leaves_the_flag() {
     let (mut lender, mut write_off) = (Lender::with(3, Some((1, "1h")), ""), report(WrittenOff, 2));
     lender.report(overdue(5, 1));
     write_off.state.applied_measure = Measure::Freeze.number().into();
-    let outcome =
-        lender.submit(LoanBatch { within_quota: true, ..batch(vec![write_off]) }).remove(0);
+    let outcome = lender
+        .submit(LoanBatch {
+            within_quota: true,
+            ..batch(vec![write_off])
+        })
+        .remove(0);
     assert_eq!((outcome.result, lender.flags(1)), (Refused, vec![Low]));
 }
 

@@ -24,7 +24,13 @@ use crate::network::world::{Lone, withdraw};
 
 pub(super) fn recall() -> Recall {
     let rule_version = Some("faulty".to_owned());
-    Recall { from: None, to: None, rule_version, reason: None, cause: WithdrawCause::Error }
+    Recall {
+        from: None,
+        to: None,
+        rule_version,
+        reason: None,
+        cause: WithdrawCause::Error,
+    }
 }
 
 /// A true report as of day 1 and a faulty one as of day 5, with their flags.
@@ -36,16 +42,35 @@ fn with_faulty_report() -> (Lender, [StatementId; 2]) {
 }
 
 fn preview(lender: &Lender, recall: &Recall) -> RecallPreview {
-    let EvidenceReader { ledger, charters, member, now } = lender.reader();
-    preview_recall(ledger, charters, (member, recall), (&[], &mut BTreeSet::new()), now)
-        .expect("memory")
+    let EvidenceReader {
+        ledger,
+        charters,
+        member,
+        now,
+    } = lender.reader();
+    preview_recall(
+        ledger,
+        charters,
+        (member, recall),
+        (&[], &mut BTreeSet::new()),
+        now,
+    )
+    .expect("memory")
 }
 
 /// Reports 5 days of arrears as of day 5, and returns the recall of that moment.
 fn faulty_easing(lender: &mut Lender) -> Recall {
     let from = Some(lender.now);
-    assert!(matches!(lender.report(overdue(5, 5)).caveat, Some(LoanCaveat::FlagWaits(_))));
-    Recall { from, to: Some(lender.now), rule_version: None, ..recall() }
+    assert!(matches!(
+        lender.report(overdue(5, 5)).caveat,
+        Some(LoanCaveat::FlagWaits(_))
+    ));
+    Recall {
+        from,
+        to: Some(lender.now),
+        rule_version: None,
+        ..recall()
+    }
 }
 
 #[test]
@@ -57,10 +82,16 @@ fn a_recall_restores_only_a_flag_that_is_still_true() {
         (|it, flags| drop(it.publish(withdraw(flags[1]))), 1),
         (|it, flags| drop(it.publish(withdraw(flags[0]))), 0),
         (|it, _| drop(it.report(report(ReportedInError, 9))), 0),
-        (|it, _| drop(it.report(corrected(of_other(overdue(5, 5))))), 0),
+        (
+            |it, _| drop(it.report(corrected(of_other(overdue(5, 5))))),
+            0,
+        ),
         (|it, _| drop(it.report(corrected(report(Current, 1)))), 0),
         (|it, _| drop(it.report(report(Settled, 3))), 0),
-        (|it, _| drop(it.report(sold_to(feed(1, 1).member.as_str(), 9))), 0),
+        (
+            |it, _| drop(it.report(sold_to(feed(1, 1).member.as_str(), 9))),
+            0,
+        ),
         (|it, flags| it.dispute(flags[1], Some(Outcome::Upheld)), 0),
         (
             |it, [_, statement]| {
@@ -75,7 +106,11 @@ fn a_recall_restores_only_a_flag_that_is_still_true() {
     for (index, (event, restored)) in events.into_iter().enumerate() {
         let (mut lender, flags) = with_faulty_report();
         event(&mut lender, flags);
-        assert_eq!(preview(&lender, &recall()).replaced.len(), restored, "event {index}");
+        assert_eq!(
+            preview(&lender, &recall()).replaced.len(),
+            restored,
+            "event {index}"
+        );
     }
 }
 
@@ -87,7 +122,10 @@ fn resending_the_report_before_a_recalled_one_says_what_to_do() {
     let outcome = lender.report(overdue(95, 1));
     assert_eq!(
         (outcome.result, outcome.caveat),
-        (LoanResult::NotInEffect, Some(LoanCaveat::LaterFlagEnded(day(5))))
+        (
+            LoanResult::NotInEffect,
+            Some(LoanCaveat::LaterFlagEnded(day(5)))
+        )
     );
     lender.report(corrected(overdue(99, 5)));
     assert_eq!(lender.flags(1), [Critical]);
@@ -102,7 +140,10 @@ fn a_recall_takes_back_a_flag_that_was_signed_after_its_period() {
         rule_version: Some("other".to_owned()),
         ..recall.clone()
     }));
-    assert_eq!((lender.flags(1), preview(&lender, &recall).flags), (vec![Low], 1));
+    assert_eq!(
+        (lender.flags(1), preview(&lender, &recall).flags),
+        (vec![Low], 1)
+    );
     lender.publish(Statement::Recall(recall.clone()));
     assert_eq!(lender.flags(1), []);
     let again = preview(&lender, &recall);
@@ -129,11 +170,20 @@ fn a_recall_restores_the_flag_that_a_waiting_easing_has_withdrawn() {
         let recall = faulty_easing(&mut lender);
         wait(&mut lender, hours);
         let mut found = preview(&lender, &recall);
-        assert_eq!((found.flags, found.changes_evidence, found.replaced.len()), (1, true, 1));
-        let flag = Flag { case_ref: Some("L-1".to_owned()), ..found.replaced.remove(0).1 };
+        assert_eq!(
+            (found.flags, found.changes_evidence, found.replaced.len()),
+            (1, true, 1)
+        );
+        let flag = Flag {
+            case_ref: Some("L-1".to_owned()),
+            ..found.replaced.remove(0).1
+        };
         let seed = Some(Seed::new([4; 32]));
         let drafts = vec![
-            SaltedDraft { seed, ..SaltedDraft::new([8; 16], Statement::Recall(recall)) },
+            SaltedDraft {
+                seed,
+                ..SaltedDraft::new([8; 16], Statement::Recall(recall))
+            },
             SaltedDraft::new([9; 16], Statement::Flag(flag)),
         ];
         lender.now = day(21);
@@ -156,13 +206,21 @@ fn a_restore_respects_the_true_easings_before_and_after_the_faulty_one() {
 
 #[test]
 fn a_late_flag_is_retracted_whatever_the_cause_of_the_recall() {
-    for cause in [WithdrawCause::Other, WithdrawCause::Repaid, WithdrawCause::DisputeUpheld] {
+    for cause in [
+        WithdrawCause::Other,
+        WithdrawCause::Repaid,
+        WithdrawCause::DisputeUpheld,
+    ] {
         let (mut lender, _) = at_quota();
         let recall = faulty_easing(&mut lender);
         wait(&mut lender, 1);
         lender.publish(Statement::Recall(Recall { cause, ..recall }));
         assert!(
-            lender.evidence(1).flags.last().is_some_and(|it| it.retracted_at.is_some()),
+            lender
+                .evidence(1)
+                .flags
+                .last()
+                .is_some_and(|it| it.retracted_at.is_some()),
             "{cause}"
         );
     }
@@ -184,7 +242,12 @@ fn a_recall_withdraws_several_pages_of_late_flags() {
     lender.submit(book(overdue(95, 1)));
     let from = Some(lender.now);
     lender.submit(book(overdue(5, 5)));
-    let recall = Recall { from, to: Some(lender.now), rule_version: None, ..recall() };
+    let recall = Recall {
+        from,
+        to: Some(lender.now),
+        rule_version: None,
+        ..recall()
+    };
     lender = lender.configured(LoanSettings::default());
     wait(&mut lender, 30);
     assert_eq!(flags(&lender), 400);
@@ -220,7 +283,10 @@ fn withdrawing_a_recalled_late_flag_still_cancels_its_successor() {
         lender.report(overdue(95, 1));
         let recall = faulty_easing(&mut lender);
         wait(&mut lender, 1);
-        let late = lender.loan("L-1").and_then(|it| it.flag).expect("it is signed");
+        let late = lender
+            .loan("L-1")
+            .and_then(|it| it.flag)
+            .expect("it is signed");
         lender.report(overdue(6, 6));
         lender.publish(Statement::Recall(recall));
         if withdraws {
@@ -234,13 +300,24 @@ fn withdrawing_a_recalled_late_flag_still_cancels_its_successor() {
 #[test]
 fn erasing_a_flag_removes_its_delay() {
     let (mut lender, _) = at_quota();
-    let statement = lender.loan("L-1").and_then(|it| it.flag).expect("it is signed");
-    let rows =
-        |it: &Lender| it.lone.ledger.prefix(Column::Meta, b"loan-delay/").expect("memory").len();
+    let statement = lender
+        .loan("L-1")
+        .and_then(|it| it.flag)
+        .expect("it is signed");
+    let rows = |it: &Lender| {
+        it.lone
+            .ledger
+            .prefix(Column::Meta, b"loan-delay/")
+            .expect("memory")
+            .len()
+    };
     faulty_easing(&mut lender);
     assert_eq!(rows(&lender), 2);
     lender.publish(withdraw(statement));
-    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Law }));
+    lender.publish(Statement::Erase(Erase {
+        statement,
+        ground: EraseGround::Law,
+    }));
     assert_eq!(rows(&lender), 0);
 }
 
@@ -252,10 +329,19 @@ fn a_recall_on_another_feed_signs_nothing_here() {
     let recall = faulty_easing(&mut lender);
     wait(&mut lender, 1);
     let mut other = Lone::new(lender.lone.consortium.clone(), feed(0, 2));
-    other.step(lender.now, vec![lender.request(1, Statement::Recall(recall))]);
-    lender.step(vec![Input::Records { from: feed(1, 1).member, records: records(&other.ledger) }]);
+    other.step(
+        lender.now,
+        vec![lender.request(1, Statement::Recall(recall))],
+    );
+    lender.step(vec![Input::Records {
+        from: feed(1, 1).member,
+        records: records(&other.ledger),
+    }]);
     wait(&mut lender, 1);
-    assert_eq!((records(&other.ledger).len(), lender.flags(1)), (1, vec![Low]));
+    assert_eq!(
+        (records(&other.ledger).len(), lender.flags(1)),
+        (1, vec![Low])
+    );
 }
 
 #[test]
@@ -268,7 +354,10 @@ fn a_void_recall_does_not_cancel_a_waiting_flag() {
         // Two different first records make the other feed void.
         for _ in 0..=u8::from(is_void) {
             let mut other = Lone::new(lender.lone.consortium.clone(), feed(0, 2));
-            other.step(lender.now, vec![lender.request(1, Statement::Recall(recall.clone()))]);
+            other.step(
+                lender.now,
+                vec![lender.request(1, Statement::Recall(recall.clone()))],
+            );
             lender.step(vec![Input::Records {
                 from: feed(1, 1).member,
                 records: records(&other.ledger),

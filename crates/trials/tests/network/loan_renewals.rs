@@ -13,7 +13,10 @@ use crate::network::loan_history::{backfill, corrected};
 use crate::network::world::withdraw;
 
 pub(super) fn every(days: u16) -> LoanSettings {
-    LoanSettings { renew_every: Some(Span::from_days(days)), ..LoanSettings::default() }
+    LoanSettings {
+        renew_every: Some(Span::from_days(days)),
+        ..LoanSettings::default()
+    }
 }
 
 fn renewing() -> Lender {
@@ -33,13 +36,24 @@ fn daily_reports_are_all_kept_and_sign_once_per_interval_within_the_cap() {
                 (Stored, None, Measure::Review)
             );
             if night % interval == 0 {
-                assert_eq!((outcome.ids.len(), outcome.standing_flag), (1, None), "night {night}");
+                assert_eq!(
+                    (outcome.ids.len(), outcome.standing_flag),
+                    (1, None),
+                    "night {night}"
+                );
                 flag = Some(outcome.ids[0]);
             } else {
-                assert_eq!((outcome.ids.len(), outcome.standing_flag), (0, flag), "night {night}");
+                assert_eq!(
+                    (outcome.ids.len(), outcome.standing_flag),
+                    (0, flag),
+                    "night {night}"
+                );
             }
         }
-        assert_eq!(lender.loan("L-1").expect("it is stored").row.history.len(), 130);
+        assert_eq!(
+            lender.loan("L-1").expect("it is stored").row.history.len(),
+            130
+        );
     }
 }
 
@@ -48,7 +62,10 @@ fn any_news_signs_a_flag() {
     let (mut measure, mut version) = (overdue(96, 2), overdue(96, 2));
     measure.state.applied_measure = Measure::Freeze.number().into();
     version.state.rule_version = Some("v2".to_owned());
-    let passport = named(&[(IdType::IdNumber, 1), (IdType::Passport, 2)], overdue(96, 2));
+    let passport = named(
+        &[(IdType::IdNumber, 1), (IdType::Passport, 2)],
+        overdue(96, 2),
+    );
     for news in [overdue(65, 2), measure, version, passport] {
         let mut lender = renewing();
         lender.report(overdue(95, 1));
@@ -63,7 +80,11 @@ fn any_news_signs_a_flag() {
             _ => drop(lender.publish(repaid(1, "L-1"))),
         }
         lender.now = day(21);
-        assert_eq!(kinds(&lender.report(overdue(97, 21))), "CRITICAL", "event {event}");
+        assert_eq!(
+            kinds(&lender.report(overdue(97, 21))),
+            "CRITICAL",
+            "event {event}"
+        );
     }
 }
 
@@ -71,7 +92,12 @@ fn any_news_signs_a_flag() {
 fn a_covered_report_shares_the_fate_of_its_flag() {
     let mut lender = renewing();
     let flag = lender.report(overdue(95, 1)).ids[0];
-    for (as_of, result) in [(3, Stored), (3, Unchanged), (2, Superseded), (2, Superseded)] {
+    for (as_of, result) in [
+        (3, Stored),
+        (3, Unchanged),
+        (2, Superseded),
+        (2, Superseded),
+    ] {
         let outcome = lender.report(overdue(95, as_of));
         assert_eq!((outcome.result, outcome.ids), (result, vec![]));
     }
@@ -87,7 +113,11 @@ fn a_covered_report_shares_the_fate_of_its_flag() {
 
 #[test]
 fn later_reports_get_their_own_flag_when_the_covering_report_was_wrong() {
-    for wrong in [Some(corrected(report(Current, 1))), Some(report(ReportedInError, 1)), None] {
+    for wrong in [
+        Some(corrected(report(Current, 1))),
+        Some(report(ReportedInError, 1)),
+        None,
+    ] {
         let mut lender = renewing();
         let imports = [1, 2].map(|as_of| lender.import(vec![overdue(95, as_of)]));
         if let Some(wrong) = wrong {
@@ -126,10 +156,12 @@ fn the_same_flags_count_as_without_the_setting() {
             if dice.below(8) == 0 {
                 sent = named(&[(IdType::IdNumber, 1), (IdType::Passport, 2)], sent);
             }
-            let undone =
-                imports.len().checked_sub(1 + usize::try_from(dice.below(4)).expect("small"));
-            let undone: Option<[u64; 2]> =
-                undone.filter(|_| dice.below(5) == 0).map(|it| imports.remove(it));
+            let undone = imports
+                .len()
+                .checked_sub(1 + usize::try_from(dice.below(4)).expect("small"));
+            let undone: Option<[u64; 2]> = undone
+                .filter(|_| dice.below(5) == 0)
+                .map(|it| imports.remove(it));
             let ids = [0, 1].map(|index| {
                 lenders[index].now = day(today);
                 if let Some(ids) = undone {
@@ -147,8 +179,9 @@ fn the_same_flags_count_as_without_the_setting() {
                 sent.correction,
                 sent.borrower.len(),
             ));
-            let [plain, renewing] =
-                lenders.each_ref().map(|it| [1, 2].map(|tag| (it.flags(tag), it.history(tag).1)));
+            let [plain, renewing] = lenders
+                .each_ref()
+                .map(|it| [1, 2].map(|tag| (it.flags(tag), it.history(tag).1)));
             assert_eq!(plain, renewing, "seed {seed}: {log:?}");
         }
     }
@@ -158,8 +191,14 @@ fn the_same_flags_count_as_without_the_setting() {
 fn an_undo_does_not_revive_a_covering_flag_that_the_lender_has_ended() {
     let mut lender = renewing();
     let import = lender.import(vec![overdue(95, 1)]);
-    let statement = lender.report(overdue(96, 2)).standing_flag.expect("it is covered");
-    lender.publish(Statement::Withdraw(Withdraw { statement, cause: WithdrawCause::Other }));
+    let statement = lender
+        .report(overdue(96, 2))
+        .standing_flag
+        .expect("it is covered");
+    lender.publish(Statement::Withdraw(Withdraw {
+        statement,
+        cause: WithdrawCause::Other,
+    }));
     lender.undo(import);
     assert_eq!(lender.flags(1), []);
 }

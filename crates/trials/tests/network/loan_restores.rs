@@ -22,7 +22,10 @@ use crate::network::world::withdraw;
 
 /// A day later, on a backup from before the first report, with the records that a peer has returned.
 fn restored(lost: &Lender, settings: LoanSettings) -> Lender {
-    let mut lender = Lender { now: day(21), ..Lender::new(3) };
+    let mut lender = Lender {
+        now: day(21),
+        ..Lender::new(3)
+    };
     lender.step(vec![Input::Records {
         from: feed(1, 1).member,
         records: records(&lost.lone.ledger),
@@ -30,7 +33,10 @@ fn restored(lost: &Lender, settings: LoanSettings) -> Lender {
     let mut draft = Draft::new(&lender.lone.ledger);
     draft.put(
         MetaKey::Loss.bytes().to_vec(),
-        &LossRow { journaled: true, ..LossRow::of_restore(day(0).micros(), day(21).micros()) },
+        &LossRow {
+            journaled: true,
+            ..LossRow::of_restore(day(0).micros(), day(21).micros())
+        },
     );
     let loss = draft.into_changes();
     lender.lone.ledger.take(loss);
@@ -42,7 +48,10 @@ fn a_resent_report_does_not_flag_a_cleared_borrower() {
     let mut lost = Lender::new(3);
     let statement = lost.report(overdue(95, 5)).ids[0];
     lost.publish(withdraw(statement));
-    lost.publish(Statement::Erase(Erase { statement, ground: EraseGround::Law }));
+    lost.publish(Statement::Erase(Erase {
+        statement,
+        ground: EraseGround::Law,
+    }));
     for confirmation in [corrected(overdue(95, 5)), overdue(95, 21)] {
         let mut lender = restored(&lost, LoanSettings::default());
         for _ in 0..2 {
@@ -52,11 +61,21 @@ fn a_resent_report_does_not_flag_a_cleared_borrower() {
                 (NotInEffect, Some(LoanCaveat::BeforeRestore))
             );
         }
-        assert_eq!(lender.report(overdue(94, 4)).caveat, Some(LoanCaveat::BeforeRestore));
+        assert_eq!(
+            lender.report(overdue(94, 4)).caveat,
+            Some(LoanCaveat::BeforeRestore)
+        );
         lender.step(vec![Input::AcknowledgeLoss("resent".to_owned())]);
-        assert_eq!(lender.report(overdue(95, 5)).result, NotInEffect, "a later retry");
+        assert_eq!(
+            lender.report(overdue(95, 5)).result,
+            NotInEffect,
+            "a later retry"
+        );
         assert_eq!(lender.report(report(Sold, 6)).caveat, None);
-        assert_eq!(kinds(&lender.report(numbered("L-2", of_other(overdue(5, 5))))), "LOW");
+        assert_eq!(
+            kinds(&lender.report(numbered("L-2", of_other(overdue(5, 5))))),
+            "LOW"
+        );
         lender.report(corrected(report(Current, 1)));
         assert_eq!(lender.history(1), (0, None));
         assert_eq!(kinds(&lender.report(confirmation)), "CRITICAL");
@@ -69,7 +88,11 @@ fn resending_all_reports_never_changes_what_counts() {
         vec![overdue(95, 1), corrected(overdue(5, 1))],
         vec![overdue(5, 1), corrected(overdue(95, 1))],
         vec![overdue(5, 1), corrected(overdue(95, 1)), report(Current, 2)],
-        vec![overdue(95, 1), corrected(report(Current, 1)), overdue(35, 2)],
+        vec![
+            overdue(95, 1),
+            corrected(report(Current, 1)),
+            overdue(35, 2),
+        ],
         (1..20).map(|as_of| overdue(95, as_of)).collect(),
     ];
     for settings in [LoanSettings::default(), every(14)] {
@@ -113,7 +136,10 @@ fn the_undo_of_a_resent_import_lifts_the_flag_or_says_what_it_leaves() {
         let left = has_later_report.then(|| EffectWarning::Loan(LoanCaveat::FlagLeft(day(2))));
         assert_eq!(undo_warnings(&mut lender, import), Vec::from_iter(left));
         lender.undo(import);
-        assert_eq!(lender.counting(1), (Vec::from_iter(has_later_report.then_some(Critical)), 0));
+        assert_eq!(
+            lender.counting(1),
+            (Vec::from_iter(has_later_report.then_some(Critical)), 0)
+        );
     }
 }
 
@@ -134,7 +160,10 @@ fn the_undo_of_resent_activity_withdraws_it() {
         (lost.configured(LoanSettings::default()), 1),
     ] {
         let (file, mut author) = (
-            ImportFile { kind: ImportKind::Activity.into(), ..ImportFile::default() },
+            ImportFile {
+                kind: ImportKind::Activity.into(),
+                ..ImportFile::default()
+            },
             Actor::node(),
         );
         let WriteOutcome::Import(id) =
@@ -185,14 +214,20 @@ fn an_undo_says_that_a_returned_repayment_or_sale_stays() {
 
 /// Imports a list whose rows have one date.
 fn import_dated(lender: &mut Lender, list: &[LoanReport]) -> u64 {
-    let file = ImportFile { as_of: Some(list[0].state.as_of), ..ImportFile::default() };
+    let file = ImportFile {
+        as_of: Some(list[0].state.as_of),
+        ..ImportFile::default()
+    };
     let mut author = Actor::node();
     let WriteOutcome::Import(id) = lender.unsupervised(Write::StartImport(file), author.clone())
     else {
         unreachable!()
     };
     author.import = Some(id);
-    let rows = LoanBatch { author: author.clone(), ..batch(list.to_vec()) };
+    let rows = LoanBatch {
+        author: author.clone(),
+        ..batch(list.to_vec())
+    };
     lender.unsupervised(Write::Loans(rows), author);
     id
 }
@@ -211,7 +246,10 @@ fn an_undo_warns_of_the_repayments_and_sales_of_rows_that_were_not_resent() {
             }
             let import = import_dated(&mut lender, &list[..1]);
             let warnings = undo_warnings(&mut lender, import);
-            let warns = matches!(warnings[..], [EffectWarning::Loan(LoanCaveat::RepaymentLeft(_))]);
+            let warns = matches!(
+                warnings[..],
+                [EffectWarning::Loan(LoanCaveat::RepaymentLeft(_))]
+            );
             assert_eq!(warns, !is_flagged_again, "{wrong:?}: {warnings:?}");
         }
     }
@@ -228,7 +266,10 @@ fn an_undo_warns_of_the_flags_of_rows_that_were_not_resent() {
         let left = EffectWarning::Loan(LoanCaveat::ReturnedFlagsLeft(day(1)));
         assert_eq!(undo_warnings(&mut lender, id).contains(&left), resent == 1);
         lender.undo(id);
-        assert_eq!((lender.flags(1).len(), lender.flags(2).len()), (0, 2 - resent));
+        assert_eq!(
+            (lender.flags(1).len(), lender.flags(2).len()),
+            (0, 2 - resent)
+        );
     }
 }
 
@@ -239,10 +280,22 @@ fn a_recall_of_a_period_before_the_loss_warns_that_it_may_miss_late_flags() {
     let mut lender = restored(&lost, LoanSettings::default());
     lender.report(overdue(95, 5));
     for (end, warns) in [(19, true), (21, false)] {
-        let recall = Statement::Recall(Recall { to: Some(day(end)), ..recall() });
-        let Input::Write { request, .. } = lender.request(1, recall) else { unreachable!() };
-        let warnings = lender.previewed(*request).effect.expect("a preview has one").warnings;
-        assert_eq!(warnings.contains(&EffectWarning::Loan(LoanCaveat::RecallIncomplete)), warns);
+        let recall = Statement::Recall(Recall {
+            to: Some(day(end)),
+            ..recall()
+        });
+        let Input::Write { request, .. } = lender.request(1, recall) else {
+            unreachable!()
+        };
+        let warnings = lender
+            .previewed(*request)
+            .effect
+            .expect("a preview has one")
+            .warnings;
+        assert_eq!(
+            warnings.contains(&EffectWarning::Loan(LoanCaveat::RecallIncomplete)),
+            warns
+        );
     }
 }
 
@@ -253,18 +306,37 @@ fn an_undo_takes_over_a_resent_repeat_only_if_its_import_was_complete() {
     // A backend need not say how many changes it plans.
     for (changes, applied, expected) in [(2, 2, 0), (2, 1, 1), (0, 1, 1)] {
         let mut lender = restored(&Lender::new(3), LoanSettings::default());
-        let file = ImportFile { changes, ..ImportFile::default() };
+        let file = ImportFile {
+            changes,
+            ..ImportFile::default()
+        };
         let WriteOutcome::Import(id) = lender.unsupervised(Write::StartImport(file), Actor::node())
         else {
             unreachable!()
         };
-        let stored = ImportRow::find(&lender.lone.ledger, id).expect("memory").expect("it exists");
+        let stored = ImportRow::find(&lender.lone.ledger, id)
+            .expect("memory")
+            .expect("it exists");
         let (started_at, state) = (day(0).micros(), ImportState::Finished.into());
         let mut draft = Draft::new(&lender.lone.ledger);
         let key = [&b"import/"[..], &(!id).to_be_bytes()].concat();
-        draft.put(key, &ImportRow { started_at, state, applied, ..stored });
+        draft.put(
+            key,
+            &ImportRow {
+                started_at,
+                state,
+                applied,
+                ..stored
+            },
+        );
         let loss = LossRow::of_restore(day(0).micros(), day(21).micros());
-        draft.put(MetaKey::Loss.bytes().to_vec(), &LossRow { degrades: true, ..loss });
+        draft.put(
+            MetaKey::Loss.bytes().to_vec(),
+            &LossRow {
+                degrades: true,
+                ..loss
+            },
+        );
         let changes = draft.into_changes();
         lender.lone.ledger.take(changes);
         lender.now = day(23);
@@ -272,7 +344,10 @@ fn an_undo_takes_over_a_resent_repeat_only_if_its_import_was_complete() {
         let warnings = undo_warnings(&mut lender, id);
         lender.undo(id);
         assert_eq!([1, 2].map(|tag| lender.flags(tag).len()), [expected; 2]);
-        assert_eq!(warnings, vec![EffectWarning::Loan(LoanCaveat::RepeatLeft(repeat)); expected]);
+        assert_eq!(
+            warnings,
+            vec![EffectWarning::Loan(LoanCaveat::RepeatLeft(repeat)); expected]
+        );
         lender.undo(repeat);
         assert_eq!([1, 2].map(|tag| lender.flags(tag).len()), [0; 2]);
     }

@@ -4,7 +4,11 @@
 //! A failure names its seed; `PROPTEST_CASES=1` and that seed repeat it.
 
 // Small numbers made up for a test: none comes near the bounds of its type.
-#![allow(clippy::cast_possible_truncation, clippy::cast_possible_wrap, clippy::cast_sign_loss)]
+#![allow(
+    clippy::cast_possible_truncation,
+    clippy::cast_possible_wrap,
+    clippy::cast_sign_loss
+)]
 
 mod absent_at_start;
 mod acknowledging;

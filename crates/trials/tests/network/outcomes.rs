@@ -16,7 +16,14 @@ use crate::network::publishing::{answers, done};
 use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, withdraw};
 
 fn lone(quota: Option<(u64, &str)>) -> Lone {
-    Lone::new(Consortium::new(&Shape { members: 2, quota, ..Shape::default() }), feed(0, 1))
+    Lone::new(
+        Consortium::new(&Shape {
+            members: 2,
+            quota,
+            ..Shape::default()
+        }),
+        feed(0, 1),
+    )
 }
 
 fn publish(lone: &mut Lone, ms: i64, drafts: Vec<SaltedDraft>) -> Published {
@@ -30,7 +37,10 @@ fn one(lone: &mut Lone, ms: i64, statement: Statement) -> (StatementId, Statemen
 }
 
 fn no_effect(why: NoEffect, stands: StatementId) -> StatementOutcome {
-    StatementOutcome::NoEffect { why, stands: Some(stands) }
+    StatementOutcome::NoEffect {
+        why,
+        stands: Some(stands),
+    }
 }
 
 #[test]
@@ -40,11 +50,23 @@ fn a_withdrawal_of_what_was_replaced_names_what_stands() {
     assert_eq!(outcome, StatementOutcome::InEffect);
     let (second, _) = one(&mut lone, 10, flag(1, at(10)));
     let before = records(&lone.ledger).len();
-    let repaid = Statement::Withdraw(Withdraw { statement: first, cause: WithdrawCause::Repaid });
-    assert_eq!(one(&mut lone, 20, repaid), (first, no_effect(NoEffect::Replaced, second)));
+    let repaid = Statement::Withdraw(Withdraw {
+        statement: first,
+        cause: WithdrawCause::Repaid,
+    });
+    assert_eq!(
+        one(&mut lone, 20, repaid),
+        (first, no_effect(NoEffect::Replaced, second))
+    );
     assert_eq!(records(&lone.ledger).len(), before, "nothing is written");
-    assert_eq!(one(&mut lone, 30, withdraw(second)).1, StatementOutcome::InEffect);
-    let again = StatementOutcome::NoEffect { why: NoEffect::TakenBack, stands: None };
+    assert_eq!(
+        one(&mut lone, 30, withdraw(second)).1,
+        StatementOutcome::InEffect
+    );
+    let again = StatementOutcome::NoEffect {
+        why: NoEffect::TakenBack,
+        stands: None,
+    };
     assert_eq!(one(&mut lone, 40, withdraw(second)), (second, again));
 }
 
@@ -58,7 +80,10 @@ fn a_flag_that_is_over_does_not_end_the_one_that_stands() {
     // Flags for this reason live for 60 s.
     let old = flag(1, at(now - 60_000));
     for over in [expired, old] {
-        assert_eq!(one(&mut lone, now + 10, over), (stands, no_effect(NoEffect::Expired, stands)));
+        assert_eq!(
+            one(&mut lone, now + 10, over),
+            (stands, no_effect(NoEffect::Expired, stands))
+        );
     }
     // An earlier observation changes nothing, unless it weighs more.
     let older = one(&mut lone, now + 20, surely(90, now - 1_000));
@@ -66,21 +91,32 @@ fn a_flag_that_is_over_does_not_end_the_one_that_stands() {
     let graver = one(&mut lone, now + 20, surely(91, now - 1_000));
     assert_eq!(graver.1, StatementOutcome::InEffect);
     // Of somebody else there is nothing that it could harm.
-    assert_eq!(one(&mut lone, now + 30, flag(2, at(0))).1, StatementOutcome::InEffect);
+    assert_eq!(
+        one(&mut lone, now + 30, flag(2, at(0))).1,
+        StatementOutcome::InEffect
+    );
 }
 
 #[test]
 fn a_repaid_loan_that_is_reported_again_locks_nobody() {
     let case = |name: &str, ms| flag_of(|flag| flag.case_ref = Some(name.to_owned()), 1, at(ms));
-    let cure =
-        Statement::Cure(Cure { subject: subject(1), kind: CureKind::Repaid, case_ref: None });
+    let cure = Statement::Cure(Cure {
+        subject: subject(1),
+        kind: CureKind::Repaid,
+        case_ref: None,
+    });
     for repaid_by_cure in [true, false] {
         let mut lone = lone(None);
         let (raised, _) = one(&mut lone, 1_000, case("L-1", 500));
-        let repaid =
-            Statement::Withdraw(Withdraw { statement: raised, cause: WithdrawCause::Repaid });
-        let (settled, outcome) =
-            one(&mut lone, 2_000, if repaid_by_cure { cure.clone() } else { repaid });
+        let repaid = Statement::Withdraw(Withdraw {
+            statement: raised,
+            cause: WithdrawCause::Repaid,
+        });
+        let (settled, outcome) = one(
+            &mut lone,
+            2_000,
+            if repaid_by_cure { cure.clone() } else { repaid },
+        );
         assert_eq!(outcome, StatementOutcome::InEffect);
         // Last night's batch, which was made before.
         let again = one(&mut lone, 3_000, case("L-1", 500));
@@ -90,16 +126,31 @@ fn a_repaid_loan_that_is_reported_again_locks_nobody() {
             "by cure: {repaid_by_cure}"
         );
         let mut new = drafts(vec![case("L-1", 500)]);
-        new[0].terms = PublishOptions { is_new: true, ..PublishOptions::default() };
-        assert_eq!(publish(&mut lone, 3_500, new).outcomes, [StatementOutcome::InEffect]);
-        assert_eq!(one(&mut lone, 4_000, case("L-2", 500)).1, StatementOutcome::InEffect);
-        assert_eq!(one(&mut lone, 5_000, case("L-1", 2_500)).1, StatementOutcome::InEffect);
+        new[0].terms = PublishOptions {
+            is_new: true,
+            ..PublishOptions::default()
+        };
+        assert_eq!(
+            publish(&mut lone, 3_500, new).outcomes,
+            [StatementOutcome::InEffect]
+        );
+        assert_eq!(
+            one(&mut lone, 4_000, case("L-2", 500)).1,
+            StatementOutcome::InEffect
+        );
+        assert_eq!(
+            one(&mut lone, 5_000, case("L-1", 2_500)).1,
+            StatementOutcome::InEffect
+        );
     }
     // What was a mistake is corrected.
     let mut lone = lone(None);
     let (raised, _) = one(&mut lone, 1_000, case("L-1", 500));
     one(&mut lone, 2_000, withdraw(raised));
-    assert_eq!(one(&mut lone, 3_000, case("L-1", 500)).1, StatementOutcome::InEffect);
+    assert_eq!(
+        one(&mut lone, 3_000, case("L-1", 500)).1,
+        StatementOutcome::InEffect
+    );
 }
 
 #[test]
@@ -107,18 +158,30 @@ fn an_upheld_objection_settles_what_was_observed_before() {
     let mut lone = lone(None);
     let (raised, _) = one(&mut lone, 1_000, flag(1, at(500)));
     let mut other = RawSigner::new(&lone.consortium, feed(1, 1));
-    let dispute = Statement::Dispute(interlock_record::Dispute { flag: raised, ground: None });
+    let dispute = Statement::Dispute(interlock_record::Dispute {
+        flag: raised,
+        ground: None,
+    });
     lone.take(at(2_000), &[&other.sign(at(2_000), &[dispute])]);
-    let upheld = Statement::Resolve(Resolve { flag: raised, outcome: Outcome::Upheld });
+    let upheld = Statement::Resolve(Resolve {
+        flag: raised,
+        outcome: Outcome::Upheld,
+    });
     let (settled, _) = one(&mut lone, 3_000, upheld);
     let mut again = drafts(vec![flag(1, at(500))]);
-    again[0].terms = PublishOptions { is_new: true, ..PublishOptions::default() };
+    again[0].terms = PublishOptions {
+        is_new: true,
+        ..PublishOptions::default()
+    };
     let again = publish(&mut lone, 4_000, again);
     assert_eq!(
         (again.statements[0], again.outcomes[0]),
         (raised, no_effect(NoEffect::Upheld, settled))
     );
-    assert_eq!(one(&mut lone, 5_000, flag(1, at(4_500))).1, StatementOutcome::InEffect);
+    assert_eq!(
+        one(&mut lone, 5_000, flag(1, at(4_500))).1,
+        StatementOutcome::InEffect
+    );
 }
 
 #[test]
@@ -129,14 +192,22 @@ fn of_one_flag_twice_in_a_request_the_last_counts() {
     let request = Some(IdempotencyKey::new("k".to_owned(), Digest([1; 32])));
     let ask = |ticket| Input::publish(ticket, drafts(asked.clone()), request.clone());
     let first = done(&lone.step(at(0), vec![ask(1)]), 1).clone();
-    let [other, _, last] = first.statements[..] else { panic!("{first:?}") };
+    let [other, _, last] = first.statements[..] else {
+        panic!("{first:?}")
+    };
     assert_eq!(other, last);
     assert_eq!(first.outcomes[0], no_effect(NoEffect::Repeated, last));
-    let flags = records(&lone.ledger).iter().map(|record| record.header().flags).sum::<u32>();
+    let flags = records(&lone.ledger)
+        .iter()
+        .map(|record| record.header().flags)
+        .sum::<u32>();
     assert_eq!(flags, 2);
     // Who tries again is told the same.
     let again = done(&lone.step(at(10), vec![ask(2)]), 2).clone();
-    assert_eq!((again.statements, again.outcomes), (first.statements, first.outcomes));
+    assert_eq!(
+        (again.statements, again.outcomes),
+        (first.statements, first.outcomes)
+    );
 }
 
 #[test]
@@ -144,8 +215,14 @@ fn flags_over_the_quota_are_held_and_hold_no_others() {
     let mut lone = lone(Some((3, "10s")));
     let flags = |subjects: std::ops::Range<u8>| subjects.map(|it| flag(it, at(0))).collect();
     let ask = |ticket, statements| Input::publish(ticket, drafts(statements), None);
-    let step =
-        lone.step(at(0), vec![ask(1, flags(0..2)), ask(2, flags(2..5)), ask(3, flags(5..6))]);
+    let step = lone.step(
+        at(0),
+        vec![
+            ask(1, flags(0..2)),
+            ask(2, flags(2..5)),
+            ask(3, flags(5..6)),
+        ],
+    );
     let outcomes = |ticket| done(&step, ticket).outcomes.clone();
     assert_eq!(outcomes(1), [StatementOutcome::InEffect; 2]);
     assert_eq!(outcomes(2), [StatementOutcome::Held; 3]);
@@ -170,7 +247,9 @@ fn who_wants_no_held_flags_is_told_when_there_is_room() {
     let fits = StatementOutcome::InEffect;
     assert_eq!(done(&step, 1).outcomes, [fits, fits, fits, refused]);
     let step = lone.step(at(5_000), vec![ask(4..6)]);
-    let [(_, Err(error))] = &answers(&step)[..] else { panic!("{step:?}") };
+    let [(_, Err(error))] = &answers(&step)[..] else {
+        panic!("{step:?}")
+    };
     assert_eq!(*error, PublishRefused::OverQuota { room_at });
     let step = lone.step(at(10_000).plus(Span::from_millis(1)), vec![ask(4..6)]);
     assert_eq!(done(&step, 1).outcomes, [fits, fits]);
@@ -179,8 +258,13 @@ fn who_wants_no_held_flags_is_told_when_there_is_room() {
 /// The case of the last flag that was signed.
 fn signed_case(lone: &Lone) -> String {
     let record = records(&lone.ledger).pop().expect("it is written");
-    let (_, _, statement) = record.statements(NEWEST_RULES).next().expect("it has the flag");
-    let Ok(Statement::Flag(flag)) = statement else { panic!("{statement:?}") };
+    let (_, _, statement) = record
+        .statements(NEWEST_RULES)
+        .next()
+        .expect("it has the flag");
+    let Ok(Statement::Flag(flag)) = statement else {
+        panic!("{statement:?}")
+    };
     flag.case_ref.expect("it has a case")
 }
 
@@ -191,9 +275,16 @@ fn others_get_a_digest_of_a_case_number() {
         |name: &str, subject| flag_of(|flag| flag.case_ref = Some(name.to_owned()), subject, at(0));
     one(&mut lone, 0, case("13800138001", 1));
     let digest = signed_case(&lone);
-    assert!(digest.starts_with("sha256:") && digest.len() == 71, "{digest}");
+    assert!(
+        digest.starts_with("sha256:") && digest.len() == 71,
+        "{digest}"
+    );
     one(&mut lone, 10, case("13800138001", 2));
-    assert_ne!(signed_case(&lone), digest, "nobody sees that two borrowers have one case");
+    assert_ne!(
+        signed_case(&lone),
+        digest,
+        "nobody sees that two borrowers have one case"
+    );
     one(&mut lone, 20, case("13800138001", 1));
     assert_eq!(signed_case(&lone), digest);
 }

@@ -17,7 +17,11 @@ use interlock_trials::consortium::{Consortium, Shape, feed};
 use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_of, flag_on, id, withdraw};
 
 fn lone() -> Lone {
-    let shape = Shape { members: 4, group: 2, ..Shape::default() };
+    let shape = Shape {
+        members: 4,
+        group: 2,
+        ..Shape::default()
+    };
     Lone::new(Consortium::new(&shape), feed(0, 1))
 }
 
@@ -46,13 +50,25 @@ pub(crate) fn audited(
     key: Option<IdempotencyKey>,
     author: Actor,
 ) -> Input {
-    let write = Write::Statements { drafts, is_audited: true };
-    Input::write(ticket, WriteRequest { key, ..WriteRequest::new(write, author) })
+    let write = Write::Statements {
+        drafts,
+        is_audited: true,
+    };
+    Input::write(
+        ticket,
+        WriteRequest {
+            key,
+            ..WriteRequest::new(write, author)
+        },
+    )
 }
 
 pub(crate) fn response(step: &Step, ticket: u64) -> &WriteResponse {
     let response = step.effects.iter().find_map(|effect| match effect {
-        Effect::Written { ticket: of, response } if *of == ticket => Some(response),
+        Effect::Written {
+            ticket: of,
+            response,
+        } if *of == ticket => Some(response),
         _ => None,
     });
     response.expect("it was answered")
@@ -78,11 +94,16 @@ fn flags(count: usize) -> Vec<Statement> {
 
 /// The size of every record's body: statements, and bytes with their salts.
 fn bodies(lone: &Lone) -> Vec<(usize, usize)> {
-    let bodies = records(&lone.ledger).into_iter().map(|record| record.into_signed().body);
+    let bodies = records(&lone.ledger)
+        .into_iter()
+        .map(|record| record.into_signed().body);
     bodies
         .map(|body| {
             let bytes = body.iter().filter_map(|entry| entry.statement());
-            (body.len(), bytes.map(|bytes| bytes.len() + SALT_BYTES).sum())
+            (
+                body.len(),
+                bytes.map(|bytes| bytes.len() + SALT_BYTES).sum(),
+            )
         })
         .collect()
 }
@@ -102,10 +123,16 @@ fn callers_of_one_step_share_a_record_as_far_as_it_holds() {
     ];
     for (asked, expected) in cases {
         let mut lone = lone();
-        let inputs =
-            asked.iter().zip(1..).map(|(count, ticket)| ask(ticket, flags(*count))).collect();
+        let inputs = asked
+            .iter()
+            .zip(1..)
+            .map(|(count, ticket)| ask(ticket, flags(*count)))
+            .collect();
         let step = lone.step(at(0), inputs);
-        let sizes: Vec<usize> = bodies(&lone).iter().map(|(statements, _)| *statements).collect();
+        let sizes: Vec<usize> = bodies(&lone)
+            .iter()
+            .map(|(statements, _)| *statements)
+            .collect();
         assert_eq!(sizes, expected, "{asked:?}");
         assert_eq!(answers(&step).len(), asked.len(), "{asked:?}");
         // Each caller gets its own statements, in its own order.
@@ -113,10 +140,15 @@ fn callers_of_one_step_share_a_record_as_far_as_it_holds() {
             .iter()
             .flat_map(|record| (0..record.header().statements).map(|index| id(record, index)))
             .collect();
-        let told: Vec<StatementId> =
-            (1..=asked.len() as u64).flat_map(|n| done(&step, n).statements.clone()).collect();
+        let told: Vec<StatementId> = (1..=asked.len() as u64)
+            .flat_map(|n| done(&step, n).statements.clone())
+            .collect();
         assert_eq!(told, all, "{asked:?}");
-        let pushed = step.effects.iter().filter(|effect| matches!(effect, Effect::Push(_))).count();
+        let pushed = step
+            .effects
+            .iter()
+            .filter(|effect| matches!(effect, Effect::Push(_)))
+            .count();
         assert_eq!(pushed, expected.len());
     }
 }
@@ -129,7 +161,8 @@ fn bodies_are_cut_where_their_bytes_end() {
                 flag.case_ref = Some("c".repeat(128));
                 flag.rule_version = Some("v".repeat(64));
                 flag.derived_from = vec![StatementId([n as u8; 32]); 1];
-                flag.derived_from.extend((0..15).map(|m| StatementId([m; 32])));
+                flag.derived_from
+                    .extend((0..15).map(|m| StatementId([m; 32])));
             },
             1,
             at(0),
@@ -145,7 +178,9 @@ fn bodies_are_cut_where_their_bytes_end() {
     let bodies = bodies(&lone);
     assert_eq!(bodies[0].0, fit);
     assert!(
-        bodies.iter().all(|(count, bytes)| *count <= MAX_STATEMENTS && *bytes <= MAX_BODY_BYTES)
+        bodies
+            .iter()
+            .all(|(count, bytes)| *count <= MAX_STATEMENTS && *bytes <= MAX_BODY_BYTES)
     );
     assert_eq!(bodies.iter().map(|(count, _)| count).sum::<usize>(), asked);
 }
@@ -158,14 +193,29 @@ fn a_write_tried_again_is_one_write() {
     let step = lone.step(at(0), vec![again(1), ask(2, flags(1)), again(3)]);
     let first = done(&step, 1).clone();
     assert_eq!(first.repeated, Repeated::No);
-    assert_eq!(done(&step, 3), &Published { repeated: Repeated::Yes, ..first.clone() });
+    assert_eq!(
+        done(&step, 3),
+        &Published {
+            repeated: Repeated::Yes,
+            ..first.clone()
+        }
+    );
     let step = lone.step(at(1), vec![again(4)]);
     assert_eq!(done(&step, 4).statements, first.statements);
     assert!(step.changes.is_empty());
     lone.reopen();
     let step = lone.step(at(2), vec![again(5)]);
-    assert_eq!(done(&step, 5), &Published { repeated: Repeated::Yes, ..first });
-    assert_eq!(bodies(&lone).iter().map(|(count, _)| count).sum::<usize>(), 3);
+    assert_eq!(
+        done(&step, 5),
+        &Published {
+            repeated: Repeated::Yes,
+            ..first
+        }
+    );
+    assert_eq!(
+        bodies(&lone).iter().map(|(count, _)| count).sum::<usize>(),
+        3
+    );
 }
 
 #[test]
@@ -173,7 +223,11 @@ fn a_key_used_for_something_else_is_refused() {
     let mut lone = lone();
     let step = lone.step(
         at(0),
-        vec![ask_as(1, "k", 1, flags(1)), ask_as(2, "k", 2, flags(1)), ask_as(3, "l", 2, flags(1))],
+        vec![
+            ask_as(1, "k", 1, flags(1)),
+            ask_as(2, "k", 2, flags(1)),
+            ask_as(3, "l", 2, flags(1)),
+        ],
     );
     assert_eq!(refused(&step, 2), &PublishRefused::KeyReused);
     assert_eq!(done(&step, 3).repeated, Repeated::No);
@@ -185,7 +239,10 @@ fn a_request_that_was_refused_may_be_tried_again() {
     let mut lone = lone();
     let unknown = vec![withdraw(StatementId([1; 32]))];
     let step = lone.step(at(0), vec![ask_as(1, "k", 1, unknown)]);
-    assert!(matches!(refused(&step, 1), PublishRefused::UnknownTarget { index: 0, .. }));
+    assert!(matches!(
+        refused(&step, 1),
+        PublishRefused::UnknownTarget { index: 0, .. }
+    ));
     assert!(step.changes.is_empty(), "nothing has changed");
     let step = lone.step(at(0), vec![ask_as(2, "k", 2, flags(1))]);
     assert_eq!(done(&step, 2).repeated, Repeated::No);
@@ -194,13 +251,22 @@ fn a_request_that_was_refused_may_be_tried_again() {
 #[test]
 fn nothing_to_publish_is_answered_too() {
     let mut lone = lone();
-    let step =
-        lone.step(at(0), vec![ask(1, Vec::new()), ask(2, flags(1)), ask_as(3, "k", 1, vec![])]);
+    let step = lone.step(
+        at(0),
+        vec![
+            ask(1, Vec::new()),
+            ask(2, flags(1)),
+            ask_as(3, "k", 1, vec![]),
+        ],
+    );
     assert_eq!(answers(&step).len(), 3);
     assert!(matches!(refused(&step, 1), PublishRefused::Seal(_)));
     assert_eq!(done(&step, 2).statements.len(), 1);
     // With an idempotency key, the answer is remembered.
-    assert_eq!((done(&step, 3).statements.len(), done(&step, 3).sequence), (0, 0));
+    assert_eq!(
+        (done(&step, 3).statements.len(), done(&step, 3).sequence),
+        (0, 0)
+    );
 }
 
 #[test]
@@ -229,11 +295,17 @@ fn what_would_be_inert_is_refused_whole() {
     for (statement, expected) in cases {
         let step = lone.step(at(10), vec![ask(1, vec![flag(5, at(0)), statement])]);
         let text = refused(&step, 1).to_string();
-        assert!(text.starts_with("statement 1: ") && text.contains(expected), "{text}");
+        assert!(
+            text.starts_with("statement 1: ") && text.contains(expected),
+            "{text}"
+        );
         assert!(step.changes.is_empty());
     }
     assert_eq!(lone.ledger, before);
-    let step = lone.step(at(10), vec![ask(1, vec![dispute(id(&of_stranger, 0)), withdraw(own)])]);
+    let step = lone.step(
+        at(10),
+        vec![ask(1, vec![dispute(id(&of_stranger, 0)), withdraw(own)])],
+    );
     assert_eq!(done(&step, 1).statements.len(), 2);
 }
 
@@ -246,7 +318,9 @@ fn a_flag_that_the_clock_was_set_back_under_is_observed_when_it_is_signed() {
     assert_eq!(done(&step, 1).time, at(700));
     let record = records(&lone.ledger).pop().expect("it is written");
     for (_, _, statement) in record.statements(NEWEST_RULES) {
-        let Ok(Statement::Flag(flag)) = statement else { panic!("{statement:?}") };
+        let Ok(Statement::Flag(flag)) = statement else {
+            panic!("{statement:?}")
+        };
         assert_eq!(flag.observed_at, at(700));
     }
 }
@@ -257,7 +331,10 @@ fn a_clock_set_back_is_bridged_by_a_little_and_refused_by_much() {
     let first = lone.step(at(1_000), vec![ask(1, flags(1))]);
     let first = done(&first, 1).time;
     let step = lone.step(at(700), vec![ask(2, flags(1))]);
-    assert_eq!(done(&step, 2).time.since(first), Span::from_micros(1).expect("short"));
+    assert_eq!(
+        done(&step, 2).time.since(first),
+        Span::from_micros(1).expect("short")
+    );
     let step = lone.step(at(400), vec![ask(3, flags(1))]);
     assert!(matches!(refused(&step, 3), PublishRefused::NotSigning(_)));
 }
@@ -280,7 +357,13 @@ fn raise(lone: &mut Lone, now: Time, requests: Vec<Vec<Statement>>) -> Vec<bool>
 fn a_node_flags_a_subject_so_often_a_day_and_no_more() {
     let mut lone = lone();
     // Of flags that are no echoes, only one of a request counts.
-    let echo = |time| flag_of(|flag| flag.derived_from = vec![StatementId([9; 32])], 1, time);
+    let echo = |time| {
+        flag_of(
+            |flag| flag.derived_from = vec![StatementId([9; 32])],
+            1,
+            time,
+        )
+    };
     let flags = |count: usize, time| vec![echo(time); count];
     let most = MAX_FLAGS_ON_SUBJECT_A_DAY as usize;
     // Other members' flags do not count.
@@ -294,19 +377,36 @@ fn a_node_flags_a_subject_so_often_a_day_and_no_more() {
     }
     let now = at(300_000);
     let other_subject = vec![flag(2, now)];
-    let requests =
-        vec![flags(left - 3, now), flags(4, now), flags(2, now), flags(2, now), other_subject];
+    let requests = vec![
+        flags(left - 3, now),
+        flags(4, now),
+        flags(2, now),
+        flags(2, now),
+        other_subject,
+    ];
     let done = raise(&mut lone, now, requests);
-    assert_eq!(done, [true, false, true, false, true], "a request is written wholly or not at all");
+    assert_eq!(
+        done,
+        [true, false, true, false, true],
+        "a request is written wholly or not at all"
+    );
     lone.reopen();
     let now = at(300_001);
     assert_eq!(
-        raise(&mut lone, now, vec![flags(2, now), flags(1, now), flags(1, now)]),
+        raise(
+            &mut lone,
+            now,
+            vec![flags(2, now), flags(1, now), flags(1, now)]
+        ),
         [false, true, false]
     );
     let tomorrow = at(86_400_000);
     assert_eq!(
-        raise(&mut lone, tomorrow, vec![flags(most, tomorrow), flags(1, tomorrow)]),
+        raise(
+            &mut lone,
+            tomorrow,
+            vec![flags(most, tomorrow), flags(1, tomorrow)]
+        ),
         [true, false]
     );
 }

@@ -22,7 +22,10 @@ fn rows(ledger: &MemoryLedger, column: Column) -> Vec<Row> {
 }
 
 fn rebuilt() -> impl Iterator<Item = Column> {
-    Column::ALL.iter().copied().filter(|column| column.origin() == Origin::Rebuilt)
+    Column::ALL
+        .iter()
+        .copied()
+        .filter(|column| column.origin() == Origin::Rebuilt)
 }
 
 /// Makes a ledger whole as a node does at its start. Now and then the node is killed meanwhile.
@@ -53,12 +56,14 @@ fn rebuild(
 }
 
 fn decided(ledger: &MemoryLedger) -> BTreeMap<Vec<u8>, Vec<(i64, u32)>> {
-    let scopes = rows(ledger, Column::Decisions).into_iter().filter_map(|(key, value)| {
-        let row = <DecisionRow as StoredRow>::decode(&value).expect("a row");
-        let steps = row.consortium.unwrap_or_default().transitions;
-        let steps: Vec<_> = steps.iter().map(|step| (step.at, step.to)).collect();
-        (!steps.is_empty()).then_some((key, steps))
-    });
+    let scopes = rows(ledger, Column::Decisions)
+        .into_iter()
+        .filter_map(|(key, value)| {
+            let row = <DecisionRow as StoredRow>::decode(&value).expect("a row");
+            let steps = row.consortium.unwrap_or_default().transitions;
+            let steps: Vec<_> = steps.iter().map(|step| (step.at, step.to)).collect();
+            (!steps.is_empty()).then_some((key, steps))
+        });
     scopes.collect()
 }
 
@@ -89,9 +94,10 @@ fn a_restored_record_that_its_member_did_not_sign_is_refused() {
             let changes = draft.into_changes();
             let mut ledger = good.clone();
             ledger.commit(&changes);
-            let opening = network
-                .consortium()
-                .opening(feed(0, 1), SigningPrecondition::Careful { last_signed: None });
+            let opening = network.consortium().opening(
+                feed(0, 1),
+                SigningPrecondition::Careful { last_signed: None },
+            );
             let mut replica = Replica::open(&ledger, opening).expect("opens");
             let refused = loop {
                 match replica.rebuild(&ledger, network.clock(member)) {
@@ -100,7 +106,10 @@ fn a_restored_record_that_its_member_did_not_sign_is_refused() {
                     Err(fault) => break fault.to_string(),
                 }
             };
-            assert!(refused.contains("is not what its member signed"), "{refused}");
+            assert!(
+                refused.contains("is not what its member signed"),
+                "{refused}"
+            );
         }
     }
 }

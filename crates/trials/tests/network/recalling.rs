@@ -25,7 +25,13 @@ fn tag(number: usize) -> SubjectTag {
 
 fn recall(from: Option<Time>, to: Option<Time>) -> Statement {
     let cause = WithdrawCause::SystemFault;
-    Statement::Recall(Recall { from, to, rule_version: None, reason: None, cause })
+    Statement::Recall(Recall {
+        from,
+        to,
+        rule_version: None,
+        reason: None,
+        cause,
+    })
 }
 
 /// The flags of two members on everybody, which lock, and the signer of the first member's feed.
@@ -62,7 +68,10 @@ fn finish(lone: &mut Lone) -> usize {
     let mut steps = 0;
     while lone.replica.is_revisiting() {
         let step = lone.tick(now());
-        let decided = step.changes.iter().filter(|(column, ..)| *column == Column::Decisions);
+        let decided = step
+            .changes
+            .iter()
+            .filter(|(column, ..)| *column == Column::Decisions);
         assert!(decided.count() <= MOST_DECIDED, "in one step");
         steps += 1;
         assert!(steps < 100, "it does not end");
@@ -73,7 +82,10 @@ fn finish(lone: &mut Lone) -> usize {
 
 /// Whether an older program must not open the ledger: it would drop what is left to be done.
 fn is_for_newer_programs(lone: &Lone) -> bool {
-    let format = lone.ledger.get(Column::Meta, MetaKey::Format.bytes()).expect("memory");
+    let format = lone
+        .ledger
+        .get(Column::Meta, MetaKey::Format.bytes())
+        .expect("memory");
     let format = format.map(|bytes| u32::from_be_bytes(bytes.try_into().expect("a number")));
     Feature::UnfinishedRecall.is_in(format.unwrap_or(BASE_FORMAT))
 }
@@ -91,9 +103,20 @@ fn a_large_recall_takes_several_steps_and_is_told_once() {
     assert_eq!(locks(&lone.replica), FLAGGED as u64);
     let recalled = signer.sign(at(3_000), &[recall(None, None)]);
     let step = lone.take(now(), &[&recalled]);
-    let decided = step.changes.iter().filter(|(column, ..)| *column == Column::Decisions).count();
-    assert!((1..=MOST_DECIDED).contains(&decided), "{decided} subjects in one step");
-    assert_eq!(locks(&lone.replica), (FLAGGED - decided) as u64, "the others are still locked");
+    let decided = step
+        .changes
+        .iter()
+        .filter(|(column, ..)| *column == Column::Decisions)
+        .count();
+    assert!(
+        (1..=MOST_DECIDED).contains(&decided),
+        "{decided} subjects in one step"
+    );
+    assert_eq!(
+        locks(&lone.replica),
+        (FLAGGED - decided) as u64,
+        "the others are still locked"
+    );
     assert!(is_for_newer_programs(&lone));
     assert!(finish(&mut lone) >= FLAGGED / MOST_DECIDED);
     assert_eq!(locks(&lone.replica), 0);
@@ -116,13 +139,18 @@ fn killed_at_any_step_a_recall_ends_where_it_would_have_ended() {
     };
     let mut undisturbed = begun();
     let steps = finish(&mut undisturbed);
-    assert_eq!(locks(&undisturbed.replica), (FLAGGED - 9 * FLAGS_A_RECORD) as u64);
+    assert_eq!(
+        locks(&undisturbed.replica),
+        (FLAGGED - 9 * FLAGS_A_RECORD) as u64
+    );
     for killed in 0..steps {
         let mut lone = begun();
         (0..killed).for_each(|_| drop(lone.tick(now())));
         // What this step would have changed is lost.
         let inputs = vec![interlock_engine::replica::Input::Tick];
-        lone.replica.step(&lone.ledger, now(), inputs).expect("memory does not fail");
+        lone.replica
+            .step(&lone.ledger, now(), inputs)
+            .expect("memory does not fail");
         lone.reopen_unasked(SigningPrecondition::Careful { last_signed: None });
         finish(&mut lone);
         assert!(lone.ledger == undisturbed.ledger, "killed in step {killed}");
@@ -133,7 +161,10 @@ fn killed_at_any_step_a_recall_ends_where_it_would_have_ended() {
 fn whenever_it_comes(
     said: impl Fn(&mut RawSigner, &Consortium, &[VerifiedRecord]) -> VerifiedRecord,
 ) -> Verdicts {
-    let consortium = Consortium::new(&Shape { feeds: 2, ..Shape::default() });
+    let consortium = Consortium::new(&Shape {
+        feeds: 2,
+        ..Shape::default()
+    });
     let (mut signer, records) = locked(&consortium);
     let recalled = signer.sign(at(3_000), &[recall(None, None)]);
     let other = said(&mut signer, &consortium, &records);
@@ -158,11 +189,17 @@ fn whenever_it_comes(
 fn what_is_said_meanwhile_counts_as_it_would_have_before_or_after() {
     let last = FLAGGED - 1;
     let later = whenever_it_comes(|signer, _, _| {
-        signer.sign(at(3_500), &[flag_of(|flag| flag.subject = tag(last), 1, at(3_500))])
+        signer.sign(
+            at(3_500),
+            &[flag_of(|flag| flag.subject = tag(last), 1, at(3_500))],
+        )
     });
     let earlier = whenever_it_comes(|_, consortium, _| {
         let mut second_feed = RawSigner::new(consortium, feed(0, 2));
-        second_feed.sign(at(2_500), &[flag_of(|flag| flag.subject = tag(last), 1, at(2_500))])
+        second_feed.sign(
+            at(2_500),
+            &[flag_of(|flag| flag.subject = tag(last), 1, at(2_500))],
+        )
     });
     assert_ne!(later, earlier, "the recall names one of them");
     whenever_it_comes(|signer, _, records| {
@@ -172,7 +209,10 @@ fn what_is_said_meanwhile_counts_as_it_would_have_before_or_after() {
     whenever_it_comes(|signer, _, _| signer.sign(at(3_500), &[recall(None, Some(at(9)))]));
     whenever_it_comes(|_, consortium, records| {
         let flags = &records[records.len() - 2];
-        let dispute = Dispute { flag: id(flags, FLAGS_A_RECORD as u32 - 1), ground: None };
+        let dispute = Dispute {
+            flag: id(flags, FLAGS_A_RECORD as u32 - 1),
+            ground: None,
+        };
         RawSigner::new(consortium, feed(2, 1)).sign(at(3_500), &[Statement::Dispute(dispute)])
     });
 }
@@ -185,7 +225,10 @@ fn a_flag_whose_content_comes_after_its_recall_is_recalled() {
     let recalled = signer.sign(at(100), &[recall(None, None)]);
     let other = RawSigner::new(&consortium, feed(1, 1)).sign(at(1), &[flag(1, at(1))]);
     let expected = {
-        let mut lone = took(&consortium, &[flagged.clone(), recalled.clone(), other.clone()]);
+        let mut lone = took(
+            &consortium,
+            &[flagged.clone(), recalled.clone(), other.clone()],
+        );
         finish(&mut lone);
         verdicts(&lone.ledger)
     };

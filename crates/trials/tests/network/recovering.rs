@@ -26,7 +26,12 @@ pub(super) fn content_pull(effects: &[Effect]) -> Option<(u64, Vec<RequestedRang
 
 fn consortium(members: u32) -> Consortium {
     let policy = POLICY.replace("version = 1", "version = 2");
-    Consortium::new(&Shape { members, feeds: 2, policy: &policy, ..Shape::default() })
+    Consortium::new(&Shape {
+        members,
+        feeds: 2,
+        policy: &policy,
+        ..Shape::default()
+    })
 }
 
 /// Applications in the second feed of m0, each followed by a flag.
@@ -48,7 +53,9 @@ fn applications(consortium: &Consortium, count: u32, observed_at: Time) -> Vec<V
             flag,
         ]
     });
-    pairs.map(|statement| signer.sign(signer.earliest(observed_at), &[statement])).collect()
+    pairs
+        .map(|statement| signer.sign(signer.earliest(observed_at), &[statement]))
+        .collect()
 }
 
 fn aged(consortium: &Consortium, count: u32) -> Vec<VerifiedRecord> {
@@ -71,7 +78,13 @@ fn a_restored_member_gets_more_applications_back_than_a_pull_has_ranges() {
             network.set_released(member(0));
         }
         let records = applications(network.consortium(), 1_100, at(0));
-        network.inject(member(0), vec![Input::Records { from: member(0), records }]);
+        network.inject(
+            member(0),
+            vec![Input::Records {
+                from: member(0),
+                records,
+            }],
+        );
         network.run(secs(8));
         let backup = restored(network.ledger(member(1)), &mut erase_activities);
         network.restore(member(1), backup, Memory::Kept);
@@ -90,13 +103,23 @@ fn a_new_member_learns_from_a_majority_that_old_applications_are_gone() {
         let mut network = Network::new(consortium, Faults::NONE, 2);
         (0..released).for_each(|number| network.set_released(member(number)));
         let records = aged(network.consortium(), 90);
-        network.inject(member(0), vec![Input::Records { from: member(0), records }]);
+        network.inject(
+            member(0),
+            vec![Input::Records {
+                from: member(0),
+                records,
+            }],
+        );
         network.run(secs(20));
         network.kill(member(1));
         network.restore(member(2), MemoryLedger::default(), Memory::Lost);
         network.run(secs(20));
         let progress = network.replica(member(2)).content_progress(network.now());
-        let answers: Vec<_> = progress.peers.iter().map(|it| (it.member, it.answered)).collect();
+        let answers: Vec<_> = progress
+            .peers
+            .iter()
+            .map(|it| (it.member, it.answered))
+            .collect();
         assert_eq!(answers, [(member(0), progress.generation)]);
         assert_eq!(progress.missing, 90, "one of two groups is no majority");
         network.restart(member(1));
@@ -113,10 +136,17 @@ fn joining(records: &[VerifiedRecord]) -> Lone {
 }
 
 fn answer(from: u32, ticket: u64, ended: PullEnd, confirmed: &[RequestedRange]) -> Vec<Input> {
-    let confirmed = confirmed.iter().map(|it| (it.range.feed, it.range.last)).collect();
+    let confirmed = confirmed
+        .iter()
+        .map(|it| (it.range.feed, it.range.last))
+        .collect();
     vec![Input::ContentPulled {
         from: member(from),
-        answer: ContentAnswer { ticket, ended, confirmed },
+        answer: ContentAnswer {
+            ticket,
+            ended,
+            confirmed,
+        },
     }]
 }
 
@@ -159,7 +189,10 @@ fn a_failed_pull_is_no_answer_and_is_repeated() {
     let mut lone = joining(&aged(&consortium(5), 3));
     let state = |lone: &Lone| {
         let progress = lone.replica.content_progress(at(3_000));
-        (progress.peers[0].answered == progress.generation, progress.peers[0].is_stalled)
+        (
+            progress.peers[0].answered == progress.generation,
+            progress.peers[0].is_stalled,
+        )
     };
     let step = lone.step(at(1_000), vec![Input::Dialled(member(0))]);
     let (ticket, ranges) = content_pull(&step.effects).expect("it is asked");
@@ -168,11 +201,18 @@ fn a_failed_pull_is_no_answer_and_is_repeated() {
     let (again, same) = content_pull(&lone.tick(at(2_200)).effects).expect("it is asked again");
     assert_eq!(same, ranges);
     lone.step(at(2_300), answer(0, ticket, PullEnd::Complete, &ranges));
-    assert_eq!(state(&lone), (false, true), "that was the answer to an earlier pull");
+    assert_eq!(
+        state(&lone),
+        (false, true),
+        "that was the answer to an earlier pull"
+    );
     lone.step(at(2_400), answer(0, again, PullEnd::Complete, &ranges));
     assert_eq!(state(&lone), (true, false));
     assert_eq!(content_pull(&lone.tick(at(12_000)).effects), None);
-    assert!(content_pull(&lone.tick(at(12_400)).effects).is_some(), "it may have the content now");
+    assert!(
+        content_pull(&lone.tick(at(12_400)).effects).is_some(),
+        "it may have the content now"
+    );
 }
 
 /// Otherwise it could keep a restored node degraded indefinitely.
@@ -180,14 +220,21 @@ fn a_failed_pull_is_no_answer_and_is_repeated() {
 fn a_peer_cannot_prolong_its_pass_by_adding_holes() {
     let records = aged(&consortium(5), 40);
     let mut lone = joining(&records[..8]);
-    lone.replica =
-        lone.replica.with_limits(BatchLimits { pull_statements: 2, ..BatchLimits::DEFAULT });
+    lone.replica = lone.replica.with_limits(BatchLimits {
+        pull_statements: 2,
+        ..BatchLimits::DEFAULT
+    });
     let generation = lone.replica.content_progress(at(0)).generation;
     let mut step = lone.step(at(1_000), vec![Input::Dialled(member(0))]);
     for (second, more) in (2..).zip(records[8..].chunks(4)).take(3) {
-        let Some((ticket, _)) = content_pull(&step.effects) else { break };
+        let Some((ticket, _)) = content_pull(&step.effects) else {
+            break;
+        };
         lone.take(at(second * 1_000), &more.iter().collect::<Vec<_>>());
-        step = lone.step(at(second * 1_000), answer(0, ticket, PullEnd::Complete, &[]));
+        step = lone.step(
+            at(second * 1_000),
+            answer(0, ticket, PullEnd::Complete, &[]),
+        );
     }
     assert!(lone.replica.content_progress(at(4_000)).peers[0].answered >= generation);
 }
@@ -204,15 +251,29 @@ fn a_peer_is_not_stalled_while_it_delivers_and_is_then_asked_only_about_new_hole
     let (ticket, _) = content_pull(&step.effects).expect("it is asked");
     let is_stalled = |lone: &Lone, ms| lone.replica.content_progress(at(ms)).peers[0].is_stalled;
     assert!(is_stalled(&lone, 7_000));
-    lone.step(at(5_000), vec![Input::Records { from: member(0), records: whole[..1].to_vec() }]);
+    lone.step(
+        at(5_000),
+        vec![Input::Records {
+            from: member(0),
+            records: whole[..1].to_vec(),
+        }],
+    );
     assert!(!is_stalled(&lone, 7_000));
 
     // A released node confirms nothing.
     lone.step(at(7_000), answer(0, ticket, PullEnd::Complete, &[]));
-    let step = lone
-        .step(at(8_000), vec![Input::Records { from: member(0), records: stripped[8..].to_vec() }]);
+    let step = lone.step(
+        at(8_000),
+        vec![Input::Records {
+            from: member(0),
+            records: stripped[8..].to_vec(),
+        }],
+    );
     let (_, ranges) = content_pull(&step.effects).expect("there is a new hole");
-    assert_eq!(ranges.iter().map(|it| it.range.first).collect::<Vec<_>>(), [9]);
+    assert_eq!(
+        ranges.iter().map(|it| it.range.first).collect::<Vec<_>>(),
+        [9]
+    );
 }
 
 #[test]
@@ -226,8 +287,17 @@ fn a_trickle_of_content_excuses_a_peer_for_five_minutes() {
     lone.step(at(1_000), vec![Input::Dialled(member(0))]);
     for (ms, record, is_stalled) in [(299_000, &whole[0], false), (305_000, &whole[2], true)] {
         let missing = lone.replica.missing_statements();
-        lone.step(at(ms), vec![Input::Records { from: member(0), records: vec![record.clone()] }]);
+        lone.step(
+            at(ms),
+            vec![Input::Records {
+                from: member(0),
+                records: vec![record.clone()],
+            }],
+        );
         assert!(lone.replica.missing_statements() < missing);
-        assert_eq!(lone.replica.content_progress(at(ms + 1_000)).peers[0].is_stalled, is_stalled);
+        assert_eq!(
+            lone.replica.content_progress(at(ms + 1_000)).peers[0].is_stalled,
+            is_stalled
+        );
     }
 }

@@ -21,13 +21,21 @@ use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_on, id, secs
 const DAY: i64 = 86_400_000;
 
 fn replica(quota: Option<(u64, &str)>) -> Lone {
-    Lone::new(Consortium::new(&Shape { quota, ..Shape::default() }), feed(3, 1))
+    Lone::new(
+        Consortium::new(&Shape {
+            quota,
+            ..Shape::default()
+        }),
+        feed(3, 1),
+    )
 }
 
 /// Replaces the replica as a takeover does. No peer has answered the new one.
 fn take_over(lone: &mut Lone, settings: LocalSettings, last_run: Time) {
     let last_signed = head_of(&lone.ledger, lone.feed).expect("memory does not fail");
-    let opening = lone.consortium.opening(lone.feed, SigningPrecondition::Resumed { last_signed });
+    let opening = lone
+        .consortium
+        .opening(lone.feed, SigningPrecondition::Resumed { last_signed });
     lone.replica = Replica::open(&lone.ledger, opening)
         .and_then(|replica| replica.with_settings(&lone.ledger, settings))
         .expect("opens")
@@ -44,10 +52,14 @@ fn publish(
     statements: Vec<Statement>,
 ) -> Result<Published, PublishRefused> {
     let input = Input::publish(1, drafts(statements), None);
-    let answer = lone.step(now, vec![input]).effects.into_iter().find_map(|effect| match effect {
-        Effect::Written { response, .. } => response.published(),
-        _ => None,
-    });
+    let answer = lone
+        .step(now, vec![input])
+        .effects
+        .into_iter()
+        .find_map(|effect| match effect {
+            Effect::Written { response, .. } => response.published(),
+            _ => None,
+        });
     answer.expect("every request is answered")
 }
 
@@ -59,7 +71,12 @@ fn it_signs_at_once_after_weeks_without_a_journal_entry() {
     lone.tick(at(40 * DAY));
     resume(&mut lone);
     let now = at(40 * DAY + 3_000);
-    assert_eq!(publish(&mut lone, now, vec![flag(2, now)]).expect("signed").sequence, 2);
+    assert_eq!(
+        publish(&mut lone, now, vec![flag(2, now)])
+            .expect("signed")
+            .sequence,
+        2
+    );
     assert_eq!(lone.replica.horizon(now), now);
 }
 
@@ -73,7 +90,10 @@ fn a_clock_far_from_the_predecessors_needs_confirmation() {
         resume(&mut lone);
         let now = at(40 * DAY + off);
         lone.tick(now);
-        assert!(matches!(lone.replica.not_signing(now), Some(NotSigning::Clock(_))), "{off}");
+        assert!(
+            matches!(lone.replica.not_signing(now), Some(NotSigning::Clock(_))),
+            "{off}"
+        );
     }
 }
 
@@ -85,7 +105,10 @@ fn it_does_not_sign_on_a_ledger_without_its_last_record() {
     let last_signed: Option<SignedHead> = head_of(&lone.ledger, lone.feed).expect("readable");
     lone.ledger = stale;
     lone.reopen_unasked(SigningPrecondition::Resumed { last_signed });
-    assert!(matches!(lone.replica.not_signing(at(1)), Some(NotSigning::OwnRecordsMissing(_))));
+    assert!(matches!(
+        lone.replica.not_signing(at(1)),
+        Some(NotSigning::OwnRecordsMissing(_))
+    ));
 }
 
 #[test]
@@ -96,7 +119,10 @@ fn the_daily_limit_of_flags_still_holds() {
     }
     resume(&mut lone);
     let refused = publish(&mut lone, at(9_000), vec![flag(1, at(9_000))]);
-    assert!(matches!(refused, Err(PublishRefused::TooManyFlags { .. })), "{refused:?}");
+    assert!(
+        matches!(refused, Err(PublishRefused::TooManyFlags { .. })),
+        "{refused:?}"
+    );
 }
 
 /// Counts the reads of records.
@@ -104,7 +130,8 @@ struct Counting<'a>(&'a MemoryLedger, Cell<usize>);
 
 impl Ledger for Counting<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
-        self.1.set(self.1.get() + usize::from(column == Column::Log));
+        self.1
+            .set(self.1.get() + usize::from(column == Column::Log));
         self.0.get(column, key)
     }
 
@@ -126,19 +153,43 @@ fn the_quota_is_restored_from_the_index_or_from_an_older_programs_records() {
         let now = at(i64::from(number) * 1_000);
         publish(&mut lone, now, vec![flag_on(number, now)]).expect("signed");
     }
-    let used = |lone: &Lone| lone.replica.quota_use(lone.now).expect("it has a quota").used;
+    let used = |lone: &Lone| {
+        lone.replica
+            .quota_use(lone.now)
+            .expect("it has a quota")
+            .used
+    };
     assert_eq!(used(&lone), 600);
     let counting = Counting(&lone.ledger, Cell::new(0));
-    let opening =
-        lone.consortium.opening(lone.feed, SigningPrecondition::Resumed { last_signed: None });
+    let opening = lone.consortium.opening(
+        lone.feed,
+        SigningPrecondition::Resumed { last_signed: None },
+    );
     lone.replica = Replica::open(&counting, opening).expect("opens");
-    assert!(counting.1.get() < 5, "{} records were read", counting.1.get());
+    assert!(
+        counting.1.get() < 5,
+        "{} records were read",
+        counting.1.get()
+    );
     assert_eq!(used(&lone), 600);
 
     let mut draft = Draft::new(&lone.ledger);
-    for (key, value) in lone.ledger.all(Column::Index).expect("readable").into_iter().take(400) {
+    for (key, value) in lone
+        .ledger
+        .all(Column::Index)
+        .expect("readable")
+        .into_iter()
+        .take(400)
+    {
         let index = IndexRow::decode(&value).expect("a valid row");
-        draft.put(key, &IndexRow { time: None, flags: 0, ..index });
+        draft.put(
+            key,
+            &IndexRow {
+                time: None,
+                flags: 0,
+                ..index
+            },
+        );
     }
     let changes = draft.into_changes();
     lone.ledger.commit(&changes);
@@ -158,7 +209,11 @@ pub(super) fn named(statements: &[Statement]) -> Vec<(FeedId, u64)> {
 fn heads_that_were_not_named_yet_are_named_once() {
     let mut lone = replica(None);
     let flagged = RawSigner::new(&lone.consortium, feed(0, 1)).sign(at(0), &[flag(1, at(0))]);
-    let heads = vec![SeenHead { feed: feed(0, 1), sequence: 1, id: flagged.id() }];
+    let heads = vec![SeenHead {
+        feed: feed(0, 1),
+        sequence: 1,
+        id: flagged.id(),
+    }];
     let only_seen = RawSigner::new(&lone.consortium, feed(1, 1))
         .sign(at(1), &[Statement::Seen(Seen { heads })]);
     lone.take(at(1), &[&flagged, &only_seen]);
@@ -166,7 +221,10 @@ fn heads_that_were_not_named_yet_are_named_once() {
     // After an ordinary start, the wait begins anew.
     lone.reopen();
     assert_eq!(lone.replica.seen_due(at(10_000), SEEN_EVERY), []);
-    assert_eq!(named(&lone.replica.seen_due(at(70_000), SEEN_EVERY)), [(feed(0, 1), 1)]);
+    assert_eq!(
+        named(&lone.replica.seen_due(at(70_000), SEEN_EVERY)),
+        [(feed(0, 1), 1)]
+    );
 
     // A takeover does not prolong it.
     resume(&mut lone);
@@ -206,9 +264,19 @@ impl Lender {
     }
 
     fn take_over(&mut self) {
-        let brake = Some(BrakeSettings { customers: 2, within: secs(20) });
+        let brake = Some(BrakeSettings {
+            customers: 2,
+            within: secs(20),
+        });
         let now = self.lone.now;
-        take_over(&mut self.lone, LocalSettings { brake, ..LocalSettings::default() }, now);
+        take_over(
+            &mut self.lone,
+            LocalSettings {
+                brake,
+                ..LocalSettings::default()
+            },
+            now,
+        );
     }
 
     fn change(&mut self, change: CustomersChange) {
@@ -219,13 +287,20 @@ impl Lender {
     /// whether the customer was frozen in between.
     fn freezes(&mut self, customer: u8, second: i64) -> bool {
         let (now, later) = (at(second * 1_000), at(second * 1_000 + 2_500));
-        let flags = self.others.each_mut().map(|it| it.sign(now, &[flag(customer, now)]));
+        let flags = self
+            .others
+            .each_mut()
+            .map(|it| it.sign(now, &[flag(customer, now)]));
         self.lone.take(now, &[&flags[0], &flags[1]]);
         self.lone.tick(later);
-        let row = self.lone.ledger.get(Column::Decisions, &subject(customer).0);
+        let row = self
+            .lone
+            .ledger
+            .get(Column::Decisions, &subject(customer).0);
         let row = DecisionRow::decode(&row.expect("readable").expect("decided")).expect("valid");
         for (other, flag) in self.others.iter_mut().zip(&flags) {
-            self.lone.take(later, &[&other.sign(later, &[withdraw(id(flag, 0))])]);
+            self.lone
+                .take(later, &[&other.sign(later, &[withdraw(id(flag, 0))])]);
         }
         measure(row.applied) >= Measure::Freeze
     }
@@ -243,10 +318,22 @@ fn the_brake_remembers_how_many_and_whom_it_has_counted() {
         (4, 60, true), // the window has moved on
     ];
     for (customer, second, freezes) in expected {
-        assert_eq!(lender.freezes(customer, second), freezes, "customer {customer} at {second} s");
+        assert_eq!(
+            lender.freezes(customer, second),
+            freezes,
+            "customer {customer} at {second} s"
+        );
         lender.take_over();
     }
-    assert_eq!(lender.lone.ledger.prefix(Column::Meta, BRAKE_WINDOW).expect("readable").len(), 1);
+    assert_eq!(
+        lender
+            .lone
+            .ledger
+            .prefix(Column::Meta, BRAKE_WINDOW)
+            .expect("readable")
+            .len(),
+        1
+    );
 }
 
 #[test]
@@ -260,7 +347,10 @@ fn a_removed_customer_still_counts_but_is_not_named() {
     for column in [Column::Meta, Column::Local] {
         for (key, value) in lender.lone.ledger.all(column).expect("readable") {
             let row = [key, value].concat();
-            assert!(!String::from_utf8_lossy(&row).contains("customer-0"), "{column:?}");
+            assert!(
+                !String::from_utf8_lossy(&row).contains("customer-0"),
+                "{column:?}"
+            );
         }
     }
     lender.take_over();

@@ -31,13 +31,24 @@ fn a_round_costs_what_is_new_and_not_what_is_done() {
         }
         let (asked, read) = world.round(20_000);
         assert_eq!(asked as i64, done);
-        assert!(read as i64 >= 2 * done, "the first round looks at everything");
+        assert!(
+            read as i64 >= 2 * done,
+            "the first round looks at everything"
+        );
         world.seen(20_500);
         world.round(21_000);
-        assert_eq!(world.marked(), (2 * done as u64, vec![]), "all of that is done");
+        assert_eq!(
+            world.marked(),
+            (2 * done as u64, vec![]),
+            "all of that is done"
+        );
         let before = world.lone.ledger.clone();
         let (asked, read) = world.round(22_000);
-        assert_eq!((asked, world.lone.ledger == before), (0, true), "and is left alone");
+        assert_eq!(
+            (asked, world.lone.ledger == before),
+            (0, true),
+            "and is left alone"
+        );
         flag_and_withdraw(&mut world, 22_100);
         let (asked, more) = world.round(40_000);
         assert_eq!(asked, 1);
@@ -63,7 +74,11 @@ fn what_has_not_ended_is_looked_at_again_and_holds_nothing_up() {
     assert_eq!(world.round(20_000).0, 19);
     world.seen(20_500);
     world.round(21_000);
-    assert_eq!(world.marked(), (39, vec![first]), "the flag that stands is named");
+    assert_eq!(
+        world.marked(),
+        (39, vec![first]),
+        "the flag that stands is named"
+    );
     // It is taken back, and five seconds later it is over.
     let flagged = id(&world.record(first), 0);
     world.publish(22_000, vec![withdraw(flagged)]);
@@ -90,13 +105,17 @@ fn another_charter_finds_what_is_over_by_its_word() {
             &newest,
             at(10_100),
             |text| {
-                let text =
-                    text.replace("retention = \"5s\"", &format!("retention = \"{retention}\""));
+                let text = text.replace(
+                    "retention = \"5s\"",
+                    &format!("retention = \"{retention}\""),
+                );
                 text.replace("min_keep = \"5s\"", "min_keep = \"1s\"")
             },
             &signers,
         );
-        world.lone.step(at(10_200), vec![Input::ApplyCharter { ticket: 1, charter }]);
+        world
+            .lone
+            .step(at(10_200), vec![Input::ApplyCharter { ticket: 1, charter }]);
     };
     amend(&mut world, "1s");
     assert_eq!(world.round(10_300).0, 1, "now it is over");
@@ -119,7 +138,10 @@ fn long_lived(retention: &str, limits: &str) -> World {
 fn statements_that_are_not_due_cost_nothing_and_fall_due_at_the_start_of_a_day() {
     let mut world = long_lived("100d", "");
     for number in 0..1_100 {
-        world.publish(HOUR_MS + i64::from(number), vec![flag_on(number, at(HOUR_MS))]);
+        world.publish(
+            HOUR_MS + i64::from(number),
+            vec![flag_on(number, at(HOUR_MS))],
+        );
     }
     assert_eq!(world.round(101 * DAY_MS).0, 0);
     assert_eq!((world.marked().0, world.marked().1.len()), (1_100, 1_100));
@@ -127,7 +149,12 @@ fn statements_that_are_not_due_cost_nothing_and_fall_due_at_the_start_of_a_day()
     assert!(asked == 0 && read <= 2, "{read} records were read");
     let flagged = id(&world.record(7), 0);
     world.publish(103 * DAY_MS + HOUR_MS, vec![withdraw(flagged)]);
-    for (hours, asked) in [(160 * 24, 0), (203 * 24 + 23, 0), (204 * 24, 1), (300 * 24 + 23, 0)] {
+    for (hours, asked) in [
+        (160 * 24, 0),
+        (203 * 24 + 23, 0),
+        (204 * 24, 1),
+        (300 * 24 + 23, 0),
+    ] {
         assert_eq!(world.round(hours * HOUR_MS).0, asked, "after {hours} hours");
     }
     assert_eq!(world.round(301 * DAY_MS).0, 1_099);
@@ -136,8 +163,15 @@ fn statements_that_are_not_due_cost_nothing_and_fall_due_at_the_start_of_a_day()
 #[test]
 fn cures_are_kept_as_long_as_the_flag_that_they_relieve() {
     let mut world = long_lived("30d", "");
-    world.publish(HOUR_MS, vec![flag_of(|it| it.reason = Reason::Overdue, 1, at(HOUR_MS))]);
-    let cure = Cure { subject: subject(1), kind: CureKind::Repaid, case_ref: None };
+    world.publish(
+        HOUR_MS,
+        vec![flag_of(|it| it.reason = Reason::Overdue, 1, at(HOUR_MS))],
+    );
+    let cure = Cure {
+        subject: subject(1),
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
     for day in [1, 2] {
         world.publish(day * DAY_MS, vec![Statement::Cure(cure.clone())]);
     }
@@ -154,7 +188,10 @@ fn a_dispute_is_kept_while_the_flag_would_return_without_it() {
     let overdue = flag_of(|it| it.reason = Reason::Overdue, 1, at(HOUR_MS));
     let flagged = RawSigner::new(&consortium, feed(0, 1)).sign(at(HOUR_MS), &[overdue]);
     world.lone.take(at(HOUR_MS), &[&flagged]);
-    let dispute = Dispute { flag: id(&flagged, 0), ground: None };
+    let dispute = Dispute {
+        flag: id(&flagged, 0),
+        ground: None,
+    };
     world.publish(DAY_MS, vec![Statement::Dispute(dispute)]);
     for (day, asked) in [(40, 0), (199, 0), (232, 1)] {
         assert_eq!(world.round(day * DAY_MS).0, asked, "on day {day}");
@@ -167,7 +204,11 @@ fn a_flag_is_kept_until_the_one_that_it_replaced_is_erased() {
     world.publish(HOUR_MS, vec![flag(1, at(HOUR_MS))]);
     flag_and_withdraw(&mut world, DAY_MS);
     for (hour, asked) in [(0, 1), (1, 1), (2, 0)] {
-        assert_eq!(world.round(40 * DAY_MS + hour * HOUR_MS).0, asked, "in hour {hour}");
+        assert_eq!(
+            world.round(40 * DAY_MS + hour * HOUR_MS).0,
+            asked,
+            "in hour {hour}"
+        );
     }
 }
 
@@ -183,7 +224,11 @@ fn a_backlog_gets_what_the_platform_has_left_unused() {
         world.lone.step(at(ms), marks);
         over.len()
     });
-    assert_eq!(asked.sum::<usize>(), 480 * 9 / 10 * 23 / 24, "fixed shares add up to only half");
+    assert_eq!(
+        asked.sum::<usize>(),
+        480 * 9 / 10 * 23 / 24,
+        "fixed shares add up to only half"
+    );
 }
 
 #[test]
@@ -193,14 +238,28 @@ fn the_mark_of_a_released_program_is_taken_over_and_sends_that_program_back_to_t
         flag_and_withdraw(&mut world, number * 10);
     }
     let key = feed_key(world.own());
-    let released = RetentionRow { through: 6, open: vec![3, 5], ..RetentionRow::default() };
+    let released = RetentionRow {
+        through: 6,
+        open: vec![3, 5],
+        ..RetentionRow::default()
+    };
     world.restart_after(|draft| draft.put(key.clone(), &released));
-    let (over, marks) = round(&world.lone.ledger, &world.lone.replica, world.own(), at(20_000));
+    let (over, marks) = round(
+        &world.lone.ledger,
+        &world.lone.replica,
+        world.own(),
+        at(20_000),
+    );
     assert_eq!(over, [3, 5].map(|sequence| id(&world.record(sequence), 0)));
     world.lone.step(at(20_000), marks);
     assert_eq!(world.marked(), (6, vec![3, 5]));
-    let row = Draft::new(&world.lone.ledger).row::<RetentionRow>(&key).expect("memory");
-    assert_eq!(row.map(|row| (row.through, row.open)), Some((0, Vec::new())));
+    let row = Draft::new(&world.lone.ledger)
+        .row::<RetentionRow>(&key)
+        .expect("memory");
+    assert_eq!(
+        row.map(|row| (row.through, row.open)),
+        Some((0, Vec::new()))
+    );
 }
 
 #[test]
@@ -229,7 +288,9 @@ fn nothing_is_asked_for_past_the_days_limit_and_a_void_request_is_repeated() {
     let flagged = id(&world.record(1), 0);
     world.publish(21_000, vec![erase(flagged)]);
     let day = DAY_MS;
-    let asked: usize = (1..9).map(|second| world.round(day + second * 1_000).0).sum();
+    let asked: usize = (1..9)
+        .map(|second| world.round(day + second * 1_000).0)
+        .sum();
     assert_eq!(asked, 5, "that one again, and the others");
     world.seen(day + 9_500);
     assert_eq!(world.round(day + 10_000).0, 0);
@@ -253,21 +314,37 @@ fn what_takes_records_off_the_line_takes_the_mark_back() {
         [flagged, back]
     };
     let (one, other) = (branch(2, &mut signer), branch(3, &mut rival));
-    world.lone.take(at(200), &common.iter().chain(&one).collect::<Vec<_>>());
+    world
+        .lone
+        .take(at(200), &common.iter().chain(&one).collect::<Vec<_>>());
     // What it finds is not asked for: the feed is signed by the signers here.
     let look = |world: &World| round(&world.lone.ledger, &world.lone.replica, own, at(20_000));
     let ((over, marks), (_, stale)) = (look(&world), look(&world));
     assert_eq!(over, [id(&common[0], 0), id(&one[0], 0)]);
     world.lone.step(at(20_000), marks);
     assert_eq!(world.marked(), (4, vec![1, 3]));
-    let head = SeenHead { feed: own, sequence: 4, id: other[1].id() };
+    let head = SeenHead {
+        feed: own,
+        sequence: 4,
+        id: other[1].id(),
+    };
     for number in 0..2 {
         let mut signer = RawSigner::new(&consortium, feed(number, 1));
-        let seen = Statement::Seen(Seen { heads: vec![head.clone()] });
-        world.lone.take(at(20_100), &[&signer.sign(at(20_050), &[seen])]);
+        let seen = Statement::Seen(Seen {
+            heads: vec![head.clone()],
+        });
+        world
+            .lone
+            .take(at(20_100), &[&signer.sign(at(20_050), &[seen])]);
     }
-    world.lone.take(at(20_200), &other.iter().collect::<Vec<_>>());
-    assert_eq!(world.record(4).id(), other[1].id(), "the line is the final branch");
+    world
+        .lone
+        .take(at(20_200), &other.iter().collect::<Vec<_>>());
+    assert_eq!(
+        world.record(4).id(),
+        other[1].id(),
+        "the line is the final branch"
+    );
     assert_eq!(world.marked().0, 2);
     // What was found on the line that was is not marked any more.
     world.lone.step(at(20_300), stale);

@@ -17,7 +17,10 @@ use crate::network::world::{Lone, RawSigner, at, drafts, flag, id, withdraw};
 
 /// What ended five seconds ago is not kept, if it was kept for five seconds at least.
 pub(super) fn shape(policy: &str) -> Shape<'_> {
-    Shape { policy, ..Shape::default() }
+    Shape {
+        policy,
+        ..Shape::default()
+    }
 }
 
 pub(super) fn policy(limits: &str) -> String {
@@ -33,7 +36,11 @@ pub(super) struct Counting<'a> {
 
 impl<'a> Counting<'a> {
     pub(super) fn new(ledger: &'a MemoryLedger) -> Self {
-        Self { ledger, records: Cell::new(0), rows: Cell::new(0) }
+        Self {
+            ledger,
+            records: Cell::new(0),
+            rows: Cell::new(0),
+        }
     }
 }
 
@@ -99,8 +106,12 @@ pub(super) fn from_the_start(
 
 /// The last record that was scanned, and the records with statements in the index.
 pub(super) fn marked(ledger: &MemoryLedger, feed: FeedId) -> (u64, Vec<u64>) {
-    let row = ledger.get(Column::Retention, &feed_key(feed)).expect("memory");
-    let row = row.map(|row| RetentionRow::decode(&row).expect("a row")).unwrap_or_default();
+    let row = ledger
+        .get(Column::Retention, &feed_key(feed))
+        .expect("memory");
+    let row = row
+        .map(|row| RetentionRow::decode(&row).expect("a row"))
+        .unwrap_or_default();
     let index = ledger.prefix(Column::Retention, &[&[0xff, 4], &*feed_key(feed)].concat());
     let sequence =
         |(key, _): Row| u64::from_be_bytes(*key[key.len() - 12..].first_chunk().expect("8"));
@@ -110,7 +121,10 @@ pub(super) fn marked(ledger: &MemoryLedger, feed: FeedId) -> (u64, Vec<u64>) {
 }
 
 pub(super) fn erase(statement: StatementId) -> Statement {
-    Statement::Erase(Erase { statement, ground: EraseGround::Retention })
+    Statement::Erase(Erase {
+        statement,
+        ground: EraseGround::Retention,
+    })
 }
 
 /// The member's own feed, and two others who say what they have seen of it.
@@ -126,7 +140,10 @@ impl World {
 
     pub(super) fn with(policy: &str) -> Self {
         let lone = Lone::new(Consortium::new(&shape(policy)), feed(3, 1));
-        Self { lone, seen_by: vec![FeedHead::default(); 2] }
+        Self {
+            lone,
+            seen_by: vec![FeedHead::default(); 2],
+        }
     }
 
     pub(super) fn own(&self) -> FeedId {
@@ -143,12 +160,21 @@ impl World {
     pub(super) fn seen(&mut self, ms: i64) {
         let own = self.own();
         let head = &self.lone.replica.heads()[&own];
-        let head = SeenHead { feed: own, sequence: head.sequence, id: head.id.expect("a record") };
+        let head = SeenHead {
+            feed: own,
+            sequence: head.sequence,
+            id: head.id.expect("a record"),
+        };
         let consortium = self.lone.consortium.clone();
         for (number, known) in self.seen_by.iter_mut().enumerate() {
             let mut signer = RawSigner::new(&consortium, feed(number as u32, 1));
             signer.head = known.clone();
-            let said = signer.sign(at(ms), &[Statement::Seen(Seen { heads: vec![head.clone()] })]);
+            let said = signer.sign(
+                at(ms),
+                &[Statement::Seen(Seen {
+                    heads: vec![head.clone()],
+                })],
+            );
             *known = signer.head.clone();
             self.lone.take(at(ms), &[&said]);
         }
@@ -166,7 +192,12 @@ impl World {
         let records = counting.records.get();
         assert_eq!(
             sorted(over.clone()),
-            sorted(from_the_start(&self.lone.ledger, &self.lone.replica, self.own(), at(ms))),
+            sorted(from_the_start(
+                &self.lone.ledger,
+                &self.lone.replica,
+                self.own(),
+                at(ms)
+            )),
             "what a look at everything would find"
         );
         if !over.is_empty() {
@@ -194,7 +225,11 @@ impl World {
     }
 
     pub(super) fn pending(&self) -> usize {
-        self.lone.ledger.prefix(Column::Meta, PENDING_ERASURES).expect("memory").len()
+        self.lone
+            .ledger
+            .prefix(Column::Meta, PENDING_ERASURES)
+            .expect("memory")
+            .len()
     }
 
     pub(super) fn marked(&self) -> (u64, Vec<u64>) {

@@ -27,9 +27,15 @@ fn a_record_that_comes_back_onto_the_line_is_told_of_and_can_be_read() {
     let rival = other.sign(at(3), &[flag(4, at(0))]);
     lone.take(at(4), &[&first, &told]);
     // Most others have seen the rival: it takes the place of what was told.
-    let head = SeenHead { feed: feed(1, 1), sequence: 2, id: rival.id() };
+    let head = SeenHead {
+        feed: feed(1, 1),
+        sequence: 2,
+        id: rival.id(),
+    };
     let seen = [2, 3].map(|number| {
-        let seen = Statement::Seen(Seen { heads: vec![head.clone()] });
+        let seen = Statement::Seen(Seen {
+            heads: vec![head.clone()],
+        });
         RawSigner::new(&consortium, feed(number, 1)).sign(at(5), &[seen])
     });
     lone.take(at(6), &[&rival, &seen[0], &seen[1]]);
@@ -40,18 +46,27 @@ fn a_record_that_comes_back_onto_the_line_is_told_of_and_can_be_read() {
     let key = format!("key = \"{}\"\n", consortium.key(feed(1, 1)).public());
     let end = format!("{key}last = {{ sequence = 2, id = \"{}\" }}\n", told.id());
     let signers: Vec<MemberId> = [0, 2, 3].map(member).to_vec();
-    let charter =
-        Consortium::amendment(&newest, at(1_000), |text| text.replacen(&key, &end, 1), &signers);
+    let charter = Consortium::amendment(
+        &newest,
+        at(1_000),
+        |text| text.replacen(&key, &end, 1),
+        &signers,
+    );
     lone.step(at(8), vec![Input::ApplyCharter { ticket: 1, charter }]);
     lone.take(at(9), &[&told]);
     assert_eq!(line(&lone), [first, told.clone()]);
     for _ in 0..2 {
-        let tales: Vec<String> =
-            journal(&lone.ledger).iter().map(|event| format!("{event:?}")).collect();
+        let tales: Vec<String> = journal(&lone.ledger)
+            .iter()
+            .map(|event| format!("{event:?}"))
+            .collect();
         for index in [0, 1] {
             let id = id(&told, index).to_string();
             let times = tales.iter().filter(|tale| tale.contains(&id[..12])).count();
-            assert!(times >= 2, "statement {index} is told of {times} times: {tales:#?}");
+            assert!(
+                times >= 2,
+                "statement {index} is told of {times} times: {tales:#?}"
+            );
         }
         journal_is_true(&lone.replica, &lone.ledger).expect("true");
         lone.reopen();

@@ -23,7 +23,11 @@ const FLAGS_A_RECORD: usize = 128;
 fn tag(number: usize) -> SubjectTag {
     // Spread out, so that who comes in later stands on either side of any mark.
     let mut tag = [0; 32];
-    tag[..8].copy_from_slice(&(number as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes());
+    tag[..8].copy_from_slice(
+        &(number as u64)
+            .wrapping_mul(0x9e37_79b9_7f4a_7c15)
+            .to_be_bytes(),
+    );
     tag[8..16].copy_from_slice(&(number as u64).to_be_bytes());
     SubjectTag(tag)
 }
@@ -34,20 +38,30 @@ fn flags(
     subjects: std::ops::Range<usize>,
     time: Time,
 ) -> Vec<VerifiedRecord> {
-    let all: Vec<Statement> =
-        subjects.map(|number| flag_of(|flag| flag.subject = tag(number), 1, time)).collect();
+    let all: Vec<Statement> = subjects
+        .map(|number| flag_of(|flag| flag.subject = tag(number), 1, time))
+        .collect();
     let ms = |step: usize| Time::from_micros(time.micros() + step as i64).expect("in range");
     let bodies = all.chunks(FLAGS_A_RECORD).enumerate();
-    bodies.map(|(step, body)| signer.sign(ms(step), body)).collect()
+    bodies
+        .map(|(step, body)| signer.sign(ms(step), body))
+        .collect()
 }
 
 /// Two members have locked everybody, but for every third, whom only one has flagged.
 fn crowd() -> Lone {
     let policy = reviewed().replace("[policy.measure.LOCK]\nconfirm = \"manual\"\n", "");
-    let shape = Shape { policy: &policy, ..Shape::default() };
+    let shape = Shape {
+        policy: &policy,
+        ..Shape::default()
+    };
     let mut lone = Lone::new(Consortium::new(&shape), feed(3, 1));
     let consortium = lone.consortium.clone();
-    for record in flags(&mut RawSigner::new(&consortium, feed(0, 1)), 0..CROWD, at(0)) {
+    for record in flags(
+        &mut RawSigner::new(&consortium, feed(0, 1)),
+        0..CROWD,
+        at(0),
+    ) {
         lone.take(at(100), &[&record]);
     }
     let mut signer = RawSigner::new(&consortium, feed(1, 1));
@@ -67,7 +81,10 @@ fn now() -> Time {
 
 fn overlay() -> LocalSettings {
     let overlay = Overlay::parse("overlay", "version = 1\n[trust]\nm0 = 0\n");
-    LocalSettings { overlay: Some(overlay.expect("a good overlay")), ..LocalSettings::default() }
+    LocalSettings {
+        overlay: Some(overlay.expect("a good overlay")),
+        ..LocalSettings::default()
+    }
 }
 
 /// Nothing supports anything above `OBSERVE` from now on.
@@ -83,8 +100,10 @@ fn amend(lone: &mut Lone) {
 }
 
 fn open(lone: &Lone, settings: &LocalSettings) -> Replica {
-    let opening =
-        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
+    let opening = lone.consortium.opening(
+        lone.feed,
+        SigningPrecondition::Careful { last_signed: None },
+    );
     Replica::open(&lone.ledger, opening)
         .and_then(|replica| replica.with_settings(&lone.ledger, settings.clone()))
         .expect("opens")
@@ -102,17 +121,29 @@ enum Kill {
 
 /// Makes one step of whatever is to be done; says whether there is more.
 fn step(lone: &mut Lone, kill: Kill, number: usize, settings: &LocalSettings) -> bool {
-    let rebuilt = lone.replica.rebuild(&lone.ledger, now()).expect("memory does not fail");
+    let rebuilt = lone
+        .replica
+        .rebuild(&lone.ledger, now())
+        .expect("memory does not fail");
     let changes = match rebuilt {
         Some(changes) => changes,
         None if lone.replica.is_revisiting() => {
             let inputs = vec![Input::Tick];
-            lone.replica.step(&lone.ledger, now(), inputs).expect("memory does not fail").changes
+            lone.replica
+                .step(&lone.ledger, now(), inputs)
+                .expect("memory does not fail")
+                .changes
         }
         None => return false,
     };
-    let decided = changes.iter().filter(|(column, ..)| *column == Column::Decisions).count();
-    assert!(decided <= BatchLimits::DEFAULT.step_revisits, "{decided} subjects in one step");
+    let decided = changes
+        .iter()
+        .filter(|(column, ..)| *column == Column::Decisions)
+        .count();
+    assert!(
+        decided <= BatchLimits::DEFAULT.step_revisits,
+        "{decided} subjects in one step"
+    );
     if kill != Kill::Before(number) {
         lone.ledger.commit(&changes);
     }
@@ -130,7 +161,10 @@ fn finish(lone: &mut Lone, kill: Kill, settings: &LocalSettings) -> usize {
         assert!(steps < 100, "it does not end");
     }
     journal_is_true(&lone.replica, &lone.ledger).expect("true");
-    let left = lone.ledger.get(Column::Meta, MetaKey::Revisit.bytes()).expect("memory");
+    let left = lone
+        .ledger
+        .get(Column::Meta, MetaKey::Revisit.bytes())
+        .expect("memory");
     assert_eq!(left, None, "nothing is left to be done");
     steps
 }
@@ -142,12 +176,23 @@ fn decided(ledger: &MemoryLedger) -> Decided {
     let rows = ledger.all(Column::Decisions).expect("memory");
     let row = |value: &[u8]| DecisionRow::decode(value).expect("a row");
     let plan = |scope: interlock_engine::ledger::rows::ScopeRow| {
-        scope.transitions.iter().map(|step| (step.at, step.to)).collect::<Vec<_>>()
+        scope
+            .transitions
+            .iter()
+            .map(|step| (step.at, step.to))
+            .collect::<Vec<_>>()
     };
     rows.into_iter()
         .map(|(key, value)| {
             let row = row(&value);
-            (key, (plan(row.consortium.unwrap_or_default()), row.own.map(plan), row.applied))
+            (
+                key,
+                (
+                    plan(row.consortium.unwrap_or_default()),
+                    row.own.map(plan),
+                    row.applied,
+                ),
+            )
         })
         .collect()
 }
@@ -198,12 +243,19 @@ fn killed_anywhere_it_ends_where_it_would_have_ended() {
             steps >= CROWD / BatchLimits::DEFAULT.step_revisits,
             "{why:?}: it takes {steps} steps"
         );
-        assert_ne!(decided(&undisturbed.ledger), before, "{why:?} changes something");
+        assert_ne!(
+            decided(&undisturbed.ledger),
+            before,
+            "{why:?} changes something"
+        );
         for number in 0..steps {
             for kill in [Kill::Before(number), Kill::After(number)] {
                 let (mut lone, settings) = why.begun();
                 finish(&mut lone, kill, &settings);
-                assert!(lone.ledger == undisturbed.ledger, "{why:?}, killed {kill:?}");
+                assert!(
+                    lone.ledger == undisturbed.ledger,
+                    "{why:?}, killed {kill:?}"
+                );
             }
         }
     }
@@ -227,13 +279,19 @@ fn a_cause_that_comes_in_the_middle_of_another_is_for_everybody_too() {
         (0..done).for_each(|number| assert!(step(&mut lone, Kill::Never, number, &settings)));
         lone.replica = open(&lone, &overlay());
         finish(&mut lone, Kill::Never, &overlay());
-        assert!(decided(&lone.ledger) == expected, "other settings after {done} steps");
+        assert!(
+            decided(&lone.ledger) == expected,
+            "other settings after {done} steps"
+        );
         // And the other way round.
         let (mut lone, settings) = For::Settings.begun();
         (0..done).for_each(|number| assert!(step(&mut lone, Kill::Never, number, &settings)));
         amend(&mut lone);
         finish(&mut lone, Kill::Never, &settings);
-        assert!(decided(&lone.ledger) == expected, "another charter after {done} steps");
+        assert!(
+            decided(&lone.ledger) == expected,
+            "another charter after {done} steps"
+        );
     }
 }
 
@@ -245,7 +303,10 @@ fn settings_that_change_again_meanwhile_are_the_ones_that_hold() {
     assert_ne!(decided(&lone.ledger), before);
     lone.replica = open(&lone, &LocalSettings::default());
     finish(&mut lone, Kill::Never, &LocalSettings::default());
-    assert!(decided(&lone.ledger) == before, "as if it had not been tried");
+    assert!(
+        decided(&lone.ledger) == before,
+        "as if it had not been tried"
+    );
     // Under the same settings there is nothing to do.
     lone.replica = open(&lone, &LocalSettings::default());
     assert!(!lone.replica.is_revisiting());
@@ -270,7 +331,13 @@ fn whoever_comes_in_meanwhile_is_decided_too_and_holds_nobody_up() {
     let charter = lone.replica.charters().newest().clone();
     let signed = mild(&other);
     assert_eq!(signed.document, charter.text);
-    other.step(now(), vec![Input::ApplyCharter { ticket: 1, charter: signed }]);
+    other.step(
+        now(),
+        vec![Input::ApplyCharter {
+            ticket: 1,
+            charter: signed,
+        }],
+    );
     for record in interlock_trials::checks::records(&lone.ledger) {
         other.take(now(), &[&record]);
     }
@@ -287,7 +354,14 @@ fn what_an_earlier_program_left_half_done_is_gone_on_with() {
     };
     // Done: its row stayed.
     let mut lone = crowd();
-    write(&mut lone, &RevisitRow { done: true, next: vec![0xff; 33], causes: Vec::new() });
+    write(
+        &mut lone,
+        &RevisitRow {
+            done: true,
+            next: vec![0xff; 33],
+            causes: Vec::new(),
+        },
+    );
     lone.replica = open(&lone, &LocalSettings::default());
     assert!(!lone.replica.is_revisiting());
     // Half done, for another charter: it gave no cause.
@@ -298,9 +372,18 @@ fn what_an_earlier_program_left_half_done_is_gone_on_with() {
         decided(&lone.ledger)
     };
     step(&mut lone, Kill::Never, 0, &settings);
-    let left = lone.ledger.get(Column::Meta, MetaKey::Revisit.bytes()).expect("memory");
+    let left = lone
+        .ledger
+        .get(Column::Meta, MetaKey::Revisit.bytes())
+        .expect("memory");
     let left = RevisitRow::decode(&left.expect("it is under way")).expect("a row");
-    write(&mut lone, &RevisitRow { causes: Vec::new(), ..left });
+    write(
+        &mut lone,
+        &RevisitRow {
+            causes: Vec::new(),
+            ..left
+        },
+    );
     lone.replica = open(&lone, &settings);
     assert!(lone.replica.is_revisiting());
     finish(&mut lone, Kill::Never, &settings);
@@ -308,7 +391,9 @@ fn what_an_earlier_program_left_half_done_is_gone_on_with() {
     // Half done, for other settings: it kept no progress, but that it was at it.
     let mut lone = crowd();
     let mut draft = Draft::new(&lone.ledger);
-    let under_way = SettingsRow { digest: vec![0; 32] };
+    let under_way = SettingsRow {
+        digest: vec![0; 32],
+    };
     draft.put(MetaKey::LocalSettings.bytes().to_vec(), &under_way);
     let changes = draft.into_changes();
     lone.ledger.commit(&changes);
@@ -332,7 +417,10 @@ fn work_at(mut lone: Lone, edit: impl FnOnce(String) -> String) -> (usize, usize
     let (mut steps, mut written) = (0, step.changes.all(Column::Decisions).count());
     while lone.replica.is_revisiting() {
         step = lone.tick(now);
-        (steps, written) = (steps + 1, written + step.changes.all(Column::Decisions).count());
+        (steps, written) = (
+            steps + 1,
+            written + step.changes.all(Column::Decisions).count(),
+        );
     }
     (steps, written)
 }
@@ -347,19 +435,30 @@ fn a_charter_version_decides_again_only_if_it_may_change_a_decision() {
         );
         move |text: String| text.replacen("[policy]\n", &member, 1)
     };
-    assert_eq!(work_for(|text| text.replace("m1.invalid", "elsewhere.invalid")), (0, 0));
+    assert_eq!(
+        work_for(|text| text.replace("m1.invalid", "elsewhere.invalid")),
+        (0, 0)
+    );
     assert_eq!(work_for(new_member("g9")), (0, 0));
     // These may matter, but change nothing here: all flags have expired.
     assert_eq!(work_for(new_member("g0")), (2, 0));
     let mut counting = crowd();
     let overlay = Overlay::parse("overlay", "version = 1\npeer_receipts = \"count\"\n")
         .expect("a good overlay");
-    counting.replica =
-        open(&counting, &LocalSettings { overlay: Some(overlay), ..LocalSettings::default() });
+    counting.replica = open(
+        &counting,
+        &LocalSettings {
+            overlay: Some(overlay),
+            ..LocalSettings::default()
+        },
+    );
     assert_eq!(
         work_at(counting, new_member("g9")),
         (2, 0),
         "its overlay counts the share of members"
     );
-    assert_eq!(work_for(|text| text.replace("points = 40", "points = 41")), (2, 0));
+    assert_eq!(
+        work_for(|text| text.replace("points = 40", "points = 41")),
+        (2, 0)
+    );
 }

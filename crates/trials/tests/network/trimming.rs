@@ -21,16 +21,26 @@ use crate::network::world::{Lone, RawSigner, at, drafts, flag, flag_on, secs};
 /// Settings that keep the journal and idempotency keys for so many days.
 pub(crate) fn keeping(days: u16) -> LocalSettings {
     let keep = Some(Span::from_days(days));
-    let retention = RetentionSettings { journal: keep, idempotency_keys: keep };
-    LocalSettings { retention, ..LocalSettings::default() }
+    let retention = RetentionSettings {
+        journal: keep,
+        idempotency_keys: keep,
+    };
+    LocalSettings {
+        retention,
+        ..LocalSettings::default()
+    }
 }
 
 /// Opens the replica again with these settings.
 pub(crate) fn restart(lone: &mut Lone, settings: LocalSettings) {
-    let opening =
-        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
+    let opening = lone.consortium.opening(
+        lone.feed,
+        SigningPrecondition::Careful { last_signed: None },
+    );
     let replica = Replica::open(&lone.ledger, opening);
-    lone.replica = replica.and_then(|it| it.with_settings(&lone.ledger, settings)).expect("opens");
+    lone.replica = replica
+        .and_then(|it| it.with_settings(&lone.ledger, settings))
+        .expect("opens");
     lone.answered();
 }
 
@@ -51,7 +61,10 @@ fn replica(settings: LocalSettings) -> Lone {
 
 /// Adds entries that no timer follows.
 fn add_entries(lone: &mut Lone, now: Time, entries: usize) {
-    let backup = || Input::BackedUp { backup: Digest([7; 32]), records: 0 };
+    let backup = || Input::BackedUp {
+        backup: Digest([7; 32]),
+        records: 0,
+    };
     lone.step(now, std::iter::repeat_with(backup).take(entries).collect());
 }
 
@@ -60,14 +73,21 @@ fn floor(lone: &Lone) -> u64 {
 }
 
 fn is_marked(lone: &Lone) -> bool {
-    let format = lone.ledger.get(Column::Meta, MetaKey::Format.bytes()).expect("memory");
-    let format = format.map_or(BASE_FORMAT, |it| u32::from_be_bytes(it.try_into().expect("a u32")));
+    let format = lone
+        .ledger
+        .get(Column::Meta, MetaKey::Format.bytes())
+        .expect("memory");
+    let format = format.map_or(BASE_FORMAT, |it| {
+        u32::from_be_bytes(it.try_into().expect("a u32"))
+    });
     Feature::TrimmedJournal.is_in(format)
 }
 
 fn purges(steps: &[Step]) -> usize {
     let effects = steps.iter().flat_map(|step| &step.effects);
-    effects.filter(|effect| matches!(effect, Effect::Destroy(_))).count()
+    effects
+        .filter(|effect| matches!(effect, Effect::Destroy(_)))
+        .count()
 }
 
 fn publish(lone: &mut Lone, now: Time, key: &str, statement: Statement) -> Repeated {
@@ -81,7 +101,11 @@ fn without_a_setting_everything_is_kept() {
     let mut lone = replica(LocalSettings::default());
     publish(&mut lone, day(0), "key", flag(1, day(0)));
     trim(&mut lone, day(1));
-    assert!(trim(&mut lone, day(10_000)).iter().all(|step| step.changes.is_empty()));
+    assert!(
+        trim(&mut lone, day(10_000))
+            .iter()
+            .all(|step| step.changes.is_empty())
+    );
     assert_eq!((floor(&lone), is_marked(&lone)), (0, false));
     assert_eq!(count(&lone.ledger, Column::Requests), 1);
 }
@@ -93,16 +117,30 @@ fn old_entries_go_in_bounded_steps_and_a_restart_resumes() {
     add_entries(&mut lone, day(0), OLD);
     add_entries(&mut lone, day(2), 3);
     trim(&mut lone, day(400));
-    assert_eq!((floor(&lone), is_marked(&lone)), (0, false), "they are exactly 400 days old");
+    assert_eq!(
+        (floor(&lone), is_marked(&lone)),
+        (0, false),
+        "they are exactly 400 days old"
+    );
 
     let first = lone.tick(day(401));
-    assert_eq!(first.changes.all(Column::Journal).count(), MAX_TRIMMED_PER_STEP);
+    assert_eq!(
+        first.changes.all(Column::Journal).count(),
+        MAX_TRIMMED_PER_STEP
+    );
     assert!(is_marked(&lone));
     restart(&mut lone, keeping(400));
     lone.step(day(401), vec![Input::ConfirmClock]);
     let steps = trim(&mut lone, day(401));
-    assert!(steps.iter().all(|it| it.changes.all(Column::Journal).count() <= MAX_TRIMMED_PER_STEP));
-    assert_eq!((floor(&lone), count(&lone.ledger, Column::Journal)), (OLD as u64, 3));
+    assert!(
+        steps
+            .iter()
+            .all(|it| it.changes.all(Column::Journal).count() <= MAX_TRIMMED_PER_STEP)
+    );
+    assert_eq!(
+        (floor(&lone), count(&lone.ledger, Column::Journal)),
+        (OLD as u64, 3)
+    );
     assert_eq!(purges(&steps), 1);
     let rest_of_day = trim(&mut lone, day(402).just_before());
     assert!(rest_of_day.iter().all(|step| step.changes.is_empty()));
@@ -127,11 +165,18 @@ fn a_reader_below_the_floor_is_told_also_if_nothing_is_left() {
         }
         let kept = read_journal(&lone.ledger, through + 1, 10, EntryFilter::All).expect("no gap");
         assert_eq!(kept.entries.len() as u64, old + 2 - through);
-        assert_eq!(read_retained_journal(&lone.ledger, 1, 10, EntryFilter::All).ok(), Some(kept));
+        assert_eq!(
+            read_retained_journal(&lone.ledger, 1, 10, EntryFilter::All).ok(),
+            Some(kept)
+        );
     }
     restart(&mut lone, keeping(400));
     add_entries(&mut lone, day(702), 1);
-    assert_eq!(lone.replica.counters().journal, old + 3, "numbers are never used again");
+    assert_eq!(
+        lone.replica.counters().journal,
+        old + 3,
+        "numbers are never used again"
+    );
 }
 
 #[test]
@@ -145,10 +190,16 @@ fn an_unconfirmed_clock_removes_nothing() {
             restart(&mut lone, keeping(400));
         }
         trim(&mut lone, day(900));
-        assert_eq!((floor(&lone), count(&lone.ledger, Column::Requests)), (0, 1));
+        assert_eq!(
+            (floor(&lone), count(&lone.ledger, Column::Requests)),
+            (0, 1)
+        );
         lone.step(day(900), vec![Input::ConfirmClock]);
         trim(&mut lone, day(900).plus(secs(6)));
-        assert_eq!([Column::Journal, Column::Requests].map(|it| count(&lone.ledger, it)), [0, 0]);
+        assert_eq!(
+            [Column::Journal, Column::Requests].map(|it| count(&lone.ledger, it)),
+            [0, 0]
+        );
     }
 }
 
@@ -173,7 +224,10 @@ fn entries_of_a_clock_that_was_far_ahead_do_not_stop_the_trimming() {
     add_entries(&mut lone, day(300), 1);
     trim(&mut lone, day(402));
     assert_eq!(count(&lone.ledger, Column::Journal), 1);
-    assert_eq!(journal_floor(&lone.ledger).expect("memory").complete_after, Some(day(1)));
+    assert_eq!(
+        journal_floor(&lone.ledger).expect("memory").complete_after,
+        Some(day(1))
+    );
 }
 
 #[test]
@@ -200,7 +254,12 @@ fn a_kept_entry_has_the_same_proof_after_a_charter_and_a_fork_were_trimmed() {
     );
     let [old, new] = [announced.next(), announced.next_back()].map(|it| it.expect("both").number);
     let prove = |lone: &Lone, entry| {
-        export(&lone.ledger, lone.replica.charters(), subject(1), DecisionSelector::Entry(entry))
+        export(
+            &lone.ledger,
+            lone.replica.charters(),
+            subject(1),
+            DecisionSelector::Entry(entry),
+        )
     };
     let before = prove(&lone, new).expect("it is proven");
     trim(&mut lone, day(402));
@@ -216,19 +275,34 @@ fn a_key_is_kept_for_its_retention_and_little_longer() {
     let mut lone = replica(keeping(400));
     for number in 0..=MAX_TRIMMED_PER_STEP as u32 {
         let now = at(number.into());
-        publish(&mut lone, now, &format!("key-{number}"), flag_on(number, now));
+        publish(
+            &mut lone,
+            now,
+            &format!("key-{number}"),
+            flag_on(number, now),
+        );
     }
     let mut purged = 0;
     for number in 1..=400 {
         purged += purges(&trim(&mut lone, day(number)));
     }
-    assert_eq!(purged, 2 * 16, "the two sweeps purge whole columns, so they are rare");
-    assert_eq!(publish(&mut lone, day(400), "key-0", flag(1, day(400))), Repeated::Yes);
+    assert_eq!(
+        purged,
+        2 * 16,
+        "the two sweeps purge whole columns, so they are rare"
+    );
+    assert_eq!(
+        publish(&mut lone, day(400), "key-0", flag(1, day(400))),
+        Repeated::Yes
+    );
     for step in trim(&mut lone, day(426)) {
         assert!(step.changes.all(Column::Requests).count() <= MAX_TRIMMED_PER_STEP);
     }
     assert_eq!(count(&lone.ledger, Column::Requests), 0);
-    assert_eq!(publish(&mut lone, day(426), "key-0", flag(1, day(426))), Repeated::No);
+    assert_eq!(
+        publish(&mut lone, day(426), "key-0", flag(1, day(426))),
+        Repeated::No
+    );
 }
 
 #[test]
@@ -242,18 +316,27 @@ fn the_key_of_a_request_that_wrote_nothing_is_not_aged_by_the_statement_that_sta
         trim(&mut lone, day(number));
     }
     assert_eq!(count(&lone.ledger, Column::Requests), 1);
-    assert_eq!(publish(&mut lone, day(82), "older", observed(1)), Repeated::Yes);
+    assert_eq!(
+        publish(&mut lone, day(82), "older", observed(1)),
+        Repeated::Yes
+    );
     trim(&mut lone, day(86));
     assert_eq!(count(&lone.ledger, Column::Requests), 0);
 }
 
 #[test]
 fn the_key_of_a_pending_approval_stays() {
-    let mut settings = LocalSettings { four_eyes: true, ..LocalSettings::default() };
+    let mut settings = LocalSettings {
+        four_eyes: true,
+        ..LocalSettings::default()
+    };
     settings.retention.idempotency_keys = Some(secs(1));
     let mut lone = replica(settings);
     let ask = |lone: &mut Lone, now: Time| {
-        let act = ManualAction::Override { measure: Measure::Lock, until: day(20) };
+        let act = ManualAction::Override {
+            measure: Measure::Lock,
+            until: day(20),
+        };
         let request = ActRequest {
             token: Some("li".to_owned()),
             request: Some(IdempotencyKey::new("key".to_owned(), Digest([1; 32]))),

@@ -21,7 +21,10 @@ fn liar() -> FeedId {
 }
 
 fn network(seed: u64) -> Network {
-    let shape = Shape { members: LIAR + 1, ..Shape::default() };
+    let shape = Shape {
+        members: LIAR + 1,
+        ..Shape::default()
+    };
     let mut network = Network::new(Consortium::new(&shape), Faults::NONE, seed);
     // Its own replica is out of reach: what it signs comes from a signer.
     network.partition(&BTreeMap::from([(member(LIAR), 9)]));
@@ -32,12 +35,22 @@ fn network(seed: u64) -> Network {
 fn push(network: &mut Network, to: u32, records: &[&VerifiedRecord]) {
     for record in records {
         let records = vec![(*record).clone()];
-        network.inject(member(to), vec![Input::Records { from: member(LIAR), records }]);
+        network.inject(
+            member(to),
+            vec![Input::Records {
+                from: member(LIAR),
+                records,
+            }],
+        );
     }
 }
 
 fn honest(network: &Network) -> Vec<interlock_record::MemberId> {
-    network.members().into_iter().filter(|id| *id != member(LIAR)).collect()
+    network
+        .members()
+        .into_iter()
+        .filter(|id| *id != member(LIAR))
+        .collect()
 }
 
 fn void_from(network: &Network, number: u32) -> Option<u64> {
@@ -50,7 +63,11 @@ fn void_from(network: &Network, number: u32) -> Option<u64> {
 }
 
 fn head(network: &Network, number: u32) -> Option<interlock_record::RecordId> {
-    network.replica(member(number)).heads().get(&liar()).and_then(|head| head.id)
+    network
+        .replica(member(number))
+        .heads()
+        .get(&liar())
+        .and_then(|head| head.id)
 }
 
 fn all_see(network: &mut Network, members: &[u32]) {
@@ -64,8 +81,9 @@ fn all_see(network: &mut Network, members: &[u32]) {
 fn branches(network: &Network, common: usize) -> (Vec<VerifiedRecord>, Vec<VerifiedRecord>) {
     let consortium = network.consortium().clone();
     let mut signer = RawSigner::new(&consortium, liar());
-    let mut a: Vec<VerifiedRecord> =
-        (0..common).map(|i| signer.sign(at(i as i64 + 1), &[flag(9, at(0))])).collect();
+    let mut a: Vec<VerifiedRecord> = (0..common)
+        .map(|i| signer.sign(at(i as i64 + 1), &[flag(9, at(0))]))
+        .collect();
     let mut b = a.clone();
     let mut other = signer.clone();
     for i in 0..3 {
@@ -86,10 +104,19 @@ fn where_neither_branch_is_final_both_are_void_everywhere() {
     for number in 0..LIAR {
         assert_eq!(void_from(&network, number), Some(3), "at m{number}");
         let verdicts = verdicts(network.ledger(member(number)));
-        assert!(verdicts.announced(Measure::Review), "what came before the fork counts");
+        assert!(
+            verdicts.announced(Measure::Review),
+            "what came before the fork counts"
+        );
     }
-    let decided: Vec<_> = honest(&network).into_iter().map(|id| plans(&network, id)).collect();
-    assert!(decided.windows(2).all(|two| two[0] == two[1]), "{decided:?}");
+    let decided: Vec<_> = honest(&network)
+        .into_iter()
+        .map(|id| plans(&network, id))
+        .collect();
+    assert!(
+        decided.windows(2).all(|two| two[0] == two[1]),
+        "{decided:?}"
+    );
     assert!(decided[0].values().all(|plan| !plan.is_empty()) && decided[0].len() == 1);
 }
 
@@ -115,8 +142,15 @@ fn a_branch_that_most_have_seen_stands_and_the_other_is_void() {
     push(&mut network, 0, &a.iter().collect::<Vec<_>>());
     network.run(secs(5));
     all_see(&mut network, &[0, 1, 2]);
-    let heights = final_heights(network.ledger(member(3)), network.replica(member(3)).charters());
-    assert_eq!(heights.expect("memory")[&liar()], 5, "three of four others have named it");
+    let heights = final_heights(
+        network.ledger(member(3)),
+        network.replica(member(3)).charters(),
+    );
+    assert_eq!(
+        heights.expect("memory")[&liar()],
+        5,
+        "three of four others have named it"
+    );
     // Now the other branch shows up.
     push(&mut network, 3, &b.iter().collect::<Vec<_>>());
     network.run(secs(5));
@@ -124,7 +158,10 @@ fn a_branch_that_most_have_seen_stands_and_the_other_is_void() {
         assert_eq!(void_from(&network, number), None, "at m{number}");
         assert_eq!(network.replica(member(number)).counters().equivocations, 1);
     }
-    let all: Vec<_> = honest(&network).into_iter().map(|id| plans(&network, id)).collect();
+    let all: Vec<_> = honest(&network)
+        .into_iter()
+        .map(|id| plans(&network, id))
+        .collect();
     assert!(all.windows(2).all(|two| two[0] == two[1]));
     assert!(all[0].contains_key([1; 32].as_slice()) && !all[0].contains_key([2; 32].as_slice()));
 }
@@ -151,7 +188,10 @@ fn who_took_the_wrong_branch_exchanges_it_for_the_final_one() {
         .iter()
         .any(|entry| matches!(entry.event, JournalEvent::BranchTaken { sequence: 3, .. }));
     assert!(taken, "the journal says that the line was exchanged");
-    let all: Vec<_> = honest(&network).into_iter().map(|id| plans(&network, id)).collect();
+    let all: Vec<_> = honest(&network)
+        .into_iter()
+        .map(|id| plans(&network, id))
+        .collect();
     assert!(all.windows(2).all(|two| two[0] == two[1]), "{all:?}");
     assert!(all[0].contains_key([1; 32].as_slice()) && !all[0].contains_key([2; 32].as_slice()));
     for id in honest(&network) {
@@ -165,7 +205,10 @@ fn who_took_the_wrong_branch_exchanges_it_for_the_final_one() {
 
 #[test]
 fn a_member_whose_feed_is_void_does_not_sign_in_it() {
-    let shape = Shape { members: 3, ..Shape::default() };
+    let shape = Shape {
+        members: 3,
+        ..Shape::default()
+    };
     let mut network = Network::new(Consortium::new(&shape), Faults::NONE, 4);
     let consortium = network.consortium().clone();
     network.publish(member(0), vec![flag(1, at(0))], None);
@@ -174,10 +217,20 @@ fn a_member_whose_feed_is_void_does_not_sign_in_it() {
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
     let stolen = signer.sign(at(50), &[flag(2, at(0))]);
     let records = vec![stolen];
-    network.inject(member(1), vec![Input::Records { from: member(2), records }]);
+    network.inject(
+        member(1),
+        vec![Input::Records {
+            from: member(2),
+            records,
+        }],
+    );
     network.run(secs(5));
     let ticket = network.publish(member(0), vec![flag(3, at(0))], None);
-    let refused = network.answer(ticket).expect("answered").as_ref().expect_err("it must not");
+    let refused = network
+        .answer(ticket)
+        .expect("answered")
+        .as_ref()
+        .expect_err("it must not");
     assert!(refused.to_string().contains("two records"), "{refused}");
 }
 

@@ -70,7 +70,11 @@ impl Signer for Strict {
 
     fn sign(&self, domain: Domain, payload: &[u8]) -> Result<Signature, SigningFailed> {
         let mut memory = self.memory.lock().expect("nobody panics with it");
-        let way = if memory.ways.is_empty() { Way::Well } else { memory.ways.remove(0) };
+        let way = if memory.ways.is_empty() {
+            Way::Well
+        } else {
+            memory.ways.remove(0)
+        };
         match way {
             Way::Away => return Err(SigningFailed::Unavailable("away".into())),
             Way::Refuses => return Err(SigningFailed::Refused("NO: no".into())),
@@ -82,7 +86,10 @@ impl Signer for Strict {
             let follows =
                 header.sequence == before.sequence + 1 && header.previous == Some(record_id(last));
             if !follows {
-                let why = format!("ALREADY_SIGNED: {} after {}", header.sequence, before.sequence);
+                let why = format!(
+                    "ALREADY_SIGNED: {} after {}",
+                    header.sequence, before.sequence
+                );
                 return Err(SigningFailed::Refused(why));
             }
         }
@@ -113,9 +120,14 @@ fn lone_in(consortium: Consortium) -> (Lone, Arc<Strict>) {
 
 /// Starts the node on what its ledger and the signer have.
 fn start(lone: &mut Lone, strict: &Arc<Strict>) {
-    let opening =
-        lone.consortium.opening(lone.feed, SigningPrecondition::Careful { last_signed: None });
-    let opening = ReplicaConfig { signer: strict.clone(), ..opening };
+    let opening = lone.consortium.opening(
+        lone.feed,
+        SigningPrecondition::Careful { last_signed: None },
+    );
+    let opening = ReplicaConfig {
+        signer: strict.clone(),
+        ..opening
+    };
     lone.replica = Replica::open(&lone.ledger, opening).expect("it opens");
     lone.answered();
 }
@@ -132,7 +144,10 @@ fn asks(ticket: u64, statements: Vec<Statement>) -> Input {
 
 fn answer(step: &Step, ticket: u64) -> Result<Published, PublishRefused> {
     let mut answers = step.effects.iter().filter_map(|effect| match effect {
-        Effect::Written { ticket: of, response } if *of == ticket => response.published(),
+        Effect::Written {
+            ticket: of,
+            response,
+        } if *of == ticket => response.published(),
         _ => None,
     });
     answers.next_back().expect("it was answered")
@@ -145,7 +160,9 @@ fn flags(count: u16) -> Vec<Statement> {
 /// The numbers of the records that are written, and how many statements each has.
 fn written(lone: &Lone) -> Vec<(u64, u32)> {
     let all = records(&lone.ledger);
-    all.iter().map(|record| (record.header().sequence, record.header().statements)).collect()
+    all.iter()
+        .map(|record| (record.header().sequence, record.header().statements))
+        .collect()
 }
 
 #[test]
@@ -172,8 +189,14 @@ fn a_record_whose_signature_got_lost_is_asked_for_again_as_it_was() {
     assert_eq!((second.repeated, second.time), (Repeated::Yes, at(1)));
     assert_eq!(answer(&step, 4).expect("it is done").repeated, Repeated::No);
     let step = lone.step(at(901), vec![asks(1, flags(1)), asks(3, flags(4))]);
-    assert_eq!(answer(&step, 1).expect("it is done").repeated, Repeated::Yes);
-    assert_eq!(answer(&step, 3).expect("it was never asked for").repeated, Repeated::No);
+    assert_eq!(
+        answer(&step, 1).expect("it is done").repeated,
+        Repeated::Yes
+    );
+    assert_eq!(
+        answer(&step, 3).expect("it was never asked for").repeated,
+        Repeated::No
+    );
     assert_eq!(written(&lone).len(), 3);
 }
 
@@ -183,7 +206,10 @@ fn a_write_of_several_records_goes_on_where_it_stopped() {
         let (mut lone, strict) = lone();
         comes(&strict, &[Way::Well, way]);
         let step = lone.step(at(1), vec![asks(1, flags(600))]);
-        assert!(answer(&step, 1).is_err() && step.changes.is_empty(), "all or nothing");
+        assert!(
+            answer(&step, 1).is_err() && step.changes.is_empty(),
+            "all or nothing"
+        );
         let step = lone.step(at(2), vec![asks(1, flags(600))]);
         let done = answer(&step, 1).expect("it is done");
         assert_eq!((done.repeated, done.statements.len()), (Repeated::Yes, 600));
@@ -220,7 +246,10 @@ fn a_record_that_came_back_from_others_is_not_asked_for_again() {
     let consortium = lone.consortium.clone();
     let mut signer = RawSigner::new(&consortium, lone.feed);
     let other = signer.sign(at(2), &flags(3));
-    let came = Input::Records { from: member(1), records: vec![other.clone()] };
+    let came = Input::Records {
+        from: member(1),
+        records: vec![other.clone()],
+    };
     lone.step(at(3), vec![came]);
     strict.memory.lock().expect("nobody panics with it").last = Some(other.signed().header.clone());
     let step = lone.step(at(4), vec![asks(2, flags(2))]);
@@ -248,19 +277,30 @@ fn what_a_person_asked_for_is_in_the_audit_log_once_it_is_done() {
     lone.step(at(2), vec![attested(2)]);
     assert_eq!(entries(&lone), 0);
     let step = lone.step(at(3), vec![attested(3)]);
-    assert_eq!(answer(&step, 3).expect("it is done").repeated, Repeated::Yes);
+    assert_eq!(
+        answer(&step, 3).expect("it is done").repeated,
+        Repeated::Yes
+    );
     assert_eq!((entries(&lone), written(&lone).len()), (1, 1));
 }
 
 #[test]
 fn what_was_asked_for_is_asked_for_again_after_a_crash() {
-    for ways in [&[Way::Lost][..], &[Way::Well, Way::Lost], &[Way::Well, Way::Well, Way::Lost]] {
+    for ways in [
+        &[Way::Lost][..],
+        &[Way::Well, Way::Lost],
+        &[Way::Well, Way::Well, Way::Lost],
+    ] {
         let (mut lone, strict) = lone();
         comes(&strict, ways);
         assert!(answer(&lone.step(at(1), vec![asks(1, flags(600))]), 1).is_err());
         start(&mut lone, &strict);
         let step = lone.step(at(2), vec![asks(2, flags(2)), asks(1, flags(600))]);
-        assert_eq!(written(&lone), [(1, 256), (2, 256), (3, 88), (4, 2)], "{ways:?}");
+        assert_eq!(
+            written(&lone),
+            [(1, 256), (2, 256), (3, 88), (4, 2)],
+            "{ways:?}"
+        );
         let done = answer(&step, 1).expect("it is done");
         assert_eq!((done.repeated, done.statements.len()), (Repeated::Yes, 600));
         assert_eq!(answer(&step, 2).expect("it is done").repeated, Repeated::No);
@@ -275,7 +315,10 @@ fn what_was_asked_for_is_asked_for_again_after_a_crash() {
 fn the_case_number_of_an_application_outlives_a_crash_before_it_is_signed() {
     for is_restarted in [false, true] {
         let policy = activities::policy();
-        let shape = Shape { policy: &policy, ..Shape::default() };
+        let shape = Shape {
+            policy: &policy,
+            ..Shape::default()
+        };
         let (mut lone, strict) = lone_in(Consortium::new(&shape));
         comes(&strict, &[Way::Lost]);
         let application = || vec![activities::applied(1, "A-1", at(0))];
@@ -296,7 +339,9 @@ fn a_signature_that_came_and_was_not_committed_is_asked_for_again() {
     let person = Actor::new("li.na", "C-1", Some(1_000)).expect("a person");
     let request = Some(IdempotencyKey::new("k".into(), Digest([1; 32])));
     let asked = crate::network::publishing::audited(1, drafts(flags(3)), request, person);
-    lone.replica.step(&lone.ledger, at(1), vec![asked]).expect("memory does not fail");
+    lone.replica
+        .step(&lone.ledger, at(1), vec![asked])
+        .expect("memory does not fail");
     start(&mut lone, &strict);
     let step = lone.step(at(2), vec![asks(2, flags(1))]);
     assert!(answer(&step, 2).is_ok());
@@ -325,12 +370,21 @@ fn a_repayment_waits_for_the_flag_whose_signature_was_lost() {
     let mut lender = Lender { lone, ..lender };
     strict.memory.lock().expect("nobody panics with it").ways = vec![Way::Lost, Way::Away];
     let settled = report(LoanStatus::Settled, 2);
-    for (report, is_stored) in [(overdue(95, 1), false), (settled.clone(), false), (settled, true)]
-    {
+    for (report, is_stored) in [
+        (overdue(95, 1), false),
+        (settled.clone(), false),
+        (settled, true),
+    ] {
         let answer = reported(lender.step(vec![Input::write(1, batch(vec![report]))]));
-        assert_eq!((answer.is_ok(), lender.loan("L-1").is_some()), (is_stored, is_stored));
+        assert_eq!(
+            (answer.is_ok(), lender.loan("L-1").is_some()),
+            (is_stored, is_stored)
+        );
     }
-    assert_eq!((records(&lender.lone.ledger).len(), lender.flags(1)), (2, vec![]));
+    assert_eq!(
+        (records(&lender.lone.ledger).len(), lender.flags(1)),
+        (2, vec![])
+    );
 }
 
 #[test]
@@ -340,18 +394,27 @@ fn the_copy_of_a_dispute_survives_a_signer_failure_and_a_restart() {
         let (lone, strict) = lone_in(lender.lone.consortium);
         let mut lender = Lender { lone, ..lender };
         lender.lone.replica.set_seed(Seed::new([5; 32]));
-        let dispute =
-            [Statement::Dispute(Dispute { flag: lender.flag_with_phone(), ground: None })];
+        let dispute = [Statement::Dispute(Dispute {
+            flag: lender.flag_with_phone(),
+            ground: None,
+        })];
         let record = RawSigner::new(&lender.lone.consortium, feed(1, 1)).sign(lender.now, &dispute);
         comes(&strict, &[Way::Away]);
         lender.lone.take(lender.now, &[&record]);
-        assert!(lender.lone.tick(lender.now).signed.is_none(), "it backs off");
+        assert!(
+            lender.lone.tick(lender.now).signed.is_none(),
+            "it backs off"
+        );
         if restarts {
             start(&mut lender.lone, &strict);
             lender.lone.replica.set_seed(Seed::new([6; 32]));
         }
         lender.lone.tick(day(21));
         lender.now = day(46);
-        assert_eq!(lender.flags(2), [], "the flag on the phone lapses; restarts: {restarts}");
+        assert_eq!(
+            lender.flags(2),
+            [],
+            "the flag on the phone lapses; restarts: {restarts}"
+        );
     }
 }

@@ -19,7 +19,10 @@ const MEMBERS: u32 = 5;
 const LIAR: u32 = 1;
 
 fn network(faults: Faults, seed: u64) -> Network {
-    let shape = Shape { members: MEMBERS, ..Shape::default() };
+    let shape = Shape {
+        members: MEMBERS,
+        ..Shape::default()
+    };
     Network::new(Consortium::new(&shape), faults, seed)
 }
 
@@ -36,7 +39,10 @@ fn talk(network: &mut Network, rounds: u32) {
 /// What a member sees of another.
 fn view(network: &Network, of: MemberId, on: MemberId) -> Withholding {
     let views = network.replica(on).withholding(network.clock(on));
-    views.into_iter().find(|view| view.member == of).expect("a peer")
+    views
+        .into_iter()
+        .find(|view| view.member == of)
+        .expect("a peer")
 }
 
 /// Who is named by whom, with which signs.
@@ -55,8 +61,15 @@ fn named(network: &Network) -> BTreeMap<(MemberId, MemberId), Vec<WithholdingSig
 /// All honest members name the liar for this, and nobody names anybody else.
 fn all_name(network: &Network, sign: WithholdingSign) -> Result<(), String> {
     let named = named(network);
-    for on in network.members().into_iter().filter(|on| *on != member(LIAR)) {
-        if !named.get(&(on, member(LIAR))).is_some_and(|signs| signs.contains(&sign)) {
+    for on in network
+        .members()
+        .into_iter()
+        .filter(|on| *on != member(LIAR))
+    {
+        if !named
+            .get(&(on, member(LIAR)))
+            .is_some_and(|signs| signs.contains(&sign))
+        {
             return Err(format!("{on} does not name the liar: {named:?}"));
         }
     }
@@ -76,7 +89,10 @@ fn who_relays_nothing_hides_every_feed_but_its_own() {
     all_name(&network, WithholdingSign::HiddenFeed).unwrap_or_else(|why| panic!("{why}"));
     let seen = view(&network, member(LIAR), member(0));
     // Its own and the one that looks on are among those that it could have told of.
-    assert_eq!(seen.hidden, vec![feed(0, 1), feed(2, 1), feed(3, 1), feed(4, 1)]);
+    assert_eq!(
+        seen.hidden,
+        vec![feed(0, 1), feed(2, 1), feed(3, 1), feed(4, 1)]
+    );
     assert_eq!(seen.lag_records, 8);
     agree(&network).expect("everybody has everything");
 }
@@ -98,7 +114,10 @@ fn a_stale_frontier_is_named_once_it_stands_still_for_long_enough() {
     network.run(secs(2));
     all_name(&network, WithholdingSign::StaleFrontier).unwrap_or_else(|why| panic!("{why}"));
     let seen = view(&network, member(LIAR), member(0));
-    assert_eq!(seen.lag_since, view(&network, member(LIAR), member(0)).lag_since);
+    assert_eq!(
+        seen.lag_since,
+        view(&network, member(LIAR), member(0)).lag_since
+    );
     assert!(seen.hidden.is_empty(), "it told of every feed once");
     agree(&network).expect("everybody has everything");
 }
@@ -109,7 +128,10 @@ fn one_hidden_feed_is_named_though_all_others_are_told_of() {
     network.set_omission(member(LIAR), Omission::Hides(feed(2, 1)));
     talk(&mut network, 60);
     all_name(&network, WithholdingSign::HiddenFeed).unwrap_or_else(|why| panic!("{why}"));
-    assert_eq!(view(&network, member(LIAR), member(4)).hidden, vec![feed(2, 1)]);
+    assert_eq!(
+        view(&network, member(LIAR), member(4)).hidden,
+        vec![feed(2, 1)]
+    );
 }
 
 #[test]
@@ -122,7 +144,10 @@ fn who_does_not_deliver_is_asked_last_and_named() {
     network.partition(&BTreeMap::from([(member(0), 1), (member(LIAR), 1)]));
     network.run(secs(20));
     let seen = view(&network, member(LIAR), member(0));
-    assert!(seen.undelivered >= u64::from(UNDELIVERED_IN_A_ROW), "{seen:?}");
+    assert!(
+        seen.undelivered >= u64::from(UNDELIVERED_IN_A_ROW),
+        "{seen:?}"
+    );
     assert_eq!(seen.signs, vec![WithholdingSign::Undelivered]);
     network.heal();
     network.run(secs(3));
@@ -143,23 +168,45 @@ fn who_does_not_deliver_is_asked_last_and_named() {
 fn nobody_is_named_for_another_members_fork() {
     let mut network = network(Faults::NONE, 1);
     let consortium = network.consortium().clone();
-    let (mut a, mut b) =
-        (RawSigner::new(&consortium, feed(0, 1)), RawSigner::new(&consortium, feed(0, 1)));
+    let (mut a, mut b) = (
+        RawSigner::new(&consortium, feed(0, 1)),
+        RawSigner::new(&consortium, feed(0, 1)),
+    );
     let one = vec![a.sign(at(0), &[flag(1, at(0))])];
     let other = (0..5).map(|n| b.sign(at(n), &[flag(2, at(n))])).collect();
     network.partition(&BTreeMap::from([(member(0), 1)]));
-    network.inject(member(1), vec![Input::Records { from: member(0), records: one }]);
-    network.inject(member(2), vec![Input::Records { from: member(0), records: other }]);
+    network.inject(
+        member(1),
+        vec![Input::Records {
+            from: member(0),
+            records: one,
+        }],
+    );
+    network.inject(
+        member(2),
+        vec![Input::Records {
+            from: member(0),
+            records: other,
+        }],
+    );
     talk(&mut network, 60);
     assert!(network.replica(member(3)).counters().equivocations > 0);
     let honest = |on: &MemberId| *on != member(0);
-    let named: Vec<_> =
-        named(&network).into_keys().filter(|(on, of)| honest(on) && honest(of)).collect();
+    let named: Vec<_> = named(&network)
+        .into_keys()
+        .filter(|(on, of)| honest(on) && honest(of))
+        .collect();
     assert!(named.is_empty(), "{named:?}");
     network.restart(member(3));
     network.run(secs(20));
-    let view = network.replica(member(3)).withholding(network.clock(member(3)));
-    assert!(view.iter().all(|view| view.signs.is_empty() || view.member == member(0)), "{view:?}");
+    let view = network
+        .replica(member(3))
+        .withholding(network.clock(member(3)));
+    assert!(
+        view.iter()
+            .all(|view| view.signs.is_empty() || view.member == member(0)),
+        "{view:?}"
+    );
 }
 
 proptest! {

@@ -40,7 +40,10 @@ pub(crate) fn flag_of(change: impl FnOnce(&mut Flag), number: u8, time: Time) ->
 }
 
 pub(crate) fn withdraw(statement: StatementId) -> Statement {
-    Statement::Withdraw(Withdraw { statement, cause: WithdrawCause::Error })
+    Statement::Withdraw(Withdraw {
+        statement,
+        cause: WithdrawCause::Error,
+    })
 }
 
 pub(crate) fn id(record: &VerifiedRecord, index: u32) -> StatementId {
@@ -61,9 +64,19 @@ impl Lone {
     /// A replica that may sign: all others have told it that they know nothing.
     pub(crate) fn new(consortium: Consortium, feed: FeedId) -> Self {
         let ledger = MemoryLedger::default();
-        let replica =
-            open(&consortium, &ledger, feed, SigningPrecondition::Careful { last_signed: None });
-        let mut lone = Self { consortium, feed, replica, ledger, now: at(0) };
+        let replica = open(
+            &consortium,
+            &ledger,
+            feed,
+            SigningPrecondition::Careful { last_signed: None },
+        );
+        let mut lone = Self {
+            consortium,
+            feed,
+            replica,
+            ledger,
+            now: at(0),
+        };
         lone.asked();
         lone
     }
@@ -85,7 +98,9 @@ impl Lone {
     /// All others tell it that they know nothing, so that it may sign.
     pub(crate) fn answered(&mut self) -> Step {
         let others = self.consortium.members().into_iter();
-        let answers = others.filter(|member| *member != self.feed.member).map(knows_nothing);
+        let answers = others
+            .filter(|member| *member != self.feed.member)
+            .map(knows_nothing);
         self.step(self.now, answers.collect())
     }
 
@@ -93,7 +108,10 @@ impl Lone {
         // Time passes, or the clock is set back.
         self.replica.note_elapsed(now.since(self.now));
         self.now = now;
-        let step = self.replica.step(&self.ledger, now, inputs).expect("memory does not fail");
+        let step = self
+            .replica
+            .step(&self.ledger, now, inputs)
+            .expect("memory does not fail");
         self.ledger.commit(&step.changes);
         step
     }
@@ -101,7 +119,10 @@ impl Lone {
     pub(crate) fn take(&mut self, now: Time, records: &[&VerifiedRecord]) -> Step {
         let inputs = records.iter().map(|record| {
             let from = record.header().feed.member;
-            Input::Records { from, records: vec![(*record).clone()] }
+            Input::Records {
+                from,
+                records: vec![(*record).clone()],
+            }
         });
         self.step(now, inputs.collect())
     }
@@ -126,7 +147,13 @@ pub(crate) fn frontier(
     heads: Vec<HeadClaim>,
     extent: FrontierCompleteness,
 ) -> Input {
-    Input::Frontier { from, heads, charters: None, extent, signed: Vec::new() }
+    Input::Frontier {
+        from,
+        heads,
+        charters: None,
+        extent,
+        signed: Vec::new(),
+    }
 }
 
 /// A peer tells that it knows no record at all.
@@ -135,9 +162,15 @@ pub(crate) fn knows_nothing(from: MemberId) -> Input {
 }
 
 pub(crate) fn drafts(statements: Vec<Statement>) -> Vec<SaltedDraft> {
-    statements.into_iter().map(|statement| SaltedDraft::new([9; 16], statement)).collect()
+    statements
+        .into_iter()
+        .map(|statement| SaltedDraft::new([9; 16], statement))
+        .collect()
 }
 
 pub(crate) fn pulls(step: &Step) -> usize {
-    step.effects.iter().filter(|effect| matches!(effect, Effect::Pull { .. })).count()
+    step.effects
+        .iter()
+        .filter(|effect| matches!(effect, Effect::Pull { .. }))
+        .count()
 }

@@ -39,20 +39,42 @@ fn journal_after(
         let withdraw = withdraw.map(|it| (withdrawn_at, it));
         let erase = Some((11_500, erase(statement)));
         let is_late = arrival == Arrival::FinalThenWithdrawn;
-        let order = if is_late { [erase, withdraw] } else { [withdraw, erase] };
-        records.extend(order.into_iter().flatten().map(|(ms, it)| signer.sign(at(ms), &[it])));
+        let order = if is_late {
+            [erase, withdraw]
+        } else {
+            [withdraw, erase]
+        };
+        records.extend(
+            order
+                .into_iter()
+                .flatten()
+                .map(|(ms, it)| signer.sign(at(ms), &[it])),
+        );
         let last = records.last().expect("the erasure");
         let (feed, sequence) = (last.header().feed, last.header().sequence);
-        heads.push(SeenHead { feed, sequence, id: last.id() });
+        heads.push(SeenHead {
+            feed,
+            sequence,
+            id: last.id(),
+        });
     }
     if arrival != Arrival::Pending {
         let seen = [Statement::Seen(Seen { heads })];
-        records.extend(signers.iter_mut().map(|signer| signer.sign(at(11_600), &seen)));
+        records.extend(
+            signers
+                .iter_mut()
+                .map(|signer| signer.sign(at(11_600), &seen)),
+        );
     }
     lone.take(at(12_000), &records.iter().collect::<Vec<_>>());
     let entries = journal(&lone.ledger);
-    let erased = entries.iter().filter(|it| matches!(it.event, JournalEvent::Erased { .. }));
-    assert_eq!(erased.count(), if arrival == Arrival::Pending { 0 } else { 2 });
+    let erased = entries
+        .iter()
+        .filter(|it| matches!(it.event, JournalEvent::Erased { .. }));
+    assert_eq!(
+        erased.count(),
+        if arrival == Arrival::Pending { 0 } else { 2 }
+    );
     entries
 }
 
@@ -73,10 +95,17 @@ fn a_mistake_that_is_erased_as_soon_as_it_is_known_is_recorded_as_wrongful() {
     for ((causes, withdrawn_at, expected), arrival) in early.into_iter().flatten().chain([late]) {
         let entries = journal_after(causes, withdrawn_at, arrival);
         let recorded: Vec<_> = entries.iter().flat_map(|entry| &entry.wrongful).collect();
-        assert_eq!(recorded.len(), expected, "{causes:?} at {withdrawn_at}, {arrival:?}");
+        assert_eq!(
+            recorded.len(),
+            expected,
+            "{causes:?} at {withdrawn_at}, {arrival:?}"
+        );
         for (subject, it) in recorded {
             let cause = causes[1].map(EndCause::from);
-            assert_eq!((Some(it.ending.cause), it.corrected_at), (cause, at(withdrawn_at)));
+            assert_eq!(
+                (Some(it.ending.cause), it.corrected_at),
+                (cause, at(withdrawn_at))
+            );
             assert_eq!(it.lifted_at, at(withdrawn_at));
             let is_lifting = |entry: &JournalEntry| {
                 matches!(entry.event, JournalEvent::Local(LocalEvent::Applied { subject: of, from, at, .. })

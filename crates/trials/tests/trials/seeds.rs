@@ -17,20 +17,36 @@ fn play_until(shape: TrialShape, seeds: u64, is_enough: impl Fn(u64, &Tally) -> 
     let take = |trial: Trial, outcome: Outcome| {
         if let Some(wrong) = outcome.wrong {
             let (seed, plan) = (trial.seed, trial.plan());
-            return Err(Some(format!("interlock sim chaos --seed {seed}: {wrong}\n{plan}")));
+            return Err(Some(format!(
+                "interlock sim chaos --seed {seed}: {wrong}\n{plan}"
+            )));
         }
         tally.merge(&outcome.tally);
-        if is_enough(trial.seed, &tally) { Err(None) } else { Ok(()) }
+        if is_enough(trial.seed, &tally) {
+            Err(None)
+        } else {
+            Ok(())
+        }
     };
-    let played = Trials { shape, from: 1, seeds, jobs }.run(take);
+    let played = Trials {
+        shape,
+        from: 1,
+        seeds,
+        jobs,
+    }
+    .run(take);
     assert_eq!(played.err().flatten(), None, "{shape:?}");
     tally
 }
 
 #[test]
 fn small_consortia_come_through_whatever_happens() {
-    let shape =
-        TrialShape { members: 5, lasts: Span::from_secs(900), faults: 8, ..TrialShape::USUAL };
+    let shape = TrialShape {
+        members: 5,
+        lasts: Span::from_secs(900),
+        faults: 8,
+        ..TrialShape::USUAL
+    };
     let tally = play_until(shape, 300, |seed, tally| seed >= 50 && is_complete(tally));
     assert_every_state_is_reached(&tally);
 }
@@ -66,13 +82,34 @@ fn a_thousand_hours_of_twenty_members_end_well_and_meet_everything() {
 #[test]
 fn twelve_members_agree_although_a_third_are_absent_in_turn() {
     let lasts = Span::from_secs(900);
-    let tally = play(TrialShape { members: 12, absent: 4, lasts, faults: 4, statements: 10 }, 2);
-    assert!(tally.of(State::CursorResumed) >= 24, "every member returned in both trials: {tally}");
+    let tally = play(
+        TrialShape {
+            members: 12,
+            absent: 4,
+            lasts,
+            faults: 4,
+            statements: 10,
+        },
+        2,
+    );
+    assert!(
+        tally.of(State::CursorResumed) >= 24,
+        "every member returned in both trials: {tally}"
+    );
 }
 
 #[test]
 #[ignore = "takes minutes: scripts/test full"]
 fn a_hundred_members_agree_although_a_third_are_absent_in_turn() {
     let lasts = Span::from_secs(6_000);
-    play(TrialShape { members: 100, absent: 33, lasts, faults: 16, statements: 2 }, 1);
+    play(
+        TrialShape {
+            members: 100,
+            absent: 33,
+            lasts,
+            faults: 16,
+            statements: 2,
+        },
+        1,
+    );
 }

@@ -19,7 +19,9 @@ fn precedes(date: Option<i64>, known: Option<i64>, close: Option<i64>) -> bool {
 impl Tombstone {
     /// Whether a node sends this loan only because it has forgotten the deletion.
     pub fn refuses(&self, loan: &Loan) -> bool {
-        let Some((deleted, sent)) = self.loan.zip(loan.version) else { return false };
+        let Some((deleted, sent)) = self.loan.zip(loan.version) else {
+            return false;
+        };
         // An undo covers no dates, so any report that arrives after it counts.
         sent.reported_at < deleted.reported_at
             || precedes(loan.last_run, sent.closed_until, deleted.closed_until)
@@ -29,10 +31,14 @@ impl Tombstone {
 impl Entry {
     /// Whether a node sends this loan only because it has forgotten that the entry was closed.
     pub fn refuses(&self, loan: &Loan, now: i64) -> bool {
-        let Some(sent) = loan.version.filter(|_| !self.has_lost_dispute(now)) else { return false };
+        let Some(sent) = loan.version.filter(|_| !self.has_lost_dispute(now)) else {
+            return false;
+        };
         let ended = (self.is_closed_by_report && !self.is_retracted()).then_some(self.as_of);
         // A call's close also covers the dates up to its arrival.
-        let date = loan.last_run.filter(|at| self.is_closed_by_report || *at > self.as_of);
+        let date = loan
+            .last_run
+            .filter(|at| self.is_closed_by_report || *at > self.as_of);
         let precedes_end = precedes(Some(loan.as_of), loan.ended_until, ended);
         match loan.end() {
             WithdrawCause::Unspecified => {
@@ -51,8 +57,11 @@ impl Entry {
 
     /// When a reported loan was closed, by its node's clock.
     pub fn close_time(&self) -> Option<i64> {
-        let undated = self.closed_at.filter(|_| self.is_reported && !self.is_closed_by_report);
-        self.closed_until.or_else(|| undated.map(|at| at.saturating_sub(MAX_CLOSE_DELAY)))
+        let undated = self
+            .closed_at
+            .filter(|_| self.is_reported && !self.is_closed_by_report);
+        self.closed_until
+            .or_else(|| undated.map(|at| at.saturating_sub(MAX_CLOSE_DELAY)))
     }
 
     /// The `closed_until` for a close that arrives at `now`; `None` unless it is a reported loan.

@@ -14,19 +14,31 @@ impl EntryCopy {
 
     /// The name of this state of the entry in a list of changes.
     pub fn digest(&self) -> u64 {
-        Sha256::digest(&self.entry).first_chunk().copied().map_or(0, u64::from_be_bytes)
+        Sha256::digest(&self.entry)
+            .first_chunk()
+            .copied()
+            .map_or(0, u64::from_be_bytes)
     }
 }
 
 impl Tombstone {
     /// Since when a loan without an entry is barred, given the tombstones of its ids. The latest decides.
     pub fn barred_since(tombstones: impl IntoIterator<Item = Self>) -> Option<i64> {
-        tombstones.into_iter().max_by_key(|it| it.at).filter(|it| it.bars_loan).map(|it| it.at)
+        tombstones
+            .into_iter()
+            .max_by_key(|it| it.at)
+            .filter(|it| it.bars_loan)
+            .map(|it| it.at)
     }
 
     /// Whether it replaces another tombstone of the same id.
     pub fn supersedes(&self, other: &Self) -> bool {
-        let rank = |it: &Self| (it.at, it.loan.map(|it| (it.closed_until, it.reported_at > 0)));
+        let rank = |it: &Self| {
+            (
+                it.at,
+                it.loan.map(|it| (it.closed_until, it.reported_at > 0)),
+            )
+        };
         rank(self) > rank(other)
     }
 
@@ -44,9 +56,17 @@ impl Entry {
     #[must_use]
     pub fn merged(&self, other: &Self) -> Self {
         let answer = self.answer.clone();
-        let (kept, dropped) = if other.outranks(self) { (other, self) } else { (self, other) };
+        let (kept, dropped) = if other.outranks(self) {
+            (other, self)
+        } else {
+            (self, other)
+        };
         let changed_at = self.changed_at.max(other.changed_at);
-        let mut merged = Self { answer, changed_at, ..kept.clone() };
+        let mut merged = Self {
+            answer,
+            changed_at,
+            ..kept.clone()
+        };
         for id in &dropped.applications {
             if !kept.applications.contains(id) && !kept.unlinked.contains(id) {
                 merged.applications.push(id.clone());
@@ -55,7 +75,11 @@ impl Entry {
         }
         if kept.kind() == ActivityKind::Applied && dropped.changed_at > kept.changed_at {
             // This is all that the later check would have changed without the loss.
-            if kept.documents.iter().all(|it| dropped.documents.contains(it)) {
+            if kept
+                .documents
+                .iter()
+                .all(|it| dropped.documents.contains(it))
+            {
                 merged.documents.clone_from(&dropped.documents);
             }
             if dropped.senders == [0] {
@@ -89,7 +113,11 @@ impl Entry {
                 && (rival.is_retracted()
                     || rival.earlier_disputes.len() > it.earlier_disputes.len());
             let is_upheld = it.cause() == WithdrawCause::DisputeUpheld && !is_revoked;
-            (is_upheld, is_same.then_some((it.generation, is_closed)), it.changed_at)
+            (
+                is_upheld,
+                is_same.then_some((it.generation, is_closed)),
+                it.changed_at,
+            )
         };
         rank(self, other) > rank(other, self)
     }
@@ -105,7 +133,9 @@ impl Entry {
             self.created_at > earlier.created_at
         };
         let adds_nothing = if self.is_link() {
-            self.applications.iter().all(|id| earlier.applications.contains(id))
+            self.applications
+                .iter()
+                .all(|id| earlier.applications.contains(id))
         } else {
             self.kind() == ActivityKind::Applied && earlier.stands_for(self.id_type())
         };
@@ -136,7 +166,10 @@ impl Entry {
             }
         }
         self.earlier_disputes.sort_by_key(|it| it.since);
-        let surplus = self.earlier_disputes.len().saturating_sub(MAX_EARLIER_DISPUTES);
+        let surplus = self
+            .earlier_disputes
+            .len()
+            .saturating_sub(MAX_EARLIER_DISPUTES);
         self.earlier_disputes.drain(..surplus);
     }
 
@@ -146,19 +179,32 @@ impl Entry {
         if dispute.answered_at.is_none() && self.closed_at.is_some_and(|at| at < dispute.since) {
             return;
         }
-        let mut both: Vec<_> = self.dispute.take().into_iter().chain([dispute.clone()]).collect();
+        let mut both: Vec<_> = self
+            .dispute
+            .take()
+            .into_iter()
+            .chain([dispute.clone()])
+            .collect();
         both.sort_by_key(|it| {
-            (it.outcome() == Outcome::Rejected, it.answered_at.is_none(), it.since)
+            (
+                it.outcome() == Outcome::Rejected,
+                it.answered_at.is_none(),
+                it.since,
+            )
         });
         self.dispute = Some(both.remove(0));
-        self.earlier_disputes.extend(both.into_iter().filter(|it| it.answered_at.is_some()));
+        self.earlier_disputes
+            .extend(both.into_iter().filter(|it| it.answered_at.is_some()));
     }
 }
 
 impl EntryDispute {
     /// Takes the earlier answer, and the fields that a copy lacks.
     fn complete_from(&mut self, other: &Self) {
-        if other.answered_at.is_some_and(|at| self.answered_at.is_none_or(|own| at < own)) {
+        if other
+            .answered_at
+            .is_some_and(|at| self.answered_at.is_none_or(|own| at < own))
+        {
             (self.answered_at, self.outcome) = (other.answered_at, other.outcome);
         }
         if self.subject.is_empty() {
@@ -184,24 +230,48 @@ mod tests {
     }
 
     fn disputed(entry: &Entry, since: i64) -> Entry {
-        let dispute = EntryDispute { since, deadline: since + 100, ..EntryDispute::default() };
-        Entry { dispute: Some(dispute), ..entry.clone() }
+        let dispute = EntryDispute {
+            since,
+            deadline: since + 100,
+            ..EntryDispute::default()
+        };
+        Entry {
+            dispute: Some(dispute),
+            ..entry.clone()
+        }
     }
 
     fn answered(entry: &Entry, outcome: Outcome, at: i64) -> Entry {
-        let answer = |it| EntryDispute { answered_at: Some(at), outcome: outcome.into(), ..it };
-        Entry { dispute: entry.dispute.clone().map(answer), ..entry.clone() }
+        let answer = |it| EntryDispute {
+            answered_at: Some(at),
+            outcome: outcome.into(),
+            ..it
+        };
+        Entry {
+            dispute: entry.dispute.clone().map(answer),
+            ..entry.clone()
+        }
     }
 
     fn closed(entry: &Entry, cause: WithdrawCause, at: i64) -> Entry {
-        Entry { closed_at: Some(at), cause: cause.into(), changed_at: at, ..entry.clone() }
+        Entry {
+            closed_at: Some(at),
+            cause: cause.into(),
+            changed_at: at,
+            ..entry.clone()
+        }
     }
 
     fn resumed(entry: &Entry, changed_at: i64) -> Entry {
         let mut all: Vec<_> = entry.dispute_results().collect();
         let earlier_disputes = all.split_off(all.len().saturating_sub(MAX_EARLIER_DISPUTES));
         let generation = entry.generation + 1;
-        Entry { earlier_disputes, generation, changed_at, ..application(entry.created_at) }
+        Entry {
+            earlier_disputes,
+            generation,
+            changed_at,
+            ..application(entry.created_at)
+        }
     }
 
     #[track_caller]
@@ -239,9 +309,16 @@ mod tests {
             ..Entry::default()
         };
         assert_merges(&link(&[1, 2], 2), &link(&[1, 3], 3), &link(&[1, 3, 2], 3));
-        let corrected = Entry { unlinked: vec![vec![2]], ..link(&[1], 3) };
+        let corrected = Entry {
+            unlinked: vec![vec![2]],
+            ..link(&[1], 3)
+        };
         assert_merges(&link(&[1, 2], 2), &corrected, &corrected);
-        let tombstone = Tombstone { id: Vec::new(), at: 2, ..Tombstone::default() };
+        let tombstone = Tombstone {
+            id: Vec::new(),
+            at: 2,
+            ..Tombstone::default()
+        };
         assert!(tombstone.deletes(&link(&[1], 2)) && !tombstone.deletes(&link(&[1, 3], 3)));
     }
 
@@ -258,19 +335,33 @@ mod tests {
         let repaid = closed(&stale, WithdrawCause::Repaid, 2);
         assert_merges(&repaid, &disputed(&stale, 3), &repaid);
         let upheld = closed(&stale, WithdrawCause::DisputeUpheld, 2);
-        assert_merges(&upheld, &resumed(&stale, 3), &Entry { changed_at: 3, ..upheld.clone() });
+        assert_merges(
+            &upheld,
+            &resumed(&stale, 3),
+            &Entry {
+                changed_at: 3,
+                ..upheld.clone()
+            },
+        );
     }
 
     #[test]
     fn a_check_of_a_stale_application_only_adds_its_documents_and_sender() {
-        let stale = Entry { senders: vec![7], ..application(1) };
+        let stale = Entry {
+            senders: vec![7],
+            ..application(1)
+        };
         let checked = |it: &Entry| Entry {
             documents: vec![vec![9]],
             senders: vec![0],
             changed_at: 5,
             ..it.clone()
         };
-        let again = |at| Entry { created_at: 1, generation: 1, ..application(at) };
+        let again = |at| Entry {
+            created_at: 1,
+            generation: 1,
+            ..application(at)
+        };
         for (lost, found) in [
             (closed(&stale, WithdrawCause::Repaid, 2), stale.clone()),
             (again(3), stale.clone()),
@@ -283,9 +374,20 @@ mod tests {
 
     #[test]
     fn a_mistake_replaces_a_conceded_theft() {
-        let upheld = closed(&disputed(&application(1), 2), WithdrawCause::DisputeUpheld, 3);
-        let mistake = Entry { cause: WithdrawCause::Error.into(), changed_at: 4, ..upheld.clone() };
-        let stolen = Entry { is_disowned: true, ..upheld };
+        let upheld = closed(
+            &disputed(&application(1), 2),
+            WithdrawCause::DisputeUpheld,
+            3,
+        );
+        let mistake = Entry {
+            cause: WithdrawCause::Error.into(),
+            changed_at: 4,
+            ..upheld.clone()
+        };
+        let stolen = Entry {
+            is_disowned: true,
+            ..upheld
+        };
         for later in [resumed(&mistake, 5), mistake] {
             assert_merges(&stolen, &later, &later);
         }
@@ -300,17 +402,42 @@ mod tests {
         assert_merges(&answered(&second, Outcome::Rejected, 6), &upheld, &upheld);
         let rejected = answered(&first, Outcome::Rejected, 3);
         let earlier_disputes = rejected.dispute_results().collect();
-        assert_merges(&rejected, &second, &Entry { earlier_disputes, ..second.clone() });
+        assert_merges(
+            &rejected,
+            &second,
+            &Entry {
+                earlier_disputes,
+                ..second.clone()
+            },
+        );
     }
 
     #[test]
     fn a_repeated_application_keeps_its_date_unless_it_had_ended() {
         let (first, second) = (disputed(&application(1), 2), application(5));
-        assert_merges(&first, &second, &Entry { changed_at: 5, ..first.clone() });
+        assert_merges(
+            &first,
+            &second,
+            &Entry {
+                changed_at: 5,
+                ..first.clone()
+            },
+        );
         let mistake = closed(&first, WithdrawCause::Error, 3);
         let earlier_disputes = mistake.dispute_results().collect();
-        assert_merges(&mistake, &second, &Entry { earlier_disputes, ..second.clone() });
-        let tombstone = Tombstone { id: Vec::new(), at: 1, ..Tombstone::default() };
+        assert_merges(
+            &mistake,
+            &second,
+            &Entry {
+                earlier_disputes,
+                ..second.clone()
+            },
+        );
+        let tombstone = Tombstone {
+            id: Vec::new(),
+            at: 1,
+            ..Tombstone::default()
+        };
         assert!(tombstone.deletes(&first) && !tombstone.deletes(&second));
     }
 }

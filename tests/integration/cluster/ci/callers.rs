@@ -22,14 +22,21 @@ async fn a_forwarded_call_names_its_person_and_marks_reach_every_node() {
     let (_, [follower, _]) = cluster.roles().await;
     let follower = &cluster.nodes[follower];
     cli(follower, &issuer.token(&json!({})), OVERRIDE).expect("the leader runs it");
-    assert_eq!(audit_log(follower).await.last().expect("an entry").by, "sso/李娜: desk");
+    assert_eq!(
+        audit_log(follower).await.last().expect("an entry").by,
+        "sso/李娜: desk"
+    );
 
     let token = create(follower, "li", &["--role", "audit", "--backend"]);
     follower.ask("token mark li --person 李娜").success();
     for node in &cluster.nodes {
-        eventually("the mark arrives", async || match caller(node, &token).await? {
-            shown if shown.person == "李娜" && !shown.backend && shown.roles.len() == 1 => Ok(()),
-            shown => Err(format!("{shown:?}")),
+        eventually("the mark arrives", async || {
+            match caller(node, &token).await? {
+                shown if shown.person == "李娜" && !shown.backend && shown.roles.len() == 1 => {
+                    Ok(())
+                }
+                shown => Err(format!("{shown:?}")),
+            }
         })
         .await;
     }

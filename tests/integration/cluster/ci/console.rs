@@ -15,22 +15,34 @@ async fn staff_look_up_and_explain_while_the_database_is_down() {
         "override --phone 13912345678 --measure LOCK --until 1d --by li --why stolen-phone";
     cluster.nodes[0].ask(overriding).success();
     for node in &cluster.nodes {
-        assert_eq!(node.ask("lookup --phone 13912345678").json["decisions"][0]["apply"], "LOCK");
+        assert_eq!(
+            node.ask("lookup --phone 13912345678").json["decisions"][0]["apply"],
+            "LOCK"
+        );
     }
     cluster.postgres.kill();
     for node in &cluster.nodes {
-        node.reports("the outage", |it| !it.database_error.is_empty()).await;
+        node.reports("the outage", |it| !it.database_error.is_empty())
+            .await;
     }
 
-    let nodes: Vec<_> = cluster.addresses.iter().map(|it| format!("http://{}", it.api)).collect();
+    let nodes: Vec<_> = cluster
+        .addresses
+        .iter()
+        .map(|it| format!("http://{}", it.api))
+        .collect();
     let console = ConsoleSession::start(&consortium, &nodes.join(","), &token).await;
     let found = console.post("/borrower", "q=13912345678&purpose=ENQUIRY");
     assert_eq!(found.status, 303, "{found:?}");
-    for (path, text) in
-        [("/", "You can still look up"), (&found.headers["location"], "stolen-phone")]
-    {
+    for (path, text) in [
+        ("/", "You can still look up"),
+        (&found.headers["location"], "stolen-phone"),
+    ] {
         let page = console.get(path);
         let has_banner = page.body.contains("id=\"degraded\"");
-        assert!(page.status == 200 && has_banner && page.body.contains(text), "{page:?}");
+        assert!(
+            page.status == 200 && has_banner && page.body.contains(text),
+            "{page:?}"
+        );
     }
 }

@@ -30,11 +30,18 @@ async fn a_full_database_is_reported_by_every_node_and_causes_no_elections() {
     cluster.sql(FULL_DISK);
     refuses_writes(&cluster.nodes[0]).await;
     for node in &cluster.nodes {
-        node.reports("the error", |it| it.database_error.contains("No space left")).await;
+        node.reports("the error", |it| {
+            it.database_error.contains("No space left")
+        })
+        .await;
     }
     eventually("the nodes have tried again", async || {
         let attempts = cluster.sql("SELECT last_value FROM attempts");
-        attempts.parse().is_ok_and(|count: u32| count >= 6).then_some(()).ok_or(attempts)
+        attempts
+            .parse()
+            .is_ok_and(|count: u32| count >= 6)
+            .then_some(())
+            .ok_or(attempts)
     })
     .await;
     for (node, addresses) in cluster.nodes.iter().zip(&cluster.addresses) {
@@ -60,8 +67,10 @@ async fn a_failed_primary_that_returns_is_not_used() {
     let mut consortium = Consortium::found(&["acme"]);
     let mut cluster = Cluster::configure(consortium.nodes.remove(0));
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let standby =
-        cluster.postgres.standby(dir.path(), Replication::Synchronous).expect("it starts");
+    let standby = cluster
+        .postgres
+        .standby(dir.path(), Replication::Synchronous)
+        .expect("it starts");
     let url = Postgres::url_of(&[cluster.postgres.port(), standby.port()], DATABASE);
     for node in &cluster.nodes {
         node.reconfigure(|config| config["cluster"]["database"] = url.as_str().into());
@@ -78,18 +87,29 @@ async fn a_failed_primary_that_returns_is_not_used() {
     })
     .await;
     cluster.postgres.restart().expect("it starts as a primary");
-    cluster.postgres.set("synchronous_standby_names", "").expect("it is running");
+    cluster
+        .postgres
+        .set("synchronous_standby_names", "")
+        .expect("it is running");
     let old_head = cluster.sql("SELECT version, halted FROM interlock_head");
 
     cluster.nodes[1].terminate().await;
-    cluster.nodes[1..].iter_mut().for_each(crate::node::Node::start);
+    cluster.nodes[1..]
+        .iter_mut()
+        .for_each(crate::node::Node::start);
     cluster.roles().await;
     cluster.nodes[2].raise(flag(tag(1), Severity::High)).await;
     for node in &cluster.nodes {
         decides(node, 1, Measure::Review).await;
-        assert_eq!(node.ask("lookup --device dev-1").json["decisions"][0]["apply"], "LOCK");
+        assert_eq!(
+            node.ask("lookup --device dev-1").json["decisions"][0]["apply"],
+            "LOCK"
+        );
     }
-    assert_eq!(cluster.sql("SELECT version, halted FROM interlock_head"), old_head);
+    assert_eq!(
+        cluster.sql("SELECT version, halted FROM interlock_head"),
+        old_head
+    );
 }
 
 /// A cluster in which the database has refused a write of every node.
@@ -98,7 +118,10 @@ async fn with_full_disk(consortium: &mut Consortium) -> Cluster {
     cluster.sql(FULL_DISK);
     refuses_writes(&cluster.nodes[0]).await;
     for node in &cluster.nodes {
-        node.reports("the error", |it| it.database_error.contains("No space left")).await;
+        node.reports("the error", |it| {
+            it.database_error.contains("No space left")
+        })
+        .await;
     }
     cluster
 }
@@ -109,7 +132,10 @@ async fn a_full_database_can_be_moved_with_a_dump_while_the_nodes_run() {
     let mut consortium = Consortium::found(&["acme"]);
     let cluster = with_full_disk(&mut consortium).await;
     let dump = cluster.dump() + "DROP TRIGGER full_disk ON public.interlock_steps;";
-    cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+    cluster
+        .postgres
+        .restore(DATABASE, &dump)
+        .expect("the dump is restored");
     cluster.roles().await;
     cluster.nodes[2].raise(flag(tag(1), Severity::High)).await;
 }

@@ -17,10 +17,26 @@ use crate::succession::decides;
 /// Waits until a look-up is degraded for this reason, among others, and returns its measure.
 pub(in crate::cluster) async fn degraded_by(node: &Node, reason: DegradedReason) -> Measure {
     eventually(&format!("{} reports {reason:?}", node.name), async || {
-        let request = v1::LookupRequest { subjects: vec![subject(tag(1))], ..Default::default() };
-        let answer = node.platform().await.lookup(request).await.expect("it answers").into_inner();
-        let verdict = answer.freshness.and_then(|it| it.readiness).unwrap_or_default();
-        let measure = answer.decisions[0].consortium.as_ref().expect("always set").announced();
+        let request = v1::LookupRequest {
+            subjects: vec![subject(tag(1))],
+            ..Default::default()
+        };
+        let answer = node
+            .platform()
+            .await
+            .lookup(request)
+            .await
+            .expect("it answers")
+            .into_inner();
+        let verdict = answer
+            .freshness
+            .and_then(|it| it.readiness)
+            .unwrap_or_default();
+        let measure = answer.decisions[0]
+            .consortium
+            .as_ref()
+            .expect("always set")
+            .announced();
         verdict
             .reasons()
             .any(|it| it == reason)
@@ -31,8 +47,15 @@ pub(in crate::cluster) async fn degraded_by(node: &Node, reason: DegradedReason)
 }
 
 pub(in crate::cluster) async fn refuses_writes(node: &Node) {
-    let write = node.platform().await.raise_flags(raising(flag(tag(9), Severity::High))).await;
-    assert_eq!(write.map(drop).map_err(|status| status.code()), Err(Code::Unavailable));
+    let write = node
+        .platform()
+        .await
+        .raise_flags(raising(flag(tag(9), Severity::High)))
+        .await;
+    assert_eq!(
+        write.map(drop).map_err(|status| status.code()),
+        Err(Code::Unavailable)
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -41,11 +64,20 @@ async fn a_retry_does_not_confirm_a_revocation_that_is_not_logged() {
     let mut consortium = Consortium::found(&["acme"]);
     let cluster = Cluster::start(&mut consortium).await;
     let leader = &cluster.nodes[cluster.roles().await.0];
-    leader.online(&["token", "create", "--name", "leaked", "--role", "lookup"]).success();
+    leader
+        .online(&["token", "create", "--name", "leaked", "--role", "lookup"])
+        .success();
     let client = AccessClient::new(leader.channel().await.expect("it listens"));
     let revoke = async || {
-        let request = v1::RevokeTokenRequest { name: "leaked".to_owned() };
-        client.clone().revoke_token(request).await.map(drop).map_err(|status| status.code())
+        let request = v1::RevokeTokenRequest {
+            name: "leaked".to_owned(),
+        };
+        client
+            .clone()
+            .revoke_token(request)
+            .await
+            .map(drop)
+            .map_err(|status| status.code())
     };
     cluster.postgres.freeze();
     // One of the two finds that the other has removed the token.
@@ -72,7 +104,10 @@ async fn reads_go_on_without_the_database_and_writes_resume_with_it() {
     cluster.nodes[2].start();
     cluster.nodes[2].answers().await;
     for (node, addresses) in cluster.nodes.iter().zip(&cluster.addresses) {
-        assert_eq!(degraded_by(node, DegradedReason::NoDatabase).await, Measure::Review);
+        assert_eq!(
+            degraded_by(node, DegradedReason::NoDatabase).await,
+            Measure::Review
+        );
         refuses_writes(node).await;
         let application = v1::CheckApplicationRequest {
             applicant: Some(v1::Applicant {
@@ -85,13 +120,21 @@ async fn reads_go_on_without_the_database_and_writes_resume_with_it() {
             ..Default::default()
         };
         let checked = node.activities().await.check_application(application).await;
-        assert_eq!(checked.expect("it answers").into_inner().recorded, Some(false));
+        assert_eq!(
+            checked.expect("it answers").into_inner().recorded,
+            Some(false)
+        );
         let up = metric(&addresses.metrics, "interlock_cluster_database_up").await;
         assert_eq!(up.as_deref(), Some("0"));
         let (code, findings) = doctor(node);
-        let wrong = findings.iter().filter(|finding| finding["state"] == "WRONG");
+        let wrong = findings
+            .iter()
+            .filter(|finding| finding["state"] == "WRONG");
         let wrong: Vec<_> = wrong.map(|finding| &finding["check"]).collect();
-        assert!(code == Some(1) && wrong == ["CLUSTER_DATABASE"], "{findings:?}");
+        assert!(
+            code == Some(1) && wrong == ["CLUSTER_DATABASE"],
+            "{findings:?}"
+        );
         assert!(node.online(&["status"]).success()["cluster"]["database_error"].is_string());
         eventually("the node stays in the balancer", async || {
             let answer = at_socket(node, "/readyz", &[]);
@@ -120,17 +163,28 @@ async fn lost_commits_stop_the_cluster_until_it_is_recovered_as_documented() {
     for node in &cluster.nodes {
         decides(node, 1, Measure::Review).await;
     }
-    cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+    cluster
+        .postgres
+        .restore(DATABASE, &dump)
+        .expect("the dump is restored");
 
     let mut steps = Vec::new();
     for (node, addresses) in cluster.nodes.iter().zip(&cluster.addresses) {
-        assert_eq!(degraded_by(node, DegradedReason::Diverged).await, Measure::Review);
+        assert_eq!(
+            degraded_by(node, DegradedReason::Diverged).await,
+            Measure::Review
+        );
         refuses_writes(node).await;
         let status = node.cluster_status().await;
-        assert!(status.diverged.contains("cluster init --replace"), "{status:?}");
+        assert!(
+            status.diverged.contains("cluster init --replace"),
+            "{status:?}"
+        );
         found(&doctor(node).1, "CLUSTER_DIVERGED");
         assert_eq!(
-            metric(&addresses.metrics, "interlock_cluster_diverged").await.as_deref(),
+            metric(&addresses.metrics, "interlock_cluster_diverged")
+                .await
+                .as_deref(),
             Some("1")
         );
         steps.push(status.applied_step);
@@ -139,23 +193,37 @@ async fn lost_commits_stop_the_cluster_until_it_is_recovered_as_documented() {
         assert!(node.terminate().await.success());
     }
     found(&doctor(&cluster.nodes[0]).1, "CLUSTER_DIVERGED");
-    let first = (0..3).max_by_key(|index| steps[*index]).expect("three nodes");
+    let first = (0..3)
+        .max_by_key(|index| steps[*index])
+        .expect("three nodes");
     assert_eq!(
-        cluster.nodes[first].offline(&["cluster", "init", "--replace"]).success()["replaced"],
+        cluster.nodes[first]
+            .offline(&["cluster", "init", "--replace"])
+            .success()["replaced"],
         true
     );
     cluster.nodes[first].start();
-    cluster.settled_except(&[first], &[DegradedReason::DataLoss]).await;
+    cluster
+        .settled_except(&[first], &[DegradedReason::DataLoss])
+        .await;
     for index in [(first + 1) % 3, (first + 2) % 3] {
         let node = &mut cluster.nodes[index];
-        assert!(found(&doctor(node).1, "CLUSTER")["fix"].to_string().contains("join --replace"));
+        assert!(
+            found(&doctor(node).1, "CLUSTER")["fix"]
+                .to_string()
+                .contains("join --replace")
+        );
         node.offline(&["cluster", "join", "--replace"]).success();
         node.start();
     }
-    let leader = cluster.settled_except(&[0, 1, 2], &[DegradedReason::DataLoss]).await;
+    let leader = cluster
+        .settled_except(&[0, 1, 2], &[DegradedReason::DataLoss])
+        .await;
     let standby = &cluster.nodes[(leader + 1) % 3];
     assert!(standby.status().await.loss.is_some());
-    standby.online(&["store", "acknowledge", "--reason", "nothing is missing"]).success();
+    standby
+        .online(&["store", "acknowledge", "--reason", "nothing is missing"])
+        .success();
     cluster.roles().await;
     standby.raise(flag(tag(2), Severity::High)).await;
     for node in cluster.nodes.iter().chain(&consortium.nodes) {
@@ -177,11 +245,14 @@ async fn a_node_that_is_older_than_the_log_or_empty_copies_a_store() {
         cluster.nodes[index].kill();
     }
     std::fs::remove_dir_all(cluster.nodes[standbys[0]].path("data")).expect("the store exists");
-    cluster.nodes[leader].raise(flag(tag(1), Severity::High)).await;
+    cluster.nodes[leader]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     let step = cluster.nodes[leader].cluster_status().await.applied_step;
     eventually("the log is pruned", async || {
-        let left =
-            cluster.sql(&format!("SELECT count(*) FROM interlock_steps WHERE step <= {step}"));
+        let left = cluster.sql(&format!(
+            "SELECT count(*) FROM interlock_steps WHERE step <= {step}"
+        ));
         (left == "0").then_some(()).ok_or(left)
     })
     .await;
@@ -191,11 +262,20 @@ async fn a_node_that_is_older_than_the_log_or_empty_copies_a_store() {
         cluster.nodes[index].start();
     }
     cluster.roles().await;
-    assert!(cluster.nodes[standbys[1]].log().contains("the old store is not kept"));
+    assert!(
+        cluster.nodes[standbys[1]]
+            .log()
+            .contains("the old store is not kept")
+    );
     cluster.nodes[leader].kill();
     cluster.settled(&standbys).await;
     for (number, index) in (2..).zip(standbys) {
-        assert_eq!(cluster.nodes[index].decision(tag(1)).await.announced(), Measure::Review);
-        cluster.nodes[index].raise(flag(tag(number), Severity::High)).await;
+        assert_eq!(
+            cluster.nodes[index].decision(tag(1)).await.announced(),
+            Measure::Review
+        );
+        cluster.nodes[index]
+            .raise(flag(tag(number), Severity::High))
+            .await;
     }
 }

@@ -23,7 +23,12 @@ async fn the_leader_does_not_deny_a_commit_that_only_a_standby_has_seen() -> any
     // The write is not committed if a renewal of the lease loses its answer first.
     let answer = settled("a standby shows an unanswered write", async || {
         let leader = deployment.recovered().await?;
-        let set = |link| deployment.sites[leader].to_database.iter().for_each(|it| it.set(link));
+        let set = |link| {
+            deployment.sites[leader]
+                .to_database
+                .iter()
+                .for_each(|it| it.set(link))
+        };
         let mut platform = deployment.nodes()[leader].platform().await?;
         platform.raise_flags(Fresh::next().flag()).await?;
         let subject = Fresh::next();

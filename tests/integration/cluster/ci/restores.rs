@@ -27,7 +27,9 @@ const WRITES: [&str; 3] = [
 /// Stops b and c, takes a dump, runs these commands at a, stops a, restores the dump and starts b.
 /// Returns an instant just before a's writes.
 async fn restore_without_a(cluster: &mut Cluster, writes: &[&str]) -> Time {
-    cluster.nodes[0].ask("token create --name leaked --role lookup").success();
+    cluster.nodes[0]
+        .ask("token create --name leaked --role lookup")
+        .success();
     for index in [1, 2] {
         cluster.nodes[index].ask("token list").success();
         cluster.nodes[index].terminate().await;
@@ -39,9 +41,14 @@ async fn restore_without_a(cluster: &mut Cluster, writes: &[&str]) -> Time {
         a.ask(write).success();
     }
     a.terminate().await;
-    cluster.postgres.restore(DATABASE, &dump).expect("the dump is restored");
+    cluster
+        .postgres
+        .restore(DATABASE, &dump)
+        .expect("the dump is restored");
     cluster.nodes[1].start();
-    cluster.nodes[1].reports("whom it awaits", |it| it.awaited_nodes == ["a", "c"]).await;
+    cluster.nodes[1]
+        .reports("whom it awaits", |it| it.awaited_nodes == ["a", "c"])
+        .await;
     before
 }
 
@@ -55,20 +62,34 @@ async fn a_stale_node_waits_for_the_others_and_nothing_is_lost() {
     let mut consortium = Consortium::found_with(&["acme"], &policy());
     let mut cluster = Cluster::start(&mut consortium).await;
     restore_without_a(&mut cluster, &WRITES).await;
-    let [a, b, _] = &mut cluster.nodes[..] else { unreachable!("three nodes") };
+    let [a, b, _] = &mut cluster.nodes[..] else {
+        unreachable!("three nodes")
+    };
     degraded_by(b, DegradedReason::NoLeader).await;
     let term = b.cluster_status().await.term;
     refuses_writes(b).await;
-    assert!(found(&doctor(b).1, "CLUSTER_LEADER").to_string().contains("a, c"));
-    a.offline(&["cluster", "remove", "b"]).fails_with("is running");
+    assert!(
+        found(&doctor(b).1, "CLUSTER_LEADER")
+            .to_string()
+            .contains("a, c")
+    );
+    a.offline(&["cluster", "remove", "b"])
+        .fails_with("is running");
     b.offline(&["cluster", "remove", "c"]).success();
-    assert_eq!(b.reports("that a is left", |it| it.awaited_nodes == ["a"]).await.term, term);
+    assert_eq!(
+        b.reports("that a is left", |it| it.awaited_nodes == ["a"])
+            .await
+            .term,
+        term
+    );
 
     a.start();
     let writes = "reports on 1 loan and these audit entries: 1 OVERRIDDEN, 1 TOKEN_REVOKED";
-    a.reports("its writes", |it| it.diverged.contains(writes)).await;
+    a.reports("its writes", |it| it.diverged.contains(writes))
+        .await;
     b.reports("that it has none", |it| {
-        it.diverged.contains("Since then, node b holds 0 journal entries and no audit")
+        it.diverged
+            .contains("Since then, node b holds 0 journal entries and no audit")
     })
     .await;
     for node in [&mut *a, &mut *b] {
@@ -76,8 +97,12 @@ async fn a_stale_node_waits_for_the_others_and_nothing_is_lost() {
     }
     a.offline(&["cluster", "init", "--replace"]).success();
     a.start();
-    a.reports("that it leads", |it| it.is_leader && !it.nodes.is_empty()).await;
-    assert_eq!(b.offline(&["cluster", "join", "--replace"]).success()["discarded"], Value::Null);
+    a.reports("that it leads", |it| it.is_leader && !it.nodes.is_empty())
+        .await;
+    assert_eq!(
+        b.offline(&["cluster", "join", "--replace"]).success()["discarded"],
+        Value::Null
+    );
     b.start();
     b.answers().await;
     assert_eq!(applied(b), "LOCK");
@@ -89,31 +114,40 @@ async fn after_a_restore_of_the_servers_files_a_node_that_outlived_the_backup_wa
     let mut consortium = Consortium::found(&["acme"]);
     let mut cluster = Cluster::start(&mut consortium).await;
     let dir = tempfile::tempdir().expect("a temporary directory");
-    let mut backup =
-        cluster.postgres.standby(dir.path(), Replication::Asynchronous).expect("it starts");
+    let mut backup = cluster
+        .postgres
+        .standby(dir.path(), Replication::Asynchronous)
+        .expect("it starts");
     backup.stop();
     for index in [1, 2] {
         cluster.nodes[index].terminate().await;
     }
     cluster.settled(&[0]).await;
-    let [a, b, _] = &mut cluster.nodes[..] else { unreachable!("three nodes") };
+    let [a, b, _] = &mut cluster.nodes[..] else {
+        unreachable!("three nodes")
+    };
     a.ask(WRITES[0]).success();
     a.terminate().await;
     cluster.postgres.kill();
-    backup.restart().and_then(|()| backup.promote()).expect("it is the primary");
+    backup
+        .restart()
+        .and_then(|()| backup.promote())
+        .expect("it is the primary");
     for node in [&*a, &*b] {
         node.reconfigure(|config| config["cluster"]["database"] = backup.url(DATABASE).into());
     }
     for _ in 0..2 {
         b.start();
         b.answers().await;
-        b.reports("whom it waits for", |it| it.awaited_nodes == ["a", "c"]).await;
+        b.reports("whom it waits for", |it| it.awaited_nodes == ["a", "c"])
+            .await;
         degraded_by(b, DegradedReason::NoLeader).await;
         b.terminate().await;
     }
     a.start();
     a.answers().await;
-    a.reports("its write", |it| it.diverged.contains("1 OVERRIDDEN")).await;
+    a.reports("its write", |it| it.diverged.contains("1 OVERRIDDEN"))
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -123,52 +157,99 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
     let mut cluster = Cluster::start(&mut consortium).await;
     let before = restore_without_a(&mut cluster, &WRITES).await;
     for lost in ["a", "c"] {
-        cluster.nodes[1].offline(&["cluster", "remove", lost]).success();
+        cluster.nodes[1]
+            .offline(&["cluster", "remove", lost])
+            .success();
     }
     cluster.settled(&[1]).await;
-    let [a, b, _] = &mut cluster.nodes[..] else { unreachable!("three nodes") };
+    let [a, b, _] = &mut cluster.nodes[..] else {
+        unreachable!("three nodes")
+    };
     for number in 1..=8 {
         b.raise(flag(tag(number), Severity::High)).await;
     }
     b.ask("token create --name later --role lookup").success();
 
     a.start();
-    let of_a =
-        a.reports("its writes", |it| it.diverged.contains("1 OVERRIDDEN, 1 TOKEN_REVOKED")).await;
-    let of_b =
-        b.reports("its writes", |it| it.diverged.contains("entries: 1 TOKEN_CREATED.")).await;
-    assert!(of_a.applied_step < of_b.applied_step, "steps would point to the wrong node");
-    assert!(of_b.diverged.contains("parted after") && !of_b.diverged.contains("step"), "{of_b:?}");
+    let of_a = a
+        .reports("its writes", |it| {
+            it.diverged.contains("1 OVERRIDDEN, 1 TOKEN_REVOKED")
+        })
+        .await;
+    let of_b = b
+        .reports("its writes", |it| {
+            it.diverged.contains("entries: 1 TOKEN_CREATED.")
+        })
+        .await;
+    assert!(
+        of_a.applied_step < of_b.applied_step,
+        "steps would point to the wrong node"
+    );
+    assert!(
+        of_b.diverged.contains("parted after") && !of_b.diverged.contains("step"),
+        "{of_b:?}"
+    );
     for node in [&mut *a, &mut *b] {
         node.terminate().await;
-        node.edit("node.toml", "member =", "allow_group_secrets = true\nmember =");
+        node.edit(
+            "node.toml",
+            "member =",
+            "allow_group_secrets = true\nmember =",
+        );
         crate::containers::mount_with_fs_group(node);
     }
     b.offline(&["cluster", "init", "--replace"]).success();
     b.start();
-    b.reports("that it leads", |it| it.is_leader && !it.nodes.is_empty()).await;
+    b.reports("that it leads", |it| it.is_leader && !it.nodes.is_empty())
+        .await;
     let loss = b.status().await.loss.expect("the alarm is raised");
-    assert!(instant(loss.since) <= before && loss.kinds.contains(&"TOKENS".to_owned()), "{loss:?}");
+    assert!(
+        instant(loss.since) <= before && loss.kinds.contains(&"TOKENS".to_owned()),
+        "{loss:?}"
+    );
     b.ask("store acknowledge --reason hasty").success();
 
     let joined = a.offline(&["cluster", "join", "--replace"]).success();
     let audit = joined["discarded"]["audit"].as_array().expect("a list");
     assert!(
-        audit.iter().map(|entry| &entry["act"]).eq(["OVERRIDDEN", "TOKEN_REVOKED"]),
+        audit
+            .iter()
+            .map(|entry| &entry["act"])
+            .eq(["OVERRIDDEN", "TOKEN_REVOKED"]),
         "{joined}"
     );
-    let (kept, data, keys) =
-        (joined["kept"].as_str().expect("a path"), a.path("kept"), a.path("content-keys"));
-    said(&["restore", "--from", kept, "--data", word(&data), "--content-keys", word(&keys)]);
-    assert!(found(&doctor(a).1, "CLUSTER_DISCARDED")["fix"].to_string().contains(kept));
+    let (kept, data, keys) = (
+        joined["kept"].as_str().expect("a path"),
+        a.path("kept"),
+        a.path("content-keys"),
+    );
+    said(&[
+        "restore",
+        "--from",
+        kept,
+        "--data",
+        word(&data),
+        "--content-keys",
+        word(&keys),
+    ]);
+    assert!(
+        found(&doctor(a).1, "CLUSTER_DISCARDED")["fix"]
+            .to_string()
+            .contains(kept)
+    );
     a.start();
     let loss = eventually("the alarm is raised again", async || {
         b.status().await.loss.ok_or_else(String::new)
     })
     .await;
-    assert!(instant(loss.since) <= before && instant(loss.committed_at) > before, "{loss:?}");
+    assert!(
+        instant(loss.since) <= before && instant(loss.committed_at) > before,
+        "{loss:?}"
+    );
     eventually("it is raised only once", async || {
-        (!a.path("last-signed.discarded").exists()).then_some(()).ok_or_else(String::new)
+        (!a.path("last-signed.discarded").exists())
+            .then_some(())
+            .ok_or_else(String::new)
     })
     .await;
     a.answers().await;
@@ -179,35 +260,60 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn a_discarded_loan_report_raises_the_alarm_even_without_a_backup() {
     let discarded = discard(REPORT_LOAN).await;
-    assert!(discarded["loans"] == 1 && discarded["customers"] == false, "{discarded}");
+    assert!(
+        discarded["loans"] == 1 && discarded["customers"] == false,
+        "{discarded}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn a_discarded_removal_of_a_customer_raises_the_alarm() {
     let discarded = discard("customers remove C-1").await;
-    assert!(discarded["loans"] == 0 && discarded["customers"] == true, "{discarded}");
+    assert!(
+        discarded["loans"] == 0 && discarded["customers"] == true,
+        "{discarded}"
+    );
 }
 
 /// Replaces the only store that has the write `lost`, and returns what the command says about it.
 async fn discard(lost: &str) -> Value {
     let mut consortium = Consortium::found_with(&["acme"], &policy());
     let mut cluster = Cluster::start(&mut consortium).await;
-    cluster.nodes[0].ask(&REPORT_LOAN.replace("L-1", "shared")).success();
+    cluster.nodes[0]
+        .ask(&REPORT_LOAN.replace("L-1", "shared"))
+        .success();
     let list = cluster.nodes[0].path("customers.csv");
     std::fs::write(&list, "customer,device\nC-1,dev-1\n").expect("the directory is writable");
-    cluster.nodes[0].online(&["customers", "import", word(&list)]).success();
+    cluster.nodes[0]
+        .online(&["customers", "import", word(&list)])
+        .success();
     restore_without_a(&mut cluster, &[lost]).await;
     for name in ["a", "c"] {
-        cluster.nodes[1].offline(&["cluster", "remove", name]).success();
+        cluster.nodes[1]
+            .offline(&["cluster", "remove", name])
+            .success();
     }
     cluster.settled(&[1]).await;
-    let [a, b, _] = &mut cluster.nodes[..] else { unreachable!("three nodes") };
-    a.block_backup(&b.status().await.cursor, 0..=b.cluster_status().await.applied_step + 10);
-    a.offline(&["cluster", "join", "--replace"]).fails_with("--no-backup");
-    let joined = a.offline(&["cluster", "join", "--replace", "--no-backup"]).success();
-    assert!(joined["kept"].is_null() && joined["discarded"]["journal_entries"] == 0, "{joined}");
+    let [a, b, _] = &mut cluster.nodes[..] else {
+        unreachable!("three nodes")
+    };
+    a.block_backup(
+        &b.status().await.cursor,
+        0..=b.cluster_status().await.applied_step + 10,
+    );
+    a.offline(&["cluster", "join", "--replace"])
+        .fails_with("--no-backup");
+    let joined = a
+        .offline(&["cluster", "join", "--replace", "--no-backup"])
+        .success();
+    assert!(
+        joined["kept"].is_null() && joined["discarded"]["journal_entries"] == 0,
+        "{joined}"
+    );
     a.start();
-    cluster.settled_except(&[0, 1], &[DegradedReason::DataLoss]).await;
+    cluster
+        .settled_except(&[0, 1], &[DegradedReason::DataLoss])
+        .await;
     joined["discarded"].clone()
 }

@@ -31,7 +31,9 @@ async fn the_feed_key_is_rotated_as_documented() {
     };
     let sign = async |node: &Node, step: &str| {
         let draft = reach(node, step).await["file"].as_str().map(PathBuf::from);
-        consortium.apply(node, &draft.expect("the step has a draft"), &members).success();
+        consortium
+            .apply(node, &draft.expect("the step has a draft"), &members)
+            .success();
     };
     let (leader, [first, second]) = cluster.roles().await;
     cluster.nodes[0].raise(flag(tag(1), Severity::High)).await;
@@ -43,7 +45,10 @@ async fn the_feed_key_is_rotated_as_documented() {
     let node = &mut cluster.nodes[first];
     node.terminate().await;
     node.start();
-    node.reports("the other key", |it| it.problems.concat().contains("key of feed 2")).await;
+    node.reports("the other key", |it| {
+        it.problems.concat().contains("key of feed 2")
+    })
+    .await;
     node.probes_as(503).await;
     degraded_by(node, DegradedReason::Configuration).await;
     refuses_writes(node).await;
@@ -55,10 +60,16 @@ async fn the_feed_key_is_rotated_as_documented() {
     }
     cluster.settled(&[first]).await;
     let waiting = cluster.nodes[first].offline(&["key", "rotate"]).success();
-    assert_eq!(waiting["cluster"]["nodes"].as_array().map(Vec::len), Some(2), "{waiting}");
+    assert_eq!(
+        waiting["cluster"]["nodes"].as_array().map(Vec::len),
+        Some(2),
+        "{waiting}"
+    );
     for index in [second, leader] {
-        for (key, file) in [("feed_key", &switch["key_file"]), ("charter", &switch["charter_file"])]
-        {
+        for (key, file) in [
+            ("feed_key", &switch["key_file"]),
+            ("charter", &switch["charter_file"]),
+        ] {
             let (file, node) = (file.as_str().expect("a path"), &cluster.nodes[index]);
             std::fs::copy(cluster.nodes[first].path(file), node.path(file)).expect("it exists");
             node.reconfigure(|config| {
@@ -74,7 +85,8 @@ async fn the_feed_key_is_rotated_as_documented() {
     reach(&cluster.nodes[first], "DONE").await;
     for (number, node) in (2..).zip(&cluster.nodes) {
         if !node.cluster_status().await.is_leader {
-            node.online(&["cluster", "step-down", "--to", &node.name]).success();
+            node.online(&["cluster", "step-down", "--to", &node.name])
+                .success();
             cluster.roles().await;
         }
         node.raise(flag(tag(number), Severity::High)).await;
@@ -102,13 +114,23 @@ async fn a_node_without_the_next_pepper_is_reported_hands_over_and_leaves_the_ba
     cluster.settled(&others).await;
     let (node, other) = (&cluster.nodes[lacking], &cluster.nodes[others[0]]);
     node.degraded(&[DegradedReason::Configuration]).await;
-    assert!(found(&doctor(node).1, "CLUSTER_SETTINGS").to_string().contains("pepper of epoch 2"));
+    assert!(
+        found(&doctor(node).1, "CLUSTER_SETTINGS")
+            .to_string()
+            .contains("pepper of epoch 2")
+    );
     node.probes_as(200).await;
 
-    consortium.amend(other, &["--pepper", word(&pepper), "--effective-from", "+1s"], &["acme"]);
+    consortium.amend(
+        other,
+        &["--pepper", word(&pepper), "--effective-from", "+1s"],
+        &["acme"],
+    );
     node.probes_as(503).await;
     other.probes_as(200).await;
-    other.ask("override --device dev-1 --measure REVIEW --until 1d --by li --why test").success();
+    other
+        .ask("override --device dev-1 --measure REVIEW --until 1d --by li --why test")
+        .success();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -144,7 +166,11 @@ async fn a_standby_lists_the_charter_that_it_has_just_applied_or_warns() {
     }
     assert_eq!(node.ask("charter show").stderr, "");
     cluster.postgres.kill();
-    node.reports("the outage", |it| !it.database_error.is_empty()).await;
+    node.reports("the outage", |it| !it.database_error.is_empty())
+        .await;
     let shown = node.ask("charter show");
-    assert!(shown.code == Some(0) && shown.stderr.contains("may be out of date"), "{shown:?}");
+    assert!(
+        shown.code == Some(0) && shown.stderr.contains("may be out of date"),
+        "{shown:?}"
+    );
 }

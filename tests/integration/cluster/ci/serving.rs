@@ -21,8 +21,14 @@ async fn tokens_and_writes_take_effect_on_every_node_at_once() {
     let look_up = async |index: usize, token: &str| {
         let url = format!("http://{}", cluster.addresses[index].api);
         let client = v1::platform_client::PlatformClient::connect(url).await;
-        let request = v1::LookupRequest { subjects: vec![subject(tag(1))], ..Default::default() };
-        let answer = client.expect("it listens").lookup(with_token(request, token)).await;
+        let request = v1::LookupRequest {
+            subjects: vec![subject(tag(1))],
+            ..Default::default()
+        };
+        let answer = client
+            .expect("it listens")
+            .lookup(with_token(request, token))
+            .await;
         answer.map(drop).map_err(|status| status.code())
     };
     for (number, node) in (1..).zip(&cluster.nodes) {
@@ -41,7 +47,10 @@ async fn tokens_and_writes_take_effect_on_every_node_at_once() {
         }
         node.raise(flag(tag(number), Severity::High)).await;
         for reader in &cluster.nodes {
-            assert_eq!(reader.decision(tag(number)).await.announced(), Measure::Review);
+            assert_eq!(
+                reader.decision(tag(number)).await.announced(),
+                Measure::Review
+            );
         }
     }
 }
@@ -58,20 +67,43 @@ async fn a_forwarded_call_keeps_its_caller() {
         command.args(
             "override --device dev-1 --measure REVIEW --until 1d --by li --why test".split(' '),
         );
-        command.args(["--node", &format!("http://{api}")]).env("INTERLOCK_TOKEN", token);
+        command
+            .args(["--node", &format!("http://{api}")])
+            .env("INTERLOCK_TOKEN", token);
         command.output().expect("the program starts").status.code()
     };
     assert_eq!(overriding(""), Some(5));
-    assert_eq!(overriding(&create(leader, "loans", &["--role", "lookup"])), Some(5));
-    assert_eq!(overriding(&create(leader, "risk", &["--role", "review"])), Some(0));
+    assert_eq!(
+        overriding(&create(leader, "loans", &["--role", "lookup"])),
+        Some(5)
+    );
+    assert_eq!(
+        overriding(&create(leader, "risk", &["--role", "review"])),
+        Some(0)
+    );
     let exempt = "exempt --device dev-2 --greatest NONE --until 1d --by wang --why test";
-    cluster.nodes[standby].online(&exempt.split(' ').collect::<Vec<_>>()).success();
+    cluster.nodes[standby]
+        .online(&exempt.split(' ').collect::<Vec<_>>())
+        .success();
 
-    let audit = leader.review().await.list_audit(v1::ListAuditRequest::default()).await;
+    let audit = leader
+        .review()
+        .await
+        .list_audit(v1::ListAuditRequest::default())
+        .await;
     let entries = audit.expect("it answers").into_inner().entries;
-    let uid = |by: &str| entries.iter().find(|entry| entry.by == by).map(|entry| entry.uid);
+    let uid = |by: &str| {
+        entries
+            .iter()
+            .find(|entry| entry.by == by)
+            .map(|entry| entry.uid)
+    };
     assert_eq!(uid("risk: li"), Some(None), "{entries:?}");
-    assert_eq!(uid("wang"), Some(Some(rustix::process::getuid().as_raw())), "{entries:?}");
+    assert_eq!(
+        uid("wang"),
+        Some(Some(rustix::process::getuid().as_raw())),
+        "{entries:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -81,20 +113,46 @@ async fn leadership_moves_on_request_and_the_metrics_follow() {
     let cluster = Cluster::start(&mut consortium).await;
     let (first, [second, third]) = cluster.roles().await;
     let asked = &cluster.nodes[third];
-    asked.online(&["cluster", "step-down", "--to", "nobody"]).fails_with("NO_SUCCESSOR");
+    asked
+        .online(&["cluster", "step-down", "--to", "nobody"])
+        .fails_with("NO_SUCCESSOR");
     assert_eq!(cluster.roles().await.0, first);
 
     let name = &cluster.nodes[second].name;
-    assert_eq!(asked.online(&["cluster", "step-down", "--to", name]).success()["leader"], *name);
+    assert_eq!(
+        asked
+            .online(&["cluster", "step-down", "--to", name])
+            .success()["leader"],
+        *name
+    );
     assert_eq!(cluster.roles().await.0, second);
     for (index, node) in cluster.nodes.iter().enumerate() {
         let leads = index == second;
-        assert_eq!(at_socket(node, "/leader", &[]).status, if leads { 200 } else { 503 });
+        assert_eq!(
+            at_socket(node, "/leader", &[]).status,
+            if leads { 200 } else { 503 }
+        );
         let value = async |name| metric(&cluster.addresses[index].metrics, name).await;
-        assert_eq!(value("interlock_cluster_is_leader").await, Some(u8::from(leads).to_string()));
-        assert_eq!(value("interlock_cluster_eligible_standbys").await.as_deref(), Some("2"));
-        for name in ["interlock_not_signing", "interlock_peer_reached{peer=\"bolt\"}"] {
-            assert_eq!(value(name).await.is_some(), leads, "{name} at {}", node.name);
+        assert_eq!(
+            value("interlock_cluster_is_leader").await,
+            Some(u8::from(leads).to_string())
+        );
+        assert_eq!(
+            value("interlock_cluster_eligible_standbys")
+                .await
+                .as_deref(),
+            Some("2")
+        );
+        for name in [
+            "interlock_not_signing",
+            "interlock_peer_reached{peer=\"bolt\"}",
+        ] {
+            assert_eq!(
+                value(name).await.is_some(),
+                leads,
+                "{name} at {}",
+                node.name
+            );
         }
         let findings = eventually("bolt reaches the new leader", async || match doctor(node) {
             (Some(0), findings) => Ok(findings),
@@ -103,16 +161,36 @@ async fn leadership_moves_on_request_and_the_metrics_follow() {
         .await;
         found(&findings, "CLUSTER_SYNCHRONOUS");
         found(&findings, "DATABASE_FSYNC");
-        assert_eq!(doctor_output(node).1.contains("only the leader's is"), !leads, "whose clock");
+        assert_eq!(
+            doctor_output(node).1.contains("only the leader's is"),
+            !leads,
+            "whose clock"
+        );
     }
     // The node may have database settings in its environment that the operator's shell lacks.
-    let elsewhere = format!("postgresql://interlock@{}/none", crate::process::reserve_address());
+    let elsewhere = format!(
+        "postgresql://interlock@{}/none",
+        crate::process::reserve_address()
+    );
     let mut command = crate::node::program();
-    command.args(["doctor", "-o", "json", "--config"]).arg(asked.path("node.toml"));
-    let output = command.env("INTERLOCK__CLUSTER__DATABASE", elsewhere).output().expect("it runs");
-    assert!(String::from_utf8_lossy(&output.stdout).contains("DATABASE_SETTINGS"), "{output:?}");
-    let status = cluster.nodes[second].online(&["cluster", "step-down"]).success();
-    assert!(status["leader"].is_string() && status["leader"] != *name, "{status}");
+    command
+        .args(["doctor", "-o", "json", "--config"])
+        .arg(asked.path("node.toml"));
+    let output = command
+        .env("INTERLOCK__CLUSTER__DATABASE", elsewhere)
+        .output()
+        .expect("it runs");
+    assert!(
+        String::from_utf8_lossy(&output.stdout).contains("DATABASE_SETTINGS"),
+        "{output:?}"
+    );
+    let status = cluster.nodes[second]
+        .online(&["cluster", "step-down"])
+        .success();
+    assert!(
+        status["leader"].is_string() && status["leader"] != *name,
+        "{status}"
+    );
     asked.raise(flag(tag(1), Severity::High)).await;
 }
 
@@ -125,7 +203,10 @@ async fn a_step_down_finds_a_node_that_has_just_stopped_started_or_handed_over()
     let step_down =
         |from: &Node, to: &Node| from.online(&["cluster", "step-down", "--to", &to.name]);
     for (leader, index) in [(first, second), (second, third), (third, first)] {
-        let [leader, node] = cluster.nodes.get_disjoint_mut([leader, index]).expect("two nodes");
+        let [leader, node] = cluster
+            .nodes
+            .get_disjoint_mut([leader, index])
+            .expect("two nodes");
         assert!(node.terminate().await.success());
         step_down(leader, node).fails_with("NO_SUCCESSOR");
         node.start();
@@ -134,7 +215,10 @@ async fn a_step_down_finds_a_node_that_has_just_stopped_started_or_handed_over()
         node.signs().await;
     }
     let (leader, previous) = (&cluster.nodes[first], &cluster.nodes[third]);
-    assert_eq!(step_down(leader, previous).success()["leader"], previous.name);
+    assert_eq!(
+        step_down(leader, previous).success()["leader"],
+        previous.name
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -164,7 +248,12 @@ async fn settings_change_one_node_at_a_time() {
     cluster.roles().await;
     eventually("the new setting applies", async || {
         let request = crate::calls::raising(flag(tag(1), Severity::High));
-        match cluster.nodes[leader].platform().await.raise_flags(request).await {
+        match cluster.nodes[leader]
+            .platform()
+            .await
+            .raise_flags(request)
+            .await
+        {
             Err(status) if status.message().contains("notice") => Ok(()),
             other => Err(format!("{other:?}")),
         }

@@ -21,7 +21,12 @@ async fn nodes_that_start_at_once_make_one_cluster_and_keep_it() {
     cluster.nodes.iter_mut().for_each(Node::start_in_cluster);
     eventually("all wait", async || {
         let is_waiting = |node: &Node| node.log().contains("waiting to enter the cluster");
-        cluster.nodes.iter().all(is_waiting).then_some(()).ok_or_else(String::new)
+        cluster
+            .nodes
+            .iter()
+            .all(is_waiting)
+            .then_some(())
+            .ok_or_else(String::new)
     })
     .await;
     cluster.postgres.restart().expect("it starts");
@@ -36,7 +41,10 @@ async fn nodes_that_start_at_once_make_one_cluster_and_keep_it() {
     cluster.nodes.iter_mut().for_each(Node::start_in_cluster);
     cluster.roles().await;
     for node in &cluster.nodes {
-        assert_eq!((node.cluster_status().await.id, node.status().await.loss), (id.clone(), None));
+        assert_eq!(
+            (node.cluster_status().await.id, node.status().await.loss),
+            (id.clone(), None)
+        );
         assert_eq!(node.decision(tag(1)).await.announced(), Measure::Review);
     }
 
@@ -45,11 +53,16 @@ async fn nodes_that_start_at_once_make_one_cluster_and_keep_it() {
         assert!(node.terminate().await.success());
     }
     cluster.sql("DROP TABLE interlock_head, interlock_steps, interlock_epochs, interlock_nodes");
-    let [a, b, _] = &mut cluster.nodes[..] else { unreachable!("three nodes") };
+    let [a, b, _] = &mut cluster.nodes[..] else {
+        unreachable!("three nodes")
+    };
     std::fs::remove_dir_all(a.path("data")).expect("the store exists");
     a.start_in_cluster();
     eventually("it creates no cluster", async || {
-        a.log().contains("has lost its store").then_some(()).ok_or_else(|| a.log())
+        a.log()
+            .contains("has lost its store")
+            .then_some(())
+            .ok_or_else(|| a.log())
     })
     .await;
     b.offline(&["cluster", "init", "--replace"]).success();
@@ -66,7 +79,9 @@ async fn a_store_from_outside_founds_a_cluster_but_is_never_replaced() {
     single.raise(flag(tag(1), Severity::High)).await;
     single.terminate().await;
     let mut cluster = Cluster::configure(single);
-    let [a, b, _] = &mut cluster.nodes[..] else { unreachable!("three nodes") };
+    let [a, b, _] = &mut cluster.nodes[..] else {
+        unreachable!("three nodes")
+    };
     let clustered = std::fs::read(b.path("node.toml")).expect("the file exists");
     b.configure("acme", "");
     b.start();
@@ -78,8 +93,15 @@ async fn a_store_from_outside_founds_a_cluster_but_is_never_replaced() {
     a.reports("that it leads", |it| it.is_leader).await;
     assert_eq!(a.decision(tag(1)).await.announced(), Measure::Review);
     let mut command = program();
-    command.args(["cluster", "start", "--config"]).arg(b.path("node.toml")).stdout(Stdio::null());
+    command
+        .args(["cluster", "start", "--config"])
+        .arg(b.path("node.toml"))
+        .stdout(Stdio::null());
     let refused = Process::spawn(&mut command, b.path("refused.log"));
     assert_eq!(refused.exited().await.code(), Some(3));
-    assert!(refused.log().contains("is in no cluster"), "{}", refused.log());
+    assert!(
+        refused.log().contains("is in no cluster"),
+        "{}",
+        refused.log()
+    );
 }

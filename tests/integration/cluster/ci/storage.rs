@@ -16,7 +16,9 @@ use crate::succession::decides;
 const CASE: &str = "Xq7Zk2Vd9Lw4Tn6Yb1Hs";
 
 fn holders(dir: &Path) -> Vec<PathBuf> {
-    let held = files(dir).into_iter().filter(|(_, content)| contains(content, CASE.as_bytes()));
+    let held = files(dir)
+        .into_iter()
+        .filter(|(_, content)| contains(content, CASE.as_bytes()));
     held.map(|(path, _)| path).collect()
 }
 
@@ -27,10 +29,16 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, [standby, other]) = cluster.roles().await;
     let overriding = "override --device dev-1 --measure REVIEW --until 1d --by li --why test";
-    cluster.nodes[leader].online(&overriding.split(' ').collect::<Vec<_>>()).success();
-    cluster.nodes[leader].raise(flag(tag(1), Severity::High)).await;
+    cluster.nodes[leader]
+        .online(&overriding.split(' ').collect::<Vec<_>>())
+        .success();
+    cluster.nodes[leader]
+        .raise(flag(tag(1), Severity::High))
+        .await;
     let backup = consortium.path("standby.backup");
-    cluster.nodes[standby].online(&["backup", "--out", word(&backup)]).success();
+    cluster.nodes[standby]
+        .online(&["backup", "--out", word(&backup)])
+        .success();
     eventually("the backup is journaled", async || {
         let journal = cluster.nodes[other].journal_after("").await;
         journal
@@ -40,13 +48,19 @@ async fn a_backup_of_a_standby_restores_the_cluster() {
             .ok_or_else(String::new)
     })
     .await;
-    cluster.nodes[leader].raise(flag(tag(2), Severity::High)).await;
+    cluster.nodes[leader]
+        .raise(flag(tag(2), Severity::High))
+        .await;
     decides(&consortium.nodes[0], 2, Measure::Review).await;
 
     cluster.restore(standby, &backup).await;
-    cluster.nodes[other].ask("store acknowledge --reason restored").success();
+    cluster.nodes[other]
+        .ask("store acknowledge --reason restored")
+        .success();
     cluster.roles().await;
-    cluster.nodes[other].raise(flag(tag(3), Severity::High)).await;
+    cluster.nodes[other]
+        .raise(flag(tag(3), Severity::High))
+        .await;
     for node in &cluster.nodes {
         let decision = node.online(&["lookup", "--device", "dev-1"]).success();
         assert_eq!(decision["decisions"][0]["apply"], "REVIEW");
@@ -69,26 +83,38 @@ async fn erased_content_leaves_every_node_and_the_backups_of_the_database() {
     consortium.nodes[0].reconfigure(|config| config["cluster"]["log_retention"] = "10s".into());
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, [_, absent]) = cluster.roles().await;
-    let draft = v1::FlagDraft { rule_version: CASE.to_owned(), ..flag(tag(1), Severity::High) };
+    let draft = v1::FlagDraft {
+        rule_version: CASE.to_owned(),
+        ..flag(tag(1), Severity::High)
+    };
     let (statement, _) = cluster.nodes[leader].raise(draft).await;
     let step = cluster.nodes[leader].cluster_status().await.applied_step;
     let backup = |node: &Node| node.path("old.backup");
     for node in &cluster.nodes {
-        node.online(&["backup", "--out", word(&backup(node))]).success();
-        assert!(!holders(&node.path("data")).is_empty(), "else this test sees nothing");
+        node.online(&["backup", "--out", word(&backup(node))])
+            .success();
+        assert!(
+            !holders(&node.path("data")).is_empty(),
+            "else this test sees nothing"
+        );
     }
     let dump = cluster.dump();
     assert!(
-        !forms(CASE).iter().any(|form| contains(dump.as_bytes(), form)),
+        !forms(CASE)
+            .iter()
+            .any(|form| contains(dump.as_bytes(), form)),
         "the log is encrypted"
     );
-    let epoch =
-        cluster.sql(&format!("SELECT max(epoch) FROM interlock_steps WHERE step <= {step}"));
+    let epoch = cluster.sql(&format!(
+        "SELECT max(epoch) FROM interlock_steps WHERE step <= {step}"
+    ));
     let epoch: u64 = epoch.parse().expect("the dump has the flag's step");
 
     // One node misses the erasure, and must make up for it.
     cluster.nodes[absent].kill();
-    cluster.nodes[leader].online(&["erase", &statement.to_string(), "--ground", "ERROR"]).success();
+    cluster.nodes[leader]
+        .online(&["erase", &statement.to_string(), "--ground", "ERROR"])
+        .success();
     decides(&cluster.nodes[leader], 1, Measure::None).await;
     cluster.nodes[absent].start();
     for node in &cluster.nodes {
@@ -104,11 +130,19 @@ async fn erased_content_leaves_every_node_and_the_backups_of_the_database() {
                 .ok_or_else(|| format!("{held:?} {restored}"))
         })
         .await;
-        eventually(&format!("{} cannot decrypt the dump", node.name), async || {
-            let keys = interlock_cluster::Keys::load(&node.path("cluster.keys"));
-            let oldest = keys.expect("the file is valid").expect("the file exists").oldest_epoch();
-            (oldest > epoch).then_some(()).ok_or_else(|| format!("it has epoch {oldest}"))
-        })
+        eventually(
+            &format!("{} cannot decrypt the dump", node.name),
+            async || {
+                let keys = interlock_cluster::Keys::load(&node.path("cluster.keys"));
+                let oldest = keys
+                    .expect("the file is valid")
+                    .expect("the file exists")
+                    .oldest_epoch();
+                (oldest > epoch)
+                    .then_some(())
+                    .ok_or_else(|| format!("it has epoch {oldest}"))
+            },
+        )
         .await;
     }
 }

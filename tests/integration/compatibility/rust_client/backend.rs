@@ -20,10 +20,24 @@ const _: fn(Refusal) = |Refusal {
                             approval: _,
                         }| ();
 const _: fn(DiagnosticView) = |DiagnosticView { code: _, args: _ }| ();
-const _: fn(KnownRules) = |KnownRules { consortium: _, newest: _ }| ();
-const _: fn(RecallPreview) = |RecallPreview { summary: _, replaced: _ }| ();
-const _: RestoreCounts = RestoreCounts { raised: 0, settled: 0, refused: 0 };
-const _: fn(explanation::Section) = |explanation::Section { topic: _, title: _, body: _ }| ();
+const _: fn(KnownRules) = |KnownRules {
+                               consortium: _,
+                               newest: _,
+                           }| ();
+const _: fn(RecallPreview) = |RecallPreview {
+                                  summary: _,
+                                  replaced: _,
+                              }| ();
+const _: RestoreCounts = RestoreCounts {
+    raised: 0,
+    settled: 0,
+    refused: 0,
+};
+const _: fn(explanation::Section) = |explanation::Section {
+                                         topic: _,
+                                         title: _,
+                                         body: _,
+                                     }| ();
 const _: fn(explanation::Column) = |explanation::Column { title: _, kind: _ }| ();
 
 /// Runs against a sandbox, and returns the lines that it would print.
@@ -40,14 +54,18 @@ pub(super) async fn run(address: &str, token: &str) -> Result<Vec<String>, Error
     for (device, task) in
         devices.map(|device| (device, tokio::spawn(decide(client.clone(), device))))
     {
-        lines.push(format!("{device}: {}", task.await.expect("the task does not panic")?));
+        lines.push(format!(
+            "{device}: {}",
+            task.await.expect("the task does not panic")?
+        ));
     }
     flag_and_follow(&client, &mut lines).await?;
     lend(&client, &mut lines).await?;
     match client.raise_flags(v1::RaiseFlagsRequest::default()).await {
-        Err(Error::Refused { address: _, refusal })
-            if refusal.reason == Some(ErrorReason::BadRequest) =>
-        {
+        Err(Error::Refused {
+            address: _,
+            refusal,
+        }) if refusal.reason == Some(ErrorReason::BadRequest) => {
             lines.push(format!("refused: {}", refusal.violations[0].0));
         }
         other => lines.push(format!("{other:?}")),
@@ -57,15 +75,27 @@ pub(super) async fn run(address: &str, token: &str) -> Result<Vec<String>, Error
 
 async fn decide(client: Client, device: &'static str) -> Result<&'static str, Error> {
     let identifiers = vec![identifier(IdType::Device, device)];
-    let applicants = vec![v1::Applicant { identifiers, ..Default::default() }];
-    let found = match client.lookup(v1::LookupRequest { applicants, ..Default::default() }).await {
+    let applicants = vec![v1::Applicant {
+        identifiers,
+        ..Default::default()
+    }];
+    let found = match client
+        .lookup(v1::LookupRequest {
+            applicants,
+            ..Default::default()
+        })
+        .await
+    {
         Ok(found) => found,
         Err(error) if error.is_unavailable() && !error.is_counter_failure() => {
             return Ok("no answer");
         }
         Err(error) => return Err(error),
     };
-    let is_ready = found.freshness.readiness.is_some_and(|readiness| readiness.ready);
+    let is_ready = found
+        .freshness
+        .readiness
+        .is_some_and(|readiness| readiness.ready);
     let answer = &found.applicants[0];
     Ok(if answer.apply >= Measure::ZeroLimit {
         "no credit"
@@ -82,7 +112,10 @@ async fn flag_and_follow(client: &Client, lines: &mut Vec<String>) -> Result<(),
     let borrower = identifier(IdType::Device, format!("example-{}", random_key()?));
     let subjects = vec![borrower.clone()];
     let found = client
-        .lookup(v1::LookupRequest { subjects: subjects.clone(), ..Default::default() })
+        .lookup(v1::LookupRequest {
+            subjects: subjects.clone(),
+            ..Default::default()
+        })
         .await?;
     let flag = v1::FlagDraft {
         subject: Some(borrower.clone()),
@@ -93,13 +126,26 @@ async fn flag_and_follow(client: &Client, lines: &mut Vec<String>) -> Result<(),
         case_ref: "L-1".to_owned(),
         ..Default::default()
     };
-    let request = v1::RaiseFlagsRequest { flags: vec![flag], ..Default::default() };
-    lines.push(format!("flag: {}", client.raise_flags(request).await?.outcomes[0].effect));
+    let request = v1::RaiseFlagsRequest {
+        flags: vec![flag],
+        ..Default::default()
+    };
+    lines.push(format!(
+        "flag: {}",
+        client.raise_flags(request).await?.outcomes[0].effect
+    ));
 
-    let request = v1::WatchDecisionsRequest { subjects, ..Default::default() };
-    let mut follower = client.follow(decisions_from(Start::After(found.cursor), request)).await?;
+    let request = v1::WatchDecisionsRequest {
+        subjects,
+        ..Default::default()
+    };
+    let mut follower = client
+        .follow(decisions_from(Start::After(found.cursor), request))
+        .await?;
     loop {
-        let Followed::Message(message) = follower.next().await? else { continue };
+        let Followed::Message(message) = follower.next().await? else {
+            continue;
+        };
         if let Some(Update::Event(event)) = message.kind.map(Update::from)
             && event.change == DecisionChange::Applied
         {
@@ -108,7 +154,10 @@ async fn flag_and_follow(client: &Client, lines: &mut Vec<String>) -> Result<(),
         }
     }
     for flag in client.explain(borrower, None).await?.flags {
-        lines.push(format!("{} from {}: {} risk points", flag.reason, flag.issuer, flag.points));
+        lines.push(format!(
+            "{} from {}: {} risk points",
+            flag.reason, flag.issuer, flag.points
+        ));
     }
     Ok(())
 }
@@ -116,14 +165,20 @@ async fn flag_and_follow(client: &Client, lines: &mut Vec<String>) -> Result<(),
 async fn lend(client: &Client, lines: &mut Vec<String>) -> Result<(), Error> {
     let identifiers = vec![identifier(IdType::IdNumber, "11010519491231002X")];
     let request = v1::CheckApplicationRequest {
-        applicant: Some(v1::Applicant { identifiers: identifiers.clone(), ..Default::default() }),
+        applicant: Some(v1::Applicant {
+            identifiers: identifiers.clone(),
+            ..Default::default()
+        }),
         case_ref: "A-1".to_owned(),
         allow_unknown_counts: true,
         ..Default::default()
     };
     let checked = client.check_application(request).await?;
     let loans = checked.counts.map(|counts| counts.loans);
-    lines.push(format!("application: {}, {loans:?} running loans", checked.applicant.apply));
+    lines.push(format!(
+        "application: {}, {loans:?} running loans",
+        checked.applicant.apply
+    ));
 
     let loan = v1::LoanReport {
         loan: "L-2".to_owned(),
@@ -132,7 +187,13 @@ async fn lend(client: &Client, lines: &mut Vec<String>) -> Result<(), Error> {
         status: v1::LoanStatus::Current.into(),
         ..Default::default()
     };
-    let request = PreviewLoans(v1::ReportLoansRequest { loans: vec![loan], ..Default::default() });
-    lines.push(format!("loan preview: {:?}", client.call(&request).await?.outcomes[0].result()));
+    let request = PreviewLoans(v1::ReportLoansRequest {
+        loans: vec![loan],
+        ..Default::default()
+    });
+    lines.push(format!(
+        "loan preview: {:?}",
+        client.call(&request).await?.outcomes[0].result()
+    ));
     Ok(())
 }

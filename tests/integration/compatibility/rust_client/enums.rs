@@ -88,33 +88,78 @@ exhaustive! {
 const _: fn(&client::Error) -> bool = |value| {
     matches!(
         value,
-        client::Error::Connect { address: _, cause: _ }
-            | client::Error::Disconnected { address: _, cause: _ }
-            | client::Error::TimedOut { address: _, timeout: _ }
-            | client::Error::Unavailable { address: _, refusal: _ }
-            | client::Error::Refused { address: _, refusal: _ }
-            | client::Error::Unconfirmed { key: _, cause: _ }
-            | client::Error::Unsupported { address: _, feature: _ }
+        client::Error::Connect {
+            address: _,
+            cause: _
+        } | client::Error::Disconnected {
+            address: _,
+            cause: _
+        } | client::Error::TimedOut {
+            address: _,
+            timeout: _
+        } | client::Error::Unavailable {
+            address: _,
+            refusal: _
+        } | client::Error::Refused {
+            address: _,
+            refusal: _
+        } | client::Error::Unconfirmed { key: _, cause: _ }
+            | client::Error::Unsupported {
+                address: _,
+                feature: _
+            }
     )
 };
 const _: fn(&view::Hint) -> bool = |value| {
     matches!(
         value,
-        view::Hint::NotYetInForce { announced: _, effective: _, until: _ }
-            | view::Hint::OwnDecision { announced: _, effective: _ }
-            | view::Hint::Waits { measure: _, apply: _ }
-            | view::Hint::Refused { measure: _, apply: _ }
-            | view::Hint::Exempted { apply: _ }
+        view::Hint::NotYetInForce {
+            announced: _,
+            effective: _,
+            until: _
+        } | view::Hint::OwnDecision {
+            announced: _,
+            effective: _
+        } | view::Hint::Waits {
+            measure: _,
+            apply: _
+        } | view::Hint::Refused {
+            measure: _,
+            apply: _
+        } | view::Hint::Exempted { apply: _ }
             | view::Hint::Overridden { apply: _ }
             | view::Hint::WouldApply { measure: _ }
-            | view::Hint::Disputed { flag: _, issuer: _, deadline: _ }
-            | view::Hint::CountOnce { issuer: _, reason: _, flags: _ }
+            | view::Hint::Disputed {
+                flag: _,
+                issuer: _,
+                deadline: _
+            }
+            | view::Hint::CountOnce {
+                issuer: _,
+                reason: _,
+                flags: _
+            }
             | view::Hint::Held { flags: _ }
             | view::Hint::Unheard { members: _ }
             | view::Hint::MissingStatements { count: _ }
     )
 };
-const _: fn(&view::Update) -> bool =
-    |value| matches!(value, view::Update::CaughtUp { subjects: _, readiness: _, loss: _ });
-const _: fn(&explanation::Body) -> bool =
-    |value| matches!(value, explanation::Body::Table { columns: _, rows: _ });
+const _: fn(&view::Update) -> bool = |value| {
+    matches!(
+        value,
+        view::Update::CaughtUp {
+            subjects: _,
+            readiness: _,
+            loss: _
+        }
+    )
+};
+const _: fn(&explanation::Body) -> bool = |value| {
+    matches!(
+        value,
+        explanation::Body::Table {
+            columns: _,
+            rows: _
+        }
+    )
+};

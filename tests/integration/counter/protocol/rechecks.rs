@@ -48,7 +48,13 @@ fn operation(step: u8, who: u16, now: i64) -> Operation {
 /// The application's state and dates, and those of its links.
 fn summary(entries: Vec<Entry>) -> BTreeMap<Vec<u8>, String> {
     let describe = |it: Entry| {
-        (it.linked, format!("{:?}", (it.observed_at, it.is_added, it.closed_at, it.journey)))
+        (
+            it.linked,
+            format!(
+                "{:?}",
+                (it.observed_at, it.is_added, it.closed_at, it.journey)
+            ),
+        )
     };
     entries.into_iter().map(describe).collect()
 }
@@ -58,13 +64,18 @@ async fn a_check_before_the_resend_has_its_usual_effect() {
     let mut rig = Rig::new(found(1), Backing::Memory).stepped();
     let mut control = Rig::new(found(1), Backing::Memory);
     control.options.clock = rig.options.clock.clone();
-    let (acme, intact) = (restart(&mut rig, None).await, restart(&mut control, None).await);
+    let (acme, intact) = (
+        restart(&mut rig, None).await,
+        restart(&mut control, None).await,
+    );
     let (mut dump, mut resends) = (Dump::empty(), Vec::new());
     for phase in 0..3 {
         for day in 0..2 {
             rig.wait_days(1);
             for (who, history) in (1..).zip(HISTORIES) {
-                let Some(step) = history[phase].as_bytes().get(day) else { continue };
+                let Some(step) = history[phase].as_bytes().get(day) else {
+                    continue;
+                };
                 let operation = operation(*step, who, rig.options.clock.now().micros());
                 acme.call(operation.clone()).await;
                 intact.call(operation).await;
@@ -74,7 +85,10 @@ async fn a_check_before_the_resend_has_its_usual_effect() {
             dump = Dump::of(&rig);
         } else if phase == 1 {
             let subjects = (1..).take(HISTORIES.len()).map(hash).collect();
-            resends.push(Copies { tombstones: acme.tombstones().await, entries: Vec::new() });
+            resends.push(Copies {
+                tombstones: acme.tombstones().await,
+                entries: Vec::new(),
+            });
             resends.extend(acme.call(Operation::Fetch(Fetch { subjects })).await.copies);
             dump.restore(&rig);
             until_recovering(&acme).await;
@@ -98,7 +112,10 @@ async fn neither_an_expired_copy_nor_an_old_correction_brings_a_case_back() {
     let mut rig = Rig::new(found(1), Backing::Memory).stepped();
     let acme = restart(&mut rig, None).await;
     let record = |who, kind| put(who, Action::Record(draft(who, who, kind)), None);
-    let (dump, expired) = (Dump::of(&rig), acme.call(record(1, ActivityKind::Applied)).await);
+    let (dump, expired) = (
+        Dump::of(&rig),
+        acme.call(record(1, ActivityKind::Applied)).await,
+    );
     let acme = restart(&mut rig, Some(&dump)).await;
     rig.wait_days(100);
     let now = acme.call(check(1, 1)).await.at;
@@ -111,7 +128,13 @@ async fn neither_an_expired_copy_nor_an_old_correction_brings_a_case_back() {
     let later = now + 1_000_000;
     for (is_correction, as_of, entries) in [(false, later, 0), (true, now, 0), (true, later, 1)] {
         let draft = Some(draft(2, 2, ActivityKind::Granted));
-        let loan = Loan { draft, as_of, is_correction, has_run: true, ..Loan::default() };
+        let loan = Loan {
+            draft,
+            as_of,
+            is_correction,
+            has_run: true,
+            ..Loan::default()
+        };
         acme.call(put(2, Action::Loan(loan), None)).await;
         assert_eq!(acme.entries(2).await.len(), entries);
     }
@@ -123,12 +146,21 @@ async fn a_stored_link_keeps_the_copy_of_an_old_application() {
     let acme = restart(&mut rig, None).await;
     acme.call(check(1, 1)).await;
     let dump = Dump::of(&rig);
-    let closed = acme.call(put(1, Action::Close(WithdrawCause::Other.into()), None)).await;
+    let closed = acme
+        .call(put(1, Action::Close(WithdrawCause::Other.into()), None))
+        .await;
     let mut copies = closed.copies.expect("it has copies");
-    copies.entries.retain(|it| it.read().is_some_and(|it| !it.is_link()));
+    copies
+        .entries
+        .retain(|it| it.read().is_some_and(|it| !it.is_link()));
     let acme = restart(&mut rig, Some(&dump)).await;
     rig.wait_days(100);
     acme.call(Operation::Resend(copies)).await;
     let entries = acme.entries(1).await;
-    assert!(entries.iter().any(|it| !it.is_link() && it.closed_at.is_some()), "{entries:?}");
+    assert!(
+        entries
+            .iter()
+            .any(|it| !it.is_link() && it.closed_at.is_some()),
+        "{entries:?}"
+    );
 }

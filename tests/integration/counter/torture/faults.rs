@@ -38,7 +38,10 @@ pub(super) fn prepare(
 ) -> impl FnOnce() -> io::Result<(Postgres, TempDir)> {
     let standby = tempfile::tempdir().expect("a temporary directory");
     if fault == DatabaseFault::Failover {
-        server.standby(standby.path(), Replication::Asynchronous).expect("it follows").stop();
+        server
+            .standby(standby.path(), Replication::Asynchronous)
+            .expect("it follows")
+            .stop();
     }
     let script = match fault {
         DatabaseFault::Restore => Some(server.dump(DATABASE).expect("a dump")),

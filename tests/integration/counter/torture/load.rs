@@ -75,7 +75,10 @@ impl Cohort {
 
     /// Makes one random call, and waits until the counter has acknowledged it.
     pub(super) async fn step(&mut self, lenders: &[Client], expect: ExpectedAnswer) {
-        let customer = (self.people.start + self.below(PEOPLE), self.below(lenders.len()));
+        let customer = (
+            self.people.start + self.below(PEOPLE),
+            self.below(lenders.len()),
+        );
         let (node, action) = (&lenders[customer.1], self.below(10));
         let idempotency_key = self.unique_name();
         match (action, self.applications.get_mut(&customer)) {
@@ -83,11 +86,23 @@ impl Cohort {
             (3, Some(known)) => {
                 let (statement, ground) = (known.id.clone(), v1::EraseGround::Law.into());
                 self.history.push(format!("erase {customer:?}"));
-                call(node, v1::EraseRequest { statement, ground, idempotency_key }).await;
+                call(
+                    node,
+                    v1::EraseRequest {
+                        statement,
+                        ground,
+                        idempotency_key,
+                    },
+                )
+                .await;
                 self.applications.remove(&customer);
             }
             (4..8, Some(known)) if matches!(known.dispute, Some(Dispute::Open(_))) => {
-                let outcome = if action == 4 { Outcome::Rejected } else { Outcome::Upheld };
+                let outcome = if action == 4 {
+                    Outcome::Rejected
+                } else {
+                    Outcome::Upheld
+                };
                 self.history.push(format!("{outcome:?} {customer:?}"));
                 let request = v1::ResolveDisputeRequest {
                     flag: known.id.clone(),
@@ -101,15 +116,25 @@ impl Cohort {
             _ => return self.apply(node, customer, expect).await,
         }
         eventually("the outbox is empty", async || {
-            let status = call(node, v1::GetStatusRequest {}).await.counter.expect("a counter");
-            if status.unsent == 0 { Ok(()) } else { Err(format!("{status:?}")) }
+            let status = call(node, v1::GetStatusRequest {})
+                .await
+                .counter
+                .expect("a counter");
+            if status.unsent == 0 {
+                Ok(())
+            } else {
+                Err(format!("{status:?}"))
+            }
         })
         .await;
     }
 
     /// Disputes all of one person's applications, through any lender.
     pub(super) async fn dispute(&mut self, lenders: &[Client]) {
-        let (who, lender) = (self.people.start + self.below(PEOPLE), self.below(lenders.len()));
+        let (who, lender) = (
+            self.people.start + self.below(PEOPLE),
+            self.below(lenders.len()),
+        );
         let request = v1::DisputeActivityRequest {
             subject: Some(document(who)),
             kind: v1::ActivityKind::Applied.into(),
@@ -127,16 +152,23 @@ impl Cohort {
     /// The model counts these applications, so this is a cohort's first call.
     pub(super) async fn audit(&self, auditor: &Client, expect: ExpectedAnswer) {
         for who in self.people.clone() {
-            self.check(auditor, who, application(who, "audit", &[]), expect).await;
+            self.check(auditor, who, application(who, "audit", &[]), expect)
+                .await;
         }
-        let request =
-            application(self.people.end, "audit", &[(IdType::Device, self.device().as_str())]);
+        let request = application(
+            self.people.end,
+            "audit",
+            &[(IdType::Device, self.device().as_str())],
+        );
         self.check(auditor, self.people.end, request, expect).await;
     }
 
     /// The entries whose disputes a lender has to answer, with their deadlines.
     pub(super) fn open_disputes(&self, lender: usize) -> Vec<(Vec<u8>, Option<Timestamp>)> {
-        let own = self.applications.iter().filter(|(customer, _)| customer.1 == lender);
+        let own = self
+            .applications
+            .iter()
+            .filter(|(customer, _)| customer.1 == lender);
         own.filter_map(|(_, it)| match it.dispute {
             Some(Dispute::Open(deadline)) => Some((it.id.clone(), deadline)),
             _ => None,
@@ -145,13 +177,31 @@ impl Cohort {
     }
 
     async fn apply(&mut self, node: &Client, customer: Customer, expect: ExpectedAnswer) {
-        let new = Application { id: Vec::new(), case: self.unique_name(), dispute: None };
-        let case = self.applications.entry(customer).or_insert(new).case.clone();
+        let new = Application {
+            id: Vec::new(),
+            case: self.unique_name(),
+            dispute: None,
+        };
+        let case = self
+            .applications
+            .entry(customer)
+            .or_insert(new)
+            .case
+            .clone();
         self.history.push(format!("check {customer:?}"));
         let device = self.device();
         let more = Vec::from_iter(names_device(customer).then_some((IdType::Device, &*device)));
-        let id = self.check(node, customer.0, application(customer.0, &case, &more), expect).await;
-        self.applications.entry(customer).and_modify(|it| it.id = id);
+        let id = self
+            .check(
+                node,
+                customer.0,
+                application(customer.0, &case, &more),
+                expect,
+            )
+            .await;
+        self.applications
+            .entry(customer)
+            .and_modify(|it| it.id = id);
     }
 
     /// Reports a running loan as repaid, and any other as running.
@@ -172,7 +222,14 @@ impl Cohort {
             granted_at: Some(timestamp(self.granted_at)),
             ..Default::default()
         };
-        call(node, v1::ReportLoansRequest { loans: vec![loan], ..Default::default() }).await;
+        call(
+            node,
+            v1::ReportLoansRequest {
+                loans: vec![loan],
+                ..Default::default()
+            },
+        )
+        .await;
     }
 
     /// Compares the answer to a check with the model, and returns the application's id.
@@ -188,7 +245,10 @@ impl Cohort {
         if answer.counts_recovering {
             assert_ne!(expect, ExpectedAnswer::Right, "{answer:?}");
         } else if expect != ExpectedAnswer::Anything {
-            assert!(expect != ExpectedAnswer::Right || !answer.counts_partial, "{answer:?}");
+            assert!(
+                expect != ExpectedAnswer::Right || !answer.counts_partial,
+                "{answer:?}"
+            );
             let counts = answer.counts.expect("counts");
             let lenders = 1 + self.counted().filter(|it| it.0 == who).count();
             let loans = self.running_loans.iter().filter(|it| it.0 == who).count();
@@ -199,7 +259,10 @@ impl Cohort {
                 self.history.join(", ")
             );
             let others = usize::from(who != self.people.end)
-                + self.counted().filter(|it| it.0 != who && names_device(*it)).count();
+                + self
+                    .counted()
+                    .filter(|it| it.0 != who && names_device(*it))
+                    .count();
             for device in &answer.shared_identifiers {
                 assert_eq!(
                     device.windows[0].counts.map(|it| it.people as usize),
@@ -214,7 +277,8 @@ impl Cohort {
 
     fn counted(&self) -> impl Iterator<Item = Customer> {
         let all = self.applications.iter();
-        all.filter(|(_, it)| it.dispute != Some(Dispute::Answered(Outcome::Upheld))).map(|it| *it.0)
+        all.filter(|(_, it)| it.dispute != Some(Dispute::Answered(Outcome::Upheld)))
+            .map(|it| *it.0)
     }
 
     fn device(&self) -> String {

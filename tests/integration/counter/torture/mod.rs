@@ -86,11 +86,18 @@ async fn run(seeds: &[u64], faults: &[(DatabaseFault, NodeFault)]) {
         let mut torture = Box::pin(Torture::start(seed)).await;
         torture.audit(ExpectedAnswer::Right).await;
         for (database, node) in faults {
-            println!("SEED={seed} at {}: database {database:?}, node {node:?}", now());
+            println!(
+                "SEED={seed} at {}: database {database:?}, node {node:?}",
+                now()
+            );
             Box::pin(torture.round(*database, *node)).await;
         }
         // The restored node now sends its loans again, which must change nothing.
-        torture.rig.node(FAILING).ask("store acknowledge --why reviewed").success();
+        torture
+            .rig
+            .node(FAILING)
+            .ask("store acknowledge --why reviewed")
+            .success();
         all_sent(torture.rig.node(FAILING)).await;
         torture.audit(ExpectedAnswer::Right).await;
         torture.assert_private().await;
@@ -113,11 +120,16 @@ impl Torture {
         rig.options.limits.daily_budget = 1_000_000;
         rig.options.limits.empty_grace = Duration::ZERO;
         let (postgres, _) = rig.postgres.as_ref().expect("a database");
-        postgres.set("synchronous_commit", "off").expect("the setting exists");
+        postgres
+            .set("synchronous_commit", "off")
+            .expect("the setting exists");
         let mut rig = rig.run().await;
         admit_auditor(&mut rig).await;
-        let cluster =
-            if seed % 2 == 1 { Some(Box::pin(form_cluster(&mut rig)).await) } else { None };
+        let cluster = if seed % 2 == 1 {
+            Some(Box::pin(form_cluster(&mut rig)).await)
+        } else {
+            None
+        };
         let monitors = monitors(&mut rig).await;
         let mut dice = Dice::new(seed);
         let this = Self {
@@ -149,7 +161,11 @@ impl Torture {
             polled(&self.monitors, &self.rig.consortium.nodes, 2).await;
         }
 
-        let running = if node == NodeFault::None { LENDERS } else { FAILING };
+        let running = if node == NodeFault::None {
+            LENDERS
+        } else {
+            FAILING
+        };
         if node != NodeFault::None {
             self.rig.consortium.nodes[FAILING].kill();
         }
@@ -166,7 +182,9 @@ impl Torture {
             if is_stopped {
                 self.rig.stop_counter().await;
             }
-            let server = tokio::task::spawn_blocking(inject).await.expect("it does not panic");
+            let server = tokio::task::spawn_blocking(inject)
+                .await
+                .expect("it does not panic");
             self.rig.postgres = Some(server.expect("the fault is injected"));
             if is_stopped {
                 self.rig.start_counter().await;
@@ -174,13 +192,23 @@ impl Torture {
             }
             polled(&self.monitors, &self.rig.consortium.nodes[..running], 1).await;
         };
-        under_load(&mut self.cohorts[1..], &lenders, undetected, Box::pin(fault)).await;
+        under_load(
+            &mut self.cohorts[1..],
+            &lenders,
+            undetected,
+            Box::pin(fault),
+        )
+        .await;
         self.note("POLLED");
         self.audit(detected).await;
 
         let recovery = async {
             if node != NodeFault::None {
-                assert_eq!(is_recovering(&auditor).await, loses_commits, "a member is awaited");
+                assert_eq!(
+                    is_recovering(&auditor).await,
+                    loses_commits,
+                    "a member is awaited"
+                );
                 bring_back(&mut self.rig.consortium.nodes[FAILING], backup.as_deref()).await;
             }
             healed(&self.rig, &auditor).await;
@@ -219,12 +247,19 @@ impl Torture {
 
     async fn assert_disputes(&self) {
         for lender in 0..LENDERS {
-            let expected: BTreeMap<_, _> =
-                self.cohorts.iter().flat_map(|it| it.open_disputes(lender)).collect();
+            let expected: BTreeMap<_, _> = self
+                .cohorts
+                .iter()
+                .flat_map(|it| it.open_disputes(lender))
+                .collect();
             eventually("open disputes have their original deadlines", async || {
                 let open = open_disputes(self.rig.node(lender)).await.into_iter();
                 let open: BTreeMap<_, _> = open.map(|it| (it.flag, it.deadline)).collect();
-                if open == expected { Ok(()) } else { Err(format!("{open:?}, not {expected:?}")) }
+                if open == expected {
+                    Ok(())
+                } else {
+                    Err(format!("{open:?}, not {expected:?}"))
+                }
             })
             .await;
         }
@@ -242,17 +277,27 @@ impl Torture {
         self.rig.consortium.agreed().await;
         for (lender, name) in &names {
             eventually("a lender keeps its own check and entry", async || {
-                stores(lender, name).then_some(()).ok_or_else(|| lender.name.clone())
+                stores(lender, name)
+                    .then_some(())
+                    .ok_or_else(|| lender.name.clone())
             })
             .await;
             for other in nodes.iter().filter(|it| it.name != lender.name) {
-                assert!(!stores(other, name), "{} has {}'s applicant", other.name, lender.name);
+                assert!(
+                    !stores(other, name),
+                    "{} has {}'s applicant",
+                    other.name,
+                    lender.name
+                );
             }
         }
     }
 
     fn lenders(&self, count: usize) -> Vec<Client> {
-        self.rig.consortium.nodes[..count].iter().map(owner).collect()
+        self.rig.consortium.nodes[..count]
+            .iter()
+            .map(owner)
+            .collect()
     }
 
     fn note(&mut self, event: &str) {
@@ -281,8 +326,9 @@ async fn admit_auditor(rig: &mut Rig) {
     dune.configure("dune", "");
     dune.start();
     dune.answers().await;
-    let refused =
-        try_check(&dune, application(LENDERS, "early", &[])).await.expect_err("it is refused");
+    let refused = try_check(&dune, application(LENDERS, "early", &[]))
+        .await
+        .expect_err("it is refused");
     assert_eq!(crate::hostile::reason(&refused), "COUNTER_UNAVAILABLE");
     rig.connect(&dune, LENDERS);
     dune.restart().await;
@@ -337,8 +383,15 @@ async fn polled(monitors: &[Monitor], nodes: &[Node], count: u64) {
     let before = polls(monitors, nodes).await;
     eventually("every node has polled", async || {
         let after = polls(monitors, nodes).await;
-        let is_done = before.iter().zip(&after).all(|(before, after)| after - before >= count);
-        if is_done { Ok(()) } else { Err(format!("{before:?}, then {after:?}")) }
+        let is_done = before
+            .iter()
+            .zip(&after)
+            .all(|(before, after)| after - before >= count);
+        if is_done {
+            Ok(())
+        } else {
+            Err(format!("{before:?}, then {after:?}"))
+        }
     })
     .await;
 }
@@ -349,15 +402,22 @@ async fn polls(monitors: &[Monitor], nodes: &[Node]) -> Vec<u64> {
         metrics.push_str(&monitor.text().await.expect("metrics"));
     }
     let count = |node: &Node| -> u64 {
-        let labels = format!(r#"{{member="{}",operation="Sync",result="OK"}} "#, node.name);
+        let labels = format!(
+            r#"{{member="{}",operation="Sync",result="OK"}} "#,
+            node.name
+        );
         let samples = metrics.lines().filter_map(|line| line.split_once(&labels));
-        samples.map(|(_, value)| value.parse::<u64>().expect("a count")).sum()
+        samples
+            .map(|(_, value)| value.parse::<u64>().expect("a count"))
+            .sum()
     };
     nodes.iter().map(count).collect()
 }
 
 async fn is_recovering(auditor: &Client) -> bool {
-    call(auditor, application(LENDERS, "probe", &[])).await.counts_recovering
+    call(auditor, application(LENDERS, "probe", &[]))
+        .await
+        .counts_recovering
 }
 
 /// Waits until answers are no longer marked, and every node has its copies.
@@ -370,7 +430,11 @@ async fn healed(rig: &Rig, auditor: &Client) {
                 return Err(format!("{}: {status:?}", node.name));
             }
         }
-        if is_marked { Err("answers are still marked".to_owned()) } else { Ok(()) }
+        if is_marked {
+            Err("answers are still marked".to_owned())
+        } else {
+            Ok(())
+        }
     })
     .await;
 }

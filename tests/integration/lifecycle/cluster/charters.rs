@@ -39,10 +39,16 @@ impl Cluster<'_> {
         let file = format!("charter.{}.{}", self.charter_version + 1, self.now);
         let from = timestamp(due + 1);
         let command = format!("charter propose {change} --effective-from {from} --out {file}");
-        self.run(proposer, None, &command).expect("the change is valid");
+        self.run(proposer, None, &command)
+            .expect("the change is valid");
         let charter = Charter::parse(&file, &self.read(&file)).expect("the draft is a charter");
         let hash = charter.id().0.to_vec();
-        Proposal { proposer, document: charter.text.into_bytes(), hash, file }
+        Proposal {
+            proposer,
+            document: charter.text.into_bytes(),
+            hash,
+            file,
+        }
     }
 
     pub(in super::super) fn signature(&self, of: &Proposal, by: Lender) -> v1::CharterSignature {
@@ -60,7 +66,11 @@ impl Cluster<'_> {
     pub(in super::super) fn propose_removal(&self, proposer: Lender, lender: Lender) -> Proposal {
         let (name, key) = (lender.name(), self.operate("keygen --out trustee"));
         let trustee = format!("{name}/{TRUSTEE_FEED}={}:{key}", proposer.name());
-        self.propose(proposer, &format!("--remove {name} --trustee {trustee}"), self.now)
+        self.propose(
+            proposer,
+            &format!("--remove {name} --trustee {trustee}"),
+            self.now,
+        )
     }
 
     /// Replaces a removed lender's node with its trustee's, which starts with an empty store.
@@ -86,7 +96,9 @@ impl Cluster<'_> {
     /// Signs and applies the next charter version.
     pub(super) async fn adopt(&mut self, file: &str) {
         let [one, other] = [Lender::Acme, Lender::Bolt].map(|it| self.sign(file, it));
-        self.operate(&format!("charter apply {file} --signature {one} --signature {other}"));
+        self.operate(&format!(
+            "charter apply {file} --signature {one} --signature {other}"
+        ));
         self.await_next_version().await;
     }
 

@@ -31,16 +31,24 @@ pub(super) struct LocalCounter {
 
 impl LocalCounter {
     async fn new(target: &Target, dir: &Path, now: Timestamp) -> Self {
-        let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build();
+        let runtime = Builder::new_multi_thread()
+            .worker_threads(1)
+            .enable_all()
+            .build();
         let runtime = runtime.expect("a thread starts");
         let start = || Database::start(dir, Network::Direct).expect("PostgreSQL starts");
         let database = target.has_counter_database.then(start);
-        let store = database.as_ref().map_or(Store::Memory(Memory::default()), |it| {
-            let (_context, url) = (runtime.enter(), Database::url(&it.addresses()));
-            let client =
-                interlock_cluster::Database::new(&Settings { url, password: None, ca_pem: None });
-            Store::Postgres(client.expect("the URL is valid").session().into())
-        });
+        let store = database
+            .as_ref()
+            .map_or(Store::Memory(Memory::default()), |it| {
+                let (_context, url) = (runtime.enter(), Database::url(&it.addresses()));
+                let client = interlock_cluster::Database::new(&Settings {
+                    url,
+                    password: None,
+                    ca_pem: None,
+                });
+                Store::Postgres(client.expect("the URL is valid").session().into())
+            });
         let options = Options {
             charter: std::fs::read_to_string(dir.join("charter.toml")).expect("the charter exists"),
             key_check: CounterKey::new(&SECRET).check(),
@@ -50,7 +58,13 @@ impl LocalCounter {
             clock: Clock::standing_at(interlock_wire::time(&now).expect("the time is valid")),
         };
         let (address, runtime) = (reserve_address(), Some(runtime));
-        let mut this = Self { options, address, running: None, runtime, _database: database };
+        let mut this = Self {
+            options,
+            address,
+            running: None,
+            runtime,
+            _database: database,
+        };
         this.start().await;
         this
     }
@@ -63,7 +77,9 @@ impl LocalCounter {
                 options.initialise().await?;
                 Counter::start(options, &address).await
             });
-            task.await.expect("the counter does not panic").map_err(|error| format!("{error:#}"))
+            task.await
+                .expect("the counter does not panic")
+                .map_err(|error| format!("{error:#}"))
         });
         self.running = Some(started.await);
     }
@@ -100,11 +116,19 @@ impl Cluster<'_> {
 
     pub(in super::super) async fn stop_counter(&mut self) {
         let running = self.counter.as_mut().and_then(|it| it.running.take());
-        running.expect("the counter runs").run_until(async {}).await.expect("no task has failed");
+        running
+            .expect("the counter runs")
+            .run_until(async {})
+            .await
+            .expect("no task has failed");
     }
 
     pub(in super::super) async fn start_counter(&mut self) {
-        self.counter.as_mut().expect("there is a counter").start().await;
+        self.counter
+            .as_mut()
+            .expect("there is a counter")
+            .start()
+            .await;
     }
 
     /// Restarts the counter on an empty store, as after `counter init --recover`.
@@ -112,7 +136,11 @@ impl Cluster<'_> {
         self.stop_counter().await;
         let counter = self.counter.as_mut().expect("there is a counter");
         counter.options.store = Store::Memory(Memory::default());
-        counter.options.initialise_after_loss().await.expect("the store is set up");
+        counter
+            .options
+            .initialise_after_loss()
+            .await
+            .expect("the store is set up");
         counter.start().await;
     }
 
@@ -120,12 +148,17 @@ impl Cluster<'_> {
     pub(in super::super) async fn confirm(&self, lender: Lender) -> bool {
         let options = &self.counter.as_ref().expect("there is a counter").options;
         let member = lender.name().parse().expect("a member id");
-        options.confirm_member(member).await.expect("the store works")
+        options
+            .confirm_member(member)
+            .await
+            .expect("the store works")
     }
 
     /// Has these nodes compare their entries with the counter's now, instead of at their next poll.
     pub(in super::super) fn reconcile(&self, lenders: &[Lender]) -> tonic::Result<()> {
-        lenders.iter().try_for_each(|it| self.cli(*it, "activity switch").map(drop))
+        lenders
+            .iter()
+            .try_for_each(|it| self.cli(*it, "activity switch").map(drop))
     }
 
     /// Waits until a running counter has every node's queued writes.

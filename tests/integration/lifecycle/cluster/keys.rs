@@ -18,14 +18,17 @@ impl Cluster<'_> {
         }
         let keys = ["charter =", "feed =", "feed_key =", "last_signed ="];
         let text = std::fs::read_to_string(path).expect("the configuration is readable");
-        text.split_inclusive('\n').filter(|it| keys.iter().any(|key| it.starts_with(key))).collect()
+        text.split_inclusive('\n')
+            .filter(|it| keys.iter().any(|key| it.starts_with(key)))
+            .collect()
     }
 
     pub(in super::super) async fn rotate_key(&mut self, lender: Lender) -> tonic::Result<()> {
         let has_begun = self.is_rotating(lender);
         let step = self.rotation_step(lender).await?;
         if has_begun {
-            self.adopt(step["file"].as_str().expect("a draft awaits signatures")).await;
+            self.adopt(step["file"].as_str().expect("a draft awaits signatures"))
+                .await;
             if self.rotation_step(lender).await?["step"] == "RESTART" {
                 self.restart(&[lender], 1).await;
                 self.rotation_step(lender).await?;
@@ -35,15 +38,19 @@ impl Cluster<'_> {
     }
 
     fn is_rotating(&self, lender: Lender) -> bool {
-        self.nodes[lender as usize].path("key-rotation.toml").exists()
+        self.nodes[lender as usize]
+            .path("key-rotation.toml")
+            .exists()
     }
 
     async fn rotation_step(&self, lender: Lender) -> tonic::Result<Value> {
         let (name, from) = (lender.name(), timestamp(self.now + 1));
         let command = format!("key rotate --config {name}/node.toml --effective-from {from}");
-        eventually("the rotation can continue", async || match self.cli(lender, &command) {
-            Ok(step) if step["step"] == "WAIT" => Err(step.to_string()),
-            step => Ok(step),
+        eventually("the rotation can continue", async || {
+            match self.cli(lender, &command) {
+                Ok(step) if step["step"] == "WAIT" => Err(step.to_string()),
+                step => Ok(step),
+            }
         })
         .await
     }
@@ -57,11 +64,23 @@ impl Cluster<'_> {
         let new = old + 1;
         let key = self.operate(&format!("keygen --out {name}/new.{new}"));
         let quota = format!("quota={QUOTA}/{QUOTA_WINDOW}s");
-        self.amend(&format!("--retire {name}/{old} --add-feed {name}/{new}={key},{quota}")).await;
+        self.amend(&format!(
+            "--retire {name}/{old} --add-feed {name}/{new}={key},{quota}"
+        ))
+        .await;
         let node = &self.nodes[lender as usize];
-        match node.platform().await.raise_flags(raising(flag(tag(1), Severity::High))).await {
+        match node
+            .platform()
+            .await
+            .raise_flags(raising(flag(tag(1), Severity::High)))
+            .await
+        {
             Err(status) if reason(&status) == "NOT_SIGNING" => {}
-            other => return Err(Status::unknown(format!("a retired node answered {other:?}"))),
+            other => {
+                return Err(Status::unknown(format!(
+                    "a retired node answered {other:?}"
+                )));
+            }
         }
         let settings = format!(
             "charter = '../charter.toml'\nfeed = {new}\nfeed_key = 'new.{new}/feed.key'\nlast_signed = 'last-signed'\n"

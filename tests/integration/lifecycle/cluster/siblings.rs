@@ -58,12 +58,16 @@ impl Siblings {
     }
 
     pub(super) fn channel(&self) -> Channel {
-        self.channels[self.next()].clone().expect("the node is running")
+        self.channels[self.next()]
+            .clone()
+            .expect("the node is running")
     }
 
     /// The API of the next node; none for the first.
     pub(super) fn api(&self) -> Option<String> {
-        self.next().checked_sub(1).map(|index| self.nodes[index].api())
+        self.next()
+            .checked_sub(1)
+            .map(|index| self.nodes[index].api())
     }
 
     pub(super) fn kill(&mut self) {
@@ -89,11 +93,18 @@ impl Cluster<'_> {
 
     /// Starts all three nodes. The first start forms the cluster.
     pub(super) async fn start_siblings(&mut self, config: &str) {
-        let link = if self.undialable == Some(Lender::Acme) { Link::Resetting } else { Link::Open };
+        let link = if self.undialable == Some(Lender::Acme) {
+            Link::Resetting
+        } else {
+            Link::Open
+        };
         let siblings = self.siblings_mut();
         siblings.balancer.set(link);
         let is_formed = std::mem::replace(&mut siblings.is_formed, true);
-        let (addresses, url) = (siblings.addresses, Database::url(&siblings.database.addresses()));
+        let (addresses, url) = (
+            siblings.addresses,
+            Database::url(&siblings.database.addresses()),
+        );
         let program = &self.target.program;
         for (index, (name, [members, own])) in NAMES.into_iter().zip(addresses).enumerate() {
             let config = format!(
@@ -121,18 +132,31 @@ impl Cluster<'_> {
 
     async fn reconnect(&mut self, index: usize) {
         self.sibling(index).answers().await;
-        let channel = self.sibling(index).channel().await.expect("the node listens");
+        let channel = self
+            .sibling(index)
+            .channel()
+            .await
+            .expect("the node listens");
         self.siblings_mut().channels[index] = Some(channel);
     }
 
     /// Waits until all three nodes follow one leader, and returns it.
     pub(super) async fn elected(&self) -> Option<usize> {
         let siblings = self.siblings.as_ref()?;
-        let nodes = [&self.nodes[Lender::Acme as usize], &siblings.nodes[0], &siblings.nodes[1]];
+        let nodes = [
+            &self.nodes[Lender::Acme as usize],
+            &siblings.nodes[0],
+            &siblings.nodes[1],
+        ];
         let elected = eventually("a leader is elected", async || {
             let mut views = Vec::new();
             for node in nodes {
-                views.push(node.status().await.cluster.expect("the node is in a cluster"));
+                views.push(
+                    node.status()
+                        .await
+                        .cluster
+                        .expect("the node is in a cluster"),
+                );
             }
             let leader = views.iter().position(|it| it.is_leader);
             let follows = |leader: &usize| {
@@ -167,7 +191,9 @@ impl Cluster<'_> {
                 let standby = &*self.sibling((leader + 1) % 3);
                 eventually("another node leads", async || {
                     let name = standby.status().await.cluster.unwrap_or_default().leader;
-                    (!["", NAMES[leader]].contains(&name.as_str())).then_some(()).ok_or(name)
+                    (!["", NAMES[leader]].contains(&name.as_str()))
+                        .then_some(())
+                        .ok_or(name)
                 })
                 .await;
                 self.sibling(leader).signal(Signal::CONT);

@@ -44,20 +44,33 @@ impl Target {
     }
 
     pub(crate) fn with_siblings(self) -> Self {
-        Self { has_siblings: true, ..self }
+        Self {
+            has_siblings: true,
+            ..self
+        }
     }
 
     pub(crate) fn with_counter(self) -> Self {
-        Self { has_counter: true, ..self }
+        Self {
+            has_counter: true,
+            ..self
+        }
     }
 
     pub(crate) fn with_counter_on_postgres(self) -> Self {
-        Self { has_counter_database: true, ..self.with_counter() }
+        Self {
+            has_counter_database: true,
+            ..self.with_counter()
+        }
     }
 
     /// Whether it is any of the released programs.
     pub(crate) fn is_release(&self) -> bool {
-        let name = self.program.file_name().unwrap_or_default().to_string_lossy();
+        let name = self
+            .program
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy();
         let commit = name.strip_prefix("interlock-");
         commit.is_some_and(|it| it.bytes().all(|byte| byte.is_ascii_hexdigit()))
     }
@@ -65,7 +78,11 @@ impl Target {
     /// A seed's random history.
     pub(crate) fn history(&self, seed: u64) -> Vec<Op> {
         let wanted = |op| self.supports(op);
-        if self.has_counter { generate_with_counter(seed, wanted) } else { generate(seed, wanted) }
+        if self.has_counter {
+            generate_with_counter(seed, wanted)
+        } else {
+            generate(seed, wanted)
+        }
     }
 
     pub(crate) fn supports(&self, op: Op) -> bool {

@@ -15,16 +15,29 @@ use crate::lifecycle::violation::Check;
 impl Driver<'_> {
     /// Sets or ends a victim marker.
     pub(super) async fn protect(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let (borrower, end) =
-            (Some(self.named_by_options(lender, person)), self.op != Op::Protect(lender, person));
-        let action = Action::Protect(v1::ProtectRequest { borrower, end, ..Default::default() });
-        let command =
-            format!("protect {} {}", if end { "--end" } else { "" }, self.options(lender, person));
-        let decision = self.preview_decision(lender, person, action.clone()).await?;
+        let (borrower, end) = (
+            Some(self.named_by_options(lender, person)),
+            self.op != Op::Protect(lender, person),
+        );
+        let action = Action::Protect(v1::ProtectRequest {
+            borrower,
+            end,
+            ..Default::default()
+        });
+        let command = format!(
+            "protect {} {}",
+            if end { "--end" } else { "" },
+            self.options(lender, person)
+        );
+        let decision = self
+            .preview_decision(lender, person, action.clone())
+            .await?;
         let preview = Box::pin(preview_action(self.channel(lender), action));
         let write = async { self.cluster.cli(lender, &command) };
-        self.previewed(lender, &command, preview, write, |it| Outcome::of_printed(&it["outcomes"]))
-            .await?;
+        self.previewed(lender, &command, preview, write, |it| {
+            Outcome::of_printed(&it["outcomes"])
+        })
+        .await?;
         self.check_decision(decision).await
     }
 
@@ -36,9 +49,13 @@ impl Driver<'_> {
         op: Op,
     ) -> tonic::Result<()> {
         let (command, action) = self.command_and_action(self.named_by_options(lender, person), op);
-        let command =
-            format!("{command} {} --by clerk --why reviewed", self.options(lender, person));
-        let decision = self.preview_decision(lender, person, action.clone()).await?;
+        let command = format!(
+            "{command} {} --by clerk --why reviewed",
+            self.options(lender, person)
+        );
+        let decision = self
+            .preview_decision(lender, person, action.clone())
+            .await?;
         let preview = Box::pin(preview_action(self.channel(lender), action));
         let write = Box::pin(async {
             if self.model.four_eyes.contains(&lender) {
@@ -49,8 +66,10 @@ impl Driver<'_> {
             let last = self.audit_log(lender).await?.pop();
             Ok(last.and_then(|it| it.effect).unwrap_or_default())
         });
-        self.previewed(lender, &command, preview, write, |it| Outcome::new([], Some(it.clone())))
-            .await?;
+        self.previewed(lender, &command, preview, write, |it| {
+            Outcome::new([], Some(it.clone()))
+        })
+        .await?;
         self.check_decision(decision).await
     }
 
@@ -61,10 +80,17 @@ impl Driver<'_> {
         request.set_cause(v1::WithdrawCause::SystemFault);
         // The preview counts by tag, and a rotation spreads a person's flags over several.
         if !self.cluster.target.is_release() && self.model.rotations == 0 {
-            let mut parts =
-                super::reports::all(self.platform(lender).preview_recall(request.clone()).await?)
-                    .await?;
-            let changes = parts.pop().and_then(|it| it.summary).unwrap_or_default().changes;
+            let mut parts = super::reports::all(
+                self.platform(lender)
+                    .preview_recall(request.clone())
+                    .await?,
+            )
+            .await?;
+            let changes = parts
+                .pop()
+                .and_then(|it| it.summary)
+                .unwrap_or_default()
+                .changes;
             let mut before = self.before.clone();
             before.advance_to(self.model.now);
             for person in PEOPLE {
@@ -82,26 +108,43 @@ impl Driver<'_> {
         let end = timestamp(self.model.now + ACTION_LIFE);
         let (borrower, until) = (Some(borrower), Some(end));
         let lift = |borrower, kind: ActKind| {
-            Action::Lift(v1::LiftRequest { borrower, kind: kind.into(), ..Default::default() })
+            Action::Lift(v1::LiftRequest {
+                borrower,
+                kind: kind.into(),
+                ..Default::default()
+            })
         };
         match op {
             Op::Override(.., to) => {
                 let measure = to.into();
-                let request =
-                    v1::OverrideRequest { borrower, measure, until, ..Default::default() };
+                let request = v1::OverrideRequest {
+                    borrower,
+                    measure,
+                    until,
+                    ..Default::default()
+                };
                 let command = format!("override --measure {} --until {end}", measure_name(to));
                 (command, Action::Override(request))
             }
             Op::Exempt(.., to) => {
                 let greatest = to.into();
-                let request = v1::ExemptRequest { borrower, greatest, until, ..Default::default() };
+                let request = v1::ExemptRequest {
+                    borrower,
+                    greatest,
+                    until,
+                    ..Default::default()
+                };
                 let command = format!("exempt --greatest {} --until {end}", measure_name(to));
                 (command, Action::Exempt(request))
             }
-            Op::LiftOverride(..) => ("lift override".to_owned(), lift(borrower, ActKind::Override)),
-            Op::LiftExemption(..) => {
-                ("lift exemption".to_owned(), lift(borrower, ActKind::Exemption))
-            }
+            Op::LiftOverride(..) => (
+                "lift override".to_owned(),
+                lift(borrower, ActKind::Override),
+            ),
+            Op::LiftExemption(..) => (
+                "lift exemption".to_owned(),
+                lift(borrower, ActKind::Exemption),
+            ),
             _ => unreachable!("{op:?} is not a manual action"),
         }
     }
@@ -111,8 +154,14 @@ impl Driver<'_> {
         let identifiers = if self.is_customer(lender, person) {
             vec![self.document(lender, person).message()]
         } else {
-            person.documents(self.model.spelling(lender)).map(Identifier::message).into()
+            person
+                .documents(self.model.spelling(lender))
+                .map(Identifier::message)
+                .into()
         };
-        v1::Borrower { identifiers, customer: String::new() }
+        v1::Borrower {
+            identifiers,
+            customer: String::new(),
+        }
     }
 }

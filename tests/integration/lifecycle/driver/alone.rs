@@ -49,7 +49,12 @@ impl Driver<'_> {
                 &before,
             );
         }
-        self.compare(Check::FourEyes, "whether any write has to wait", &(waiting > 0), &true);
+        self.compare(
+            Check::FourEyes,
+            "whether any write has to wait",
+            &(waiting > 0),
+            &true,
+        );
 
         // Nothing that the clerk has done keeps a later lock away.
         for person in PEOPLE {
@@ -60,7 +65,8 @@ impl Driver<'_> {
             }
             for issuer in LENDERS {
                 let fraud = "flag raise --reason FRAUD_SUSPECTED --severity CRITICAL --confidence 100 --applied-measure LOCK";
-                self.cluster.cli(issuer, &format!("{fraud} --case-ref new {}", named(person)))?;
+                self.cluster
+                    .cli(issuer, &format!("{fraud} --case-ref new {}", named(person)))?;
             }
             self.cluster.settle(now + 2).await?;
             let applied = self
@@ -86,21 +92,38 @@ impl Driver<'_> {
         let reference = "C-debtor".to_owned();
         let registering = |id: Identifier| {
             let (reference, identifiers) = (reference.clone(), vec![id.subject()]);
-            let customers = vec![v1::Customer { reference, identifiers, group: String::new() }];
-            v1::AddCustomersRequest { customers, ..Default::default() }
+            let customers = vec![v1::Customer {
+                reference,
+                identifiers,
+                group: String::new(),
+            }];
+            v1::AddCustomersRequest {
+                customers,
+                ..Default::default()
+            }
         };
         self.write(lender, registering(DEBTOR)).await?;
         let loans = vec![v1::LoanReport {
             loan: "L-debtor".to_owned(),
-            borrower: Some(v1::Borrower { customer: reference.clone(), identifiers: Vec::new() }),
+            borrower: Some(v1::Borrower {
+                customer: reference.clone(),
+                identifiers: Vec::new(),
+            }),
             as_of: Some(timestamp(self.model.now)),
             status: v1::LoanStatus::Overdue.into(),
             days_overdue: 35,
             applied_measure: Some(Measure::ReduceLimit.into()),
             ..Default::default()
         }];
-        let reported =
-            self.write(lender, v1::ReportLoansRequest { loans, ..Default::default() }).await?;
+        let reported = self
+            .write(
+                lender,
+                v1::ReportLoansRequest {
+                    loans,
+                    ..Default::default()
+                },
+            )
+            .await?;
         let withdrawal = v1::WithdrawRequest {
             statement: reported.outcomes[0].statements[0].statement.clone(),
             cause: v1::WithdrawCause::DisputeUpheld.into(),
@@ -108,14 +131,29 @@ impl Driver<'_> {
         };
         self.check_waits(lender, withdrawal).await;
         self.check_waits(lender, registering(STRANGER)).await;
-        self.check_waits(lender, v1::RemoveCustomersRequest { references: vec![reference] }).await;
+        self.check_waits(
+            lender,
+            v1::RemoveCustomersRequest {
+                references: vec![reference],
+            },
+        )
+        .await;
         Ok(())
     }
 
     async fn check_waits(&self, lender: Lender, request: impl Previewed) {
         let what = format!("the error for one clerk's {request:?}");
-        let error = self.write_as(lender, Some("clerk"), request).await.err().map(|it| cause(&it));
-        self.compare(Check::FourEyes, what, &error.as_deref(), &Some("APPROVAL_PENDING"));
+        let error = self
+            .write_as(lender, Some("clerk"), request)
+            .await
+            .err()
+            .map(|it| cause(&it));
+        self.compare(
+            Check::FourEyes,
+            what,
+            &error.as_deref(),
+            &Some("APPROVAL_PENDING"),
+        );
     }
 
     /// One approval recalls a faulty flag and restores the one that it replaced.
@@ -124,7 +162,11 @@ impl Driver<'_> {
         for (ahead, rule, severity) in [(3, "sound", Severity::High), (4, "faulty", Severity::Low)]
         {
             let (case_ref, rule_version) = (case_ref.clone(), rule.to_owned());
-            let draft = v1::FlagDraft { case_ref, rule_version, ..flag(tag(50), severity) };
+            let draft = v1::FlagDraft {
+                case_ref,
+                rule_version,
+                ..flag(tag(50), severity)
+            };
             self.write(lender, raising(draft)).await?;
             self.cluster.settle(now + ahead).await?;
         }
@@ -135,9 +177,20 @@ impl Driver<'_> {
         )
         .await?;
         self.cluster.settle(now + 5).await?;
-        let request = v1::GetFlagsRequest { case_ref, ..Default::default() };
-        let flags = self.platform(lender).get_flags(request).await?.into_inner().flags;
-        let counting = flags.iter().filter(|it| it.points > 0).map(v1::FlagAccount::severity);
+        let request = v1::GetFlagsRequest {
+            case_ref,
+            ..Default::default()
+        };
+        let flags = self
+            .platform(lender)
+            .get_flags(request)
+            .await?
+            .into_inner()
+            .flags;
+        let counting = flags
+            .iter()
+            .filter(|it| it.points > 0)
+            .map(v1::FlagAccount::severity);
         self.compare(
             Check::FourEyes,
             "(counting flags, pending requests) after a recall with --restore",
@@ -155,9 +208,19 @@ impl Driver<'_> {
         self.write(lender, raising(draft)).await?;
         self.cluster.settle(now + 6).await?;
         let cause = v1::WithdrawCause::SystemFault.into();
-        let recall = v1::RecallRequest { rule_version, cause, restore: true, ..Default::default() };
+        let recall = v1::RecallRequest {
+            rule_version,
+            cause,
+            restore: true,
+            ..Default::default()
+        };
         let restored = self.write(lender, recall).await?.restored;
-        self.compare(Check::FourEyes, "the flags that a backend restores", &restored, &1);
+        self.compare(
+            Check::FourEyes,
+            "the flags that a backend restores",
+            &restored,
+            &1,
+        );
         self.cluster.settle(now + 7).await
     }
 
@@ -169,7 +232,12 @@ impl Driver<'_> {
             approved += usize::from(self.approve(lender, request.id).await.is_ok());
             self.cluster.settle(self.model.now + 7).await?;
         }
-        self.compare(Check::FourEyes, "whether any request is approved", &(approved > 0), &true);
+        self.compare(
+            Check::FourEyes,
+            "whether any request is approved",
+            &(approved > 0),
+            &true,
+        );
         Ok(())
     }
 
@@ -181,12 +249,20 @@ impl Driver<'_> {
             format!(
                 "{},{borrower},{}",
                 loan.number(),
-                if loan.2 == 1 { "SETTLED" } else { "WRITTEN_OFF" }
+                if loan.2 == 1 {
+                    "SETTLED"
+                } else {
+                    "WRITTEN_OFF"
+                }
             )
         };
-        let rows =
-            PEOPLE.map(|person| [1, 2].map(|number| row(Loan(lender, person, number)))).concat();
-        self.cluster.write("list.csv", format!("loan,id_number,status\n{}\n", rows.join("\n")));
+        let rows = PEOPLE
+            .map(|person| [1, 2].map(|number| row(Loan(lender, person, number))))
+            .concat();
+        self.cluster.write(
+            "list.csv",
+            format!("loan,id_number,status\n{}\n", rows.join("\n")),
+        );
         let import = format!(
             "loan import list.csv --as-of {} --applied-measure LOCK --why monthly",
             timestamp(now)
@@ -202,7 +278,11 @@ impl Driver<'_> {
             &import["state"].as_str(),
             &Some("FINISHED"),
         );
-        self.with_approval(lender, &format!("imports undo {} --why wrong", import["id"])).await?;
+        self.with_approval(
+            lender,
+            &format!("imports undo {} --why wrong", import["id"]),
+        )
+        .await?;
         self.cluster.settle(now + 2).await
     }
 
@@ -210,7 +290,9 @@ impl Driver<'_> {
         match self.cluster.cli_as(lender, "clerk", command) {
             Err(error) if error.message().contains("APPROVAL_PENDING") => {}
             other => {
-                return Err(tonic::Status::unknown(format!("`{command}` did not wait: {other:?}")));
+                return Err(tonic::Status::unknown(format!(
+                    "`{command}` did not wait: {other:?}"
+                )));
             }
         }
         let newest = self.pending(lender).await?.pop().unwrap_or_default();
@@ -219,8 +301,15 @@ impl Driver<'_> {
 
     async fn approve(&self, lender: Lender, id: u64) -> tonic::Result<()> {
         let (by, why) = ("checker".to_owned(), "checked".to_owned());
-        let request = v1::ApproveRequest { id, by, why, ..Default::default() };
-        self.write_as(lender, Some("checker"), request).await.map(drop)
+        let request = v1::ApproveRequest {
+            id,
+            by,
+            why,
+            ..Default::default()
+        };
+        self.write_as(lender, Some("checker"), request)
+            .await
+            .map(drop)
     }
 
     async fn attempts(&self, lender: Lender) -> tonic::Result<Vec<String>> {
@@ -229,8 +318,11 @@ impl Driver<'_> {
         for person in PEOPLE {
             let (who, loan) = (named(person), Loan(lender, person, 1).number());
             let flags = self.explain_at(lender, person, 2).await?.flags;
-            for id in
-                flags.iter().take(1).chain(flags.iter().rev().take(3)).map(|it| hex(&it.statement))
+            for id in flags
+                .iter()
+                .take(1)
+                .chain(flags.iter().rev().take(3))
+                .map(|it| hex(&it.statement))
             {
                 commands.extend([
                     format!("dispute open {id}"),
@@ -264,8 +356,9 @@ impl Driver<'_> {
         let mut severe = Vec::new();
         // The clerk works at one of these two.
         for lender in [Lender::Acme, Lender::Bolt] {
-            for (person, ahead) in
-                PEOPLE.into_iter().flat_map(|it| HORIZONS.map(|ahead| (it, ahead)))
+            for (person, ahead) in PEOPLE
+                .into_iter()
+                .flat_map(|it| HORIZONS.map(|ahead| (it, ahead)))
             {
                 let measure = self
                     .explain_at(lender, person, ahead)
@@ -287,8 +380,14 @@ impl Driver<'_> {
         person: Person,
         ahead: i64,
     ) -> tonic::Result<v1::ExplainResponse> {
-        let identifiers = person.identifiers(Spelling::Canonical).map(Identifier::message).into();
-        let borrower = Some(v1::Borrower { identifiers, customer: String::new() });
+        let identifiers = person
+            .identifiers(Spelling::Canonical)
+            .map(Identifier::message)
+            .into();
+        let borrower = Some(v1::Borrower {
+            identifiers,
+            customer: String::new(),
+        });
         let request = v1::ExplainRequest {
             borrower,
             at: Some(timestamp(self.model.now + ahead)),

@@ -17,7 +17,10 @@ const EFFECTS_TIMEOUT: Duration = Duration::from_secs(3);
 impl Driver<'_> {
     /// The requests that wait for a second person, the newest last.
     pub(super) async fn pending(&self, lender: Lender) -> tonic::Result<Vec<v1::Approval>> {
-        let request = v1::ListApprovalsRequest { limit: 1_000, ..Default::default() };
+        let request = v1::ListApprovalsRequest {
+            limit: 1_000,
+            ..Default::default()
+        };
         let mut client = ApprovalsClient::new(self.channel(lender));
         let mut pending = client.list_approvals(request).await?.into_inner().approvals;
         pending.sort_by_key(|it| it.id);
@@ -26,13 +29,21 @@ impl Driver<'_> {
 
     /// A request that can be approved must be listed with its effect.
     async fn check_listed_effect(&self, lender: Lender, id: u64) -> tonic::Result<()> {
-        let request = v1::ListApprovalsRequest { with_effects: true, ..Default::default() };
+        let request = v1::ListApprovalsRequest {
+            with_effects: true,
+            ..Default::default()
+        };
         let mut client = ApprovalsClient::new(self.channel(lender));
         let started = Instant::now();
         let listed = client.list_approvals(request).await?.into_inner().approvals;
         if started.elapsed() < EFFECTS_TIMEOUT {
             let has_effect = listed.iter().any(|it| it.id == id && it.effect.is_some());
-            self.compare(Check::FourEyes, "the request has an effect", &has_effect, &true);
+            self.compare(
+                Check::FourEyes,
+                "the request has an effect",
+                &has_effect,
+                &true,
+            );
         }
         Ok(())
     }
@@ -73,8 +84,10 @@ impl Driver<'_> {
         );
         self.cluster.cli_as(lender, "checker", &approve)?;
 
-        let request =
-            with_token(v1::ListOwnRequestsRequest {}, self.cluster.token(lender, "clerk"));
+        let request = with_token(
+            v1::ListOwnRequestsRequest {},
+            self.cluster.token(lender, "clerk"),
+        );
         let own = match CaseworkClient::new(self.cluster.channel(lender))
             .list_own_requests(request)
             .await
@@ -83,8 +96,10 @@ impl Driver<'_> {
             Err(status) if status.code() == tonic::Code::Unimplemented => return Ok(()),
             response => response?.into_inner(),
         };
-        let latest =
-            own.decided.first().and_then(|it| Some((it.request.as_ref()?.id, it.outcome.as_str())));
+        let latest = own
+            .decided
+            .first()
+            .and_then(|it| Some((it.request.as_ref()?.id, it.outcome.as_str())));
         self.compare(
             Check::FourEyes,
             "the clerk's latest decided request",

@@ -25,8 +25,15 @@ impl Driver<'_> {
     }
 
     pub(super) async fn audit_log(&self, lender: Lender) -> tonic::Result<Vec<v1::AuditEntry>> {
-        let request = v1::ListAuditRequest { from: 1, limit: 1_000 };
-        Ok(ReviewClient::new(self.channel(lender)).list_audit(request).await?.into_inner().entries)
+        let request = v1::ListAuditRequest {
+            from: 1,
+            limit: 1_000,
+        };
+        Ok(ReviewClient::new(self.channel(lender))
+            .list_audit(request)
+            .await?
+            .into_inner()
+            .entries)
     }
 
     pub(super) async fn check_last_audit_entry(
@@ -45,13 +52,30 @@ impl Driver<'_> {
         if !self.cluster.target.is_current {
             return Ok(());
         }
-        let filter = Some(v1::AuditFilter { act: act.to_owned(), ..Default::default() });
-        let request = v1::SearchAuditRequest { filter, limit: 1_000, ..Default::default() };
-        let found = self.casework(lender).search_audit(request).await?.into_inner().entries;
+        let filter = Some(v1::AuditFilter {
+            act: act.to_owned(),
+            ..Default::default()
+        });
+        let request = v1::SearchAuditRequest {
+            filter,
+            limit: 1_000,
+            ..Default::default()
+        };
+        let found = self
+            .casework(lender)
+            .search_audit(request)
+            .await?
+            .into_inner()
+            .entries;
         let got: Vec<_> = found.iter().map(|it| it.number).collect();
         let matching = log.iter().rev().filter(|it| it.act == act);
         let expected: Vec<_> = matching.map(|it| it.number).collect();
-        self.compare(Check::Audit, format!("the search for {act} at {lender:?}"), &got, &expected);
+        self.compare(
+            Check::Audit,
+            format!("the search for {act} at {lender:?}"),
+            &got,
+            &expected,
+        );
         Ok(())
     }
 }

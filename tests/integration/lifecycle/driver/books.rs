@@ -31,9 +31,11 @@ impl Driver<'_> {
             self.check_loans(lender).await?;
             for person in PEOPLE {
                 let second = person.documents(Spelling::Canonical)[1];
-                self.check_document(lender, person, second, |_| true).await?;
+                self.check_document(lender, person, second, |_| true)
+                    .await?;
                 let is_named = |it: &Account| it.has_new_passport;
-                self.check_document(lender, person, person.new_passport(), is_named).await?;
+                self.check_document(lender, person, person.new_passport(), is_named)
+                    .await?;
             }
         }
         self.check_disputes(lender).await
@@ -41,15 +43,35 @@ impl Driver<'_> {
 
     async fn check_flags(&self, lender: Lender, person: Person) -> tonic::Result<()> {
         let subject = Some(self.document(lender, person).subject());
-        let request = v1::GetFlagsRequest { subject, ..Default::default() };
-        let flags = self.platform(lender).get_flags(request).await?.into_inner().flags;
+        let request = v1::GetFlagsRequest {
+            subject,
+            ..Default::default()
+        };
+        let flags = self
+            .platform(lender)
+            .get_flags(request)
+            .await?
+            .into_inner()
+            .flags;
         let mut loans: BTreeMap<String, (Vec<_>, Vec<_>)> = BTreeMap::new();
         for flag in flags.into_iter().filter(counts_as_arrears) {
-            let got = (flag.severity(), time(flag.observed_at), flag.disputed_since.is_some());
+            let got = (
+                flag.severity(),
+                time(flag.observed_at),
+                flag.disputed_since.is_some(),
+            );
             loans.entry(flag.case_ref).or_default().0.push(got);
         }
-        for (loan, flag) in self.model.flags(person).filter(|(loan, _)| loan.0 == lender) {
-            let expected = (flag.severity, flag.observed_at, self.model.is_disputed(loan));
+        for (loan, flag) in self
+            .model
+            .flags(person)
+            .filter(|(loan, _)| loan.0 == lender)
+        {
+            let expected = (
+                flag.severity,
+                flag.observed_at,
+                self.model.is_disputed(loan),
+            );
             let (got, wanted) = loans.entry(loan.number()).or_default();
             wanted.push(expected);
             if self.model.split.contains(&person) {
@@ -59,11 +81,16 @@ impl Driver<'_> {
                 });
             }
         }
-        for (number, (got, expected)) in
-            loans.into_iter().filter(|(_, (got, expected))| got != expected)
+        for (number, (got, expected)) in loans
+            .into_iter()
+            .filter(|(_, (got, expected))| got != expected)
         {
             let is_other = self.op.loan().is_some_and(|loan| loan.number() != number);
-            let property = if is_other { Property::LoansAreIndependent } else { self.property() };
+            let property = if is_other {
+                Property::LoansAreIndependent
+            } else {
+                self.property()
+            };
             let what =
                 format!("(severity, observed, disputed) of {person:?}'s {number} at {lender:?}");
             self.fail(
@@ -84,19 +111,33 @@ impl Driver<'_> {
         is_named: fn(&Account) -> bool,
     ) -> tonic::Result<()> {
         let subject = Some(document.subject());
-        let request = v1::GetFlagsRequest { subject, ..Default::default() };
-        let mut flags = self.platform(lender).get_flags(request).await?.into_inner().flags;
+        let request = v1::GetFlagsRequest {
+            subject,
+            ..Default::default()
+        };
+        let mut flags = self
+            .platform(lender)
+            .get_flags(request)
+            .await?
+            .into_inner()
+            .flags;
         flags.retain(|it| {
             it.points > 0 && it.reason() == v1::Reason::Overdue && !counts_as_arrears(it)
         });
         let got: BTreeSet<_> = flags.into_iter().map(|it| it.case_ref).collect();
-        let own = || self.model.flags(person).map(|it| it.0).filter(|loan| loan.0 == lender);
+        let own = || {
+            self.model
+                .flags(person)
+                .map(|it| it.0)
+                .filter(|loan| loan.0 == lender)
+        };
         let most: BTreeSet<_> = own().map(Loan::number).collect();
         // A document that is new to a disputed loan waits, and so does one that only other calls have flagged.
         let is_due = |loan: &Loan| {
             let account = self.model.account(*loan);
-            let is_reported =
-                account.stored().is_some_and(|it| account.flag_of(it) == account.flag);
+            let is_reported = account
+                .stored()
+                .is_some_and(|it| account.flag_of(it) == account.flag);
             is_reported && is_named(&account) && !account.was_disputed
         };
         let least: BTreeSet<_> = own().filter(is_due).map(Loan::number).collect();
@@ -111,15 +152,27 @@ impl Driver<'_> {
     }
 
     async fn check_loans(&self, lender: Lender) -> tonic::Result<()> {
-        let own = self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender);
-        let request =
-            v1::GetLoansRequest { loans: own.clone().map(|(loan, _)| loan.number()).collect() };
-        let response = LoansClient::new(self.channel(lender)).get_loans(request).await?;
+        let own = self
+            .model
+            .accounts
+            .iter()
+            .filter(|(loan, _)| loan.0 == lender);
+        let request = v1::GetLoansRequest {
+            loans: own.clone().map(|(loan, _)| loan.number()).collect(),
+        };
+        let response = LoansClient::new(self.channel(lender))
+            .get_loans(request)
+            .await?;
         // Only the counter knows what other calls and disputes have done to a loan's entry.
         let known = |running| (self.model.sharing != Sharing::CounterDown).then_some(running);
         let got = response.get_ref().loans.iter();
         let got = got.map(|it| {
-            (it.loan.clone(), (it.status(), it.days_overdue), time(it.as_of), known(it.running))
+            (
+                it.loan.clone(),
+                (it.status(), it.days_overdue),
+                time(it.as_of),
+                known(it.running),
+            )
         });
         let expected = own.filter_map(|(loan, account)| {
             let backfilled = account.backfilled.iter().max_by_key(|it| it.as_of);
@@ -137,7 +190,10 @@ impl Driver<'_> {
     }
 
     pub(super) async fn own_disputes(&self, lender: Lender) -> tonic::Result<Vec<v1::OpenDispute>> {
-        let request = v1::ListDisputesRequest { own_only: true, ..Default::default() };
+        let request = v1::ListDisputesRequest {
+            own_only: true,
+            ..Default::default()
+        };
         let mut client = ReviewClient::new(self.channel(lender));
         Ok(client.list_disputes(request).await?.into_inner().disputes)
     }
@@ -146,10 +202,15 @@ impl Driver<'_> {
         let listed = self.own_disputes(lender).await?.into_iter();
         let mut got: Vec<_> = listed.map(|it| (time(it.deadline), it.case_ref)).collect();
         // Disputes with the same deadline are listed in any order.
-        got.chunk_by_mut(|one, other| one.0 == other.0).for_each(<[_]>::sort);
-        let open = self.model.open_disputes(lender).filter(|(loan, ..)| loan.0 == lender);
-        let mut expected: Vec<_> =
-            open.map(|(loan, _, deadline)| (deadline, loan.number())).collect();
+        got.chunk_by_mut(|one, other| one.0 == other.0)
+            .for_each(<[_]>::sort);
+        let open = self
+            .model
+            .open_disputes(lender)
+            .filter(|(loan, ..)| loan.0 == lender);
+        let mut expected: Vec<_> = open
+            .map(|(loan, _, deadline)| (deadline, loan.number()))
+            .collect();
         expected.sort();
         let what = format!("(deadline, loan) at {lender:?}");
         if !self.model.split.is_empty() {

@@ -26,7 +26,9 @@ impl Driver<'_> {
         for (person, before) in PEOPLE.into_iter().zip(before) {
             let applied = self.applied[&(lender, person)];
             if before != Some(applied) || self.op.is_maintenance() {
-                let got = self.case_measure(lender, self.borrower(lender, person)).await?;
+                let got = self
+                    .case_measure(lender, self.borrower(lender, person))
+                    .await?;
                 let what = format!("the case of {person:?} at {lender:?}");
                 self.compare(Check::Casework, what, &got, &applied);
                 if self.cluster.target.is_current {
@@ -52,14 +54,29 @@ impl Driver<'_> {
         let mut is_listed = false;
         for lender in LENDERS {
             let mut client = self.casework(lender);
-            for result in client.list_untold(v1::ListUntoldRequest {}).await?.into_inner().results {
+            for result in client
+                .list_untold(v1::ListUntoldRequest {})
+                .await?
+                .into_inner()
+                .results
+            {
                 is_listed |= result.dispute.is_some_and(|it| {
                     it.outcome() == outcome && time(it.closed_at) >= self.model.now
                 });
                 let (by, why) = ("clerk".to_owned(), "phoned".to_owned());
-                client.mark_told(v1::MarkToldRequest { id: result.id, by, why }).await?;
+                client
+                    .mark_told(v1::MarkToldRequest {
+                        id: result.id,
+                        by,
+                        why,
+                    })
+                    .await?;
             }
-            let left = client.list_untold(v1::ListUntoldRequest {}).await?.into_inner().results;
+            let left = client
+                .list_untold(v1::ListUntoldRequest {})
+                .await?
+                .into_inner()
+                .results;
             self.compare(
                 Check::Casework,
                 format!("the untold results at {lender:?}"),
@@ -67,7 +84,12 @@ impl Driver<'_> {
                 &Vec::new(),
             );
         }
-        self.compare(Check::Casework, "whether the answer is listed as untold", &is_listed, &true);
+        self.compare(
+            Check::Casework,
+            "whether the answer is listed as untold",
+            &is_listed,
+            &true,
+        );
         Ok(())
     }
 
@@ -76,9 +98,16 @@ impl Driver<'_> {
     }
 
     async fn case_measure(&self, lender: Lender, borrower: v1::Borrower) -> tonic::Result<Measure> {
-        let request = v1::GetCaseRequest { borrower: Some(borrower), ..Default::default() };
+        let request = v1::GetCaseRequest {
+            borrower: Some(borrower),
+            ..Default::default()
+        };
         let case = self.casework(lender).get_case(request).await?.into_inner();
-        Ok(case.explanation.and_then(|it| it.decision).unwrap_or_default().apply())
+        Ok(case
+            .explanation
+            .and_then(|it| it.decision)
+            .unwrap_or_default()
+            .apply())
     }
 
     async fn check_restricted(
@@ -88,7 +117,12 @@ impl Driver<'_> {
         applied: Measure,
     ) -> tonic::Result<()> {
         let request = v1::ListRestrictedRequest::default();
-        let listed = self.casework(lender).list_restricted(request).await?.into_inner().customers;
+        let listed = self
+            .casework(lender)
+            .list_restricted(request)
+            .await?
+            .into_inner()
+            .customers;
         let got = listed
             .iter()
             .find(|it| it.reference == person.reference())
@@ -105,16 +139,33 @@ impl Driver<'_> {
         let Some(report) = account.stored().filter(|it| it.status != Status::InError) else {
             return Ok(());
         };
-        let request = v1::FindBorrowerRequest { reference: loan.number() };
-        let found = self.casework(lender).find_borrower(request).await?.into_inner().loan;
-        self.compare(Check::Casework, format!("{loan:?} is found"), &found.is_some(), &true);
+        let request = v1::FindBorrowerRequest {
+            reference: loan.number(),
+        };
+        let found = self
+            .casework(lender)
+            .find_borrower(request)
+            .await?
+            .into_inner()
+            .loan;
+        self.compare(
+            Check::Casework,
+            format!("{loan:?} is found"),
+            &found.is_some(),
+            &true,
+        );
         // A loan has no tags under a pepper that came after its last report.
         let has_all_tags = self.model.rotations == 0 || self.is_customer(lender, report.borrower);
         // Neither a customer's group nor a manual action covers a passport that only the loan has.
         if let Some(borrower) = found.filter(|_| has_all_tags && !account.had_new_passport) {
             let got = self.case_measure(lender, borrower).await?;
             let expected = self.applied[&(lender, report.borrower)];
-            self.compare(Check::Casework, format!("the case behind {loan:?}"), &got, &expected);
+            self.compare(
+                Check::Casework,
+                format!("the case behind {loan:?}"),
+                &got,
+                &expected,
+            );
         }
         Ok(())
     }
@@ -132,21 +183,28 @@ impl Driver<'_> {
             | Op::Exempt(..) => false,
             _ => return Ok(()),
         };
-        let overview = self.casework(lender).get_overview(v1::GetOverviewRequest {}).await?;
+        let overview = self
+            .casework(lender)
+            .get_overview(v1::GetOverviewRequest {})
+            .await?;
         let listed = overview.into_inner().wrongful.into_iter().find(|it| {
             let ended = time(it.ending.as_ref().and_then(|ending| ending.at));
             it.customers.iter().any(|it| it == person.reference())
                 && (was_mistake || ended >= self.model.now)
         });
         // A measure may be eased in several steps, and is listed once.
-        let was_remedied =
-            self.remedied.iter().any(|(it, (who, _))| (it.0, *who) == (lender, person));
+        let was_remedied = self
+            .remedied
+            .iter()
+            .any(|(it, (who, _))| (it.0, *who) == (lender, person));
         let is_listed = listed.is_some() || was_mistake && was_remedied;
         let expected = was_mistake && self.is_customer(lender, person);
         let what = format!("whether {person:?} needs a remedy at {lender:?}");
         self.compare(Check::Casework, what, &is_listed, &expected);
         if let Some(measure) = listed {
-            self.casework(lender).mark_remedied(remedy(measure.id)).await?;
+            self.casework(lender)
+                .mark_remedied(remedy(measure.id))
+                .await?;
             let ended = time(measure.ending.and_then(|ending| ending.at));
             self.remedied.insert((lender, measure.id), (person, ended));
             self.check_remedied(lender).await?;
@@ -156,15 +214,27 @@ impl Driver<'_> {
 
     /// A remedied measure is not listed again, and cannot be marked twice.
     async fn check_remedied(&self, lender: Lender) -> tonic::Result<()> {
-        let overview = self.casework(lender).get_overview(v1::GetOverviewRequest {}).await?;
+        let overview = self
+            .casework(lender)
+            .get_overview(v1::GetOverviewRequest {})
+            .await?;
         for ((_, id), (_, ended)) in self.remedied.iter().filter(|(it, _)| it.0 == lender) {
             let what = format!("the remedied measure {id} at {lender:?}");
             let is_listed = overview.get_ref().wrongful.iter().any(|it| it.id == *id);
-            self.compare(Check::Casework, format!("whether {what} is listed"), &is_listed, &false);
+            self.compare(
+                Check::Casework,
+                format!("whether {what} is listed"),
+                &is_listed,
+                &false,
+            );
             let again = self.casework(lender).mark_remedied(remedy(*id)).await;
             let refusal = again.err().map(|status| reason(&status));
             let is_known = self.model.now < ended + WRONGFUL_WINDOW;
-            let expected = if is_known { "ALREADY_REMEDIED" } else { "UNKNOWN_MEASURE" };
+            let expected = if is_known {
+                "ALREADY_REMEDIED"
+            } else {
+                "UNKNOWN_MEASURE"
+            };
             self.compare(Check::Casework, what, &refusal.as_deref(), &Some(expected));
         }
         Ok(())
@@ -172,5 +242,9 @@ impl Driver<'_> {
 }
 
 fn remedy(id: u64) -> v1::MarkRemediedRequest {
-    v1::MarkRemediedRequest { id, by: "clerk".to_owned(), why: "apologised".to_owned() }
+    v1::MarkRemediedRequest {
+        id,
+        by: "clerk".to_owned(),
+        why: "apologised".to_owned(),
+    }
 }

@@ -31,7 +31,9 @@ impl Driver<'_> {
 
     /// The clerk is refused until they open the case again. The phone's other user is not affected.
     pub(super) async fn check_conflict(&self, opened: Option<OpenCase>) -> tonic::Result<()> {
-        let Some(OpenCase(lender, person, head)) = opened else { return Ok(()) };
+        let Some(OpenCase(lender, person, head)) = opened else {
+            return Ok(());
+        };
         let request = |person, head| v1::OverrideRequest {
             borrower: Some(self.borrower(lender, person)),
             measure: Measure::Lock.into(),
@@ -41,20 +43,39 @@ impl Driver<'_> {
             if_unchanged_since: Some(head),
             ..Default::default()
         };
-        let refusal = self.write(lender, request(person, head)).await.err().map(|it| reason(&it));
+        let refusal = self
+            .write(lender, request(person, head))
+            .await
+            .err()
+            .map(|it| reason(&it));
         let what = "an override from an outdated case";
-        self.compare(Check::Casework, what, &refusal.as_deref(), &Some("ACTION_CONFLICT"));
-        for (who, head) in
-            [(person, self.audit_head(lender, person).await?), (person.other(), head)]
-        {
-            self.preview_decision(lender, who, Action::Override(request(who, head))).await?;
+        self.compare(
+            Check::Casework,
+            what,
+            &refusal.as_deref(),
+            &Some("ACTION_CONFLICT"),
+        );
+        for (who, head) in [
+            (person, self.audit_head(lender, person).await?),
+            (person.other(), head),
+        ] {
+            self.preview_decision(lender, who, Action::Override(request(who, head)))
+                .await?;
         }
         Ok(())
     }
 
     async fn audit_head(&self, lender: Lender, person: Person) -> tonic::Result<u64> {
         let borrower = Some(self.borrower(lender, person));
-        let request = v1::GetCaseRequest { borrower, ..Default::default() };
-        Ok(self.casework(lender).get_case(request).await?.into_inner().audit_head)
+        let request = v1::GetCaseRequest {
+            borrower,
+            ..Default::default()
+        };
+        Ok(self
+            .casework(lender)
+            .get_case(request)
+            .await?
+            .into_inner()
+            .audit_head)
     }
 }

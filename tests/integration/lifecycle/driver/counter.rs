@@ -48,13 +48,21 @@ impl Driver<'_> {
         self.cluster.reconcile(&others)?;
         for is_awaited in [true, false] {
             for (lender, person) in others.into_iter().zip(PEOPLE) {
-                let got = self.send_check(lender, self.expired_application(lender, person)).await?;
-                let counts = got.counts.map(|it| (it.lenders as usize, it.loans as usize));
+                let got = self
+                    .send_check(lender, self.expired_application(lender, person))
+                    .await?;
+                let counts = got
+                    .counts
+                    .map(|it| (it.lenders as usize, it.loans as usize));
                 self.compare(
                     Check::Counts,
                     format!("(counts, recovering, partial) of {person:?} after the loss"),
                     &(counts, got.counts_recovering, got.counts_partial),
-                    &(Some(self.model.counts_without(absent, person)), is_awaited, false),
+                    &(
+                        Some(self.model.counts_without(absent, person)),
+                        is_awaited,
+                        false,
+                    ),
                 );
             }
             for lender in LENDERS {
@@ -102,7 +110,9 @@ impl Driver<'_> {
         request: v1::CheckApplicationRequest,
     ) -> tonic::Result<v1::CheckApplicationResponse> {
         let mut client = ActivitiesClient::new(self.channel(lender));
-        Ok(Box::pin(client.check_application(request)).await?.into_inner())
+        Ok(Box::pin(client.check_application(request))
+            .await?
+            .into_inner())
     }
 
     /// The check of an application that is too old to be kept, so that it adds to no count.
@@ -137,9 +147,17 @@ impl Driver<'_> {
             response.attributes.as_ref(),
             Some(self.model.counts(person).1),
         );
-        let mut windows = response.shared_identifiers.iter().flat_map(|it| &it.windows);
+        let mut windows = response
+            .shared_identifiers
+            .iter()
+            .flat_map(|it| &it.windows);
         let got = windows.find_map(|it| it.counts);
-        self.compare(Check::Counts, format!("the phone's one other user in {what}"), &got, &None);
+        self.compare(
+            Check::Counts,
+            format!("the phone's one other user in {what}"),
+            &got,
+            &None,
+        );
         Ok(())
     }
 
@@ -149,8 +167,14 @@ impl Driver<'_> {
         lender: Lender,
         person: Person,
     ) -> tonic::Result<v1::CheckApplicationResponse> {
-        let response = self.send_check(lender, self.expired_application(lender, person)).await?;
-        self.check_counts(&format!("a check of {person:?} at {lender:?}"), person, response.counts);
+        let response = self
+            .send_check(lender, self.expired_application(lender, person))
+            .await?;
+        self.check_counts(
+            &format!("a check of {person:?} at {lender:?}"),
+            person,
+            response.counts,
+        );
         Ok(response)
     }
 
@@ -158,20 +182,39 @@ impl Driver<'_> {
     async fn check_unknown(&self, lender: Lender, person: Person) -> tonic::Result<()> {
         let mut client = ActivitiesClient::new(self.channel(lender));
         let request = self.expired_application(lender, person);
-        let refusal = client.check_application(request.clone()).await.err().map(|it| reason(&it));
+        let refusal = client
+            .check_application(request.clone())
+            .await
+            .err()
+            .map(|it| reason(&it));
         self.compare(
             Check::Counts,
             "a check without the counter",
             &refusal.as_deref(),
             &Some("COUNTER_UNAVAILABLE"),
         );
-        let request = v1::CheckApplicationRequest { allow_unknown_counts: true, ..request };
+        let request = v1::CheckApplicationRequest {
+            allow_unknown_counts: true,
+            ..request
+        };
         let got = client.check_application(request).await?.into_inner();
         self.compare(
             Check::Counts,
             "(measure, unknown, complete, counts, attributes) without the counter",
-            &(got.apply(), got.counts_unknown, got.complete, got.counts, got.attributes),
-            &(*self.model.applied(lender, person).end(), true, false, None, None),
+            &(
+                got.apply(),
+                got.counts_unknown,
+                got.complete,
+                got.counts,
+                got.attributes,
+            ),
+            &(
+                *self.model.applied(lender, person).end(),
+                true,
+                false,
+                None,
+                None,
+            ),
         );
         Ok(())
     }
@@ -183,9 +226,22 @@ impl Driver<'_> {
         person: Person,
     ) -> tonic::Result<()> {
         let (subject, borrower) = self.subject_or_borrower(lender, person);
-        let request = v1::ExplainRequest { subject, borrower, ..Default::default() };
-        let part = self.platform(lender).explain(request).await?.into_inner().counter;
-        self.check_counts("the last check", person, part.and_then(|it| it.last_check?.counts));
+        let request = v1::ExplainRequest {
+            subject,
+            borrower,
+            ..Default::default()
+        };
+        let part = self
+            .platform(lender)
+            .explain(request)
+            .await?
+            .into_inner()
+            .counter;
+        self.check_counts(
+            "the last check",
+            person,
+            part.and_then(|it| it.last_check?.counts),
+        );
         Ok(())
     }
 
@@ -207,8 +263,16 @@ impl Driver<'_> {
             && (is_rotated || is_skipped);
         let has_expired =
             severity(report.status).is_some() && self.model.account(loan).flag.is_none();
-        let as_new = if has_expired { Answer::Suppressed } else { Answer::Done };
-        if may_move && (got, expected) == (as_new, Answer::Repeated) { got } else { expected }
+        let as_new = if has_expired {
+            Answer::Suppressed
+        } else {
+            Answer::Done
+        };
+        if may_move && (got, expected) == (as_new, Answer::Repeated) {
+            got
+        } else {
+            expected
+        }
     }
 
     /// The counter admits a new feed key once another member has offered it the charter. Any call does that,
@@ -224,11 +288,15 @@ impl Driver<'_> {
 
     /// Reports count the other lenders' activity in a node's store, so two of them cover all feeds.
     pub(super) async fn check_feeds_are_private(&self) -> tonic::Result<()> {
-        for (lender, person) in
-            [Lender::Bolt, Lender::Coil].into_iter().flat_map(|at| PEOPLE.map(|who| (at, who)))
+        for (lender, person) in [Lender::Bolt, Lender::Coil]
+            .into_iter()
+            .flat_map(|at| PEOPLE.map(|who| (at, who)))
         {
-            let state =
-                self.report_person(lender, person).await?.into_iter().find_map(|it| it.state);
+            let state = self
+                .report_person(lender, person)
+                .await?
+                .into_iter()
+                .find_map(|it| it.state);
             let got = state.map(|it| (it.other_applications, it.other_loans));
             let what =
                 format!("others' (applications, loans) of {person:?} in the store of {lender:?}");
@@ -244,17 +312,35 @@ impl Driver<'_> {
         person: Person,
         outcome: v1::Outcome,
     ) -> tonic::Result<()> {
-        let identifiers =
-            person.identifiers(self.model.spelling(at)).map(Identifier::message).into();
-        let identifiers_of = Some(v1::Borrower { identifiers, customer: String::new() });
-        let request = v1::DisputeActivityRequest { identifiers_of, ..Default::default() };
+        let identifiers = person
+            .identifiers(self.model.spelling(at))
+            .map(Identifier::message)
+            .into();
+        let identifiers_of = Some(v1::Borrower {
+            identifiers,
+            customer: String::new(),
+        });
+        let request = v1::DisputeActivityRequest {
+            identifiers_of,
+            ..Default::default()
+        };
         let response = self.write(at, request).await?;
-        self.compare(Check::Answer, "disputed identifiers", &response.disputed, &1);
+        self.compare(
+            Check::Answer,
+            "disputed identifiers",
+            &response.disputed,
+            &1,
+        );
         self.cluster.settle(self.model.now + 1).await?;
         for lender in LENDERS {
             let mut disputes = self.own_disputes(lender).await?;
             disputes.retain(|it| it.shared_id_type() == v1::IdType::Phone);
-            let users = self.before.phone_uses.keys().filter(|it| it.0 == lender).count();
+            let users = self
+                .before
+                .phone_uses
+                .keys()
+                .filter(|it| it.0 == lender)
+                .count();
             let what = format!("whether {lender:?} has disputes for {users} users of the phone");
             self.compare(Check::Disputes, what, &(disputes.len() >= users), &true);
             for v1::OpenDispute { flag, .. } in disputes {
@@ -264,7 +350,12 @@ impl Driver<'_> {
                     ..Default::default()
                 };
                 let answer = answer_of(&self.write(lender, request).await?);
-                self.compare(Check::Answer, "the answer to a dispute", &answer, &Answer::Done);
+                self.compare(
+                    Check::Answer,
+                    "the answer to a dispute",
+                    &answer,
+                    &Answer::Done,
+                );
             }
         }
         Ok(())

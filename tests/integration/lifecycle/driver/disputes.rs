@@ -23,14 +23,19 @@ impl Driver<'_> {
         if let Some(flag) = flags.find(|flag| flag.points > 0 && is_known(flag)) {
             let (flag, borrower) = (flag.statement, Some(self.borrower(at, person)));
             self.disputed_flags.insert((loan, person), flag.clone());
-            let mut request = v1::OpenDisputeRequest { flag, borrower, ..Default::default() };
+            let mut request = v1::OpenDisputeRequest {
+                flag,
+                borrower,
+                ..Default::default()
+            };
             if self.op == Op::Disown(loan, at) {
                 request.set_ground(v1::DisputeGround::NotMine);
             } else if self.op == Op::ClaimRepaid(loan, at) {
                 request.set_ground(v1::DisputeGround::Repaid);
             }
-            let preview =
-                self.preview_decision(at, person, Action::OpenDispute(request.clone())).await;
+            let preview = self
+                .preview_decision(at, person, Action::OpenDispute(request.clone()))
+                .await;
             let response = self.write(at, request).await;
             self.check_decision(preview.unwrap_or_default()).await?;
             answer = match response {
@@ -56,9 +61,15 @@ impl Driver<'_> {
     ) -> tonic::Result<Answer> {
         let (subject, borrower) = self.subject_or_borrower(at, person);
         let kind = kind.into();
-        let request = v1::DisputeActivityRequest { subject, borrower, kind, ..Default::default() };
-        let preview =
-            self.preview_decision(at, person, Action::DisputeActivity(request.clone())).await?;
+        let request = v1::DisputeActivityRequest {
+            subject,
+            borrower,
+            kind,
+            ..Default::default()
+        };
+        let preview = self
+            .preview_decision(at, person, Action::DisputeActivity(request.clone()))
+            .await?;
         let disputed = self.write(at, request).await?.disputed;
         self.check_decision(preview).await?;
         Ok(Answer::Disputed(disputed))
@@ -70,7 +81,9 @@ impl Driver<'_> {
         person: Person,
         outcome: v1::Outcome,
     ) -> tonic::Result<()> {
-        let opened = self.dispute_activity(at, person, v1::ActivityKind::Applied).await?;
+        let opened = self
+            .dispute_activity(at, person, v1::ActivityKind::Applied)
+            .await?;
         // An answer must be later than its dispute.
         self.cluster.settle(self.model.now + 1).await?;
         let mut listed = 0;
@@ -94,11 +107,21 @@ impl Driver<'_> {
                     ..Default::default()
                 };
                 let answer = answer_of(&self.write(lender, request).await?);
-                self.compare(Check::Answer, "the answer to a dispute", &answer, &Answer::Done);
+                self.compare(
+                    Check::Answer,
+                    "the answer to a dispute",
+                    &answer,
+                    &Answer::Done,
+                );
                 listed += 1;
             }
         }
-        self.compare(Check::Disputes, "disputed applications", &Answer::Disputed(listed), &opened);
+        self.compare(
+            Check::Disputes,
+            "disputed applications",
+            &Answer::Disputed(listed),
+            &opened,
+        );
         Ok(())
     }
 
@@ -122,10 +145,15 @@ impl Driver<'_> {
         flag: Vec<u8>,
         outcome: v1::Outcome,
     ) -> tonic::Result<Answer> {
-        let request =
-            v1::ResolveDisputeRequest { flag, outcome: outcome.into(), ..Default::default() };
+        let request = v1::ResolveDisputeRequest {
+            flag,
+            outcome: outcome.into(),
+            ..Default::default()
+        };
         let action = Action::ResolveDispute(request.clone());
-        let preview = self.preview_decision(loan.0, self.model.borrower(loan), action).await?;
+        let preview = self
+            .preview_decision(loan.0, self.model.borrower(loan), action)
+            .await?;
         let response = self.write(loan.0, request).await?;
         self.check_decision(preview).await?;
         Ok(answer_of(&response))

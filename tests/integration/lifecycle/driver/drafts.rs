@@ -28,8 +28,11 @@ impl Driver<'_> {
             DraftStep::VoteBy(voter) => self.vote(&self.proposals[&proposer], voter).await?,
             DraftStep::Withdraw => {
                 let hash = self.proposals[&proposer].hash.clone();
-                self.governance(proposer).withdraw_draft(v1::WithdrawDraftRequest { hash }).await?;
-                self.check_last_audit_entry(proposer, "DRAFT_WITHDRAWN").await?;
+                self.governance(proposer)
+                    .withdraw_draft(v1::WithdrawDraftRequest { hash })
+                    .await?;
+                self.check_last_audit_entry(proposer, "DRAFT_WITHDRAWN")
+                    .await?;
             }
             DraftStep::Adopt => {
                 let proposal = self.proposals[&proposer].clone();
@@ -49,22 +52,50 @@ impl Driver<'_> {
 
     /// Every node must come to list the model's open drafts, and only the proposer's has signatures.
     pub(super) async fn check_drafts(&self, lender: Lender) {
-        if self.before.open_drafts().chain(self.model.open_drafts()).next().is_none() {
+        if self
+            .before
+            .open_drafts()
+            .chain(self.model.open_drafts())
+            .next()
+            .is_none()
+        {
             return;
         }
         let expected = self.model.open_drafts().map(|(proposer, draft)| {
-            let signers: Vec<_> = draft.signers.iter().map(|it| it.name().to_owned()).collect();
-            let signatures = if *proposer == lender { signers.len() } else { 0 };
-            (self.proposals[proposer].hash.clone(), signers, signatures, draft.awaits(lender))
+            let signers: Vec<_> = draft
+                .signers
+                .iter()
+                .map(|it| it.name().to_owned())
+                .collect();
+            let signatures = if *proposer == lender {
+                signers.len()
+            } else {
+                0
+            };
+            (
+                self.proposals[proposer].hash.clone(),
+                signers,
+                signatures,
+                draft.awaits(lender),
+            )
         });
         let expected: Vec<_> = expected.collect();
         let what = format!("{lender:?} lists {expected:?} after {:?}", self.op);
         eventually(&what, async || {
             let drafts = self.drafts(lender).await?.into_iter();
             let got: Vec<_> = drafts
-                .map(|it| (it.hash, it.signers, it.signatures.len(), it.awaits_signature))
+                .map(|it| {
+                    (
+                        it.hash,
+                        it.signers,
+                        it.signatures.len(),
+                        it.awaits_signature,
+                    )
+                })
                 .collect();
-            (got == expected).then_some(()).ok_or_else(|| format!("{got:?}"))
+            (got == expected)
+                .then_some(())
+                .ok_or_else(|| format!("{got:?}"))
         })
         .await;
     }
@@ -80,13 +111,25 @@ impl Driver<'_> {
         let identifiers = identifiers.map(Identifier::message).into();
         let repayment = v1::LoanReport {
             loan: loan.number(),
-            borrower: Some(v1::Borrower { identifiers, customer: String::new() }),
+            borrower: Some(v1::Borrower {
+                identifiers,
+                customer: String::new(),
+            }),
             as_of: Some(timestamp(now)),
             status: v1::LoanStatus::Settled.into(),
             ..Default::default()
         };
-        let result = self.write(removed, reporting(vec![repayment])).await?.outcomes[0].result();
-        self.compare(Check::Answer, "the trustee's report", &result, &LoanResult::Applied);
+        let result = self
+            .write(removed, reporting(vec![repayment]))
+            .await?
+            .outcomes[0]
+            .result();
+        self.compare(
+            Check::Answer,
+            "the trustee's report",
+            &result,
+            &LoanResult::Applied,
+        );
         self.cluster.settle(now + 3 * NOTICE_DELAY).await?;
         for lender in LENDERS.into_iter().filter(|it| *it != removed) {
             for (person, decision) in PEOPLE.into_iter().zip(self.look_up(lender).await?) {
@@ -98,10 +141,18 @@ impl Driver<'_> {
 
     /// Applies a draft with the signatures that its proposer has collected.
     pub(super) async fn adopt(&mut self, proposal: &Proposal) -> tonic::Result<()> {
-        let v1::CharterDraft { document, signatures, .. } =
-            self.await_draft(proposal.proposer, proposal, 2).await;
-        let request = v1::ApplyCharterRequest { document, signatures };
-        self.governance(proposal.proposer).apply_charter(request).await?;
+        let v1::CharterDraft {
+            document,
+            signatures,
+            ..
+        } = self.await_draft(proposal.proposer, proposal, 2).await;
+        let request = v1::ApplyCharterRequest {
+            document,
+            signatures,
+        };
+        self.governance(proposal.proposer)
+            .apply_charter(request)
+            .await?;
         self.cluster.await_next_version().await;
         Ok(())
     }
@@ -128,12 +179,25 @@ impl Driver<'_> {
     /// The draft that a lender had open before this operation is listed if it was overtaken.
     async fn check_overtaken(&self, lender: Lender) {
         let expected = self.model.has_overtaken_draft(lender);
-        eventually(&format!("{lender:?} lists its draft as overtaken: {expected}"), async || {
-            let listed = self.governance(lender).list_drafts(v1::ListDraftsRequest {}).await;
-            let drafts = listed.map_err(|status| status.to_string())?.into_inner().overtaken_drafts;
-            let is_listed = drafts.iter().any(|it| it.hash == self.proposals[&lender].hash);
-            (is_listed == expected).then_some(()).ok_or_else(|| format!("{drafts:?}"))
-        })
+        eventually(
+            &format!("{lender:?} lists its draft as overtaken: {expected}"),
+            async || {
+                let listed = self
+                    .governance(lender)
+                    .list_drafts(v1::ListDraftsRequest {})
+                    .await;
+                let drafts = listed
+                    .map_err(|status| status.to_string())?
+                    .into_inner()
+                    .overtaken_drafts;
+                let is_listed = drafts
+                    .iter()
+                    .any(|it| it.hash == self.proposals[&lender].hash);
+                (is_listed == expected)
+                    .then_some(())
+                    .ok_or_else(|| format!("{drafts:?}"))
+            },
+        )
         .await;
     }
 
@@ -142,14 +206,22 @@ impl Driver<'_> {
         let (proposer, document) = (proposal.proposer, proposal.document.clone());
         let signatures =
             [proposer, proposer.buyer()].map(|it| self.cluster.signature(proposal, it));
-        let request = v1::ApplyCharterRequest { document, signatures: signatures.into() };
+        let request = v1::ApplyCharterRequest {
+            document,
+            signatures: signatures.into(),
+        };
         let errors = [
             self.governance(proposer).apply_charter(request).await.err(),
             self.review(proposer, proposal).await.err(),
             self.publish(proposal).await.err(),
             self.vote(proposal, proposer).await.err(),
         ];
-        let expected = ["NOT_A_SUCCESSOR", "NOT_A_SUCCESSOR", "NOT_A_SUCCESSOR", "NOT_PENDING"];
+        let expected = [
+            "NOT_A_SUCCESSOR",
+            "NOT_A_SUCCESSOR",
+            "NOT_A_SUCCESSOR",
+            "NOT_PENDING",
+        ];
         self.compare(
             Check::Answer,
             "the refusals to apply, review, publish and vote",
@@ -165,14 +237,21 @@ impl Driver<'_> {
         options: &str,
         due: i64,
     ) -> Proposal {
-        self.cluster.write("policy.toml", self.model.policy_text(thresholds));
-        self.cluster.propose(proposer, &format!("--policy policy.toml {options}"), due)
+        self.cluster
+            .write("policy.toml", self.model.policy_text(thresholds));
+        self.cluster
+            .propose(proposer, &format!("--policy policy.toml {options}"), due)
     }
 
     async fn publish(&self, proposal: &Proposal) -> tonic::Result<()> {
-        let request = v1::PublishDraftRequest { document: proposal.document.clone() };
-        self.governance(proposal.proposer).publish_draft(request).await?;
-        self.check_last_audit_entry(proposal.proposer, "DRAFT_PUBLISHED").await
+        let request = v1::PublishDraftRequest {
+            document: proposal.document.clone(),
+        };
+        self.governance(proposal.proposer)
+            .publish_draft(request)
+            .await?;
+        self.check_last_audit_entry(proposal.proposer, "DRAFT_PUBLISHED")
+            .await
     }
 
     async fn vote(&self, proposal: &Proposal, voter: Lender) -> tonic::Result<()> {
@@ -181,7 +260,13 @@ impl Driver<'_> {
             proposer: proposal.proposer.name().to_owned(),
             signature: Some(self.cluster.signature(proposal, voter)),
         };
-        if self.governance(voter).vote_for_draft(request).await?.into_inner().changed {
+        if self
+            .governance(voter)
+            .vote_for_draft(request)
+            .await?
+            .into_inner()
+            .changed
+        {
             self.check_last_audit_entry(voter, "DRAFT_VOTED").await?;
         }
         Ok(())
@@ -204,16 +289,25 @@ impl Driver<'_> {
         proposal: &Proposal,
         signers: usize,
     ) -> v1::CharterDraft {
-        eventually(&format!("{lender:?} lists the draft with {signers} signers"), async || {
-            let mut drafts = self.drafts(lender).await?.into_iter();
-            let found = drafts.find(|it| it.hash == proposal.hash && it.signers.len() >= signers);
-            found.ok_or_else(|| "no such draft".to_owned())
-        })
+        eventually(
+            &format!("{lender:?} lists the draft with {signers} signers"),
+            async || {
+                let mut drafts = self.drafts(lender).await?.into_iter();
+                let found =
+                    drafts.find(|it| it.hash == proposal.hash && it.signers.len() >= signers);
+                found.ok_or_else(|| "no such draft".to_owned())
+            },
+        )
         .await
     }
 
     async fn drafts(&self, lender: Lender) -> Result<Vec<v1::CharterDraft>, String> {
-        let listed = self.governance(lender).list_drafts(v1::ListDraftsRequest {}).await;
-        listed.map(|it| it.into_inner().drafts).map_err(|status| status.to_string())
+        let listed = self
+            .governance(lender)
+            .list_drafts(v1::ListDraftsRequest {})
+            .await;
+        listed
+            .map(|it| it.into_inner().drafts)
+            .map_err(|status| status.to_string())
     }
 }

@@ -19,9 +19,13 @@ impl Driver<'_> {
         if self.cluster.target.is_release() || self.model.split.contains(&person) {
             return Ok(());
         }
-        let Some(drawable) = self.model.drawable(lender, person) else { return Ok(()) };
+        let Some(drawable) = self.model.drawable(lender, person) else {
+            return Ok(());
+        };
         let named = self.op.loan().filter(|it| it.0 == lender);
-        let Some(loan) = named.or(drawable.first().copied()) else { return Ok(()) };
+        let Some(loan) = named.or(drawable.first().copied()) else {
+            return Ok(());
+        };
         let request = v1::CheckDrawdownRequest {
             applicant: Some(self.applicant(lender, person)),
             loan: loan.number(),
@@ -36,7 +40,12 @@ impl Driver<'_> {
             _ if drawable.contains(&loan) => None,
             _ => Some("NO_SUCH_ENTRY"),
         };
-        self.compare(Check::Answer, &what, &answer.as_ref().err().map(reason).as_deref(), &refusal);
+        self.compare(
+            Check::Answer,
+            &what,
+            &answer.as_ref().err().map(reason).as_deref(),
+            &refusal,
+        );
         if refusal.is_none() {
             let answer = answer?.into_inner();
             self.check_counts(&what, person, answer.counts);

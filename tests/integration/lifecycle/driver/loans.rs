@@ -13,7 +13,10 @@ use crate::lifecycle::model::{Answer, Api, Report, ends_loan, policy};
 use crate::lifecycle::violation::Check;
 
 /// The zero value of Go's `time.Time`.
-const UNSET_TIME: Timestamp = Timestamp { seconds: -62_135_596_800, nanos: 0 };
+const UNSET_TIME: Timestamp = Timestamp {
+    seconds: -62_135_596_800,
+    nanos: 0,
+};
 
 /// The status and the days overdue in a loan report.
 pub(super) fn status_fields(status: Status) -> (LoanStatus, u32) {
@@ -29,7 +32,10 @@ pub(super) fn status_fields(status: Status) -> (LoanStatus, u32) {
 
 /// The table and the options with which `loan import` sends exactly this report, if there are any.
 fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
-    let status = report.status().as_str_name().trim_start_matches("LOAN_STATUS_");
+    let status = report
+        .status()
+        .as_str_name()
+        .trim_start_matches("LOAN_STATUS_");
     let has_ended = matches!(status, "SETTLED" | "SOLD" | "REPORTED_IN_ERROR");
     let identifiers = &report.borrower.as_ref()?.identifiers;
     if !report.buyer.is_empty() || identifiers.len() > 3 {
@@ -43,14 +49,26 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
     if report.record_activity && i64::from(report.days_overdue) > age_days {
         return None;
     }
-    let granted_at = if report.record_activity { timestamp(0).to_string() } else { String::new() };
+    let granted_at = if report.record_activity {
+        timestamp(0).to_string()
+    } else {
+        String::new()
+    };
     let mut header = "loan,status,days_overdue,granted_at".to_owned();
-    let mut row = format!("{},{status},{},{granted_at}", report.loan, report.days_overdue);
+    let mut row = format!(
+        "{},{status},{},{granted_at}",
+        report.loan, report.days_overdue
+    );
     for identifier in identifiers {
-        let Some(v1::identifier::By::Value(value)) = &identifier.by else { return None };
+        let Some(v1::identifier::By::Value(value)) = &identifier.by else {
+            return None;
+        };
         header = format!(
             "{header},{}",
-            identifier.id_type().as_str_name().trim_start_matches("ID_TYPE_")
+            identifier
+                .id_type()
+                .as_str_name()
+                .trim_start_matches("ID_TYPE_")
         );
         row = format!("{row},{value}");
     }
@@ -58,15 +76,28 @@ fn as_table(report: &v1::LoanReport) -> Option<(String, String)> {
         header += ",application";
         row = format!("{row},{}", report.application);
     }
-    let activity = if report.record_activity { "--record-activity" } else { "" };
-    let correction = if report.correction { "--correction" } else { "" };
-    let options =
-        format!("--as-of {} --applied-measure LOCK {activity} {correction}", report.as_of?);
+    let activity = if report.record_activity {
+        "--record-activity"
+    } else {
+        ""
+    };
+    let correction = if report.correction {
+        "--correction"
+    } else {
+        ""
+    };
+    let options = format!(
+        "--as-of {} --applied-measure LOCK {activity} {correction}",
+        report.as_of?
+    );
     Some((format!("{header}\n{row}\n"), options))
 }
 
 pub(super) fn reporting(loans: Vec<v1::LoanReport>) -> v1::ReportLoansRequest {
-    v1::ReportLoansRequest { loans, ..Default::default() }
+    v1::ReportLoansRequest {
+        loans,
+        ..Default::default()
+    }
 }
 
 impl Driver<'_> {
@@ -85,7 +116,9 @@ impl Driver<'_> {
             Api::Reports => {
                 let request = self.request(loan, report, as_of);
                 if let Some(excess) = self.model.excess
-                    && self.report_over_quota(loan, request.clone(), excess).await?
+                    && self
+                        .report_over_quota(loan, request.clone(), excess)
+                        .await?
                 {
                     if self.cluster.target.is_release() {
                         // A release signs the flags that had to wait only when the report is repeated.
@@ -122,9 +155,19 @@ impl Driver<'_> {
         }
         let mut changed = request.clone();
         let by = Some(v1::identifier::By::Value("12".to_owned()));
-        let phone = v1::Identifier { id_type: v1::IdType::Phone.into(), by };
-        changed.loans[0].borrower.get_or_insert_default().identifiers.push(phone);
-        match LoansClient::new(self.channel(lender)).preview_loans(changed.clone()).await {
+        let phone = v1::Identifier {
+            id_type: v1::IdType::Phone.into(),
+            by,
+        };
+        changed.loans[0]
+            .borrower
+            .get_or_insert_default()
+            .identifiers
+            .push(phone);
+        match LoansClient::new(self.channel(lender))
+            .preview_loans(changed.clone())
+            .await
+        {
             Ok(preview) if preview.get_ref().outcomes[0].result() == LoanResult::Applied => changed,
             _ => request,
         }
@@ -134,14 +177,24 @@ impl Driver<'_> {
         let mut item = self.item(loan, report, as_of);
         match self.op {
             Op::Backfill(..) => {
-                let item = v1::LoanReport { record_activity: false, granted_at: None, ..item };
-                return v1::ReportLoansRequest { backfill: vec![item], ..Default::default() };
+                let item = v1::LoanReport {
+                    record_activity: false,
+                    granted_at: None,
+                    ..item
+                };
+                return v1::ReportLoansRequest {
+                    backfill: vec![item],
+                    ..Default::default()
+                };
             }
             Op::AddPassport(_) => {
                 let known = report.borrower.identifiers(self.model.spelling(loan.0));
                 let all = known.into_iter().chain([report.borrower.new_passport()]);
                 let identifiers = all.map(Identifier::message).collect();
-                item.borrower = Some(v1::Borrower { identifiers, customer: String::new() });
+                item.borrower = Some(v1::Borrower {
+                    identifiers,
+                    customer: String::new(),
+                });
             }
             _ => {}
         }
@@ -150,11 +203,18 @@ impl Driver<'_> {
 
     /// Sends a report with `loan import`, if the node would apply it and a file can express it.
     async fn import(&self, lender: Lender, item: &v1::LoanReport) -> tonic::Result<bool> {
-        let Some((mut table, mut options)) = as_table(item) else { return Ok(false) };
+        let Some((mut table, mut options)) = as_table(item) else {
+            return Ok(false);
+        };
         let request = reporting(vec![item.clone()]);
-        let preview = LoansClient::new(self.channel(lender)).preview_loans(request).await?;
+        let preview = LoansClient::new(self.channel(lender))
+            .preview_loans(request)
+            .await?;
         if preview.get_ref().outcomes[0].result() != LoanResult::Applied
-            || matches!(self.op, Op::Retry(..) | Op::Contradict(..) | Op::CorrectPast(..))
+            || matches!(
+                self.op,
+                Op::Retry(..) | Op::Contradict(..) | Op::CorrectPast(..)
+            )
         {
             return Ok(false);
         }
@@ -170,8 +230,9 @@ impl Driver<'_> {
             options += " --map loans-map.toml";
         }
         self.cluster.write("loans.csv", table);
-        let imported =
-            self.import_file(lender, &format!("loan import loans.csv {options}")).await?;
+        let imported = self
+            .import_file(lender, &format!("loan import loans.csv {options}"))
+            .await?;
         self.compare(
             Check::Answer,
             "the imported rows",
@@ -183,8 +244,12 @@ impl Driver<'_> {
 
     pub(super) async fn report_batch(&self, lender: Lender) -> tonic::Result<()> {
         let batch = self.model.batch.iter();
-        let items = batch.clone().map(|(loan, it, _)| self.item(*loan, *it, timestamp(it.as_of)));
-        let got = self.report_loans(lender, reporting(items.collect())).await?;
+        let items = batch
+            .clone()
+            .map(|(loan, it, _)| self.item(*loan, *it, timestamp(it.as_of)));
+        let got = self
+            .report_loans(lender, reporting(items.collect()))
+            .await?;
         let expected = batch
             .enumerate()
             .map(|(index, (loan, it, answer))| {
@@ -197,7 +262,11 @@ impl Driver<'_> {
 
     /// The manual has lenders do this after a restore, which loses the numbers of running loans.
     pub(super) async fn repeat_running_loans(&self, lender: Lender) -> tonic::Result<()> {
-        let own = self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender);
+        let own = self
+            .model
+            .accounts
+            .iter()
+            .filter(|(loan, _)| loan.0 == lender);
         for (loan, account) in own.filter(|(_, account)| account.running.is_some()) {
             if let Some(report) = account.stored() {
                 let item = self.item(*loan, report, timestamp(report.as_of));
@@ -212,7 +281,10 @@ impl Driver<'_> {
     pub(super) fn item(&self, loan: Loan, report: Report, as_of: Timestamp) -> v1::LoanReport {
         let (status, days_overdue) = status_fields(report.status);
         let borrower = if report.by_phone {
-            v1::Borrower { identifiers: vec![PHONE.message()], customer: String::new() }
+            v1::Borrower {
+                identifiers: vec![PHONE.message()],
+                customer: String::new(),
+            }
         } else {
             self.borrower(loan.0, report.borrower)
         };
@@ -228,8 +300,12 @@ impl Driver<'_> {
             application: self.application_number(loan, report),
             new_facts: report.new_facts,
             correction: report.correction,
-            buyer: if report.status == Status::SoldToMember { loan.0.buyer().name() } else { "" }
-                .to_owned(),
+            buyer: if report.status == Status::SoldToMember {
+                loan.0.buyer().name()
+            } else {
+                ""
+            }
+            .to_owned(),
             ..Default::default()
         }
     }
@@ -255,16 +331,19 @@ impl Driver<'_> {
             outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code)
                 == Some(v1::DiagnosticCode::LoanLaterFlagEnded)
         };
-        let answers = outcomes.iter().zip(past).map(|(outcome, is_past)| match outcome.result() {
-            // The repeat of a correction is answered for its own date.
-            LoanResult::Unchanged | LoanResult::NotInEffect if is_past => Answer::Stale,
-            LoanResult::NotInEffect if follows_ended_flag(outcome) => Answer::Stale,
-            LoanResult::Applied => Answer::Done,
-            LoanResult::Unchanged => Answer::Repeated,
-            LoanResult::Superseded => Answer::Stale,
-            LoanResult::NotInEffect => Answer::Suppressed,
-            _ => Answer::Refused,
-        });
+        let answers = outcomes
+            .iter()
+            .zip(past)
+            .map(|(outcome, is_past)| match outcome.result() {
+                // The repeat of a correction is answered for its own date.
+                LoanResult::Unchanged | LoanResult::NotInEffect if is_past => Answer::Stale,
+                LoanResult::NotInEffect if follows_ended_flag(outcome) => Answer::Stale,
+                LoanResult::Applied => Answer::Done,
+                LoanResult::Unchanged => Answer::Repeated,
+                LoanResult::Superseded => Answer::Stale,
+                LoanResult::NotInEffect => Answer::Suppressed,
+                _ => Answer::Refused,
+            });
         Ok(answers.collect())
     }
 
@@ -272,7 +351,12 @@ impl Driver<'_> {
     fn check_details(&self, outcome: &v1::LoanOutcome) {
         match self.op {
             Op::Retry(..) | Op::Contradict(..) => {
-                self.compare(Check::Answer, "the statements", &outcome.statements, &Vec::new());
+                self.compare(
+                    Check::Answer,
+                    "the statements",
+                    &outcome.statements,
+                    &Vec::new(),
+                );
             }
             Op::Stray(..) => {
                 let got = outcome.why_diagnostic.as_ref().map(v1::Diagnostic::code);
@@ -283,8 +367,17 @@ impl Driver<'_> {
             Op::Report(_, Status::Sold) => {}
             Op::Report(loan, _) | Op::ByPhone(loan, _) | Op::NextDay(loan) => {
                 let got = !outcome.standing_flag.is_empty();
-                let expected = self.model.account(loan).covered.contains_key(&self.model.now);
-                self.compare(Check::Answer, "whether a standing flag is named", &got, &expected);
+                let expected = self
+                    .model
+                    .account(loan)
+                    .covered
+                    .contains_key(&self.model.now);
+                self.compare(
+                    Check::Answer,
+                    "whether a standing flag is named",
+                    &got,
+                    &expected,
+                );
             }
             _ => {}
         }
@@ -303,8 +396,12 @@ impl Driver<'_> {
             Some(_) => self.id_number(loan),
             None => self.document(loan.0, report.borrower),
         };
-        let subject =
-            Some(self.first_sent_as.entry(idempotency_key.clone()).or_insert(document).subject());
+        let subject = Some(
+            self.first_sent_as
+                .entry(idempotency_key.clone())
+                .or_insert(document)
+                .subject(),
+        );
         if let Some(severity) = policy::severity(report.status) {
             let flags = vec![v1::FlagDraft {
                 subject,
@@ -316,7 +413,11 @@ impl Driver<'_> {
                 case_ref,
                 ..Default::default()
             }];
-            let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
+            let request = v1::RaiseFlagsRequest {
+                flags,
+                idempotency_key,
+                ..Default::default()
+            };
             return match self.write(loan.0, request).await {
                 Err(status) if status.code() == Code::InvalidArgument && as_of == UNSET_TIME => {
                     Ok(Answer::Refused)
@@ -332,7 +433,11 @@ impl Driver<'_> {
         if ends_loan(report.status) {
             let (subject, case_ref) = (subject.clone(), case_ref.clone());
             let request = v1::CloseActivityRequest {
-                activities: vec![v1::ActivityCase { subject, case_ref, ..Default::default() }],
+                activities: vec![v1::ActivityCase {
+                    subject,
+                    case_ref,
+                    ..Default::default()
+                }],
                 cause: cause.into(),
                 idempotency_key: format!("{idempotency_key}/close"),
             };
@@ -340,11 +445,20 @@ impl Driver<'_> {
         }
         if cause == WithdrawCause::Repaid {
             let kind = v1::CureKind::Repaid.into();
-            let request =
-                v1::RaiseCureRequest { subject, kind, idempotency_key, case_ref, borrower: None };
+            let request = v1::RaiseCureRequest {
+                subject,
+                kind,
+                idempotency_key,
+                case_ref,
+                borrower: None,
+            };
             let response = self.write(loan.0, request).await?;
             if !response.repeated_request {
-                let signed = response.statements.iter().filter(|it| !it.is_empty()).take(1);
+                let signed = response
+                    .statements
+                    .iter()
+                    .filter(|it| !it.is_empty())
+                    .take(1);
                 self.cures.entry(loan).or_default().extend(signed.cloned());
             }
             return Ok(answer_of(&response));
@@ -352,8 +466,15 @@ impl Driver<'_> {
         if cause == WithdrawCause::Error {
             for v1::FlagAccount { statement, .. } in self.flags_of(loan).await? {
                 let cause = cause.into();
-                self.write(loan.0, v1::WithdrawRequest { statement, cause, ..Default::default() })
-                    .await?;
+                self.write(
+                    loan.0,
+                    v1::WithdrawRequest {
+                        statement,
+                        cause,
+                        ..Default::default()
+                    },
+                )
+                .await?;
             }
         }
         Ok(Answer::Done)
@@ -366,8 +487,16 @@ impl Driver<'_> {
 
     /// All flags of a loan, the latest first.
     pub(super) async fn flags_of(&self, loan: Loan) -> tonic::Result<Vec<v1::FlagAccount>> {
-        let request = v1::GetFlagsRequest { case_ref: loan.number(), ..Default::default() };
-        Ok(self.platform(loan.0).get_flags(request).await?.into_inner().flags)
+        let request = v1::GetFlagsRequest {
+            case_ref: loan.number(),
+            ..Default::default()
+        };
+        Ok(self
+            .platform(loan.0)
+            .get_flags(request)
+            .await?
+            .into_inner()
+            .flags)
     }
 
     pub(super) async fn grant(&self, loan: Loan) -> tonic::Result<Answer> {
@@ -378,7 +507,10 @@ impl Driver<'_> {
             case_ref: loan.number(),
             ..Default::default()
         }];
-        let request = v1::RecordActivityRequest { activities, ..Default::default() };
+        let request = v1::RecordActivityRequest {
+            activities,
+            ..Default::default()
+        };
         Ok(answer_of(&self.write(loan.0, request).await?))
     }
 

@@ -57,9 +57,18 @@ pub(super) async fn run(
     only: Option<Check>,
 ) -> Option<(Violation, usize)> {
     let first = *ops.first()?;
-    let trimming =
-        ops.iter().find_map(|op| if let Op::ShortenRetention(at) = op { Some(*at) } else { None });
-    let founded_at = if trimming.is_some() { retention::FOUNDED_AT } else { 0 };
+    let trimming = ops.iter().find_map(|op| {
+        if let Op::ShortenRetention(at) = op {
+            Some(*at)
+        } else {
+            None
+        }
+    });
+    let founded_at = if trimming.is_some() {
+        retention::FOUNDED_AT
+    } else {
+        0
+    };
     let mut driver = Driver {
         cluster: Cluster::start(target, seed, first, founded_at).await,
         before: Model::default(),
@@ -81,10 +90,16 @@ pub(super) async fn run(
         probe: retention::Probe::FIRST,
     };
     if let Some(lender) = trimming {
-        driver.write_old_entries(lender).await.expect("a new consortium accepts a flag");
+        driver
+            .write_old_entries(lender)
+            .await
+            .expect("a new consortium accepts a flag");
     }
     for (length, op) in (1..).zip(ops) {
-        assert!(driver.model.allows(*op), "operation {length}, {op:?}, is not possible");
+        assert!(
+            driver.model.allows(*op),
+            "operation {length}, {op:?}, is not possible"
+        );
         (driver.op, driver.before) = (*op, driver.model.clone());
         driver.expected = driver.model.apply(*op);
         if matches!((length, op), (1, Op::Rules3 | Op::UseCounter)) {
@@ -98,7 +113,11 @@ pub(super) async fn run(
         }
         if let Err(status) = &result {
             // A search for one check would end here, and report that it found nothing.
-            assert_ne!(status.code(), Code::Unimplemented, "the program lacks a call after {op:?}");
+            assert_ne!(
+                status.code(),
+                Code::Unimplemented,
+                "the program lacks a call after {op:?}"
+            );
             driver.fail(
                 driver.property(),
                 Check::Call,
@@ -109,7 +128,10 @@ pub(super) async fn run(
         let violations = violations.filter(|it| only.is_none_or(|check| it.check == check));
         // One fault often fails several checks. The narrowest property says most about it.
         let violation = violations.min_by_key(|it| {
-            !matches!(it.property, Property::LoansAreIndependent | Property::RepaidIsUnrestricted)
+            !matches!(
+                it.property,
+                Property::LoansAreIndependent | Property::RepaidIsUnrestricted
+            )
         });
         if violation.is_some() || result.is_err() || matches!(op, Op::RepayTrustee(_)) {
             return violation.map(|it| (it, length));
@@ -151,7 +173,10 @@ struct Driver<'a> {
 impl Driver<'_> {
     async fn step(&mut self) -> tonic::Result<()> {
         // These happen outside the nodes.
-        if matches!(self.op, Op::Delay(..) | Op::UseReports(_) | Op::FillQuota(..)) {
+        if matches!(
+            self.op,
+            Op::Delay(..) | Op::UseReports(_) | Op::FillQuota(..)
+        ) {
             return Ok(());
         }
         if let Some(loan) = self.op.loan().filter(|_| self.model.excess.is_some()) {
@@ -174,8 +199,11 @@ impl Driver<'_> {
         if let Some(lender) = down {
             self.end_outage(lender).await?;
         }
-        let expected =
-            self.model.sent.zip(self.op.loan()).map_or(self.expected, |(report, loan)| {
+        let expected = self
+            .model
+            .sent
+            .zip(self.op.loan())
+            .map_or(self.expected, |(report, loan)| {
                 self.allowing_resend(loan, report, answer, self.expected)
             });
         if answer != expected {
@@ -183,7 +211,9 @@ impl Driver<'_> {
             self.fail(Property::AnswersAreTrue, Check::Answer, detail);
         }
         self.check_retention().await?;
-        self.cluster.settle(self.model.now + 2 * policy::NOTICE_DELAY).await?;
+        self.cluster
+            .settle(self.model.now + 2 * policy::NOTICE_DELAY)
+            .await?;
         for lender in LENDERS {
             if self.op.loan().is_none_or(|loan| loan.0 == lender) {
                 self.check_books(lender).await?;
@@ -231,7 +261,9 @@ impl Driver<'_> {
             }
             Op::Resolve(loan, outcome) => return self.resolve(loan, outcome).await,
             Op::DisputeActivity(at, who) => {
-                return self.dispute_activity(at, who, v1::ActivityKind::Granted).await;
+                return self
+                    .dispute_activity(at, who, v1::ActivityKind::Granted)
+                    .await;
             }
             Op::DisputeApplications(at, who, outcome) => {
                 self.dispute_applications(at, who, outcome).await?;
@@ -280,7 +312,9 @@ impl Driver<'_> {
             }
             Op::ShortenRetention(lender) => self.cluster.shorten_retention(lender).await,
             Op::Rules3 => {
-                self.cluster.switch_to_rules_3(self.model.policy_text(self.model.thresholds)).await;
+                self.cluster
+                    .switch_to_rules_3(self.model.policy_text(self.model.thresholds))
+                    .await;
             }
             Op::Draft(at, step) => return Box::pin(self.take_draft_step(at, step)).await,
             Op::SwitchToCounter => Box::pin(self.switch_to_counter()).await?,
@@ -325,7 +359,10 @@ impl Driver<'_> {
             };
         }
         let identifiers = person.identifiers(spelling).map(Identifier::message).into();
-        v1::Borrower { identifiers, customer: String::new() }
+        v1::Borrower {
+            identifiers,
+            customer: String::new(),
+        }
     }
 
     /// Names a whole person in a call that takes either form. One document is enough for a customer.
@@ -355,7 +392,11 @@ impl Driver<'_> {
     }
 
     fn fail(&self, property: Property, check: Check, detail: String) {
-        self.violations.borrow_mut().push(Violation { property, check, detail });
+        self.violations.borrow_mut().push(Violation {
+            property,
+            check,
+            detail,
+        });
     }
 
     fn compare<T: PartialEq + Debug>(
@@ -377,7 +418,11 @@ impl Driver<'_> {
             _ => self.property(),
         };
         if got != expected {
-            self.fail(property, check, format!("{what}: got {got:?}, expected {expected:?}"));
+            self.fail(
+                property,
+                check,
+                format!("{what}: got {got:?}, expected {expected:?}"),
+            );
         }
     }
 }

@@ -14,7 +14,10 @@ impl Driver<'_> {
         lender: Lender,
         person: Person,
     ) -> tonic::Result<()> {
-        let (who, applied) = (format!("{person:?} at {lender:?}"), self.applied[&(lender, person)]);
+        let (who, applied) = (
+            format!("{person:?} at {lender:?}"),
+            self.applied[&(lender, person)],
+        );
         let (subject, borrower) = self.subject_or_borrower(lender, person);
         let request = v1::GetNoticeRequest {
             subject,
@@ -22,17 +25,32 @@ impl Driver<'_> {
             language: "en".to_owned(),
             ..Default::default()
         };
-        let response = self.platform(lender).get_notice(request).await?.into_inner();
+        let response = self
+            .platform(lender)
+            .get_notice(request)
+            .await?
+            .into_inner();
         let notice = response.borrower.unwrap_or_default();
         self.compare(Check::Notice, &who, &notice.measure(), &applied);
-        let opening = response.text.lines().position(|it| !it.contains(" dispute")).unwrap_or(0);
+        let opening = response
+            .text
+            .lines()
+            .position(|it| !it.contains(" dispute"))
+            .unwrap_or(0);
         if !self.cluster.target.is_release() {
-            let open = notice.disputes.iter().filter(|it| it.closed_at.is_none()).count();
+            let open = notice
+                .disputes
+                .iter()
+                .filter(|it| it.closed_at.is_none())
+                .count();
             let what = format!("the letter to {who} starts with the open disputes");
             self.compare(Check::Notice, what, &(opening >= open), &true);
         }
-        let is_free =
-            response.text.lines().nth(opening).is_some_and(|it| it.contains("no restriction"));
+        let is_free = response
+            .text
+            .lines()
+            .nth(opening)
+            .is_some_and(|it| it.contains("no restriction"));
         let what = format!("{who} is told \"no restriction\"");
         // Every lender reports that it has locked a borrower in arrears.
         let has_locked = !self.cluster.target.is_c1959f6
@@ -46,7 +64,12 @@ impl Driver<'_> {
         if has_locked && applied < Measure::Lock && !self.cluster.target.is_release() {
             let promises = ["nothing is restricted", "This measure ends on"];
             let promise = promises.into_iter().find(|it| response.text.contains(it));
-            self.compare(Check::Notice, format!("what {who} is promised"), &promise, &None);
+            self.compare(
+                Check::Notice,
+                format!("what {who} is promised"),
+                &promise,
+                &None,
+            );
         }
         self.check_start(lender, person, &notice);
         if !self.cluster.target.is_c1959f6 {
@@ -60,7 +83,9 @@ impl Driver<'_> {
 
     /// The date from which a measure applies moves only when the measure changes.
     fn check_start(&mut self, lender: Lender, person: Person, notice: &v1::BorrowerPart) {
-        let Some(before) = self.notices.insert((lender, person), notice.clone()) else { return };
+        let Some(before) = self.notices.insert((lender, person), notice.clone()) else {
+            return;
+        };
         let model = &self.model;
         let local = model.between(lender, person);
         // A milder flag on a new tag waits for the notice delay, which interrupts a capped measure.
@@ -79,7 +104,12 @@ impl Driver<'_> {
             && !matches!(self.op, Op::WaitDays(_) | Op::NextDay(_))
         {
             let what = format!("the start of the measure on {person:?} at {lender:?}");
-            self.compare(Check::NoticeStart, what, &time(notice.since), &time(before.since));
+            self.compare(
+                Check::NoticeStart,
+                what,
+                &time(notice.since),
+                &time(before.since),
+            );
         }
     }
 
@@ -97,12 +127,21 @@ impl Driver<'_> {
             &true,
             &self.model.has_deadlines(lender, person, &got),
         );
-        if notice.reasons.iter().any(|it| it.reason() == v1::Reason::Overdue && it.disputable) {
+        if notice
+            .reasons
+            .iter()
+            .any(|it| it.reason() == v1::Reason::Overdue && it.disputable)
+        {
             let would_open = self
                 .model
                 .flags(person)
                 .any(|(loan, _)| self.model.dispute_covering(loan).is_none());
-            self.compare(Check::NoticeAdvice, "a dispute is invited", &true, &would_open);
+            self.compare(
+                Check::NoticeAdvice,
+                "a dispute is invited",
+                &true,
+                &would_open,
+            );
         }
     }
 
@@ -124,7 +163,10 @@ impl Driver<'_> {
             );
         }
         let mut repaid = self.model.clone();
-        repaid.accounts.values_mut().for_each(|it| (it.flag, it.running) = (None, None));
+        repaid
+            .accounts
+            .values_mut()
+            .for_each(|it| (it.flag, it.running) = (None, None));
         let may_be_victim = self.model.is_protected(person)
             || notice.disputes.iter().any(|it| {
                 (it.ground() == v1::DisputeGround::NotMine || it.activities > 0)

@@ -29,11 +29,27 @@ impl Driver<'_> {
                 ..self.application(lender, person)
             };
             let answer = client.check_application(request).await?.into_inner();
-            let readiness = answer.freshness.as_ref().and_then(|it| it.readiness.as_ref());
-            let got = (answer.apply(), answer.recorded, readiness.map(|it| it.ready));
-            let before = self.applied.get(&(lender, person)).copied().unwrap_or_default();
+            let readiness = answer
+                .freshness
+                .as_ref()
+                .and_then(|it| it.readiness.as_ref());
+            let got = (
+                answer.apply(),
+                answer.recorded,
+                readiness.map(|it| it.ready),
+            );
+            let before = self
+                .applied
+                .get(&(lender, person))
+                .copied()
+                .unwrap_or_default();
             let what = format!("the measure, record and readiness for {person:?}");
-            self.compare(Check::Application, what, &got, &(before, Some(false), Some(false)));
+            self.compare(
+                Check::Application,
+                what,
+                &got,
+                &(before, Some(false), Some(false)),
+            );
         }
         self.cluster.launch(&others, 1).await;
         Ok(())
@@ -47,9 +63,10 @@ impl Driver<'_> {
                 None
             }
             // A held record needs both other members.
-            Op::Report(loan, _) if self.model.excess.is_none() => {
-                self.unreliable.take_if(|it| *it != loan.0).inspect(|it| self.cluster.kill(*it))
-            }
+            Op::Report(loan, _) if self.model.excess.is_none() => self
+                .unreliable
+                .take_if(|it| *it != loan.0)
+                .inspect(|it| self.cluster.kill(*it)),
             _ => None,
         }
     }
@@ -60,8 +77,16 @@ impl Driver<'_> {
         let request = self.lookup_request(lender);
         let first = soon("the node is ready", async {
             loop {
-                let answer = self.platform(lender).lookup(request.clone()).await?.into_inner();
-                if answer.freshness.and_then(|it| it.readiness).is_some_and(|it| it.ready) {
+                let answer = self
+                    .platform(lender)
+                    .lookup(request.clone())
+                    .await?
+                    .into_inner();
+                if answer
+                    .freshness
+                    .and_then(|it| it.readiness)
+                    .is_some_and(|it| it.ready)
+                {
                     return tonic::Result::<_>::Ok(answer.applicants);
                 }
             }

@@ -28,7 +28,10 @@ pub(super) trait Write: Clone + Debug {
     type Response;
 
     /// The idempotency key; empty if there is none.
-    #[expect(clippy::unnecessary_literal_bound, reason = "implementations borrow the key")]
+    #[expect(
+        clippy::unnecessary_literal_bound,
+        reason = "implementations borrow the key"
+    )]
     fn key(&self) -> &str {
         ""
     }
@@ -47,7 +50,10 @@ impl Outcome {
         items: impl IntoIterator<Item = Value>,
         effect: Option<v1::EffectSummary>,
     ) -> Self {
-        Self { items: items.into_iter().collect(), effect }
+        Self {
+            items: items.into_iter().collect(),
+            effect,
+        }
     }
 
     /// From the outcomes of statements, as commands print them.
@@ -66,13 +72,22 @@ impl Outcome {
         effect: Option<v1::EffectSummary>,
     ) -> Self {
         let views: Vec<_> = outcomes.into_iter().map(OutcomeView::from).collect();
-        Self { effect, ..Self::of_printed(&json!(views)) }
+        Self {
+            effect,
+            ..Self::of_printed(&json!(views))
+        }
     }
 }
 
 pub(super) async fn preview_action(channel: Channel, action: Action) -> tonic::Result<Outcome> {
-    let request = v1::PreviewActionRequest { action: Some(action), ..Default::default() };
-    let preview = CaseworkClient::new(channel).preview_action(request).await?.into_inner();
+    let request = v1::PreviewActionRequest {
+        action: Some(action),
+        ..Default::default()
+    };
+    let preview = CaseworkClient::new(channel)
+        .preview_action(request)
+        .await?
+        .into_inner();
     Ok(Outcome::of_statements(preview.outcomes, preview.effect))
 }
 
@@ -168,17 +183,29 @@ macro_rules! other_statements {
     )+};
 }
 
-other_statements!(erase(EraseRequest), recall(RecallRequest), release(ReleaseRequest));
+other_statements!(
+    erase(EraseRequest),
+    recall(RecallRequest),
+    release(ReleaseRequest)
+);
 
 impl Previewed for v1::ReportLoansRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
-        Ok(Self::outcome(LoansClient::new(channel).preview_loans(self).await?.get_ref()))
+        Ok(Self::outcome(
+            LoansClient::new(channel)
+                .preview_loans(self)
+                .await?
+                .get_ref(),
+        ))
     }
 
     fn outcome(response: &Self::Response) -> Outcome {
         let mut outcomes = response.outcomes.clone();
         for outcome in &mut outcomes {
-            outcome.statements.iter_mut().for_each(|it| it.statement.clear());
+            outcome
+                .statements
+                .iter_mut()
+                .for_each(|it| it.statement.clear());
             // Only a real write can name its held record.
             if let Some(held) = &mut outcome.why_diagnostic
                 && held.code() == v1::DiagnosticCode::OverQuotaHeld
@@ -187,16 +214,33 @@ impl Previewed for v1::ReportLoansRequest {
                 outcome.why.clear();
             }
         }
-        Outcome::new(outcomes.iter().map(|it| json!(format!("{it:?}"))), response.effect.clone())
+        Outcome::new(
+            outcomes.iter().map(|it| json!(format!("{it:?}"))),
+            response.effect.clone(),
+        )
     }
 }
 
 impl Previewed for v1::AddCustomersRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
-        let Self { customers: add, correction, .. } = self;
-        let request = v1::PreviewCustomersRequest { add, correction, ..Default::default() };
-        let preview = CustomersClient::new(channel).preview_customers(request).await?.into_inner();
-        Ok(Outcome { effect: preview.effect, ..Self::outcome(&preview.add.unwrap_or_default()) })
+        let Self {
+            customers: add,
+            correction,
+            ..
+        } = self;
+        let request = v1::PreviewCustomersRequest {
+            add,
+            correction,
+            ..Default::default()
+        };
+        let preview = CustomersClient::new(channel)
+            .preview_customers(request)
+            .await?
+            .into_inner();
+        Ok(Outcome {
+            effect: preview.effect,
+            ..Self::outcome(&preview.add.unwrap_or_default())
+        })
     }
 
     fn outcome(response: &Self::Response) -> Outcome {
@@ -206,8 +250,14 @@ impl Previewed for v1::AddCustomersRequest {
 
 impl Previewed for v1::RemoveCustomersRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
-        let request = v1::PreviewCustomersRequest { remove: self.references, ..Default::default() };
-        let preview = CustomersClient::new(channel).preview_customers(request).await?.into_inner();
+        let request = v1::PreviewCustomersRequest {
+            remove: self.references,
+            ..Default::default()
+        };
+        let preview = CustomersClient::new(channel)
+            .preview_customers(request)
+            .await?
+            .into_inner();
         Ok(Outcome::new([], preview.effect))
     }
 
@@ -218,8 +268,14 @@ impl Previewed for v1::RemoveCustomersRequest {
 
 impl Previewed for v1::RecordActivityRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
-        let request = v1::PreviewActivityRequest { record: self.activities, ..Default::default() };
-        let preview = ActivitiesClient::new(channel).preview_activity(request).await?.into_inner();
+        let request = v1::PreviewActivityRequest {
+            record: self.activities,
+            ..Default::default()
+        };
+        let preview = ActivitiesClient::new(channel)
+            .preview_activity(request)
+            .await?
+            .into_inner();
         let items = preview.previews.iter().map(|it| {
             let is_known = matches!(it.state(), ActivityState::Open | ActivityState::Ended);
             json!({ "known": is_known, "before": it.before, "after": it.after })
@@ -240,14 +296,27 @@ impl Previewed for v1::CloseActivityRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
         let is_error = self.cause() == v1::WithdrawCause::Error;
         let causes = vec![self.cause; self.activities.len()];
-        let request =
-            v1::PreviewActivityRequest { close: self.activities, causes, ..Default::default() };
-        let preview = ActivitiesClient::new(channel).preview_activity(request).await?.into_inner();
+        let request = v1::PreviewActivityRequest {
+            close: self.activities,
+            causes,
+            ..Default::default()
+        };
+        let preview = ActivitiesClient::new(channel)
+            .preview_activity(request)
+            .await?
+            .into_inner();
         let closes =
             |it: &v1::ActivityPreview| it.state() == ActivityState::Open || is_error && it.history;
-        let unknown = preview.previews.iter().enumerate().filter(|(_, it)| !closes(it));
+        let unknown = preview
+            .previews
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| !closes(it));
         let unknown: Vec<_> = unknown.map(|(index, _)| index).collect();
-        Ok(Outcome::new([json!({ "unknown": unknown })], preview.effect))
+        Ok(Outcome::new(
+            [json!({ "unknown": unknown })],
+            preview.effect,
+        ))
     }
 
     fn outcome(response: &Self::Response) -> Outcome {
@@ -258,8 +327,14 @@ impl Previewed for v1::CloseActivityRequest {
 impl Previewed for v1::DisputeActivityRequest {
     async fn preview(self, channel: Channel) -> tonic::Result<Outcome> {
         let preview = preview_action(channel, Action::DisputeActivity(self)).await?;
-        let written = preview.items.iter().filter(|it| it["effect"] != "NO_EFFECT");
-        Ok(Outcome::new(written.map(|_| json!("disputed")), preview.effect))
+        let written = preview
+            .items
+            .iter()
+            .filter(|it| it["effect"] != "NO_EFFECT");
+        Ok(Outcome::new(
+            written.map(|_| json!("disputed")),
+            preview.effect,
+        ))
     }
 
     fn outcome(response: &Self::Response) -> Outcome {

@@ -26,7 +26,8 @@ impl Driver<'_> {
         let response = if self.model.uses_counter() && lender == Lender::Acme {
             Box::pin(self.apply_in_burst(lender, person)).await?
         } else {
-            self.send_check(lender, self.application(lender, person)).await?
+            self.send_check(lender, self.application(lender, person))
+                .await?
         };
         self.note_application(lender, person, response.apply());
         self.check_counts("the application", person, response.counts);
@@ -45,22 +46,34 @@ impl Driver<'_> {
             );
             return self.check_last_check(lender, person).await;
         }
-        self.cluster.settle(self.model.now + policy::NOTICE_DELAY + 1).await?;
+        self.cluster
+            .settle(self.model.now + policy::NOTICE_DELAY + 1)
+            .await?;
         let looked_up = self.look_up(lender).await?[person as usize].apply();
-        self.compare(Check::Application, "the measure", &response.apply(), &looked_up);
+        self.compare(
+            Check::Application,
+            "the measure",
+            &response.apply(),
+            &looked_up,
+        );
         Ok(())
     }
 
     pub(super) fn applicant(&self, lender: Lender, person: Person) -> v1::Applicant {
         match self.borrower(lender, person).customer {
             customer if customer.is_empty() => person.applicant(self.model.spelling(lender)),
-            customer => v1::Applicant { customer, identifiers: Vec::new() },
+            customer => v1::Applicant {
+                customer,
+                identifiers: Vec::new(),
+            },
         }
     }
 
     /// Registers a person who is a customer in the model.
     pub(super) async fn register(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let Some(customer) = self.customer(lender, person) else { return Ok(()) };
+        let Some(customer) = self.customer(lender, person) else {
+            return Ok(());
+        };
         self.add_customer(lender, customer).await
     }
 
@@ -81,7 +94,10 @@ impl Driver<'_> {
         lender: Lender,
         customer: v1::Customer,
     ) -> tonic::Result<()> {
-        let request = v1::AddCustomersRequest { customers: vec![customer], ..Default::default() };
+        let request = v1::AddCustomersRequest {
+            customers: vec![customer],
+            ..Default::default()
+        };
         self.write(lender, request).await.map(drop)
     }
 
@@ -94,7 +110,10 @@ impl Driver<'_> {
             applied_measure: Measure::Lock.into(),
             ..Default::default()
         }];
-        let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
+        let request = v1::RaiseFlagsRequest {
+            flags,
+            ..Default::default()
+        };
         Ok(answer_of(&self.write(lender, request).await?))
     }
 
@@ -107,6 +126,9 @@ impl Driver<'_> {
         if self.is_customer(lender, person) || self.cluster.target.is_c1959f6 {
             return option(self.document(lender, person));
         }
-        person.documents(self.model.spelling(lender)).map(option).join(" ")
+        person
+            .documents(self.model.spelling(lender))
+            .map(option)
+            .join(" ")
     }
 }

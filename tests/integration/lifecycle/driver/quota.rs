@@ -14,9 +14,16 @@ use crate::lifecycle::violation::Check;
 impl Driver<'_> {
     /// Flags strangers, so that the quota has no room until a second after the operation.
     pub(super) async fn fill_quota(&mut self, lender: Lender) -> tonic::Result<()> {
-        self.cluster.step(self.model.now + 1 - QUOTA_WINDOW, &[]).await?;
-        let flags = (0..QUOTA).map(|it| flag(tag(254 - it), Severity::Low)).collect();
-        let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
+        self.cluster
+            .step(self.model.now + 1 - QUOTA_WINDOW, &[])
+            .await?;
+        let flags = (0..QUOTA)
+            .map(|it| flag(tag(254 - it), Severity::Low))
+            .collect();
+        let request = v1::RaiseFlagsRequest {
+            flags,
+            ..Default::default()
+        };
         self.write(lender, request).await.map(drop)
     }
 
@@ -32,16 +39,33 @@ impl Driver<'_> {
         }
         let before = self.counting_flags(loan).await?;
         let mut response = self.write(loan.0, request).await?;
-        let (outcome, after) = (response.outcomes.remove(0), self.counting_flags(loan).await?);
+        let (outcome, after) = (
+            response.outcomes.remove(0),
+            self.counting_flags(loan).await?,
+        );
         let added: Vec<_> = after.iter().filter(|it| !before.contains(it)).collect();
-        self.compare(Check::Quota, "the flags over the quota that count", &added, &Vec::new());
+        self.compare(
+            Check::Quota,
+            "the flags over the quota that count",
+            &added,
+            &Vec::new(),
+        );
         if let Op::Correct(..) | Op::CorrectByDate(..) | Op::CorrectBorrower(_) = self.op
             && let Some(wrong) = self.before.account(loan).flag
             && self.model.account(loan).flag.is_some_and(|it| it != wrong)
-            && self.before.account(loan).stored().is_some_and(|it| it.as_of == wrong.observed_at)
+            && self
+                .before
+                .account(loan)
+                .stored()
+                .is_some_and(|it| it.as_of == wrong.observed_at)
         {
             let stays = after.iter().any(|it| it.1 == wrong.observed_at);
-            self.compare(Check::Quota, "whether a mistake waits for the quota", &stays, &false);
+            self.compare(
+                Check::Quota,
+                "whether a mistake waits for the quota",
+                &stays,
+                &false,
+            );
         }
         if !self.cluster.target.is_release() {
             let allowed = self.model.account(loan).flag.map(|it| it.severity);
@@ -70,7 +94,12 @@ impl Driver<'_> {
             }
         }
         if outcome.room_at.is_some() {
-            self.compare(Check::Quota, "room_at", &time(outcome.room_at), &(self.model.now + 1));
+            self.compare(
+                Check::Quota,
+                "room_at",
+                &time(outcome.room_at),
+                &(self.model.now + 1),
+            );
         }
         self.cluster.settle(self.model.now).await?;
         self.cluster.step_past(self.model.now + 1).await?;
@@ -81,12 +110,18 @@ impl Driver<'_> {
     fn result_over_quota(&self, loan: Loan, excess: Excess) -> Option<LoanResult> {
         let (before, after) = (self.before.account(loan), self.model.account(loan));
         let new = after.flag.filter(|it| it.observed_at == self.model.now)?;
-        match before.flag.filter(|it| it.borrower == new.borrower && it.severity >= new.severity) {
+        match before
+            .flag
+            .filter(|it| it.borrower == new.borrower && it.severity >= new.severity)
+        {
             None if excess == Excess::Held => Some(LoanResult::Held),
             None => Some(LoanResult::Refused),
             Some(old) => {
                 // Otherwise the flag may be the first under a document, or since a repayment.
-                let mut since = before.delivered.iter().filter(|it| it.as_of > old.observed_at);
+                let mut since = before
+                    .delivered
+                    .iter()
+                    .filter(|it| it.as_of > old.observed_at);
                 let continues = before.report_of(old).is_some()
                     && !after.was_disputed
                     && self.before.dispute_covering(loan).is_none()
@@ -100,7 +135,10 @@ impl Driver<'_> {
     pub(super) async fn await_waiting_flags(&self, loan: Loan) {
         let (before, account) = (self.before.account(loan), self.model.account(loan));
         let signed = retry(DEADLINE, POLL, async || {
-            let flags = self.flags_of(loan).await.map_err(|error| error.to_string())?;
+            let flags = self
+                .flags_of(loan)
+                .await
+                .map_err(|error| error.to_string())?;
             let new = account.past.iter().filter(|it| !before.past.contains(it));
             let missing = new.chain(&account.flag).find(|flag| {
                 !flags.iter().any(|it| {
@@ -116,7 +154,13 @@ impl Driver<'_> {
 
     /// The id, the observation time and the severity of each.
     async fn counting_flags(&self, loan: Loan) -> tonic::Result<Vec<(Vec<u8>, i64, Severity)>> {
-        let flags = self.flags_of(loan).await?.into_iter().filter(|it| it.points > 0);
-        Ok(flags.map(|it| (it.statement.clone(), time(it.observed_at), it.severity())).collect())
+        let flags = self
+            .flags_of(loan)
+            .await?
+            .into_iter()
+            .filter(|it| it.points > 0);
+        Ok(flags
+            .map(|it| (it.statement.clone(), time(it.observed_at), it.severity()))
+            .collect())
     }
 }

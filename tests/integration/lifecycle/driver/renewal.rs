@@ -16,40 +16,79 @@ impl Driver<'_> {
         person: Person,
         how: Renewal,
     ) -> tonic::Result<()> {
-        let original = self.customer(lender, person).expect("the person is a customer");
+        let original = self
+            .customer(lender, person)
+            .expect("the person is a customer");
         let register = async |identifiers: &[v1::Subject], correction| {
-            let customer = v1::Customer { identifiers: identifiers.to_vec(), ..original.clone() };
-            let request =
-                v1::AddCustomersRequest { customers: vec![customer], partial: false, correction };
+            let customer = v1::Customer {
+                identifiers: identifiers.to_vec(),
+                ..original.clone()
+            };
+            let request = v1::AddCustomersRequest {
+                customers: vec![customer],
+                partial: false,
+                correction,
+            };
             let warnings = self.write(lender, request).await?.warnings;
-            let codes = warnings.iter().flat_map(|it| &it.why_diagnostic).map(v1::Diagnostic::code);
+            let codes = warnings
+                .iter()
+                .flat_map(|it| &it.why_diagnostic)
+                .map(v1::Diagnostic::code);
             Ok::<_, tonic::Status>(
-                codes.filter(|it| *it == DiagnosticCode::ActionLeftBehind).count(),
+                codes
+                    .filter(|it| *it == DiagnosticCode::ActionLeftBehind)
+                    .count(),
             )
         };
-        let (new, all) =
-            ([PASSPORT.subject()], [&original.identifiers[..], &[PASSPORT.subject()]].concat());
+        let (new, all) = (
+            [PASSPORT.subject()],
+            [&original.identifiers[..], &[PASSPORT.subject()]].concat(),
+        );
         if how == Renewal::Overlapping {
             register(&all, false).await?;
         }
         let left = register(&new, false).await?;
-        let customer =
-            v1::Applicant { customer: original.reference.clone(), identifiers: Vec::new() };
+        let customer = v1::Applicant {
+            customer: original.reference.clone(),
+            identifiers: Vec::new(),
+        };
         let got = (self.measure_on(lender, customer).await?, left);
         let what = format!("(measure, actions left behind) of the renewed {person:?}");
-        self.compare(Check::Lookup, what, &got, &self.model.renewed(lender, person, how));
+        self.compare(
+            Check::Lookup,
+            what,
+            &got,
+            &self.model.renewed(lender, person, how),
+        );
 
         register(&original.identifiers, true).await?;
-        let stranger = v1::Applicant { identifiers: new.into(), customer: String::new() };
+        let stranger = v1::Applicant {
+            identifiers: new.into(),
+            customer: String::new(),
+        };
         let got = self.measure_on(lender, stranger).await?;
-        self.compare(Check::Lookup, "the measure on a released passport", &got, &Measure::None);
+        self.compare(
+            Check::Lookup,
+            "the measure on a released passport",
+            &got,
+            &Measure::None,
+        );
         // The measure may have been interrupted in between.
         self.notices.remove(&(lender, person));
         Ok(())
     }
 
     async fn measure_on(&self, lender: Lender, applicant: v1::Applicant) -> tonic::Result<Measure> {
-        let request = v1::LookupRequest { applicants: vec![applicant], ..Default::default() };
-        Ok(self.platform(lender).lookup(request).await?.into_inner().applicants[0].apply())
+        let request = v1::LookupRequest {
+            applicants: vec![applicant],
+            ..Default::default()
+        };
+        Ok(self
+            .platform(lender)
+            .lookup(request)
+            .await?
+            .into_inner()
+            .applicants[0]
+            .apply())
     }
 }

@@ -40,7 +40,10 @@ impl Driver<'_> {
         person: Person,
     ) -> tonic::Result<Vec<v1::ReportPersonResponse>> {
         let borrower = Some(self.borrower(lender, person));
-        let request = v1::ReportPersonRequest { borrower, ..Default::default() };
+        let request = v1::ReportPersonRequest {
+            borrower,
+            ..Default::default()
+        };
         let mut client = ReportsClient::new(self.channel(lender));
         all(client.report_person(request).await?).await
     }
@@ -49,13 +52,23 @@ impl Driver<'_> {
         let what = |part: &str| format!("{part} in the report on {person:?} at {lender:?}");
         let parts = self.report_person(lender, person).await?;
 
-        let got = parts.iter().find_map(|it| Some(it.state.as_ref()?.decision.as_ref()?.apply()));
+        let got = parts
+            .iter()
+            .find_map(|it| Some(it.state.as_ref()?.decision.as_ref()?.apply()));
         let applied = self.look_up(lender).await?[person as usize].apply();
         self.compare(Check::Report, what("the measure"), &got, &Some(applied));
 
-        let flags = parts.iter().flat_map(|it| &it.flags).filter_map(|it| it.flag.as_ref());
-        let got = flags.filter(|it| counts_as_arrears(it)).map(|it| (&*it.issuer, it.severity()));
-        let expected = self.model.flags(person).map(|(loan, flag)| (loan.0.name(), flag.severity));
+        let flags = parts
+            .iter()
+            .flat_map(|it| &it.flags)
+            .filter_map(|it| it.flag.as_ref());
+        let got = flags
+            .filter(|it| counts_as_arrears(it))
+            .map(|it| (&*it.issuer, it.severity()));
+        let expected = self
+            .model
+            .flags(person)
+            .map(|(loan, flag)| (loan.0.name(), flag.severity));
         let (mut got, expected): (BTreeSet<_>, BTreeSet<_>) = (got.collect(), expected.collect());
         if self.model.split.contains(&person) {
             // The flags on the old tag are listed too.
@@ -74,8 +87,14 @@ impl Driver<'_> {
 
         // The other person has the same phone, and their loans must not appear.
         let loans = parts.iter().flat_map(|it| &it.loans);
-        let stored = self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender);
-        let stored: Vec<_> = stored.filter_map(|(loan, it)| Some((loan, it.stored()?))).collect();
+        let stored = self
+            .model
+            .accounts
+            .iter()
+            .filter(|(loan, _)| loan.0 == lender);
+        let stored: Vec<_> = stored
+            .filter_map(|(loan, it)| Some((loan, it.stored()?)))
+            .collect();
         for (loan, report) in stored.iter().filter(|(_, it)| it.status != Status::InError) {
             let is_listed = loans.clone().any(|it| {
                 it.loan == loan.number() || (it.loan.is_empty() && time(it.as_of) == report.as_of)
@@ -83,7 +102,12 @@ impl Driver<'_> {
             let is_named = loans.clone().any(|it| it.loan == loan.number());
             let is_theirs = report.borrower == person;
             let got = if is_theirs { is_listed } else { is_named };
-            self.compare(Check::Report, what("a loan"), &(loan, got), &(loan, is_theirs));
+            self.compare(
+                Check::Report,
+                what("a loan"),
+                &(loan, got),
+                &(loan, is_theirs),
+            );
         }
         Ok(())
     }
@@ -93,15 +117,29 @@ impl Driver<'_> {
         if self.cluster.target.is_release() {
             return Ok(());
         }
-        let listed = self.report_person(lender, person).await?.into_iter().flat_map(|it| it.checks);
+        let listed = self
+            .report_person(lender, person)
+            .await?
+            .into_iter()
+            .flat_map(|it| it.checks);
         let mut client = ReportsClient::new(self.channel(lender));
-        let parts = all(client.export_checks(v1::ExportChecksRequest::default()).await?).await?;
+        let parts = all(client
+            .export_checks(v1::ExportChecksRequest::default())
+            .await?)
+        .await?;
         let exported: Vec<_> = parts.into_iter().flat_map(|it| it.checks).collect();
         let missing = listed
             .filter(|it| it.apply.is_some() && !it.case_ref.is_empty() && !exported.contains(it));
-        let expired = exported.iter().filter(|it| time(it.expires_at) < self.model.now);
+        let expired = exported
+            .iter()
+            .filter(|it| time(it.expires_at) < self.model.now);
         let what = format!("the (missing, expired) checks in the export of {lender:?}");
-        self.compare(Check::Report, what, &(missing.count(), expired.count()), &(0, 0));
+        self.compare(
+            Check::Report,
+            what,
+            &(missing.count(), expired.count()),
+            &(0, 0),
+        );
         Ok(())
     }
 
@@ -117,13 +155,23 @@ impl Driver<'_> {
             ..Default::default()
         });
         self.casework(lender)
-            .get_case(v1::GetCaseRequest { borrower, purpose, ..Default::default() })
+            .get_case(v1::GetCaseRequest {
+                borrower,
+                purpose,
+                ..Default::default()
+            })
             .await?;
         let mut client = ReportsClient::new(self.channel(lender));
-        let request = v1::ExportLookupsRequest { query, ..Default::default() };
+        let request = v1::ExportLookupsRequest {
+            query,
+            ..Default::default()
+        };
         let parts = all(client.export_lookups(request).await?).await?;
-        let got: Vec<_> =
-            parts.iter().flat_map(|it| &it.lookups).map(v1::LoggedLookup::apply).collect();
+        let got: Vec<_> = parts
+            .iter()
+            .flat_map(|it| &it.lookups)
+            .map(v1::LoggedLookup::apply)
+            .collect();
         let expected = vec![self.look_up(lender).await?[person as usize].apply()];
         self.compare(
             Check::Report,
@@ -136,23 +184,42 @@ impl Driver<'_> {
 
     async fn check_exports(&self, lender: Lender) -> tonic::Result<()> {
         let mut client = ReportsClient::new(self.channel(lender));
-        let request = v1::ExportDecisionsRequest { customers: true, ..Default::default() };
+        let request = v1::ExportDecisionsRequest {
+            customers: true,
+            ..Default::default()
+        };
         let parts = all(client.export_decisions(request).await?).await?;
         let rows = parts.iter().flat_map(|it| &it.decisions);
-        let mut got: Vec<_> = rows.map(|it| (&*it.customers[0].reference, it.apply())).collect();
+        let mut got: Vec<_> = rows
+            .map(|it| (&*it.customers[0].reference, it.apply()))
+            .collect();
         got.retain(|(reference, _)| *reference != SENTINEL);
         let decisions = PEOPLE.into_iter().zip(self.look_up(lender).await?);
         let customers = decisions.filter(|(person, _)| self.is_customer(lender, *person));
-        let mut expected: Vec<_> =
-            customers.map(|(who, it)| (who.reference(), it.apply())).collect();
+        let mut expected: Vec<_> = customers
+            .map(|(who, it)| (who.reference(), it.apply()))
+            .collect();
         expected.sort_unstable();
-        self.compare(Check::Report, format!("the customers of {lender:?}"), &got, &expected);
+        self.compare(
+            Check::Report,
+            format!("the customers of {lender:?}"),
+            &got,
+            &expected,
+        );
 
-        let parts = all(client.export_flags(v1::ExportFlagsRequest::default()).await?).await?;
-        let flags = parts.iter().flat_map(|it| &it.flags).filter_map(|it| it.flag.as_ref());
+        let parts = all(client
+            .export_flags(v1::ExportFlagsRequest::default())
+            .await?)
+        .await?;
+        let flags = parts
+            .iter()
+            .flat_map(|it| &it.flags)
+            .filter_map(|it| it.flag.as_ref());
         let got: BTreeSet<_> = flags.map(|it| (&*it.issuer, it.severity())).collect();
         let all_own = got.iter().all(|(issuer, _)| *issuer == lender.name());
-        let mut live = PEOPLE.into_iter().flat_map(|person| self.model.flags(person));
+        let mut live = PEOPLE
+            .into_iter()
+            .flat_map(|person| self.model.flags(person));
         let none_missing =
             live.all(|(loan, it)| loan.0 != lender || got.contains(&(lender.name(), it.severity)));
         let what = format!("the flags of {lender:?} are all its own, and complete");

@@ -33,8 +33,14 @@ impl Driver<'_> {
         measure: v1::Measure,
     ) {
         let may_be_gone = lender == Lender::Acme && self.cluster.target.has_siblings;
-        let first = FirstApplication { at: self.model.now, measure, may_be_gone };
-        self.first_applications.entry((lender, person)).or_insert(first);
+        let first = FirstApplication {
+            at: self.model.now,
+            measure,
+            may_be_gone,
+        };
+        self.first_applications
+            .entry((lender, person))
+            .or_insert(first);
     }
 
     fn named_application(&self, loan: Loan, report: Report) -> Option<&FirstApplication> {
@@ -47,7 +53,10 @@ impl Driver<'_> {
         if self.cluster.target.is_release() || !loan.is_shared() {
             return String::new();
         }
-        format!("A-{}", self.named_application(loan, report).map_or(0, |it| it.at))
+        format!(
+            "A-{}",
+            self.named_application(loan, report).map_or(0, |it| it.at)
+        )
     }
 
     /// A loan counts under the answer to the application that it names, if that came by the day of the grant.
@@ -74,13 +83,22 @@ impl Driver<'_> {
         }
         // By measure: the loans in the results, and the least and most to expect.
         let mut counts = BTreeMap::<v1::Measure, [u64; 3]>::new();
-        for row in self.results(lender, v1::ReportResultsRequest::default()).await?.measures {
+        for row in self
+            .results(lender, v1::ReportResultsRequest::default())
+            .await?
+            .measures
+        {
             let (measure, loans) = (row.sharing(), row.loans.unwrap_or_default());
             for total in [loans.good, loans.bad, loans.immature, loans.unknown] {
                 counts.entry(measure).or_default()[0] += total.unwrap_or_default().count;
             }
         }
-        for (loan, account) in self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender) {
+        for (loan, account) in self
+            .model
+            .accounts
+            .iter()
+            .filter(|(loan, _)| loan.0 == lender)
+        {
             let stored = account.stored().filter(|it| it.status != Status::InError);
             let named = stored.and_then(|it| self.named_application(*loan, it));
             if let Some(first) = named.filter(|it| it.at < DAY) {
@@ -103,7 +121,9 @@ impl Driver<'_> {
     ) -> tonic::Result<v1::LenderResults> {
         let mut client = ReportsClient::new(self.channel(lender));
         let last = all(client.report_results(request).await?).await?.pop();
-        Ok(last.and_then(|it| it.results).expect("the last part has the counts"))
+        Ok(last
+            .and_then(|it| it.results)
+            .expect("the last part has the counts"))
     }
 
     pub(super) async fn check_results(&self, lender: Lender) -> tonic::Result<()> {
@@ -112,14 +132,23 @@ impl Driver<'_> {
         }
         let window = (self.model.now / DAY).clamp(1, 730);
         let (window_days, end) = (u32::try_from(window).ok(), window * DAY);
-        let request =
-            v1::ReportResultsRequest { window_days, bad_days: Some(1), ..Default::default() };
+        let request = v1::ReportResultsRequest {
+            window_days,
+            bad_days: Some(1),
+            ..Default::default()
+        };
         let results = self.results(lender, request).await?;
         let mut counts = [0_u64; 4];
-        for loans in results.measures.into_iter().filter_map(|it| it.loans).chain(results.unmatched)
+        for loans in results
+            .measures
+            .into_iter()
+            .filter_map(|it| it.loans)
+            .chain(results.unmatched)
         {
             for (count, total) in
-                counts.iter_mut().zip([loans.good, loans.bad, loans.immature, loans.unknown])
+                counts
+                    .iter_mut()
+                    .zip([loans.good, loans.bad, loans.immature, loans.unknown])
             {
                 *count += total.unwrap_or_default().count;
             }
@@ -131,9 +160,17 @@ impl Driver<'_> {
             status => status == Status::WrittenOff && report.as_of <= end,
         };
         let (mut expected, mut least_bad, mut most_bad) = ([0_u64; 3], 0_u64, 0_u64);
-        for (loan, account) in self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender) {
+        for (loan, account) in self
+            .model
+            .accounts
+            .iter()
+            .filter(|(loan, _)| loan.0 == lender)
+        {
             let backfilled = account.backfilled.iter().max_by_key(|it| it.as_of).copied();
-            let shown = account.stored().or(backfilled).filter(|it| it.status != Status::InError);
+            let shown = account
+                .stored()
+                .or(backfilled)
+                .filter(|it| it.status != Status::InError);
             let Some(shown) = shown else { continue };
             if !loan.is_shared() || account.stored().is_none() {
                 expected[0] += 1;

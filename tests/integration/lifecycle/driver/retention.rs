@@ -27,7 +27,10 @@ pub(super) struct Probe {
 }
 
 impl Probe {
-    pub(super) const FIRST: Self = Self { subject: 100, sent_at: FOUNDED_AT };
+    pub(super) const FIRST: Self = Self {
+        subject: 100,
+        sent_at: FOUNDED_AT,
+    };
 }
 
 impl Driver<'_> {
@@ -39,7 +42,9 @@ impl Driver<'_> {
     /// Waits for the removals that are due.
     pub(super) async fn check_retention(&mut self) -> tonic::Result<()> {
         let is_due = self.op.is_maintenance() || matches!(self.op, Op::WaitDays(_));
-        let Some(lender) = self.model.trimming.filter(|_| is_due) else { return Ok(()) };
+        let Some(lender) = self.model.trimming.filter(|_| is_due) else {
+            return Ok(());
+        };
         let now = self.model.now;
         eventually("the journal is trimmed", async || {
             match self.oldest_entry(lender, None).await {
@@ -49,16 +54,27 @@ impl Driver<'_> {
         })
         .await;
         // This is refused if a later entry is gone.
-        self.oldest_entry(lender, Some(now - JOURNAL_RETENTION)).await?;
+        self.oldest_entry(lender, Some(now - JOURNAL_RETENTION))
+            .await?;
 
         let age = now - self.probe.sent_at;
         if age < KEY_RETENTION {
             let is_repeated = self.send_probe(lender, self.probe).await?.repeated_request;
-            self.compare(Check::Retention, "whether a recent key is known", &is_repeated, &true);
+            self.compare(
+                Check::Retention,
+                "whether a recent key is known",
+                &is_repeated,
+                &true,
+            );
         } else if age > KEY_RETENTION + GRACE {
-            let next = Probe { subject: self.probe.subject + 1, sent_at: now };
+            let next = Probe {
+                subject: self.probe.subject + 1,
+                sent_at: now,
+            };
             eventually("an old key is free for another request", async || {
-                self.send_probe(lender, next).await.map_err(|status| status.to_string())
+                self.send_probe(lender, next)
+                    .await
+                    .map_err(|status| status.to_string())
             })
             .await;
             self.probe = next;
@@ -68,16 +84,26 @@ impl Driver<'_> {
 
     async fn send_probe(&self, lender: Lender, probe: Probe) -> tonic::Result<v1::PublishResponse> {
         let request = raising(flag(tag(probe.subject), Severity::Low));
-        let request = v1::RaiseFlagsRequest { idempotency_key: "probe".to_owned(), ..request };
+        let request = v1::RaiseFlagsRequest {
+            idempotency_key: "probe".to_owned(),
+            ..request
+        };
         self.write(lender, request).await
     }
 
     /// When the journal's first entry, or its first from `since` on, was written.
     async fn oldest_entry(&self, lender: Lender, since: Option<i64>) -> tonic::Result<Option<i64>> {
         let since = since.map(timestamp);
-        let request = v1::WatchJournalRequest { since, until_now: true, ..Default::default() };
+        let request = v1::WatchJournalRequest {
+            since,
+            until_now: true,
+            ..Default::default()
+        };
         let mut operator = OperatorClient::new(self.channel(lender));
         let mut entries = operator.watch_journal(request).await?.into_inner();
-        Ok(entries.message().await?.map(|entry| time(entry.recorded_at)))
+        Ok(entries
+            .message()
+            .await?
+            .map(|entry| time(entry.recorded_at)))
     }
 }

@@ -42,8 +42,14 @@ impl Driver<'_> {
         lender: Lender,
         proposal: &Proposal,
     ) -> tonic::Result<v1::CharterReview> {
-        let request = v1::ReviewCharterRequest { document: proposal.document.clone() };
-        let mut stream = self.governance(lender).review_charter(request).await?.into_inner();
+        let request = v1::ReviewCharterRequest {
+            document: proposal.document.clone(),
+        };
+        let mut stream = self
+            .governance(lender)
+            .review_charter(request)
+            .await?
+            .into_inner();
         let mut review = None;
         while let Some(part) = stream.message().await? {
             review = part.review;
@@ -58,8 +64,13 @@ impl Driver<'_> {
         times: [i64; 3],
     ) -> tonic::Result<Vec<ReviewForecast>> {
         let state = async || {
-            let found = self.platform(lender).lookup(self.lookup_request(lender)).await?;
-            let v1::LookupResponse { applicants, cursor, .. } = found.into_inner();
+            let found = self
+                .platform(lender)
+                .lookup(self.lookup_request(lender))
+                .await?;
+            let v1::LookupResponse {
+                applicants, cursor, ..
+            } = found.into_inner();
             let status = self.cluster.status(lender).await?;
             let audited = self.audit_log(lender).await?.len();
             tonic::Result::<_>::Ok((
@@ -77,13 +88,24 @@ impl Driver<'_> {
 
         let effects = [review.now, review.effective, review.after_notice];
         let mut forecasts = Vec::new();
-        for (at, effect) in times.into_iter().zip(effects.map(Option::unwrap_or_default)) {
+        for (at, effect) in times
+            .into_iter()
+            .zip(effects.map(Option::unwrap_or_default))
+        {
             // There is no brake, manual confirmation or hysteresis.
-            let got = (time(effect.at), [effect.braked, effect.unconfirmed, effect.kept].concat());
+            let got = (
+                time(effect.at),
+                [effect.braked, effect.unconfirmed, effect.kept].concat(),
+            );
             let what = format!("(time, exceptions) in the review at {lender:?}");
             self.compare(Check::CharterReview, what, &got, &(at, Vec::new()));
             let without = self.measures_at(lender, at).await?;
-            forecasts.push(ReviewForecast { lender, at, moves: effect.moves, without });
+            forecasts.push(ReviewForecast {
+                lender,
+                at,
+                moves: effect.moves,
+                without,
+            });
         }
         Ok(forecasts)
     }
@@ -92,7 +114,12 @@ impl Driver<'_> {
         let (at, mut measures) = (Some(timestamp(at)), Vec::new());
         for person in PEOPLE {
             let (subject, borrower) = self.subject_or_borrower(lender, person);
-            let request = v1::ExplainRequest { subject, borrower, at, ..Default::default() };
+            let request = v1::ExplainRequest {
+                subject,
+                borrower,
+                at,
+                ..Default::default()
+            };
             let explanation = self.platform(lender).explain(request).await?.into_inner();
             measures.push(explanation.decision.unwrap_or_default().apply());
         }
@@ -100,21 +127,48 @@ impl Driver<'_> {
     }
 
     async fn check_forecast(&self, forecast: &ReviewForecast) -> tonic::Result<()> {
-        let ReviewForecast { lender, at, ref moves, ref without } = *forecast;
-        let found = self.platform(lender).lookup(self.lookup_request(lender)).await?.into_inner();
+        let ReviewForecast {
+            lender,
+            at,
+            ref moves,
+            ref without,
+        } = *forecast;
+        let found = self
+            .platform(lender)
+            .lookup(self.lookup_request(lender))
+            .await?
+            .into_inner();
         let actual: BTreeSet<_> = PEOPLE
             .into_iter()
             .filter(|it| self.is_customer(lender, *it))
-            .map(|it| (it.reference(), without[it as usize], found.applicants[it as usize].apply()))
+            .map(|it| {
+                (
+                    it.reference(),
+                    without[it as usize],
+                    found.applicants[it as usize].apply(),
+                )
+            })
             .filter(|(_, from, to)| from != to)
             .collect();
         let named: BTreeSet<_> = moves
             .iter()
-            .flat_map(|it| it.examples.iter().map(move |who| (who.as_str(), it.from(), it.to())))
+            .flat_map(|it| {
+                it.examples
+                    .iter()
+                    .map(move |who| (who.as_str(), it.from(), it.to()))
+            })
             .collect();
         let counted: u64 = moves.iter().map(|it| it.count).sum();
-        let what = format!("the review at {lender:?} for {} s later", at - self.model.now);
-        self.compare(Check::CharterReview, what, &(counted, named), &(actual.len() as u64, actual));
+        let what = format!(
+            "the review at {lender:?} for {} s later",
+            at - self.model.now
+        );
+        self.compare(
+            Check::CharterReview,
+            what,
+            &(counted, named),
+            &(actual.len() as u64, actual),
+        );
         Ok(())
     }
 }

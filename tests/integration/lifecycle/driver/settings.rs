@@ -17,17 +17,31 @@ impl Driver<'_> {
     /// Restarts a node with the settings that it has in the model.
     pub(super) async fn change_settings(&mut self, lender: Lender) -> tonic::Result<()> {
         let settings = [
-            (&self.model.renewing, format!("loans.renew_every = '{RENEW_EVERY}s'\n")),
-            (&self.model.requiring_maps, "imports.require_map = true\n".to_owned()),
+            (
+                &self.model.renewing,
+                format!("loans.renew_every = '{RENEW_EVERY}s'\n"),
+            ),
+            (
+                &self.model.requiring_maps,
+                "imports.require_map = true\n".to_owned(),
+            ),
         ];
-        let settings = settings.into_iter().filter(|it| it.0.contains(&lender)).map(|it| it.1);
+        let settings = settings
+            .into_iter()
+            .filter(|it| it.0.contains(&lender))
+            .map(|it| it.1);
         let before = self.states(&loans_of(lender)).await?;
         self.cluster.restart_with(lender, settings.collect()).await;
         if self.op == Op::RenewAlways(lender) {
             self.check_unpacking(lender).await?;
         }
         let after = self.states(&loans_of(lender)).await?;
-        self.compare(Check::Loans, format!("the loan states at {lender:?}"), &after, &before);
+        self.compare(
+            Check::Loans,
+            format!("the loan states at {lender:?}"),
+            &after,
+            &before,
+        );
         Ok(())
     }
 
@@ -35,17 +49,26 @@ impl Driver<'_> {
     async fn check_unpacking(&mut self, lender: Lender) -> tonic::Result<()> {
         // Loans are scanned when the clock ticks.
         self.cluster.settle(self.model.now + 1).await?;
-        let Some((loan, run)) = self.before.packed_run(lender) else { return Ok(()) };
-        eventually("the loans are unpacked", async || match self.cluster.log(lender) {
-            Some(log) if !log.contains("all loan states are unpacked") => Err(log),
-            _ => Ok(()),
+        let Some((loan, run)) = self.before.packed_run(lender) else {
+            return Ok(());
+        };
+        eventually("the loans are unpacked", async || {
+            match self.cluster.log(lender) {
+                Some(log) if !log.contains("all loan states are unpacked") => Err(log),
+                _ => Ok(()),
+            }
         })
         .await;
         let states = self.states(&[loan]).await?.into_iter().flat_map(|it| it.1);
         let got = states.map(|it| (time(it.as_of), (it.status(), it.days_overdue)));
         let got: Vec<_> = got.filter(|it| it.0 >= run[0].as_of).collect();
         let expected = run.map(|it| (it.as_of, status_fields(it.status))).to_vec();
-        self.compare(Check::Loans, format!("the unpacked states of {loan:?}"), &got, &expected);
+        self.compare(
+            Check::Loans,
+            format!("the unpacked states of {loan:?}"),
+            &got,
+            &expected,
+        );
         Ok(())
     }
 
@@ -53,11 +76,16 @@ impl Driver<'_> {
         let loans = loans_of(lender);
         let row = |loan: &Loan| {
             let borrower = self.model.borrower(*loan).documents(Spelling::Canonical)[0].1;
-            let status = if self.model.account(*loan).flag.is_some() { "结清" } else { "核销" };
+            let status = if self.model.account(*loan).flag.is_some() {
+                "结清"
+            } else {
+                "核销"
+            };
             format!("{},{borrower},{status}", loan.number())
         };
         let rows = loans.iter().map(row).collect::<Vec<_>>().join("\n");
-        self.cluster.write("guessed.csv", format!("借据号,身份证号,贷款状态\n{rows}\n"));
+        self.cluster
+            .write("guessed.csv", format!("借据号,身份证号,贷款状态\n{rows}\n"));
         let stored = async || {
             tonic::Result::<_>::Ok((
                 self.states(&loans).await?,
@@ -74,7 +102,12 @@ impl Driver<'_> {
             result => result.map(|_| Answer::Done)?,
         };
         self.check_start_is_refused(lender).await;
-        self.compare(Check::Loans, "the loan states and imports", &stored().await?, &before);
+        self.compare(
+            Check::Loans,
+            "the loan states and imports",
+            &stored().await?,
+            &before,
+        );
         Ok(answer)
     }
 
@@ -88,22 +121,43 @@ impl Driver<'_> {
             changes: 1,
             ..Default::default()
         });
-        let request =
-            v1::StartImportRequest { file, items_root: vec![1; 32], ..Default::default() };
-        let started = ImportsClient::new(self.cluster.channel(lender)).start_import(request).await;
+        let request = v1::StartImportRequest {
+            file,
+            items_root: vec![1; 32],
+            ..Default::default()
+        };
+        let started = ImportsClient::new(self.cluster.channel(lender))
+            .start_import(request)
+            .await;
         let got = started.err().as_ref().map(cause);
-        self.compare(Check::Answer, "the refusal", &got.as_deref(), &Some("IMPORT_REFUSED"));
+        self.compare(
+            Check::Answer,
+            "the refusal",
+            &got.as_deref(),
+            &Some("IMPORT_REFUSED"),
+        );
     }
 
     /// The number and all states of each of one lender's loans that its node knows.
     async fn states(&self, loans: &[Loan]) -> tonic::Result<Vec<(String, Vec<v1::LoanState>)>> {
-        let request = v1::GetLoansRequest { loans: loans.iter().map(|it| it.number()).collect() };
-        let response = LoansClient::new(self.channel(loans[0].0)).get_loans(request).await?;
-        Ok(response.into_inner().loans.into_iter().map(|it| (it.loan, it.history)).collect())
+        let request = v1::GetLoansRequest {
+            loans: loans.iter().map(|it| it.number()).collect(),
+        };
+        let response = LoansClient::new(self.channel(loans[0].0))
+            .get_loans(request)
+            .await?;
+        Ok(response
+            .into_inner()
+            .loans
+            .into_iter()
+            .map(|it| (it.loan, it.history))
+            .collect())
     }
 }
 
 /// Every loan that a lender can have.
 fn loans_of(lender: Lender) -> Vec<Loan> {
-    PEOPLE.map(|person| [1, 2, 3].map(|number| Loan(lender, person, number))).concat()
+    PEOPLE
+        .map(|person| [1, 2, 3].map(|number| Loan(lender, person, number)))
+        .concat()
 }

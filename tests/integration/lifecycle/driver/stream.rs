@@ -36,8 +36,15 @@ impl Driver<'_> {
         person: Person,
     ) -> tonic::Result<()> {
         let subjects = vec![self.document(lender, person).subject()];
-        let request = v1::WatchDecisionsRequest { subjects, ..Default::default() };
-        let mut stream = self.platform(lender).watch_decisions(request).await?.into_inner();
+        let request = v1::WatchDecisionsRequest {
+            subjects,
+            ..Default::default()
+        };
+        let mut stream = self
+            .platform(lender)
+            .watch_decisions(request)
+            .await?
+            .into_inner();
         let mut got = Measure::None;
         while let Some(Kind::State(state)) = stream.message().await?.and_then(|it| it.kind) {
             got = got.max(state.apply());
@@ -48,27 +55,45 @@ impl Driver<'_> {
     }
 
     pub(super) async fn check_stream(&mut self, lender: Lender) -> tonic::Result<()> {
-        let customers: Vec<_> =
-            PEOPLE.into_iter().filter(|it| self.is_customer(lender, *it)).collect();
+        let customers: Vec<_> = PEOPLE
+            .into_iter()
+            .filter(|it| self.is_customer(lender, *it))
+            .collect();
         if customers.is_empty() {
             return Ok(());
         }
         let mut follower = self.followers.remove(&lender).unwrap_or_default();
         if follower.cursor.is_empty() {
-            let identifiers =
-                vec![v1::Subject { by: Some(v1::subject::By::Tag(SENTINEL_TAG.into())) }];
+            let identifiers = vec![v1::Subject {
+                by: Some(v1::subject::By::Tag(SENTINEL_TAG.into())),
+            }];
             let reference = SENTINEL.to_owned();
             self.add_customer(
                 lender,
-                v1::Customer { reference, identifiers, group: String::new() },
+                v1::Customer {
+                    reference,
+                    identifiers,
+                    group: String::new(),
+                },
             )
             .await?;
         }
-        soon("the stream catches up", self.catch_up(lender, &mut follower)).await?;
+        soon(
+            "the stream catches up",
+            self.catch_up(lender, &mut follower),
+        )
+        .await?;
         for person in customers {
-            let (got, expected) =
-                (follower.measure(person.reference()), self.applied[&(lender, person)]);
-            self.compare(Check::Stream, format!("{person:?} at {lender:?}"), &got, &expected);
+            let (got, expected) = (
+                follower.measure(person.reference()),
+                self.applied[&(lender, person)],
+            );
+            self.compare(
+                Check::Stream,
+                format!("{person:?} at {lender:?}"),
+                &got,
+                &expected,
+            );
         }
         self.followers.insert(lender, follower);
         Ok(())
@@ -96,7 +121,11 @@ impl Driver<'_> {
             early_warnings: true,
             ..Default::default()
         };
-        let mut stream = self.platform(lender).watch_decisions(request).await?.into_inner();
+        let mut stream = self
+            .platform(lender)
+            .watch_decisions(request)
+            .await?
+            .into_inner();
         while follower.cursor.is_empty() || follower.measure(SENTINEL) != marker {
             let message = stream.message().await?.expect("a watch has no end");
             let customers = match message.kind {
@@ -104,7 +133,11 @@ impl Driver<'_> {
                 Some(Kind::Event(event)) => event.customers,
                 _ => Vec::new(),
             };
-            follower.measures.extend(customers.iter().map(|it| (it.reference.clone(), it.apply())));
+            follower.measures.extend(
+                customers
+                    .iter()
+                    .map(|it| (it.reference.clone(), it.apply())),
+            );
             follower.cursor = message.cursor;
         }
         Ok(())

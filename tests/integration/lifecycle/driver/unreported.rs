@@ -27,7 +27,9 @@ impl Driver<'_> {
         };
         let status = eventually("the arrears are scanned", async || {
             let mut operator = OperatorClient::new(self.channel(lender));
-            let response = operator.get_reporting_status(v1::GetReportingStatusRequest {}).await;
+            let response = operator
+                .get_reporting_status(v1::GetReportingStatusRequest {})
+                .await;
             let status = response.map_err(|it| it.to_string())?.into_inner().status;
             status
                 .filter(|it| time(it.checked_at) >= self.model.now)
@@ -35,18 +37,30 @@ impl Driver<'_> {
         })
         .await;
         let mut reports = ReportsClient::new(self.channel(lender));
-        let parts =
-            all(reports.export_stale_loans(v1::ExportStaleLoansRequest::default()).await?).await?;
+        let parts = all(reports
+            .export_stale_loans(v1::ExportStaleLoansRequest::default())
+            .await?)
+        .await?;
         let stale: Vec<_> = parts.into_iter().flat_map(|it| it.stale_loans).collect();
         let what = format!("the number of stale loans at {lender:?}");
-        self.compare(Check::UnreportedArrears, what, &status.stale_loans, &(stale.len() as u64));
+        self.compare(
+            Check::UnreportedArrears,
+            what,
+            &status.stale_loans,
+            &(stale.len() as u64),
+        );
         self.check_stale_loans(lender, &stale, time(status.checked_at), waited);
         self.check_silent_members(lender, &status, waited);
         Ok(())
     }
 
     fn check_stale_loans(&self, lender: Lender, stale: &[v1::StaleLoan], now: i64, waited: i64) {
-        for (loan, account) in self.model.accounts.iter().filter(|(loan, _)| loan.0 == lender) {
+        for (loan, account) in self
+            .model
+            .accounts
+            .iter()
+            .filter(|(loan, _)| loan.0 == lender)
+        {
             let is_right = if let Some(listed) = stale.iter().find(|it| it.loan == loan.number()) {
                 let observed_at = time(listed.expires_at) - FLAG_LIFE;
                 let has_left_arrears = account.stored().is_some_and(|it| {
@@ -57,15 +71,25 @@ impl Driver<'_> {
                     && !has_left_arrears
                     && (STALE_AFTER..FLAG_LIFE).contains(&(now - observed_at))
             } else {
-                let due = if waited >= MONTHLY_GAP { STALE_AFTER } else { FLAG_LIFE - DAY };
-                !account.flag.zip(account.delivered.last()).is_some_and(|(flag, last)| {
-                    last.as_of == flag.observed_at
-                        && policy::severity(last.status).is_some()
-                        && account.backfilled.iter().all(|it| it.as_of < last.as_of)
-                        && (due..FLAG_LIFE).contains(&(now - flag.observed_at))
-                })
+                let due = if waited >= MONTHLY_GAP {
+                    STALE_AFTER
+                } else {
+                    FLAG_LIFE - DAY
+                };
+                !account
+                    .flag
+                    .zip(account.delivered.last())
+                    .is_some_and(|(flag, last)| {
+                        last.as_of == flag.observed_at
+                            && policy::severity(last.status).is_some()
+                            && account.backfilled.iter().all(|it| it.as_of < last.as_of)
+                            && (due..FLAG_LIFE).contains(&(now - flag.observed_at))
+                    })
             };
-            let what = format!("whether {stale:?} is right about {loan:?} with {:?}", account.flag);
+            let what = format!(
+                "whether {stale:?} is right about {loan:?} with {:?}",
+                account.flag
+            );
             self.compare(Check::UnreportedArrears, what, &is_right, &true);
         }
     }
@@ -73,8 +97,15 @@ impl Driver<'_> {
     fn check_silent_members(&self, lender: Lender, status: &v1::ReportingStatus, waited: i64) {
         let now = time(status.checked_at);
         for member in LENDERS {
-            let accounts = self.model.accounts.iter().filter(|(loan, _)| loan.0 == member);
-            let latest = accounts.filter_map(|(_, it)| it.flag).map(|it| it.observed_at).max();
+            let accounts = self
+                .model
+                .accounts
+                .iter()
+                .filter(|(loan, _)| loan.0 == member);
+            let latest = accounts
+                .filter_map(|(_, it)| it.flag)
+                .map(|it| it.observed_at)
+                .max();
             let named = if member == lender {
                 status.own_silence.as_slice()
             } else {

@@ -14,7 +14,11 @@ impl Driver<'_> {
         &self,
         lender: Lender,
     ) -> tonic::Result<Vec<v1::ApplicantDecision>> {
-        let full = self.platform(lender).lookup(self.lookup_request(lender)).await?.into_inner();
+        let full = self
+            .platform(lender)
+            .lookup(self.lookup_request(lender))
+            .await?
+            .into_inner();
         if (lender == Lender::Acme || self.op.is_maintenance()) && !self.cluster.target.is_c1959f6 {
             self.check_brief(lender, &full.applicants).await?;
         }
@@ -43,19 +47,35 @@ impl Driver<'_> {
         full: &[v1::ApplicantDecision],
     ) -> tonic::Result<()> {
         let (mut platform, request) = (self.platform(lender), self.lookup_request(lender));
-        let short = v1::LookupRequest { attributes: false, ..request.clone() };
+        let short = v1::LookupRequest {
+            attributes: false,
+            ..request.clone()
+        };
         let short = if lender == Lender::Bolt {
-            let question = v1::StreamLookupRequest { id: 1, lookup: Some(short) };
-            let mut answers =
-                platform.stream_lookup(tokio_stream::once(question)).await?.into_inner();
-            answers.message().await?.and_then(|it| it.answer).unwrap_or_default().applicants
+            let question = v1::StreamLookupRequest {
+                id: 1,
+                lookup: Some(short),
+            };
+            let mut answers = platform
+                .stream_lookup(tokio_stream::once(question))
+                .await?
+                .into_inner();
+            answers
+                .message()
+                .await?
+                .and_then(|it| it.answer)
+                .unwrap_or_default()
+                .applicants
         } else {
             platform.lookup(short).await?.into_inner().applicants
         };
         let without_attributes = |answers: &[v1::ApplicantDecision]| -> Vec<_> {
             answers
                 .iter()
-                .map(|it| v1::ApplicantDecision { attributes: None, ..it.clone() })
+                .map(|it| v1::ApplicantDecision {
+                    attributes: None,
+                    ..it.clone()
+                })
                 .collect()
         };
         let mut expected = without_attributes(full);
@@ -79,7 +99,10 @@ impl Driver<'_> {
         full: &[v1::ApplicantDecision],
     ) -> tonic::Result<()> {
         let (mut platform, request) = (self.platform(lender), self.lookup_request(lender));
-        let brief = v1::LookupRequest { brief: true, ..request.clone() };
+        let brief = v1::LookupRequest {
+            brief: true,
+            ..request.clone()
+        };
         let brief = platform.lookup(brief).await?.into_inner();
         let mut expected = abridged(full.to_vec());
         if brief.applicants != expected {
@@ -89,7 +112,11 @@ impl Driver<'_> {
         let what = format!("a brief look-up at {lender:?}");
         self.compare(Check::BriefLookup, &what, &brief.applicants, &expected);
         let freshness = brief.freshness.unwrap_or_default();
-        let got = (brief.cursor.as_str(), freshness.as_of, freshness.readiness.is_some());
+        let got = (
+            brief.cursor.as_str(),
+            freshness.as_of,
+            freshness.readiness.is_some(),
+        );
         let what = format!("(cursor, time, has readiness) of {what}");
         self.compare(Check::BriefLookup, what, &got, &("", None, true));
         Ok(())
@@ -144,7 +171,11 @@ impl Driver<'_> {
         let (got, expected) = (decision.apply(), self.model.applied(lender, person));
         if !expected.contains(&got) {
             let repaid = got > *expected.end() && self.model.has_repaid(person);
-            let property = if repaid { Property::RepaidIsUnrestricted } else { self.property() };
+            let property = if repaid {
+                Property::RepaidIsUnrestricted
+            } else {
+                self.property()
+            };
             self.fail(
                 property,
                 Check::Lookup,
@@ -159,7 +190,10 @@ impl Driver<'_> {
             &self.model.is_protected(person),
         );
         // This also holds where the model allows a range.
-        let before = self.applied.insert((lender, person), got).unwrap_or_default();
+        let before = self
+            .applied
+            .insert((lender, person), got)
+            .unwrap_or_default();
         if self.op.is_maintenance() || matches!(self.op, Op::Retry(..) | Op::Respell(..)) {
             self.compare(Check::Lookup, &who, &got, &before);
         }
@@ -169,28 +203,59 @@ impl Driver<'_> {
     async fn check_explanation(&self, lender: Lender, person: Person) -> tonic::Result<()> {
         let who = format!("{person:?} at {lender:?}");
         let (subject, borrower) = self.subject_or_borrower(lender, person);
-        let request = v1::ExplainRequest { subject, borrower, ..Default::default() };
+        let request = v1::ExplainRequest {
+            subject,
+            borrower,
+            ..Default::default()
+        };
         let explanation = self.platform(lender).explain(request).await?.into_inner();
         let measure = explanation.decision.unwrap_or_default().apply();
-        self.compare(Check::Explanation, &who, &measure, &self.applied[&(lender, person)]);
+        self.compare(
+            Check::Explanation,
+            &who,
+            &measure,
+            &self.applied[&(lender, person)],
+        );
         if self.model.uses_counter() {
             let got = (explanation.counts, explanation.activities.len());
-            self.compare(Check::Privacy, format!("(counts, rules) of {who}"), &got, &(None, 0));
+            self.compare(
+                Check::Privacy,
+                format!("(counts, rules) of {who}"),
+                &got,
+                &(None, 0),
+            );
         } else {
             self.check_counts(&who, person, explanation.counts);
         }
 
-        let flags = explanation.flags.iter().filter(|flag| counts_as_arrears(flag));
-        let mut got: Vec<_> = flags.map(|flag| (flag.issuer.as_str(), flag.severity())).collect();
-        let mut expected: Vec<_> =
-            self.model.flags(person).map(|(loan, flag)| (loan.0.name(), flag.severity)).collect();
+        let flags = explanation
+            .flags
+            .iter()
+            .filter(|flag| counts_as_arrears(flag));
+        let mut got: Vec<_> = flags
+            .map(|flag| (flag.issuer.as_str(), flag.severity()))
+            .collect();
+        let mut expected: Vec<_> = self
+            .model
+            .flags(person)
+            .map(|(loan, flag)| (loan.0.name(), flag.severity))
+            .collect();
         got.sort_unstable();
         expected.sort_unstable();
         if self.model.split.contains(&person) {
             // The flags on the old tag are listed too.
-            got = expected.iter().copied().filter(|flag| got.contains(flag)).collect();
+            got = expected
+                .iter()
+                .copied()
+                .filter(|flag| got.contains(flag))
+                .collect();
         }
-        self.compare(Check::Explanation, format!("the flags of {who}"), &got, &expected);
+        self.compare(
+            Check::Explanation,
+            format!("the flags of {who}"),
+            &got,
+            &expected,
+        );
         Ok(())
     }
 
@@ -210,11 +275,18 @@ impl Driver<'_> {
     }
 
     pub(super) fn check_proof(&self, lender: Lender, person: Person) -> tonic::Result<()> {
-        let (options, file) = (self.options(lender, person), format!("{}.proof", self.model.now));
-        self.cluster
-            .cli(lender, &format!("decision export {options} --names-lenders --out {file}"))?;
-        let verdict =
-            self.cluster.cli(lender, &format!("decision verify {file} --charter charter.toml"))?;
+        let (options, file) = (
+            self.options(lender, person),
+            format!("{}.proof", self.model.now),
+        );
+        self.cluster.cli(
+            lender,
+            &format!("decision export {options} --names-lenders --out {file}"),
+        )?;
+        let verdict = self.cluster.cli(
+            lender,
+            &format!("decision verify {file} --charter charter.toml"),
+        )?;
         let got = verdict["effective"]
             .as_str()
             .and_then(|it| Measure::from_str_name(&format!("MEASURE_{it}")));
@@ -247,7 +319,12 @@ impl Driver<'_> {
         }
         let missing = self.cluster.status(lender).await?.missing_old_peppers;
         if !self.cluster.target.is_c1959f6 {
-            self.compare(Check::MissingPepper, "the epochs in the status", &missing, &vec![1]);
+            self.compare(
+                Check::MissingPepper,
+                "the epochs in the status",
+                &missing,
+                &vec![1],
+            );
         }
         Ok(())
     }

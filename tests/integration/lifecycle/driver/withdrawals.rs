@@ -23,13 +23,19 @@ impl Driver<'_> {
             ..Default::default()
         };
         self.write(loan.0, request(WithdrawCause::Repaid)).await?;
-        Ok(answer_of(&self.write(loan.0, request(WithdrawCause::Error)).await?))
+        Ok(answer_of(
+            &self.write(loan.0, request(WithdrawCause::Error)).await?,
+        ))
     }
 
     /// The oldest flag goes first and the cures last, so that no flag counts again.
     pub(super) async fn erase(&mut self, loan: Loan) -> tonic::Result<()> {
         let ground = v1::EraseGround::Law.into();
-        let erasing = |statement| v1::EraseRequest { statement, ground, ..Default::default() };
+        let erasing = |statement| v1::EraseRequest {
+            statement,
+            ground,
+            ..Default::default()
+        };
         let mut erased = Vec::new();
         // Erasing a flag erases its copies too.
         while let Some(oldest) = self.flags_of(loan).await?.pop() {
@@ -47,16 +53,29 @@ impl Driver<'_> {
 
     /// A repaid case is not flagged again by a batch from before the repayment.
     async fn check_stale_batch(&mut self, loan: Loan) -> tonic::Result<()> {
-        let Some(flag) = self.before.account(loan).past.last().copied() else { return Ok(()) };
+        let Some(flag) = self.before.account(loan).past.last().copied() else {
+            return Ok(());
+        };
         let delivered = self.model.account(loan).delivered;
-        if let Some(paid) =
-            delivered.last().filter(|it| it.api == Api::Statements && it.status.is_paid())
+        if let Some(paid) = delivered
+            .last()
+            .filter(|it| it.api == Api::Statements && it.status.is_paid())
         {
             // Another time gives it another idempotency key.
-            let stale =
-                Report { as_of: flag.observed_at + 1, status: Status::Overdue(90), ..*paid };
-            let answer = self.derive_statements(loan, stale, timestamp(stale.as_of)).await?;
-            self.compare(Check::Answer, "a stale flag after the erasure", &answer, &Answer::Stale);
+            let stale = Report {
+                as_of: flag.observed_at + 1,
+                status: Status::Overdue(90),
+                ..*paid
+            };
+            let answer = self
+                .derive_statements(loan, stale, timestamp(stale.as_of))
+                .await?;
+            self.compare(
+                Check::Answer,
+                "a stale flag after the erasure",
+                &answer,
+                &Answer::Stale,
+            );
         }
         Ok(())
     }

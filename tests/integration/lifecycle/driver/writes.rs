@@ -16,8 +16,11 @@ use crate::lifecycle::cast::Lender;
 use crate::lifecycle::violation::Check;
 
 /// The driver's writes for which the API has no preview.
-const WITHOUT_PREVIEW: [Method; 3] =
-    [Method::CheckApplication, Method::MarkRemedied, Method::MarkTold];
+const WITHOUT_PREVIEW: [Method; 3] = [
+    Method::CheckApplication,
+    Method::MarkRemedied,
+    Method::MarkTold,
+];
 
 pub(super) type Channel = InterceptedService<tonic::transport::Channel, Caller>;
 
@@ -29,11 +32,17 @@ pub(super) struct Caller {
 
 impl Interceptor for Caller {
     fn call(&mut self, mut request: Request<()>) -> tonic::Result<Request<()>> {
-        let called = request.extensions().get::<GrpcMethod>().expect("generated clients set it");
+        let called = request
+            .extensions()
+            .get::<GrpcMethod>()
+            .expect("generated clients set it");
         let path = format!("/{}/{}", called.service(), called.method());
         let needs_preview = Method::from_path(&path)
             .is_some_and(|it| it.spec().effect == Effect::Write && !WITHOUT_PREVIEW.contains(&it));
-        assert!(self.may_write || !needs_preview, "call {path} through `Driver::write`");
+        assert!(
+            self.may_write || !needs_preview,
+            "call {path} through `Driver::write`"
+        );
         if let Some(token) = &self.token {
             let header = format!("Bearer {token}").parse().expect("a token is ASCII");
             request.metadata_mut().insert("authorization", header);
@@ -64,7 +73,10 @@ impl Driver<'_> {
         request: W,
     ) -> tonic::Result<W::Response> {
         let token = clerk.map(|it| self.cluster.token(lender, it).to_owned());
-        let caller = Caller { token, may_write: true };
+        let caller = Caller {
+            token,
+            may_write: true,
+        };
         let channel = Channel::new(self.cluster.channel(lender), caller);
         let write = Box::pin(Write::send(request.clone(), channel.clone()));
         // A retry gets the first call's answer, whereas a preview ignores the key.
@@ -73,7 +85,8 @@ impl Driver<'_> {
             return write.await;
         }
         let preview = Box::pin(request.clone().preview(channel));
-        self.previewed(lender, &request, preview, write, W::outcome).await
+        self.previewed(lender, &request, preview, write, W::outcome)
+            .await
     }
 
     /// Runs an import after its dry run.
@@ -85,7 +98,8 @@ impl Driver<'_> {
         let dry_run = format!("{command} --dry-run");
         let preview = async { Ok(outcome(&self.cluster.cli(lender, &dry_run)?)) };
         let write = async { self.cluster.cli(lender, command) };
-        self.previewed(lender, &command, preview, write, outcome).await
+        self.previewed(lender, &command, preview, write, outcome)
+            .await
     }
 
     /// Awaits `preview` and then `write`. They must have the same outcome, or fail for the same reason.
@@ -120,11 +134,18 @@ impl Driver<'_> {
         if let Ok(expected) = &mut expected {
             if got.as_ref().is_err_and(|it| it == "APPROVAL_PENDING") {
                 // A request for approval stores its effect, without outcomes or case numbers.
-                let stored = self.pending(lender).await?.pop().and_then(|it| it.requested_effect);
+                let stored = self
+                    .pending(lender)
+                    .await?
+                    .pop()
+                    .and_then(|it| it.requested_effect);
                 got = Ok(Outcome::new([], Some(stored.unwrap_or_default())));
                 expected.items.clear();
                 if let Some(effect) = &mut expected.effect {
-                    effect.warnings.iter_mut().for_each(v1::EffectWarning::remove_cases);
+                    effect
+                        .warnings
+                        .iter_mut()
+                        .for_each(v1::EffectWarning::remove_cases);
                 }
             }
             if let Ok(got) = &mut got {
@@ -154,5 +175,7 @@ impl Driver<'_> {
 
 /// The reason of an API error, or the text of any other.
 pub(super) fn cause(status: &Status) -> String {
-    status.get_details_error_info().map_or_else(|| status.to_string(), |it| it.reason)
+    status
+        .get_details_error_info()
+        .map_or_else(|| status.to_string(), |it| it.reason)
 }

@@ -13,8 +13,10 @@ use crate::lifecycle::model::Model;
 /// A seed's history with a counter, its outages, and disputes of the phone. Odd seeds have only the
 /// operations that can change a count, and every fourth of those begins in the feeds.
 pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
-    let runner =
-        &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(seed), ..Config::default() });
+    let runner = &mut TestRunner::new(Config {
+        rng_seed: RngSeed::Fixed(seed),
+        ..Config::default()
+    });
     let outcome = select(&[Outcome::Upheld, Outcome::Rejected, Outcome::Corrected]);
     let extra = proptest::option::weighted(
         0.4,
@@ -26,8 +28,13 @@ pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> V
     );
     // Episodes rarely change a count, and displace operations that do.
     let wanted = |op| wanted(op) && (seed.is_multiple_of(4) || !marks_episode(op));
-    let random = generate(seed, |op| wanted(op) && (seed.is_multiple_of(2) || affects_counts(op)));
-    let random = random.into_iter().flat_map(|op| [Some(op), draw(&extra, runner)]).flatten();
+    let random = generate(seed, |op| {
+        wanted(op) && (seed.is_multiple_of(2) || affects_counts(op))
+    });
+    let random = random
+        .into_iter()
+        .flat_map(|op| [Some(op), draw(&extra, runner)])
+        .flatten();
     let (mut model, mut ops) = (Model::default(), Vec::new());
     let mut planned: Vec<Op> = random.chain([Op::StartCounter]).collect();
     if seed % 8 == 7 {
@@ -45,7 +52,12 @@ pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> V
         }
     }
     for op in planned {
-        for op in model.needs_counter(op).then_some(Op::StartCounter).into_iter().chain([op]) {
+        for op in model
+            .needs_counter(op)
+            .then_some(Op::StartCounter)
+            .into_iter()
+            .chain([op])
+        {
             if model.allows(op) {
                 model.apply(op);
                 ops.push(op);
@@ -56,7 +68,8 @@ pub(crate) fn generate_with_counter(seed: u64, wanted: impl Fn(Op) -> bool) -> V
 }
 
 fn affects_counts(op: Op) -> bool {
-    op.loan().is_some_and(crate::lifecycle::cast::Loan::is_shared)
+    op.loan()
+        .is_some_and(crate::lifecycle::cast::Loan::is_shared)
         || matches!(
             op,
             Op::Apply(..)

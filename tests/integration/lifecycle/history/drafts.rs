@@ -17,7 +17,10 @@ const SINGLE_NODES: [Lender; 2] = [Lender::Bolt, Lender::Coil];
 /// Adds a vote to every fourth history, and ends the next with a removal. Neither displaces an operation.
 pub(crate) fn add_drafts(seed: u64, ops: Vec<Op>) -> Vec<Op> {
     let rng_seed = RngSeed::Fixed((!seed).rotate_left(16));
-    let runner = &mut TestRunner::new(Config { rng_seed, ..Config::default() });
+    let runner = &mut TestRunner::new(Config {
+        rng_seed,
+        ..Config::default()
+    });
     let extend: fn(&[Op], &mut TestRunner) -> Vec<Op> = match seed % 4 {
         0 => with_vote,
         1 => with_removal,
@@ -31,8 +34,11 @@ pub(crate) fn add_drafts(seed: u64, ops: Vec<Op>) -> Vec<Op> {
 
 fn with_vote(ops: &[Op], runner: &mut TestRunner) -> Vec<Op> {
     let start = draw(&(ops.len() / 4..=ops.len() / 2), runner);
-    let (proposer, mut model, mut all) =
-        (draw(&select(&LENDERS), runner), Model::default(), Vec::new());
+    let (proposer, mut model, mut all) = (
+        draw(&select(&LENDERS), runner),
+        Model::default(),
+        Vec::new(),
+    );
     let mut steps = vote(proposer, runner).into_iter();
     let mut has_customer = false;
     for (place, op) in ops.iter().enumerate() {
@@ -53,24 +59,49 @@ fn with_vote(ops: &[Op], runner: &mut TestRunner) -> Vec<Op> {
 }
 
 fn vote(proposer: Lender, runner: &mut TestRunner) -> Vec<Op> {
-    let (own, rival) = (|step| Op::Draft(proposer, step), |step| Op::Draft(proposer.buyer(), step));
-    let (voter, restored) = (draw(&select(&LENDERS), runner), draw(&select(&SINGLE_NODES), runner));
-    let outages =
-        vec![Op::Restart(proposer), Op::Restart(voter), Op::Restore(restored, Machine::New)];
+    let (own, rival) = (
+        |step| Op::Draft(proposer, step),
+        |step| Op::Draft(proposer.buyer(), step),
+    );
+    let (voter, restored) = (
+        draw(&select(&LENDERS), runner),
+        draw(&select(&SINGLE_NODES), runner),
+    );
+    let outages = vec![
+        Op::Restart(proposer),
+        Op::Restart(voter),
+        Op::Restore(restored, Machine::New),
+    ];
     let last_vote = own(VoteBy(voter.buyer()));
     let endings = vec![
         vec![last_vote, own(Adopt)],
-        vec![rival(Publish(Usual)), last_vote, own(Adopt), rival(AdoptOvertaken)],
+        vec![
+            rival(Publish(Usual)),
+            last_vote,
+            own(Adopt),
+            rival(AdoptOvertaken),
+        ],
         vec![rival(Supersede), own(AdoptOvertaken)],
         vec![own(Withdraw)],
     ];
-    let mut steps = vec![own(Publish(Strict)), own(VoteBy(voter)), draw(&select(outages), runner)];
+    let mut steps = vec![
+        own(Publish(Strict)),
+        own(VoteBy(voter)),
+        draw(&select(outages), runner),
+    ];
     steps.extend(draw(&select(endings), runner));
     steps
 }
 
 fn with_removal(ops: &[Op], runner: &mut TestRunner) -> Vec<Op> {
-    let loan = Loan(draw(&select(&SINGLE_NODES), runner), Person::Ann, draw(&(1..=2_u8), runner));
-    let ending = [Op::Report(loan, Status::Overdue(90)), Op::RepayTrustee(loan)];
+    let loan = Loan(
+        draw(&select(&SINGLE_NODES), runner),
+        Person::Ann,
+        draw(&(1..=2_u8), runner),
+    );
+    let ending = [
+        Op::Report(loan, Status::Overdue(90)),
+        Op::RepayTrustee(loan),
+    ];
     ops.iter().copied().chain(ending).collect()
 }

@@ -12,8 +12,10 @@ use crate::lifecycle::model::{Api, Model, policy};
 
 /// Adds an episode after some loan reports of arrears, if `wanted` accepts all of its operations.
 pub(super) fn add_episodes(seed: u64, ops: &[Op], wanted: impl Fn(Op) -> bool) -> Vec<Op> {
-    let runner =
-        &mut TestRunner::new(Config { rng_seed: RngSeed::Fixed(!seed), ..Config::default() });
+    let runner = &mut TestRunner::new(Config {
+        rng_seed: RngSeed::Fixed(!seed),
+        ..Config::default()
+    });
     let mut all = Vec::new();
     for op in ops {
         all.push(*op);
@@ -42,7 +44,10 @@ pub(super) fn add_upheld_repayment(ops: &mut Vec<Op>, wanted: impl Fn(Op) -> boo
         model.api(loan.0) == Api::Reports && model.allows(claim) && wanted(claim)
     });
     if let Some(loan) = loan {
-        ops.extend([Op::ClaimRepaid(loan, loan.0.buyer()), Op::Resolve(loan, Outcome::Upheld)]);
+        ops.extend([
+            Op::ClaimRepaid(loan, loan.0.buyer()),
+            Op::Resolve(loan, Outcome::Upheld),
+        ]);
         ops.extend([Current, Overdue(30), Current, WrittenOff].map(|it| Op::Report(loan, it)));
     }
 }
@@ -54,7 +59,16 @@ pub(super) fn marks_episode(op: Op) -> bool {
 
 fn any_episode(loan: Loan) -> impl Strategy<Value = Vec<Op>> {
     let (lender, daily) = (loan.0, Op::NextDay(loan));
-    let status = || select(&[Current, Settled, Overdue(1), Overdue(60), Overdue(90), WrittenOff]);
+    let status = || {
+        select(&[
+            Current,
+            Settled,
+            Overdue(1),
+            Overdue(60),
+            Overdue(90),
+            WrittenOff,
+        ])
+    };
     let change = prop_oneof![3 => status().prop_map(Change::To), 1 => Just(Change::OtherBorrower)];
     let time = select(&[TimeOfDay::Earlier, TimeOfDay::Later]);
     let correct = || status().prop_map(move |it| Op::Correct(loan, Change::To(it)));
@@ -64,7 +78,10 @@ fn any_episode(loan: Loan) -> impl Strategy<Value = Vec<Op>> {
         1 => select(&[Current, Overdue(1), InError]).prop_map(move |it| Op::CorrectPast(loan, 0, it)),
     ];
     let lost = (
-        prop_oneof![Just(daily), status().prop_map(move |it| Op::Report(loan, it))],
+        prop_oneof![
+            Just(daily),
+            status().prop_map(move |it| Op::Report(loan, it))
+        ],
         prop_oneof![1 => Just(daily), 2 => correct(), 3 => Just(Op::Erase(loan))],
         select(&[Machine::Same, Machine::New]),
     );

@@ -241,7 +241,10 @@ pub(crate) enum Op {
 impl Op {
     /// The name of the variant.
     pub(crate) fn kind(self) -> String {
-        format!("{self:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
+        format!("{self:?}")
+            .chars()
+            .take_while(char::is_ascii_alphanumeric)
+            .collect()
     }
 
     /// The loan that it concerns.

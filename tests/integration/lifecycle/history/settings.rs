@@ -15,7 +15,10 @@ const SHARE: f64 = 0.35;
 /// Adds each change at most once, if `wanted` accepts all of its operations. They displace no others.
 pub(super) fn add_settings(seed: u64, mut ops: Vec<Op>, wanted: impl Fn(Op) -> bool) -> Vec<Op> {
     let rng_seed = RngSeed::Fixed((!seed).rotate_left(32));
-    let runner = &mut TestRunner::new(Config { rng_seed, ..Config::default() });
+    let runner = &mut TestRunner::new(Config {
+        rng_seed,
+        ..Config::default()
+    });
     let changes: [fn(Loan, &mut TestRunner) -> Vec<Op>; 2] = [required_map, repacking];
     for change in changes {
         let places = places(&ops);
@@ -50,12 +53,19 @@ fn places(ops: &[Op]) -> Vec<(usize, Loan)> {
 
 fn required_map(loan: Loan, runner: &mut TestRunner) -> Vec<Op> {
     let status = draw(&select(&[Current, WrittenOff, WrittenOff]), runner);
-    vec![Op::RequireMap(loan.0), Op::ImportGuessed(loan.0), Op::Report(loan, status)]
+    vec![
+        Op::RequireMap(loan.0),
+        Op::ImportGuessed(loan.0),
+        Op::Report(loan, status),
+    ]
 }
 
 /// Packs a run of reports, unpacks it, uses it, and in half of the cases packs it again.
 fn repacking(loan: Loan, runner: &mut TestRunner) -> Vec<Op> {
-    let report = draw(&select(&[1, 60, 90]).prop_map(|it| Op::Report(loan, Overdue(it))), runner);
+    let report = draw(
+        &select(&[1, 60, 90]).prop_map(|it| Op::Report(loan, Overdue(it))),
+        runner,
+    );
     let uses = select(vec![
         report,
         Op::NextDay(loan),

@@ -35,7 +35,11 @@ impl Report {
     /// The flag that it calls for.
     pub(super) fn flag(self) -> Option<Flag> {
         let severity = policy::severity(self.status)?;
-        Some(Flag { borrower: self.borrower, severity, observed_at: self.as_of })
+        Some(Flag {
+            borrower: self.borrower,
+            severity,
+            observed_at: self.as_of,
+        })
     }
 }
 
@@ -94,13 +98,21 @@ pub(crate) struct Account {
 impl Account {
     /// The state that `GetLoans` returns.
     pub(crate) fn stored(&self) -> Option<Report> {
-        self.delivered.last().copied().filter(|report| report.api == Api::Reports)
+        self.delivered
+            .last()
+            .copied()
+            .filter(|report| report.api == Api::Reports)
     }
 
     /// The correction of the stored report, if this change is possible.
     pub(super) fn correction(&self, change: Change) -> Option<Report> {
         let stored = self.stored().filter(|it| self.truth == Some(*it))?;
-        let report = Report { correction: true, new_facts: false, by_phone: false, ..stored };
+        let report = Report {
+            correction: true,
+            new_facts: false,
+            by_phone: false,
+            ..stored
+        };
         match change {
             // Omitting the buyer contradicts nothing.
             Change::To(Status::Sold) if stored.status == Status::SoldToMember => None,
@@ -114,8 +126,10 @@ impl Account {
                 None
             }
             Change::To(status) => (status != stored.status).then_some(Report { status, ..report }),
-            Change::OtherBorrower => (stored.status != Status::InError)
-                .then_some(Report { borrower: stored.borrower.other(), ..report }),
+            Change::OtherBorrower => (stored.status != Status::InError).then_some(Report {
+                borrower: stored.borrower.other(),
+                ..report
+            }),
         }
     }
 
@@ -129,7 +143,8 @@ impl Account {
         self.covered.remove(&wrong.as_of);
         self.truth = Some(correction);
         let severity = policy::severity(correction.status);
-        self.flag.take_if(|it| it.observed_at == wrong.as_of && Some(it.severity) != severity);
+        self.flag
+            .take_if(|it| it.observed_at == wrong.as_of && Some(it.severity) != severity);
         self.past.retain(|it| {
             it.borrower == correction.borrower
                 && (it.observed_at != wrong.as_of || Some(it.severity) == severity)
@@ -139,7 +154,9 @@ impl Account {
             && wrong.status != Status::Sold
             && let Some(previous) = self.delivered.last().copied()
             && now < previous.as_of + policy::FLAG_LIFE
-            && self.flag_of(previous).is_none_or(|it| it.counts_at(now) && self.past.contains(&it))
+            && self
+                .flag_of(previous)
+                .is_none_or(|it| it.counts_at(now) && self.past.contains(&it))
         {
             // A flag that has to be signed again has the date of its own report.
             if self.flag != self.flag_of(previous) {
@@ -151,8 +168,12 @@ impl Account {
     }
 
     pub(super) fn deliver(&mut self, report: Report, is_recent: bool) -> Answer {
-        let later: Vec<Report> =
-            self.delivered.iter().copied().filter(|it| it.as_of > report.as_of).collect();
+        let later: Vec<Report> = self
+            .delivered
+            .iter()
+            .copied()
+            .filter(|it| it.as_of > report.as_of)
+            .collect();
         if self.delivered.contains(&report) {
             let person = report.borrower as usize;
             let was_cleared =
@@ -166,31 +187,45 @@ impl Account {
                 _ => Answer::Repeated,
             };
         }
-        self.delivered.insert(self.delivered.len() - later.len(), report);
+        self.delivered
+            .insert(self.delivered.len() - later.len(), report);
         self.void_before(report);
         if report.api == Api::Reports && !later.is_empty() {
             self.add_late(report);
         }
         // A sale says nothing about arrears, so the last report before it decides the flag.
         let mut corrected = self.replaced.iter().filter(|it| it.as_of > report.as_of);
-        if later.iter().any(|it| it.status != Status::Sold || it.borrower != report.borrower)
+        if later
+            .iter()
+            .any(|it| it.status != Status::Sold || it.borrower != report.borrower)
             || corrected.any(|it| it.borrower != report.borrower)
         {
             return Answer::Stale;
         }
         let answer = self.update_flag(report);
-        if report.api == Api::Reports && !later.is_empty() { Answer::Stale } else { answer }
+        if report.api == Api::Reports && !later.is_empty() {
+            Answer::Stale
+        } else {
+            answer
+        }
     }
 
     pub(super) fn update_flag(&mut self, report: Report) -> Answer {
-        let Report { as_of, status, borrower, .. } = report;
+        let Report {
+            as_of,
+            status,
+            borrower,
+            ..
+        } = report;
         self.flag.take_if(|flag| {
             status.is_paid() || status == Status::SoldToMember || flag.borrower != borrower
         });
         if status == Status::InError {
             self.end_flag();
         }
-        let Some(flag) = self.flag_of(report) else { return Answer::Done };
+        let Some(flag) = self.flag_of(report) else {
+            return Answer::Done;
+        };
         if self.flag == Some(flag) {
             return Answer::Done;
         }
@@ -211,9 +246,14 @@ impl Account {
 
     /// Whether the borrower was right to say that they had paid, and has fallen behind since the answer.
     fn follows_upheld_repayment(&self, report: Report) -> bool {
-        let Some(answered_at) = self.upheld_at[report.borrower as usize] else { return false };
-        let since_answer =
-            || self.delivered.iter().filter(|it| (answered_at..=report.as_of).contains(&it.as_of));
+        let Some(answered_at) = self.upheld_at[report.borrower as usize] else {
+            return false;
+        };
+        let since_answer = || {
+            self.delivered
+                .iter()
+                .filter(|it| (answered_at..=report.as_of).contains(&it.as_of))
+        };
         let began_at = since_answer().rev().find_map(|it| match it.status {
             Status::Current => Some(it.as_of),
             Status::Overdue(days) => Some(it.as_of - i64::from(days) * policy::DAY),

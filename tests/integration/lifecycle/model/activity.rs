@@ -64,11 +64,20 @@ impl Account {
     }
 
     pub(super) fn expire_activity(&mut self, now: i64) {
-        let has_lapsed = self.activity_disputes.open.is_some_and(|it| it.deadline <= now);
+        let has_lapsed = self
+            .activity_disputes
+            .open
+            .is_some_and(|it| it.deadline <= now);
         if has_lapsed || policy::LOAN_WINDOW <= now {
             self.set_running(None);
         }
-        let ActivityDisputes { abandoned, winners, .. } = &mut self.activity_disputes;
-        winners.extend(abandoned.extract_if(.., |it| it.deadline <= now).map(|it| it.borrower));
+        let ActivityDisputes {
+            abandoned, winners, ..
+        } = &mut self.activity_disputes;
+        winners.extend(
+            abandoned
+                .extract_if(.., |it| it.deadline <= now)
+                .map(|it| it.borrower),
+        );
     }
 }

@@ -16,10 +16,16 @@ impl Model {
     /// Notes what the backup lacks after an operation. Discards it if resending reports cannot make up for that.
     pub(super) fn update_backup(&mut self, op: Op, answer: Answer) {
         if let Op::Backup(lender) = op {
-            self.backup = Some(Backup { lender, taken_at: self.now, lost: Vec::new() });
+            self.backup = Some(Backup {
+                lender,
+                taken_at: self.now,
+                lost: Vec::new(),
+            });
             return;
         }
-        let Some(mut backup) = self.backup.take() else { return };
+        let Some(mut backup) = self.backup.take() else {
+            return;
+        };
         let is_recoverable = match op {
             _ if answer == Answer::Refused || op.loan().is_some_and(|it| it.0 != backup.lender) => {
                 false

@@ -26,7 +26,12 @@ impl Model {
 
     /// The measure in the answer to a check. A counter needs rules 3, which split nobody.
     pub(crate) fn checked(&self, lender: Lender, person: Person) -> Measure {
-        *Self { sharing: Sharing::Feeds, ..self.clone() }.applied(lender, person).end()
+        *Self {
+            sharing: Sharing::Feeds,
+            ..self.clone()
+        }
+        .applied(lender, person)
+        .end()
     }
 
     /// The loans with which a lender can check a person's drawdown. `None` once loans are older than the policy's
@@ -39,7 +44,10 @@ impl Model {
     /// The counts while the counter lacks one lender's entries.
     pub(crate) fn counts_without(&self, lender: Lender, person: Person) -> (usize, usize) {
         let applied = usize::from(self.between(lender, person).applied.is_some());
-        (self.counts(person).0 - applied, self.running(person).filter(|it| it.0 != lender).count())
+        (
+            self.counts(person).0 - applied,
+            self.running(person).filter(|it| it.0 != lender).count(),
+        )
     }
 
     /// Whether an operation has to wait for the end of an outage.
@@ -76,7 +84,10 @@ impl Model {
         self.has_rules_3
             && !self.uses_counter()
             && PEOPLE.into_iter().all(has_no_measure)
-            && self.accounts.values().all(|it| it.activity_disputes.open.is_none())
+            && self
+                .accounts
+                .values()
+                .all(|it| it.activity_disputes.open.is_none())
     }
 
     pub(super) fn switch_to_counter(&mut self) {

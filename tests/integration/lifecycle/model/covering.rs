@@ -22,8 +22,10 @@ impl Model {
         own.find_map(|(loan, account)| {
             let run = *account.delivered.last_chunk::<PACKED_RUN>()?;
             let is_packed = (0..).zip(run.iter().rev()).all(|(age, it)| {
-                *it == Report { as_of: self.now - age * TICK, ..run[0] }
-                    && account.covered.contains_key(&it.as_of)
+                *it == Report {
+                    as_of: self.now - age * TICK,
+                    ..run[0]
+                } && account.covered.contains_key(&it.as_of)
             });
             is_packed.then_some((*loan, run))
         })
@@ -36,7 +38,9 @@ impl Model {
         }
         let has_dispute = self.dispute_covering(loan).is_some();
         let account = self.accounts.entry(loan).or_default();
-        let Some(flag) = account.covering_flag(report) else { return };
+        let Some(flag) = account.covering_flag(report) else {
+            return;
+        };
         let is_since = |it: &&Report| it.as_of > flag.observed_at;
         let was_replaced = (account.replaced.iter().filter(is_since))
             .any(|it| it.flag().is_some_and(|it| it.severity != flag.severity));
@@ -55,23 +59,44 @@ impl Model {
 impl Account {
     /// The report's own flag, or the one that covers it.
     pub(crate) fn flag_of(&self, report: Report) -> Option<Flag> {
-        let observed_at = self.covered.get(&report.as_of).copied().unwrap_or(report.as_of);
-        report.flag().map(|flag| Flag { observed_at, ..flag })
+        let observed_at = self
+            .covered
+            .get(&report.as_of)
+            .copied()
+            .unwrap_or(report.as_of);
+        report.flag().map(|flag| Flag {
+            observed_at,
+            ..flag
+        })
     }
 
     /// The loan report that raised a flag.
     pub(crate) fn report_of(&self, flag: Flag) -> Option<&Report> {
-        self.delivered.iter().find(|it| (it.as_of, it.api) == (flag.observed_at, Api::Reports))
+        self.delivered
+            .iter()
+            .find(|it| (it.as_of, it.api) == (flag.observed_at, Api::Reports))
     }
 
     /// A late report is covered by the flag that counted at its time.
     fn covering_flag(&self, report: Report) -> Option<Flag> {
-        let is_late =
-            self.delivered.iter().any(|it| it.as_of > report.as_of && !it.status.is_sale());
-        let earlier = self.past.iter().copied().filter(|it| it.observed_at <= report.as_of);
-        let flag = if is_late { earlier.max_by_key(|it| it.observed_at) } else { self.flag }?;
-        let mut between =
-            self.delivered.iter().filter(|it| (flag.observed_at..report.as_of).contains(&it.as_of));
+        let is_late = self
+            .delivered
+            .iter()
+            .any(|it| it.as_of > report.as_of && !it.status.is_sale());
+        let earlier = self
+            .past
+            .iter()
+            .copied()
+            .filter(|it| it.observed_at <= report.as_of);
+        let flag = if is_late {
+            earlier.max_by_key(|it| it.observed_at)
+        } else {
+            self.flag
+        }?;
+        let mut between = self
+            .delivered
+            .iter()
+            .filter(|it| (flag.observed_at..report.as_of).contains(&it.as_of));
         let person = report.borrower as usize;
         let covers = (flag.borrower, flag.severity)
             == (report.borrower, policy::severity(report.status)?)
@@ -85,7 +110,12 @@ impl Account {
     /// and get flags of their own.
     pub(super) fn uncover(&mut self, from: i64, until: i64) {
         let mut current = None;
-        for report in self.delivered.clone().into_iter().filter(|it| it.as_of > until) {
+        for report in self
+            .delivered
+            .clone()
+            .into_iter()
+            .filter(|it| it.as_of > until)
+        {
             if let Some(flag) = self.flag_of(report)
                 && (from..=until).contains(&flag.observed_at)
                 && self.past.contains(&flag)

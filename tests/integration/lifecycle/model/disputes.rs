@@ -27,8 +27,10 @@ impl Model {
     /// Whether a dispute has lapsed at this time, and a late one has not. The model cannot tell what that covers.
     pub(super) fn has_only_late_dispute(&self, at: i64) -> bool {
         self.late_disputes.iter().any(|late| {
-            let mut originals =
-                self.disputes.iter().filter(|it| it.covers(late.loan, late.borrower));
+            let mut originals = self
+                .disputes
+                .iter()
+                .filter(|it| it.covers(late.loan, late.borrower));
             at <= late.until + 1 && originals.any(|it| it.until <= at)
         })
     }
@@ -39,17 +41,30 @@ impl Model {
         }
         let (borrower, until) = (self.borrower(loan), self.now + policy::DISPUTE_DEADLINE);
         let covers_all = !self.has_rules_3;
-        self.disputes.push(Dispute { loan, borrower, covers_all, ground, is_open: true, until });
+        self.disputes.push(Dispute {
+            loan,
+            borrower,
+            covers_all,
+            ground,
+            is_open: true,
+            until,
+        });
         Answer::Done
     }
 
     pub(super) fn resolve(&mut self, loan: Loan, outcome: Outcome) -> Answer {
         let dispute = *self.dispute_covering(loan).expect("a dispute is open");
-        self.disputes.retain(|it| !it.covers(loan, dispute.borrower));
-        self.late_disputes.retain(|it| !it.covers(loan, dispute.borrower));
+        self.disputes
+            .retain(|it| !it.covers(loan, dispute.borrower));
+        self.late_disputes
+            .retain(|it| !it.covers(loan, dispute.borrower));
         if outcome == Outcome::Rejected {
             let until = self.now + policy::DISPUTE_REST;
-            self.disputes.push(Dispute { is_open: false, until, ..dispute });
+            self.disputes.push(Dispute {
+                is_open: false,
+                until,
+                ..dispute
+            });
         } else if outcome == Outcome::Upheld {
             self.clear(dispute, self.now);
             let account = self.accounts.entry(loan).or_default();
@@ -65,13 +80,19 @@ impl Model {
 
     /// Ends the flags that a dispute covers.
     pub(super) fn clear(&mut self, dispute: Dispute, at: i64) {
-        self.all_cleared_at
-            .extend(dispute.covers_all.then_some(((dispute.loan.0, dispute.borrower), at)));
+        self.all_cleared_at.extend(
+            dispute
+                .covers_all
+                .then_some(((dispute.loan.0, dispute.borrower), at)),
+        );
         for (loan, account) in &mut self.accounts {
             if dispute.covers(*loan, dispute.borrower) {
                 account.cleared_at[dispute.borrower as usize] = Some(at);
                 account.past.retain(|it| it.borrower != dispute.borrower);
-                if account.truth.is_some_and(|it| it.borrower == dispute.borrower) {
+                if account
+                    .truth
+                    .is_some_and(|it| it.borrower == dispute.borrower)
+                {
                     account.end_flag();
                 }
             }

@@ -40,11 +40,15 @@ impl Model {
 
     /// The open drafts with their proposers.
     pub(crate) fn open_drafts(&self) -> impl Iterator<Item = (&Lender, &Draft)> {
-        self.drafts.iter().filter(|(_, draft)| draft.is_open_at(self.now))
+        self.drafts
+            .iter()
+            .filter(|(_, draft)| draft.is_open_at(self.now))
     }
 
     pub(crate) fn has_overtaken_draft(&self, proposer: Lender) -> bool {
-        self.drafts.get(&proposer).is_some_and(|it| it.is_overtaken && self.now < it.due + GRACE)
+        self.drafts
+            .get(&proposer)
+            .is_some_and(|it| it.is_overtaken && self.now < it.due + GRACE)
     }
 
     pub(super) fn allows_draft_step(&self, proposer: Lender, step: DraftStep) -> bool {
@@ -64,11 +68,20 @@ impl Model {
         match step {
             DraftStep::Publish(thresholds) => {
                 let (due, signers) = (self.now + VOTING_TIME, BTreeSet::new());
-                let draft = Draft { thresholds, due, signers, is_overtaken: false };
+                let draft = Draft {
+                    thresholds,
+                    due,
+                    signers,
+                    is_overtaken: false,
+                };
                 self.drafts.insert(proposer, draft);
             }
             DraftStep::VoteBy(voter) => {
-                self.drafts.get_mut(&proposer).expect("the draft is open").signers.insert(voter);
+                self.drafts
+                    .get_mut(&proposer)
+                    .expect("the draft is open")
+                    .signers
+                    .insert(voter);
             }
             DraftStep::Withdraw => _ = self.drafts.remove(&proposer),
             DraftStep::Adopt => {

@@ -56,14 +56,19 @@ impl Model {
 
     fn report(&mut self, loan: Loan, op: Op) -> Answer {
         let current = self.new_report(loan, Status::Current);
-        let (Report { as_of, borrower, .. }, report) =
-            (current, |status| Report { status, ..current });
+        let (
+            Report {
+                as_of, borrower, ..
+            },
+            report,
+        ) = (current, |status| Report { status, ..current });
         let account = self.accounts.entry(loan).or_default();
         let sent = match op {
             Op::Report(_, status) => *account.truth.insert(report(status)),
-            Op::ByPhone(_, status) => {
-                *account.truth.insert(Report { by_phone: true, ..report(status) })
-            }
+            Op::ByPhone(_, status) => *account.truth.insert(Report {
+                by_phone: true,
+                ..report(status)
+            }),
             Op::NextDay(_) => {
                 let status = match account.truth.expect("the loan was reported").status {
                     Status::Overdue(days) => Status::Overdue(days + 1),
@@ -74,7 +79,11 @@ impl Model {
             Op::Stray(_, status) => {
                 let stored = account.stored().expect("a report is stored");
                 let (as_of, borrower) = (stored.as_of - 1, borrower.other());
-                self.sent = Some(Report { as_of, borrower, ..report(status) });
+                self.sent = Some(Report {
+                    as_of,
+                    borrower,
+                    ..report(status)
+                });
                 return Answer::Stale;
             }
             Op::Deliver(_, nth) => account.delayed.remove(nth),
@@ -83,13 +92,17 @@ impl Model {
                 (account.had_new_passport, account.has_new_passport) = (true, true);
                 account.stored().expect("a report is stored")
             }
-            Op::NewFacts(_) => {
-                *account.truth.insert(Report { new_facts: true, ..report(Status::Overdue(60)) })
-            }
+            Op::NewFacts(_) => *account.truth.insert(Report {
+                new_facts: true,
+                ..report(Status::Overdue(60))
+            }),
             Op::CorrectBorrower(_) => {
                 let status = account.truth.expect("the loan was reported").status;
                 account.has_new_passport = false;
-                *account.truth.insert(Report { borrower: borrower.other(), ..report(status) })
+                *account.truth.insert(Report {
+                    borrower: borrower.other(),
+                    ..report(status)
+                })
             }
             Op::Delay(_, status) => {
                 account.delayed.push(*account.truth.insert(report(status)));
@@ -139,7 +152,11 @@ impl Model {
     pub(super) fn send_batch(&mut self, lender: Lender, order: Order) {
         self.batch.clear();
         for (loan, report) in self.batch_of(lender) {
-            self.accounts.entry(loan).or_default().delayed.retain(|it| *it != report);
+            self.accounts
+                .entry(loan)
+                .or_default()
+                .delayed
+                .retain(|it| *it != report);
             let answer = self.deliver(loan, report);
             // The node also knows the batch's earlier reports, which may interrupt the arrears.
             let account = &self.accounts[&loan];
@@ -160,7 +177,9 @@ impl Model {
             self.cover(loan, sent);
         }
         let account = self.accounts.entry(loan).or_default();
-        let is_recent = account.flag_of(sent).is_some_and(|it| it.counts_at(self.now));
+        let is_recent = account
+            .flag_of(sent)
+            .is_some_and(|it| it.counts_at(self.now));
         let answer = account.deliver(sent, is_recent);
         if is_new && account.delivered.last() == Some(&sent) {
             if ends_loan(sent.status) || account.disowned_by.contains(&sent.borrower) {
@@ -177,10 +196,14 @@ impl Model {
 
     pub(super) fn note_report(&mut self, loan: Loan, sent: Report) {
         self.sent = Some(sent);
-        let covering = self.disputes.iter().find(|it| it.covers(loan, sent.borrower));
+        let covering = self
+            .disputes
+            .iter()
+            .find(|it| it.covers(loan, sent.borrower));
         self.accounts.entry(loan).or_default().was_disputed |= covering.is_some();
         let until = self.now + policy::DISPUTE_DEADLINE;
         let open = covering.filter(|it| it.is_open && sent.api == Api::Reports);
-        self.late_disputes.extend(open.map(|it| Dispute { until, ..*it }));
+        self.late_disputes
+            .extend(open.map(|it| Dispute { until, ..*it }));
     }
 }

@@ -134,11 +134,15 @@ impl Model {
     }
 
     pub(super) fn borrower(&self, loan: Loan) -> Person {
-        self.account(loan).truth.map_or(loan.1, |report| report.borrower)
+        self.account(loan)
+            .truth
+            .map_or(loan.1, |report| report.borrower)
     }
 
     pub(super) fn dispute_covering(&self, loan: Loan) -> Option<&Dispute> {
-        self.disputes.iter().find(|dispute| dispute.covers(loan, self.borrower(loan)))
+        self.disputes
+            .iter()
+            .find(|dispute| dispute.covers(loan, self.borrower(loan)))
     }
 
     pub(super) fn apply(&mut self, op: Op) -> Answer {
@@ -172,8 +176,13 @@ impl Model {
             }
             Op::DisputePhone(..) => self.phone_uses.clear(),
             Op::DisputeApplications(_, who, outcome) => {
-                self.phone_uses.retain(|it, _| it.1 != who || outcome == Outcome::Rejected);
-                for it in self.relationships.iter_mut().map(|it| &mut it[who as usize]) {
+                self.phone_uses
+                    .retain(|it, _| it.1 != who || outcome == Outcome::Rejected);
+                for it in self
+                    .relationships
+                    .iter_mut()
+                    .map(|it| &mut it[who as usize])
+                {
                     if outcome == Outcome::Rejected {
                         it.confirmed = it.applied;
                     }
@@ -181,7 +190,10 @@ impl Model {
                 }
             }
             Op::Recall(lender) => {
-                let own = self.accounts.iter_mut().filter(|(loan, _)| loan.0 == lender);
+                let own = self
+                    .accounts
+                    .iter_mut()
+                    .filter(|(loan, _)| loan.0 == lender);
                 for (_, account) in own {
                     account.end_flag();
                     account.past.clear();
@@ -195,7 +207,10 @@ impl Model {
             Op::ImportGuessed(_) => return Answer::Refused,
             Op::Batch(lender, order) => self.send_batch(lender, order),
             Op::DisputeActivity(at, who) => {
-                let opened = self.accounts.values_mut().map(|it| it.dispute_activity(at, who, now));
+                let opened = self
+                    .accounts
+                    .values_mut()
+                    .map(|it| it.dispute_activity(at, who, now));
                 return Answer::Disputed(opened.map(u32::from).sum());
             }
             Op::FlagPhone(_) => self.phone_flagged = Some(now + policy::FLAG_LIFE),

@@ -66,7 +66,11 @@ impl Account {
         }
         if known.is_some() {
             let has_ended = report.flag().is_some_and(|it| !self.past.contains(&it));
-            return if has_ended { Answer::Suppressed } else { Answer::Repeated };
+            return if has_ended {
+                Answer::Suppressed
+            } else {
+                Answer::Repeated
+            };
         }
         self.backfilled.push(report);
         self.add_late(report)
@@ -85,12 +89,23 @@ impl Account {
             // An error would take the documents with it.
             && (status != Status::InError || self.stored().is_some_and(|it| !it.by_phone))
             && policy::severity(status) != policy::severity(wrong.status);
-        is_possible.then_some(Report { status, correction: true, by_phone: false, ..wrong })
+        is_possible.then_some(Report {
+            status,
+            correction: true,
+            by_phone: false,
+            ..wrong
+        })
     }
 
     fn correct_past(&mut self, correction: Report) -> Answer {
-        let wrong = self.delivered.iter_mut().find(|it| it.as_of == correction.as_of);
-        self.replaced.push(std::mem::replace(wrong.expect("it was delivered"), correction));
+        let wrong = self
+            .delivered
+            .iter_mut()
+            .find(|it| it.as_of == correction.as_of);
+        self.replaced.push(std::mem::replace(
+            wrong.expect("it was delivered"),
+            correction,
+        ));
         self.uncover(correction.as_of, correction.as_of);
         self.forget(correction.as_of);
         self.has_new_passport = false;
@@ -124,8 +139,14 @@ impl Model {
         // A repayment by `RaiseCure` is remembered only as long as idempotency keys are.
         let loses_repayment = self.api(loan.0) == Api::Statements && self.trimming == Some(loan.0);
         // Under rules 2, its dispute may have cleared another loan. The node refuses to revive that one.
-        let cleared_at = self.all_cleared_at.get(&(loan.0, self.borrower(loan))).copied();
-        let others = self.accounts.iter().filter(|(it, _)| it.0 == loan.0 && **it != loan);
+        let cleared_at = self
+            .all_cleared_at
+            .get(&(loan.0, self.borrower(loan)))
+            .copied();
+        let others = self
+            .accounts
+            .iter()
+            .filter(|(it, _)| it.0 == loan.0 && **it != loan);
         let revives_other = others.flat_map(|(_, it)| &it.delivered).any(|it| {
             it.borrower == self.borrower(loan)
                 && it.flag().is_some()
@@ -138,16 +159,28 @@ impl Model {
         let mut account = self.account(loan);
         let (sent, answer) = match op {
             Op::Backfill(_, months, status) => {
-                let sent = Report { as_of: -months * MONTH, ..self.new_report(loan, status) };
+                let sent = Report {
+                    as_of: -months * MONTH,
+                    ..self.new_report(loan, status)
+                };
                 // The dispute may be older than the loan's first report.
                 let cleared_at = &mut account.cleared_at[sent.borrower as usize];
-                *cleared_at =
-                    self.all_cleared_at.get(&(loan.0, sent.borrower)).copied().max(*cleared_at);
+                *cleared_at = self
+                    .all_cleared_at
+                    .get(&(loan.0, sent.borrower))
+                    .copied()
+                    .max(*cleared_at);
                 (sent, account.backfill(sent))
             }
             Op::CorrectPast(_, nth, status) => {
-                let sent = account.past_correction(nth, status).expect("the change is possible");
-                self.accounts.entry(loan).or_default().covered.remove(&sent.as_of);
+                let sent = account
+                    .past_correction(nth, status)
+                    .expect("the change is possible");
+                self.accounts
+                    .entry(loan)
+                    .or_default()
+                    .covered
+                    .remove(&sent.as_of);
                 self.cover(loan, sent);
                 account = self.account(loan);
                 (sent, account.correct_past(sent))
@@ -162,7 +195,10 @@ impl Model {
 
     /// The arrears that count for a person's attributes at `at`, each with its age.
     fn arrears(&self, person: Person, at: i64) -> impl Iterator<Item = (Loan, Severity, i64)> {
-        let undisputed = self.accounts.iter().filter(|(loan, _)| !self.is_disputed(**loan));
+        let undisputed = self
+            .accounts
+            .iter()
+            .filter(|(loan, _)| !self.is_disputed(**loan));
         let flags = undisputed.flat_map(|(loan, it)| it.past.iter().map(|flag| (*loan, flag)));
         flags
             .filter(move |(_, it)| it.borrower == person)
@@ -180,8 +216,13 @@ impl Model {
         let mut possible = 0;
         for lender in LENDERS {
             let own = self.arrears(person, self.now).filter(|it| it.0.0 == lender);
-            let Some((loan, _, age)) = own.min_by_key(|it| it.2) else { continue };
-            if self.flags(person).any(|(it, _)| it.0 == lender && !self.is_disputed(it)) {
+            let Some((loan, _, age)) = own.min_by_key(|it| it.2) else {
+                continue;
+            };
+            if self
+                .flags(person)
+                .any(|(it, _)| it.0 == lender && !self.is_disputed(it))
+            {
                 continue;
             }
             let account = self.account(loan);
@@ -189,8 +230,10 @@ impl Model {
             let mut reports = account.delivered.iter().chain(&account.replaced);
             possible +=
                 usize::from(reports.any(|it| it.status.is_paid() && it.as_of >= observed_at));
-            let was_flagged =
-                before.account(loan).flag.is_some_and(|it| it.observed_at == observed_at);
+            let was_flagged = before
+                .account(loan)
+                .flag
+                .is_some_and(|it| it.observed_at == observed_at);
             certain += usize::from(was_flagged && self.sent.is_some_and(|it| it.status.is_paid()));
         }
         certain..=possible
@@ -202,18 +245,28 @@ impl Model {
             let at = Timestamp::from_second(START + at).expect("the time is in range");
             tz::offset(8).to_datetime(at).date()
         };
-        let reported: BTreeSet<_> =
-            self.arrears(person, at).map(|(.., age)| date(at - age).first_of_month()).collect();
+        let reported: BTreeSet<_> = self
+            .arrears(person, at)
+            .map(|(.., age)| date(at - age).first_of_month())
+            .collect();
         let has_arrears =
             |ago: &i64| reported.contains(&(date(at).first_of_month() - ago.months()));
         let ends = if date(at).day() <= 15 { 0..3 } else { 0..2 };
-        ends.map(|end| (end..end + months).filter(has_arrears).count()).fold(0, usize::max)
+        ends.map(|end| (end..end + months).filter(has_arrears).count())
+            .fold(0, usize::max)
     }
 
     pub(crate) fn window(&self, person: Person, months: i64, at: i64) -> Window {
-        let within = || self.arrears(person, at).filter(|(.., age)| *age < months * MONTH);
+        let within = || {
+            self.arrears(person, at)
+                .filter(|(.., age)| *age < months * MONTH)
+        };
         let lenders: BTreeSet<_> = within().map(|(loan, ..)| loan.0).collect();
         let months: BTreeSet<_> = within().map(|(.., age)| age / MONTH).collect();
-        (lenders.len(), months.len(), within().map(|it| it.1).max().unwrap_or_default())
+        (
+            lenders.len(),
+            months.len(),
+            within().map(|it| it.1).max().unwrap_or_default(),
+        )
     }
 }

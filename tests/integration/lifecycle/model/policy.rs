@@ -28,8 +28,13 @@ pub(crate) enum Thresholds {
 
 impl Thresholds {
     fn points(self) -> [(Measure, u32); 5] {
-        let measures =
-            [Measure::Observe, Measure::Review, Measure::ZeroLimit, Measure::Freeze, Measure::Lock];
+        let measures = [
+            Measure::Observe,
+            Measure::Review,
+            Measure::ZeroLimit,
+            Measure::Freeze,
+            Measure::Lock,
+        ];
         let points = match self {
             Self::Usual => [10, 25, 50, 80, 90],
             Self::Strict => [5, 10, 25, 50, 80],
@@ -45,7 +50,10 @@ pub(crate) fn text(version: u32, thresholds: Thresholds) -> String {
     let victim = format!("[reason.IDENTITY_THEFT_VICTIM]\n{flat}\n{life}\nceiling = \"REVIEW\"");
     let victim = if version >= 3 { &victim } else { "" };
     let rules = thresholds.points().map(|(measure, points)| {
-        format!("[[measure.{}.rule]]\npoints = {points}\n", measure_name(measure))
+        format!(
+            "[[measure.{}.rule]]\npoints = {points}\n",
+            measure_name(measure)
+        )
     });
     format!(
         r#"version = {version}
@@ -106,13 +114,23 @@ pub(super) fn for_arrears(
     thresholds: Thresholds,
 ) -> Measure {
     let points = |lender, measure| {
-        let supporting =
-            flags.iter().filter(|(by, _, ceiling)| *by == lender && *ceiling >= measure);
-        supporting.map(|(_, severity, _)| [0, 10, 25, 50, 80][*severity as usize]).max()
+        let supporting = flags
+            .iter()
+            .filter(|(by, _, ceiling)| *by == lender && *ceiling >= measure);
+        supporting
+            .map(|(_, severity, _)| [0, 10, 25, 50, 80][*severity as usize])
+            .max()
     };
-    let met = thresholds.points().into_iter().rfind(|(measure, threshold)| {
-        LENDERS.iter().filter_map(|lender| points(*lender, *measure)).sum::<u32>() >= *threshold
-    });
+    let met = thresholds
+        .points()
+        .into_iter()
+        .rfind(|(measure, threshold)| {
+            LENDERS
+                .iter()
+                .filter_map(|lender| points(*lender, *measure))
+                .sum::<u32>()
+                >= *threshold
+        });
     met.map_or(Measure::None, |(measure, _)| measure)
 }
 

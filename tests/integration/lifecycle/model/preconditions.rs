@@ -21,13 +21,17 @@ impl Model {
             !after.is_unspecified
         };
         !(self.sharing == Sharing::CounterDown && self.needs_counter(op))
-            && op.loan().map_or_else(|| self.allows_other(op), |it| self.allows_on_loan(it, op))
+            && op
+                .loan()
+                .map_or_else(|| self.allows_other(op), |it| self.allows_on_loan(it, op))
             && (!self.has_covering() || is_specified())
     }
 
     fn allows_on_loan(&self, loan: Loan, op: Op) -> bool {
         let (account, uses_reports) = (self.account(loan), self.api(loan.0) == Api::Reports);
-        let has_borrower = account.stored().is_some_and(|it| it.status != Status::InError);
+        let has_borrower = account
+            .stored()
+            .is_some_and(|it| it.status != Status::InError);
         let is_plain = has_borrower && account.stored().is_some_and(|it| !it.correction);
         let is_sold = account.truth.is_some_and(|it| it.status.is_sale());
         let can_become = |status| match status {
@@ -45,7 +49,10 @@ impl Model {
             }
             Op::Report(_, status) => can_become(status),
             Op::ByPhone(_, status) => {
-                let stays_valid = account.delayed.iter().all(|it| it.status != Status::InError);
+                let stays_valid = account
+                    .delayed
+                    .iter()
+                    .all(|it| it.status != Status::InError);
                 has_borrower && stays_valid && can_become(status)
             }
             Op::NextDay(_) => {
@@ -66,9 +73,9 @@ impl Model {
                 it.api == Api::Reports
                     || (has_key && !matches!(it.status, Status::Sold | Status::InError))
             }),
-            Op::Correct(_, change) | Op::Contradict(_, change) => {
-                account.correction(change).is_some_and(|it| self.is_recent(it))
-            }
+            Op::Correct(_, change) | Op::Contradict(_, change) => account
+                .correction(change)
+                .is_some_and(|it| self.is_recent(it)),
             Op::CorrectByDate(_, change, _) => {
                 let mut dates = account.delivered.iter().rev().map(|it| it.as_of / DAY);
                 let (last, previous) = (dates.next(), dates.next());
@@ -92,9 +99,9 @@ impl Model {
                 let is_open = self.dispute_covering(loan).is_some_and(|it| it.is_open);
                 account.flag.is_some() && scope_is_known && !is_open
             }
-            Op::Resolve(loan, _) => {
-                self.dispute_covering(loan).is_some_and(|it| it.is_open && it.loan == loan)
-            }
+            Op::Resolve(loan, _) => self
+                .dispute_covering(loan)
+                .is_some_and(|it| it.is_open && it.loan == loan),
             Op::ResolveActivity(..) => account.activity_disputes.open.is_some(),
             _ => true,
         }
@@ -125,9 +132,10 @@ impl Model {
             Op::ImportGuessed(lender) => self.requiring_maps.contains(&lender),
             Op::Backup(lender) => self.api(lender) == Api::Reports,
             Op::FourEyes(lender) => !self.four_eyes.contains(&lender),
-            Op::Recall(lender) => {
-                self.accounts.iter().any(|(loan, it)| loan.0 == lender && it.flag.is_some())
-            }
+            Op::Recall(lender) => self
+                .accounts
+                .iter()
+                .any(|(loan, it)| loan.0 == lender && it.flag.is_some()),
             Op::DisputeActivity(_, person) => self.counts(person).1 > 0,
             Op::DisputeApplications(_, person, _) => self.counts(person).0 > 0,
             Op::Reregister(lender, person, _) => self.can_renew(lender, person),

@@ -12,7 +12,9 @@ impl Model {
         let local = self.between(lender, person);
         // A correction would leave such an override on the wrong passport, for two people to lift.
         let is_guarded = self.four_eyes.contains(&lender)
-            && local.overridden.is_some_and(|(measure, _)| measure >= Measure::Freeze);
+            && local
+                .overridden
+                .is_some_and(|(measure, _)| measure >= Measure::Freeze);
         local.customer.is_some()
             && !is_guarded
             && local.overridden.or(local.exempted).is_some()
@@ -23,7 +25,9 @@ impl Model {
     /// that stay behind.
     pub(crate) fn renewed(&self, lender: Lender, person: Person, how: Renewal) -> (Measure, usize) {
         let local = self.between(lender, person);
-        let phone = self.phone_flagged.map_or(Measure::None, |_| Measure::Review);
+        let phone = self
+            .phone_flagged
+            .map_or(Measure::None, |_| Measure::Review);
         let decided = phone.max(*self.decided(person).end());
         let restricts =
             |measure| measure >= Measure::Freeze || (measure > Measure::None && measure >= decided);

@@ -30,10 +30,17 @@ fn files(lines: &[Value], loans: &[(&str, &str)]) -> TempDir {
         line["time"] = json!(format!("2026-01-{day:02}T00:00:00Z"));
         line.to_string()
     });
-    let rows = loans.iter().map(|(subject, outcome)| format!("{subject},2026-01-20,1,{outcome}"));
-    let loans =
-        format!("subject,applied_at,amount,outcome\n{}\n", rows.collect::<Vec<_>>().join("\n"));
-    directory(&[("e.jsonl", &dated.collect::<Vec<_>>().join("\n")), ("loans.csv", &loans)])
+    let rows = loans
+        .iter()
+        .map(|(subject, outcome)| format!("{subject},2026-01-20,1,{outcome}"));
+    let loans = format!(
+        "subject,applied_at,amount,outcome\n{}\n",
+        rows.collect::<Vec<_>>().join("\n")
+    );
+    directory(&[
+        ("e.jsonl", &dated.collect::<Vec<_>>().join("\n")),
+        ("loans.csv", &loans),
+    ])
 }
 
 #[test]
@@ -55,7 +62,11 @@ fn a_warning_is_a_gain_only_if_the_member_would_not_have_had_it() {
     assert_eq!(of("acme"), [[4, 1, 3, 2], [4, 1, 2, 1], [4, 1, 1, 1]]);
     assert_eq!(of("bolt"), [[4, 1, 3, 2], [4, 2, 2, 0], [4, 2, 1, 0]]);
     backtest(&directory, "--evidence e.jsonl --member acne").failed(2, "(acme, bolt), got acne");
-    assert!(!backtest(&directory, "--evidence e.jsonl -o json").ended(0).contains("member"));
+    assert!(
+        !backtest(&directory, "--evidence e.jsonl -o json")
+            .ended(0)
+            .contains("member")
+    );
 }
 
 #[test]
@@ -93,8 +104,14 @@ fn a_debt_that_the_member_has_sold_is_no_gain() {
         ("cedar@2026-10-31", "CURRENT,0,,"),
     ]);
     let arguments = arguments.replace("--rows rows.csv", "");
-    assert_eq!(figures(&directory, &format!("{arguments} --member acme"))[0], [1, 1, 1, 0]);
-    assert_eq!(figures(&directory, &format!("{arguments} --member cedar"))[0], [1, 0, 1, 1]);
+    assert_eq!(
+        figures(&directory, &format!("{arguments} --member acme"))[0],
+        [1, 1, 1, 0]
+    );
+    assert_eq!(
+        figures(&directory, &format!("{arguments} --member cedar"))[0],
+        [1, 0, 1, 1]
+    );
 }
 
 #[test]
@@ -102,21 +119,37 @@ fn the_only_lender_gains_nothing_and_its_report_says_why() {
     let directory = directory(&[("e.jsonl", &evidence()), ("loans.csv", LOANS)]);
     let arguments = "--evidence e.jsonl --member acme --compare p.toml --html r.html --lang zh";
     // Ann's loans from before the flag and after the repayment have no warning.
-    assert_eq!(figures(&directory, arguments), [[2, 1, 1, 0], [4, 0, 0, 0], [4, 0, 0, 0]]);
+    assert_eq!(
+        figures(&directory, arguments),
+        [[2, 1, 1, 0], [4, 0, 0, 0], [4, 0, 0, 0]]
+    );
     let page = fs::read_to_string(directory.path().join("r.html")).expect("a report");
-    for part in ["共享不会带来增益", "事先预警的不良贷款", "<svg", "不使用对比规则"]
-    {
+    for part in [
+        "共享不会带来增益",
+        "事先预警的不良贷款",
+        "<svg",
+        "不使用对比规则",
+    ] {
         assert!(page.contains(part), "{part}: {page}");
     }
 }
 
 #[test]
 fn a_member_with_fewer_months_of_lists_is_warned() {
-    let lists = ["acme@2026-09-30", "acme@2026-10-25", "bolt@2026-09-30", "cedar@2026-10-31"];
+    let lists = [
+        "acme@2026-09-30",
+        "acme@2026-10-25",
+        "bolt@2026-09-30",
+        "cedar@2026-10-31",
+    ];
     let (directory, arguments) = with_lists(&lists.map(|it| (it, "CURRENT,0,,")));
     let arguments = arguments.replace("--rows rows.csv", "");
     for (member, warns) in [("acme", false), ("bolt", true), ("cedar", true)] {
         let done = backtest(&directory, &format!("{arguments} --member {member}"));
-        assert_eq!(done.ended(0).contains("cover fewer months"), warns, "{member}");
+        assert_eq!(
+            done.ended(0).contains("cover fewer months"),
+            warns,
+            "{member}"
+        );
     }
 }

@@ -39,7 +39,10 @@ const COMPARED: [&str; 6] = [
 fn the_backtest_agrees_with_replicas_on_random_lists() {
     let measures: Vec<_> = (0..SEEDS).flat_map(compare).collect();
     for measure in ["NONE", "REVIEW", "REDUCE_LIMIT", "LOCK"] {
-        assert!(measures.iter().any(|it| it == measure), "the lists never lead to {measure}");
+        assert!(
+            measures.iter().any(|it| it == measure),
+            "the lists never lead to {measure}"
+        );
     }
 }
 
@@ -76,12 +79,19 @@ fn compare(seed: u64) -> Vec<String> {
         now = now.plus(Span::from_days(days));
     }
     write("loans.csv", loans);
-    let done = backtest(&directory, &format!("{arguments} --applied-measure LOCK --rows rows.csv"));
+    let done = backtest(
+        &directory,
+        &format!("{arguments} --applied-measure LOCK --rows rows.csv"),
+    );
     assert_eq!(done.code, Some(0), "seed {seed}: {done:?}");
     let columns = COMPARED.map(|title| column(&directory, title));
     for (index, (subject, at, expected)) in expected.into_iter().enumerate() {
         let found = columns.each_ref().map(|it| it[index].clone());
-        assert_eq!(found, expected, "seed {seed}, {subject} at {at}\n{}", done.stderr);
+        assert_eq!(
+            found, expected,
+            "seed {seed}, {subject} at {at}\n{}",
+            done.stderr
+        );
     }
     columns[0].clone()
 }
@@ -91,7 +101,10 @@ fn identifier(person: u64, id_type: IdType) -> (String, IdentifierTags) {
     let (text, tag) = match id_type {
         IdType::IdNumber => (format!("999999900101{:03}", person + 1), person),
         IdType::Passport => (format!("USA 5307218{person:02}"), PEOPLE + person),
-        _ => (format!("139527418{:02}", person / 2), 2 * PEOPLE + person / 2),
+        _ => (
+            format!("139527418{:02}", person / 2),
+            2 * PEOPLE + person / 2,
+        ),
     };
     let tag = SubjectTag([tag.try_into().expect("there are few people"); 32]);
     (text, IdentifierTags::of_tag(tag, Some(id_type)))
@@ -99,7 +112,11 @@ fn identifier(person: u64, id_type: IdType) -> (String, IdentifierTags) {
 
 /// A row of a list, and the report that says the same.
 fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (String, LoanReport) {
-    let person = if dice.permille(50) { dice.below(PEOPLE) } else { loan % PEOPLE };
+    let person = if dice.permille(50) {
+        dice.below(PEOPLE)
+    } else {
+        loan % PEOPLE
+    };
     // One bit for each of `ID_TYPES`.
     let given = dice.weighted(&[(0b001, 6), (0b101, 4), (0b011, 3), (0b010, 1), (0b100, 1)]);
     let (mut row, mut borrower) = (format!("L{loan},"), Vec::new());
@@ -119,8 +136,11 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
         ((LoanStatus::Settled, "SETTLED"), 2),
         ((LoanStatus::ReportedInError, "REPORTED_IN_ERROR"), 1),
     ]);
-    let mut state =
-        LoanState { as_of: as_of.micros(), status: status.into(), ..LoanState::default() };
+    let mut state = LoanState {
+        as_of: as_of.micros(),
+        status: status.into(),
+        ..LoanState::default()
+    };
     if status.is_in_arrears() {
         state.applied_measure = Measure::Lock.number().into();
         state.days_overdue = dice.weighted(&[(5, 1), (35, 1), (65, 1), (95, 1)]);
@@ -133,7 +153,10 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
     }
     let [overdue, balance] = [state.overdue_amount, state.balance]
         .map(|it| it.map(|it| (it / UNIT).to_string()).unwrap_or_default());
-    let (days, buyer) = (state.days_overdue, state.buyer.as_deref().unwrap_or_default());
+    let (days, buyer) = (
+        state.days_overdue,
+        state.buyer.as_deref().unwrap_or_default(),
+    );
     writeln!(row, "{name},{days},{overdue},{balance},{buyer}").expect("a string");
     let (loan, epochs) = (format!("L{loan}"), vec![1]);
     (
@@ -160,35 +183,54 @@ struct Replicas {
 impl Replicas {
     fn new() -> Self {
         let policy = fs::read_to_string(format!("{SAMPLES}/policy.toml")).expect("the sample");
-        let nested = policy.replace("\n[", "\n[policy.").replace("[policy.[", "[[policy.");
+        let nested = policy
+            .replace("\n[", "\n[policy.")
+            .replace("[policy.[", "[[policy.");
         let policy = format!("[policy]\n{nested}");
-        let consortium =
-            Consortium::new(&Shape { members: 3, policy: &policy, ..Shape::default() });
+        let consortium = Consortium::new(&Shape {
+            members: 3,
+            policy: &policy,
+            ..Shape::default()
+        });
         let open = |number| {
             let start = SigningPrecondition::Resumed { last_signed: None };
             let ledger = MemoryLedger::default();
             let replica = Replica::open(&ledger, consortium.opening(feed(number, 1), start));
             (replica.expect("a member").without_clock_check(), ledger)
         };
-        Self { all: (0..3).map(open).collect(), seed: Seed::new([1; 32]) }
+        Self {
+            all: (0..3).map(open).collect(),
+            seed: Seed::new([1; 32]),
+        }
     }
 
     fn report(&mut self, lender: u32, now: Time, reports: Vec<LoanReport>) {
         let batch = LoanBatch::new(reports, self.seed.split(), Actor::node());
         for effect in self.step(lender, now, Input::write(1, batch)) {
-            let Effect::Push(bytes) = effect else { continue };
+            let Effect::Push(bytes) = effect else {
+                continue;
+            };
             let record = SignedRecord::decode(&bytes).and_then(VerifiedRecord::from_trusted_store);
             let record = record.expect("a replica has signed it");
             for other in (0..3).filter(|it| *it != lender) {
                 let records = vec![record.clone()];
-                self.step(other, now, Input::Records { from: member(lender), records });
+                self.step(
+                    other,
+                    now,
+                    Input::Records {
+                        from: member(lender),
+                        records,
+                    },
+                );
             }
         }
     }
 
     fn step(&mut self, lender: u32, now: Time, input: Input) -> Vec<Effect> {
         let (replica, ledger) = &mut self.all[lender as usize];
-        let step = replica.step(ledger, now, vec![input, Input::Tick]).expect("it is in memory");
+        let step = replica
+            .step(ledger, now, vec![input, Input::Tick])
+            .expect("it is in memory");
         ledger.commit(&step.changes);
         step.effects
     }
@@ -198,14 +240,22 @@ impl Replicas {
         let (replica, ledger) = &self.all[0];
         let context = EvaluationContext::consortium(replica.charters());
         let known = subject_evidence(ledger, replica.charters(), tag).expect("it is in memory");
-        let coverage = Coverage { flags: Time::MIN, activities: Time::MIN };
+        let coverage = Coverage {
+            flags: Time::MIN,
+            activities: Time::MIN,
+        };
         let found = attributes(&context, &[&known.evidence], coverage, at);
         let longest = found.overdue.last().expect("there are windows");
         [
-            timeline(&context, &known.evidence).announced(at).to_string(),
+            timeline(&context, &known.evidence)
+                .announced(at)
+                .to_string(),
             found.risk_points.to_string(),
             found.overdue_lenders.to_string(),
-            found.days_since_overdue.map(|it| it.to_string()).unwrap_or_default(),
+            found
+                .days_since_overdue
+                .map(|it| it.to_string())
+                .unwrap_or_default(),
             longest.lenders.to_string(),
             longest.overdue_months.to_string(),
         ]

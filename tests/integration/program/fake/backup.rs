@@ -21,9 +21,15 @@ impl Service {
     ) -> Answer<Watching<v1::MakeBackupResponse>> {
         let (sender, receiver) = mpsc::channel(2);
         let sha256 = Sha256::digest([7]).to_vec();
-        let summary = v1::BackupSummary { sha256, bytes: 1, ..Default::default() };
+        let summary = v1::BackupSummary {
+            sha256,
+            bytes: 1,
+            ..Default::default()
+        };
         for kind in [Kind::Piece(vec![7]), Kind::Summary(summary)] {
-            sender.try_send(Ok(v1::MakeBackupResponse { kind: Some(kind) })).expect("it has room");
+            sender
+                .try_send(Ok(v1::MakeBackupResponse { kind: Some(kind) }))
+                .expect("it has room");
         }
         let shared = self.shared.clone();
         tokio::spawn(async move {

@@ -40,7 +40,15 @@ impl Service {
         };
         let records = (1..=5).map(held).take(request.limit as usize).collect();
         let more = request.limit < 5;
-        let next_page_token = if more { "acme/1/7".to_owned() } else { String::new() };
-        Ok(Response::new(v1::ListHeldResponse { records, more, next_page_token }))
+        let next_page_token = if more {
+            "acme/1/7".to_owned()
+        } else {
+            String::new()
+        };
+        Ok(Response::new(v1::ListHeldResponse {
+            records,
+            more,
+            next_page_token,
+        }))
     }
 }

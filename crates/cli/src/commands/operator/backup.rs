@@ -90,10 +90,18 @@ impl Backup {
             }
             error => error.into(),
         };
-        let mut pieces = node.stream(&v1::MakeBackupRequest {}).await.map_err(failure)?;
+        let mut pieces = node
+            .stream(&v1::MakeBackupRequest {})
+            .await
+            .map_err(failure)?;
         let (mut hash, mut bytes) = (Sha256::new(), 0);
         loop {
-            match pieces.next().await.map_err(failure)?.and_then(|message| message.kind) {
+            match pieces
+                .next()
+                .await
+                .map_err(failure)?
+                .and_then(|message| message.kind)
+            {
                 Some(Kind::Piece(piece)) => {
                     hash.update(&piece);
                     bytes += piece.len() as u64;
@@ -129,7 +137,11 @@ impl Unfinished {
         let mut name = out.file_name().unwrap_or_default().to_owned();
         name.push(UNFINISHED);
         let path = out.with_file_name(name);
-        let file = OpenOptions::new().write(true).create_new(true).mode(MODE).open(&path);
+        let file = OpenOptions::new()
+            .write(true)
+            .create_new(true)
+            .mode(MODE)
+            .open(&path);
         let hint = match &file {
             Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {
                 " (left by a backup that was killed? then remove it)"
@@ -155,7 +167,10 @@ impl Unfinished {
         match interlock_files::sync_parent(out) {
             // Some network disks cannot flush a directory.
             Err(error)
-                if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) => {}
+                if matches!(
+                    error.kind(),
+                    ErrorKind::InvalidInput | ErrorKind::Unsupported
+                ) => {}
             synced => synced.with_context(failed)?,
         }
         Ok(true)
@@ -167,8 +182,11 @@ impl Unfinished {
 type Rename = fn(&Path, &Path) -> io::Result<()>;
 
 /// No file system knows all of them, and exFAT and many network disks do not know hard links.
-const RENAMES: [Rename; 3] =
-    [rename_exclusively, |from, to| std::fs::hard_link(from, to), take_and_replace];
+const RENAMES: [Rename; 3] = [
+    rename_exclusively,
+    |from, to| std::fs::hard_link(from, to),
+    take_and_replace,
+];
 
 fn rename_exclusively(from: &Path, to: &Path) -> io::Result<()> {
     Ok(renameat_with(CWD, from, CWD, to, RenameFlags::NOREPLACE)?)
@@ -176,7 +194,11 @@ fn rename_exclusively(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Takes the name with an empty file first, and replaces that.
 fn take_and_replace(from: &Path, to: &Path) -> io::Result<()> {
-    OpenOptions::new().write(true).create_new(true).mode(MODE).open(to)?;
+    OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(MODE)
+        .open(to)?;
     std::fs::rename(from, to).inspect_err(|_| {
         let _ = std::fs::remove_file(to);
     })
@@ -203,7 +225,15 @@ impl Drop for Unfinished {
 
 impl fmt::Display for Made {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, sha256, bytes, records, statements, erased, rows } = self;
+        let Self {
+            file,
+            sha256,
+            bytes,
+            records,
+            statements,
+            erased,
+            rows,
+        } = self;
         writeln!(f, "file        {}", file.display())?;
         writeln!(f, "sha256      {sha256}")?;
         writeln!(f, "bytes       {bytes}")?;
@@ -235,7 +265,10 @@ mod tests {
             let (from, to) = (dir.path().join("a.part"), dir.path().join("a"));
             std::fs::write(&from, "new").expect("ours");
             std::fs::write(&to, "old").expect("ours");
-            assert!(!rename_to_free(&from, &to, ways).expect("it is ours"), "it is taken");
+            assert!(
+                !rename_to_free(&from, &to, ways).expect("it is ours"),
+                "it is taken"
+            );
             assert_eq!(std::fs::read(&to).expect("ours"), b"old");
             assert_eq!(std::fs::read(&from).expect("ours"), b"new");
             std::fs::remove_file(&to).expect("ours");
@@ -244,7 +277,10 @@ mod tests {
         }
         let dir = tempfile::tempdir().expect("a directory of our own");
         let (from, to) = (dir.path().join("a.part"), dir.path().join("a"));
-        assert!(rename_to_free(&from, &to, &RENAMES).is_err(), "there is no such file");
+        assert!(
+            rename_to_free(&from, &to, &RENAMES).is_err(),
+            "there is no such file"
+        );
         assert!(!to.exists(), "nothing half done");
     }
 }

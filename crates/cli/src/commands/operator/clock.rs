@@ -62,12 +62,19 @@ impl Confirm {
 async fn call(node: &Client, request: v1::ConfirmClockRequest) -> anyhow::Result<Confirmed> {
     let response = node.call(&request).await?;
     let time = time(response.time).context("the node's response has no time")?;
-    Ok(Confirmed { time, was_unconfirmed: response.was_unconfirmed })
+    Ok(Confirmed {
+        time,
+        was_unconfirmed: response.was_unconfirmed,
+    })
 }
 
 impl fmt::Display for Confirmed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let outcome = if self.was_unconfirmed { "confirmed" } else { "nothing to confirm" };
+        let outcome = if self.was_unconfirmed {
+            "confirmed"
+        } else {
+            "nothing to confirm"
+        };
         write!(f, "{outcome}: the node's clock shows {}", self.time)
     }
 }

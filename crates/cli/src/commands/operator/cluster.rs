@@ -252,9 +252,20 @@ impl Init {
         if self.replace {
             self.consent.ask(REPLACE_CLUSTER).await?;
         }
-        let cluster::Initialised { cluster, step, replaced, synchronous_replication } =
-            Box::pin(cluster::init(materials, self.replace)).await.map_err(classified)?;
-        output.result(&Initialised { cluster, step, replaced, synchronous_replication })?;
+        let cluster::Initialised {
+            cluster,
+            step,
+            replaced,
+            synchronous_replication,
+        } = Box::pin(cluster::init(materials, self.replace))
+            .await
+            .map_err(classified)?;
+        output.result(&Initialised {
+            cluster,
+            step,
+            replaced,
+            synchronous_replication,
+        })?;
         output.flush()?;
         if !synchronous_replication {
             say(
@@ -270,10 +281,20 @@ impl Join {
         if self.replace {
             self.consent.ask(REPLACE_STORE).await?;
         }
-        let backup =
-            if self.no_backup { cluster::Backup::Skipped } else { cluster::Backup::Required };
-        let cluster::Joined { from, step, rows, kept, discarded } =
-            Box::pin(cluster::join(materials, self.replace, backup)).await.map_err(classified)?;
+        let backup = if self.no_backup {
+            cluster::Backup::Skipped
+        } else {
+            cluster::Backup::Required
+        };
+        let cluster::Joined {
+            from,
+            step,
+            rows,
+            kept,
+            discarded,
+        } = Box::pin(cluster::join(materials, self.replace, backup))
+            .await
+            .map_err(classified)?;
         let discarded = discarded.map(|it| Discarded {
             since: it.since,
             journal_entries: it.journal_entries,
@@ -281,7 +302,13 @@ impl Join {
             customers: it.customers,
             audit: it.audit.into_iter().map(AuditView::from).collect(),
         });
-        output.result(&Joined { from, step, rows, kept, discarded })?;
+        output.result(&Joined {
+            from,
+            step,
+            rows,
+            kept,
+            discarded,
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -290,7 +317,9 @@ impl Remove {
     async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = configuration(&self.config)?;
         self.consent.ask(REMOVE).await?;
-        cluster::remove(&config, &self.name).await.map_err(classified)?;
+        cluster::remove(&config, &self.name)
+            .await
+            .map_err(classified)?;
         output.result(&Removed { removed: self.name })?;
         Ok(Exit::Done)
     }
@@ -314,9 +343,12 @@ impl StepDown {
 
 impl Detach {
     async fn run(&self, materials: LoadedConfig, output: &mut Output) -> anyhow::Result<Exit> {
-        self.consent.ask(if self.force { FORCE_DETACH } else { DETACH }).await?;
-        let cluster::Detached { step, forced } =
-            Box::pin(cluster::detach(materials, self.force)).await.map_err(classified)?;
+        self.consent
+            .ask(if self.force { FORCE_DETACH } else { DETACH })
+            .await?;
+        let cluster::Detached { step, forced } = Box::pin(cluster::detach(materials, self.force))
+            .await
+            .map_err(classified)?;
         output.result(&Detached { step, forced })?;
         Ok(Exit::Done)
     }
@@ -335,29 +367,63 @@ impl fmt::Display for Initialised {
             f,
             "next     start this node, then run `interlock cluster join --replace` on the others"
         )?;
-        write!(f, "LOST     writes that this node had not applied (interlock store acknowledge)")
+        write!(
+            f,
+            "LOST     writes that this node had not applied (interlock store acknowledge)"
+        )
     }
 }
 
 impl fmt::Display for Joined {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { from, step, rows, kept, discarded } = self;
-        writeln!(f, "copied   {rows} rows from node {from}, up to step {step}")?;
+        let Self {
+            from,
+            step,
+            rows,
+            kept,
+            discarded,
+        } = self;
+        writeln!(
+            f,
+            "copied   {rows} rows from node {from}, up to step {step}"
+        )?;
         if let Some(backup) = kept {
-            writeln!(f, "kept     the old store, as the backup {}", quoted(backup))?;
+            writeln!(
+                f,
+                "kept     the old store, as the backup {}",
+                quoted(backup)
+            )?;
             if discarded.as_ref().is_some_and(|it| it.loans > 0) {
                 writeln!(f, "         without the loans that the cluster lacks")?;
             }
         }
-        let Some(Discarded { since, journal_entries, loans, customers, audit }) = discarded else {
+        let Some(Discarded {
+            since,
+            journal_entries,
+            loans,
+            customers,
+            audit,
+        }) = discarded
+        else {
             return write!(f, "next     start this node");
         };
-        let since = since.map(|at| format!(" since {}", LocalTime(at))).unwrap_or_default();
-        let (journal, audited) =
-            (counted(*journal_entries, "journal entry"), counted(audit.len(), "audit entry"));
-        writeln!(f, "LOST     {journal} and {audited} that only this node had{since}")?;
+        let since = since
+            .map(|at| format!(" since {}", LocalTime(at)))
+            .unwrap_or_default();
+        let (journal, audited) = (
+            counted(*journal_entries, "journal entry"),
+            counted(audit.len(), "audit entry"),
+        );
+        writeln!(
+            f,
+            "LOST     {journal} and {audited} that only this node had{since}"
+        )?;
         for entry in audit {
-            let about = entry.subject.iter().chain([&entry.detail]).map(String::as_str);
+            let about = entry
+                .subject
+                .iter()
+                .chain([&entry.detail])
+                .map(String::as_str);
             let line = format!(
                 "{} {} by {}: {}",
                 time_or_dash(entry.at),
@@ -369,7 +435,10 @@ impl fmt::Display for Joined {
         }
         if *loans > 0 {
             let loans = counted(*loans, "loan");
-            writeln!(f, "LOST     reports on {loans}: send all reports{since} again")?;
+            writeln!(
+                f,
+                "LOST     reports on {loans}: send all reports{since} again"
+            )?;
         }
         if *customers {
             writeln!(f, "LOST     changes of customers: repeat all{since}")?;
@@ -393,6 +462,9 @@ impl fmt::Display for Detached {
         if self.forced {
             writeln!(f, "LOST     any later writes (interlock store acknowledge)")?;
         }
-        write!(f, "next     remove [cluster] from the configuration, and start this node only")
+        write!(
+            f,
+            "next     remove [cluster] from the configuration, and start this node only"
+        )
     }
 }

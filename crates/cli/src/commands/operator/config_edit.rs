@@ -15,7 +15,10 @@ use crate::secret::write_public;
 
 /// A path as the configuration file `config` spells it.
 pub(super) fn relative_to(config: &Path, path: &Path) -> String {
-    path.strip_prefix(directory_of(config)).unwrap_or(path).display().to_string()
+    path.strip_prefix(directory_of(config))
+        .unwrap_or(path)
+        .display()
+        .to_string()
 }
 
 /// Sets `pepper` in a configuration file to these files, by epoch.
@@ -29,7 +32,9 @@ pub(super) fn set_peppers(
     }
     let mut document: DocumentMut = read_text(config)?.parse()?;
     set(&mut document, "pepper", names);
-    replace(config, config, |new| write_public(new, &document.to_string()))
+    replace(config, config, |new| {
+        write_public(new, &document.to_string())
+    })
 }
 
 /// Sets a top-level key and keeps its comments.

@@ -77,7 +77,13 @@ impl FetchCounterKey {
             if let Some(signer) = signer
                 && let Some(key) = fetch_counter_key(&config, &charters, signer).await?
             {
-                save(&file, &key, peppers.values().find(|it| self.out.is_none() && it.exists()))?;
+                save(
+                    &file,
+                    &key,
+                    peppers
+                        .values()
+                        .find(|it| self.out.is_none() && it.exists()),
+                )?;
             }
             note_waiting(&config, &charters);
             let (is_saved, configured) = (file.exists(), config.counter.is_some());
@@ -103,7 +109,10 @@ pub(super) fn note_waiting(config: &Config, charters: &Charters) {
 /// Where the counter key belongs, given the configuration and its path.
 pub(super) fn key_file(config: &Config, path: &Path) -> PathBuf {
     let configured = config.counter.as_ref();
-    configured.map_or_else(|| directory_of(path).join("counter.key"), |it| it.key.clone())
+    configured.map_or_else(
+        || directory_of(path).join("counter.key"),
+        |it| it.key.clone(),
+    )
 }
 
 /// Asks members until one sends the key that the charter names. If none does, it prints what each said.
@@ -112,7 +121,9 @@ pub(super) async fn fetch_counter_key(
     charters: &Charters,
     signer: Arc<dyn Signer>,
 ) -> anyhow::Result<Option<Secret>> {
-    let Some(terms) = charters.counter() else { return Ok(None) };
+    let Some(terms) = charters.counter() else {
+        return Ok(None);
+    };
     let mut key = None;
     let collect = |response: &JoinResponse| {
         key = key_in(response, terms.key_check);
@@ -123,7 +134,10 @@ pub(super) async fn fetch_counter_key(
 }
 
 fn key_in(response: &JoinResponse, check: Digest) -> Option<Secret> {
-    let key = response.counter_key.as_ref().filter(|it| it.check() == check)?;
+    let key = response
+        .counter_key
+        .as_ref()
+        .filter(|it| it.check() == check)?;
     Some(Zeroizing::new(*key.reveal()))
 }
 
@@ -134,8 +148,16 @@ impl fmt::Display for FetchedCounterKey {
                 "no member provided the counter key. A member that has it must first add [counter] to its configuration, and restart its node",
             );
         };
-        let add = if self.configured { "" } else { "add the operator's [counter] table, and " };
-        write!(f, "the counter key is in {}\nnext: {add}restart the node", file.display())
+        let add = if self.configured {
+            ""
+        } else {
+            "add the operator's [counter] table, and "
+        };
+        write!(
+            f,
+            "the counter key is in {}\nnext: {add}restart the node",
+            file.display()
+        )
     }
 }
 

@@ -68,17 +68,24 @@ impl FetchPepper {
         let bad_input = |error: anyhow::Error| Failure::bad_input(format!("{error:#}"));
         let path = self.config.path();
         let config = Config::load(path).map_err(bad_input)?;
-        let is_overridden = config.variables.iter().any(|it| it.starts_with("INTERLOCK__PEPPER"));
+        let is_overridden = config
+            .variables
+            .iter()
+            .any(|it| it.starts_with("INTERLOCK__PEPPER"));
         if is_overridden && self.out.is_none() {
             return Err(Failure::usage("the environment sets `pepper`: use --out").into());
         }
         let charters = config.known_charters().map_err(bad_input)?;
-        let mut files = config.pepper_files(charters.chain()[0].pepper_epoch).map_err(bad_input)?;
+        let mut files = config
+            .pepper_files(charters.chain()[0].pepper_epoch)
+            .map_err(bad_input)?;
         let directory = self.out.as_deref().unwrap_or_else(|| directory_of(path));
         let wanted = wanted(&config, &charters, &files, directory).map_err(bad_input)?;
         let absent: Vec<&MissingPepper> = wanted.iter().filter(|it| !it.file.exists()).collect();
-        let signer =
-            (!absent.is_empty()).then(|| signer(&config)).transpose().map_err(bad_input)?;
+        let signer = (!absent.is_empty())
+            .then(|| signer(&config))
+            .transpose()
+            .map_err(bad_input)?;
         block_on(async {
             if let Some(signer) = signer {
                 let like = files.values().find(|it| self.out.is_none() && it.exists());
@@ -90,12 +97,18 @@ impl FetchPepper {
                 wanted.iter().partition(|it| it.file.exists());
             let fetched = FetchedPeppers {
                 charter_version: charters.newest().version,
-                added: added.iter().map(|it| (it.key.to_string(), it.file.clone())).collect(),
+                added: added
+                    .iter()
+                    .map(|it| (it.key.to_string(), it.file.clone()))
+                    .collect(),
                 missing: missing.iter().map(|it| it.key.epoch).collect(),
                 configured: self.out.is_none() && !added.is_empty(),
             };
             for MissingPepper { key, file, .. } in &added {
-                if files.get(key).is_some_and(|old| old.exists() && old != file) {
+                if files
+                    .get(key)
+                    .is_some_and(|old| old.exists() && old != file)
+                {
                     say(&format!(
                         "warning: the node had a wrong pepper for epoch {key}. Customers miss their flags until you import them again"
                     ));
@@ -107,7 +120,11 @@ impl FetchPepper {
                 set_peppers(path, &files)?;
             }
             output.result(&fetched)?;
-            Ok(if missing.is_empty() { Exit::Done } else { Exit::No })
+            Ok(if missing.is_empty() {
+                Exit::Done
+            } else {
+                Exit::No
+            })
         })
     }
 }
@@ -120,7 +137,10 @@ fn wanted(
     directory: &Path,
 ) -> anyhow::Result<Vec<MissingPepper>> {
     let check_of = |file: &Path| -> anyhow::Result<Option<Digest>> {
-        let bytes = file.try_exists()?.then(|| secret(file, config.secret_access())).transpose()?;
+        let bytes = file
+            .try_exists()?
+            .then(|| secret(file, config.secret_access()))
+            .transpose()?;
         Ok(bytes.map(|it| Pepper::from_bytes(*it).check()))
     };
     let mut held: BTreeMap<PepperKey, Digest> = BTreeMap::new();
@@ -129,8 +149,13 @@ fn wanted(
     }
     let needed = PepperKey::needed(charters, &config.unused_pepper_epochs);
     let mut wanted = Vec::new();
-    for (&key, &check) in needed.iter().filter(|&(key, check)| held.get(key) != Some(check)) {
-        let misplaced = held.iter().find(|&(key, it)| *it == check && needed.get(key) != Some(it));
+    for (&key, &check) in needed
+        .iter()
+        .filter(|&(key, check)| held.get(key) != Some(check))
+    {
+        let misplaced = held
+            .iter()
+            .find(|&(key, it)| *it == check && needed.get(key) != Some(it));
         let mut file = match misplaced {
             Some((old, _)) => files[old].clone(),
             None => directory.join(format!("pepper.{}", key.epoch)),
@@ -158,7 +183,11 @@ async fn fetch(
 ) -> anyhow::Result<BTreeMap<PathBuf, Secret>> {
     let mut found: BTreeMap<PathBuf, Secret> = BTreeMap::new();
     let collect = |response: &JoinResponse| {
-        found.extend(wanted.iter().filter_map(|it| Some((it.file.clone(), it.find_in(response)?))));
+        found.extend(
+            wanted
+                .iter()
+                .filter_map(|it| Some((it.file.clone(), it.find_in(response)?))),
+        );
         found.len() == wanted.len()
     };
     ask_for("the pepper", config, charters, signer, collect).await?;
@@ -167,8 +196,11 @@ async fn fetch(
 
 impl MissingPepper {
     fn find_in(&self, response: &JoinResponse) -> Option<Secret> {
-        let (_, pepper) =
-            response.peppers.as_ref()?.iter().find(|(_, it)| it.check() == self.check)?;
+        let (_, pepper) = response
+            .peppers
+            .as_ref()?
+            .iter()
+            .find(|(_, it)| it.check() == self.check)?;
         Some(Zeroizing::new(*pepper.reveal()))
     }
 }
@@ -177,7 +209,10 @@ impl fmt::Display for FetchedPeppers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut lines = Vec::new();
         for (epoch, file) in &self.added {
-            lines.push(format!("the pepper of epoch {epoch} is in {}", file.display()));
+            lines.push(format!(
+                "the pepper of epoch {epoch} is in {}",
+                file.display()
+            ));
         }
         for epoch in &self.missing {
             lines.push(format!(
@@ -186,10 +221,17 @@ impl fmt::Display for FetchedPeppers {
         }
         if lines.is_empty() {
             let version = self.charter_version;
-            return write!(f, "the configuration has every pepper up to charter version {version}");
+            return write!(
+                f,
+                "the configuration has every pepper up to charter version {version}"
+            );
         }
         if !self.added.is_empty() {
-            let configure = if self.configured { "" } else { "add it to the setting `pepper`, " };
+            let configure = if self.configured {
+                ""
+            } else {
+                "add it to the setting `pepper`, "
+            };
             lines.push(format!(
                 "next: {configure}restart the node, and import your customers again"
             ));
@@ -205,12 +247,21 @@ mod tests {
     #[test]
     fn a_pepper_that_the_charter_does_not_name_is_ignored() {
         let check = Pepper::from_bytes([1; 32]).check();
-        let wanted = MissingPepper { key: PepperKey::scheduled(2), check, file: PathBuf::new() };
+        let wanted = MissingPepper {
+            key: PepperKey::scheduled(2),
+            check,
+            file: PathBuf::new(),
+        };
         let found = [1, 9].map(|byte| {
             let peppers = Some(vec![(2, Pepper::from_bytes([byte; 32]))]);
             let from = "acme".parse().expect("a member id");
             wanted
-                .find_in(&JoinResponse { from, charters: Vec::new(), peppers, counter_key: None })
+                .find_in(&JoinResponse {
+                    from,
+                    charters: Vec::new(),
+                    peppers,
+                    counter_key: None,
+                })
                 .is_some()
         });
         assert_eq!(found, [true, false]);

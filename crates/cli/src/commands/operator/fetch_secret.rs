@@ -16,7 +16,10 @@ use crate::secret::{Secret, write_secret};
 
 /// Opens the feed key. Call it outside the runtime, or Ctrl-C does not work at a passphrase prompt.
 pub(super) fn signer(config: &Config) -> anyhow::Result<Arc<dyn Signer>> {
-    let is_subprocess = config.signer.as_ref().is_some_and(|it| it.command.is_some());
+    let is_subprocess = config
+        .signer
+        .as_ref()
+        .is_some_and(|it| it.command.is_some());
     config.joining_signer().map_err(|error| {
         if is_subprocess {
             error.context(
@@ -36,7 +39,10 @@ pub(super) async fn ask_for(
     signer: Arc<dyn Signer>,
     mut collect: impl FnMut(&JoinResponse) -> bool,
 ) -> anyhow::Result<()> {
-    let feed = FeedId { member: config.member, number: FeedNumber(config.feed) };
+    let feed = FeedId {
+        member: config.member,
+        number: FeedNumber(config.feed),
+    };
     let mut has_all = false;
     let is_enough = |response: &JoinResponse| {
         has_all = collect(response);
@@ -47,8 +53,13 @@ pub(super) async fn ask_for(
         return Ok(());
     }
     for response in responses {
-        say(&format!("{}: its node did not provide {what}", response.from));
-        let merged = charters.clone().with_all(response.from.as_str(), &response.charters);
+        say(&format!(
+            "{}: its node did not provide {what}",
+            response.from
+        ));
+        let merged = charters
+            .clone()
+            .with_all(response.from.as_str(), &response.charters);
         if merged.is_ok_and(|it| it.newest().id() != charters.newest().id()) {
             say(&format!(
                 "{0} has a newer charter version. If your node cannot start, replace its charter file with the output of `interlock charter export` at {0}, and run this again",

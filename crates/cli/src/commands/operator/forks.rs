@@ -62,8 +62,9 @@ impl Forks {
         };
         let wanted = self.feed.map(|feed| feed.to_string());
         let rows = listed.forks.into_iter().map(row);
-        let mut forks: Vec<ForkRow> =
-            rows.filter(|row| wanted.as_ref().is_none_or(|feed| *feed == row.feed)).collect();
+        let mut forks: Vec<ForkRow> = rows
+            .filter(|row| wanted.as_ref().is_none_or(|feed| *feed == row.feed))
+            .collect();
         forks.sort_by(|a, b| (&a.feed, a.sequence).cmp(&(&b.feed, b.sequence)));
         if let Some(file) = &self.proof_out {
             let first = forks.first().ok_or_else(|| {
@@ -71,7 +72,10 @@ impl Forks {
             })?;
             write_public(file, &format!("{}\n", first.proof))?;
         }
-        output.result(&ForkList { forks, proof_file: self.proof_out })?;
+        output.result(&ForkList {
+            forks,
+            proof_file: self.proof_out,
+        })?;
         Ok(Exit::Done)
     }
 }

@@ -99,9 +99,15 @@ impl fmt::Display for Shown {
 
 fn shown(key: &EncryptedKey) -> Shown {
     let cost = key.cost();
-    let cost =
-        format!("Argon2id, {} KiB, {} passes, {} lanes", cost.memory_kib, cost.passes, cost.lanes);
-    Shown { public_key: key.public().to_string(), encrypted: true, cost: Some(cost) }
+    let cost = format!(
+        "Argon2id, {} KiB, {} passes, {} lanes",
+        cost.memory_kib, cost.passes, cost.lanes
+    );
+    Shown {
+        public_key: key.public().to_string(),
+        encrypted: true,
+        cost: Some(cost),
+    }
 }
 
 impl KeyCommand {
@@ -121,7 +127,11 @@ impl KeyCommand {
             }
             Self::Encrypt(this) => {
                 let seed = read_seed(&this.files.file, &this.files.passphrase)?;
-                let key = encrypt(&seed, this.new_passphrase_file, this.files.passphrase.access())?;
+                let key = encrypt(
+                    &seed,
+                    this.new_passphrase_file,
+                    this.files.passphrase.access(),
+                )?;
                 write_encrypted(&this.files.out, &key)?;
                 shown(&key)
             }
@@ -138,5 +148,9 @@ impl KeyCommand {
 
 fn plain(seed: &crate::secret::Secret) -> Shown {
     let public_key = SigningKey::from_seed(**seed).public().to_string();
-    Shown { public_key, encrypted: false, cost: None }
+    Shown {
+        public_key,
+        encrypted: false,
+        cost: None,
+    }
 }

@@ -55,7 +55,12 @@ pub(crate) struct Keygen {
     pepper: Option<PathBuf>,
     /// Encrypt the feed key with the passphrase in this file, which must be readable only by its
     /// owner.
-    #[arg(long, value_name = "FILE", requires = "out", conflicts_with = "ask_passphrase")]
+    #[arg(
+        long,
+        value_name = "FILE",
+        requires = "out",
+        conflicts_with = "ask_passphrase"
+    )]
     passphrase_file: Option<PathBuf>,
     /// Prompt for a passphrase and encrypt the feed key with it.
     #[arg(long, requires = "out")]
@@ -74,8 +79,15 @@ pub(super) enum Protection {
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum Made {
-    Key { key_file: PathBuf, public_key_file: PathBuf, public_key: String },
-    Pepper { pepper_file: PathBuf, pepper_check: String },
+    Key {
+        key_file: PathBuf,
+        public_key_file: PathBuf,
+        public_key: String,
+    },
+    Pepper {
+        pepper_file: PathBuf,
+        pepper_check: String,
+    },
 }
 
 impl Keygen {
@@ -110,7 +122,11 @@ fn make_key(directory: &Path, name: &str, protection: Protection) -> anyhow::Res
     let public_key = new_key(directory, name, protection)?.to_string();
     let [key_file, public_key_file] =
         ["key", "pub"].map(|half| directory.join(format!("{name}.{half}")));
-    Ok(Made::Key { key_file, public_key_file, public_key })
+    Ok(Made::Key {
+        key_file,
+        public_key_file,
+        public_key,
+    })
 }
 
 /// Makes a key in a directory, with its public half beside it, which is returned.
@@ -121,8 +137,10 @@ pub(super) fn new_key(
 ) -> anyhow::Result<PublicKey> {
     std::fs::create_dir_all(directory)
         .with_context(|| format!("cannot make the directory {}", directory.display()))?;
-    let (key_file, public_key_file) =
-        (directory.join(format!("{name}.key")), directory.join(format!("{name}.pub")));
+    let (key_file, public_key_file) = (
+        directory.join(format!("{name}.key")),
+        directory.join(format!("{name}.pub")),
+    );
     let seed = new_secret()?;
     let public_key = SigningKey::from_seed(*seed).public();
     match protection {
@@ -139,7 +157,10 @@ fn make_pepper(pepper_file: PathBuf) -> anyhow::Result<Made> {
     let pepper = new_secret()?;
     write_secret(&pepper_file, &pepper)?;
     let pepper_check = Pepper::from_bytes(*pepper).check().to_string();
-    Ok(Made::Pepper { pepper_file, pepper_check })
+    Ok(Made::Pepper {
+        pepper_file,
+        pepper_check,
+    })
 }
 
 impl fmt::Display for Made {

@@ -76,7 +76,9 @@ const MAX_REASON_BYTES: usize = 512;
 fn reason(text: &str) -> Result<String, String> {
     let text = text.trim();
     if text.is_empty() || text.len() > MAX_REASON_BYTES {
-        return Err(format!("expected a reason of 1 to {MAX_REASON_BYTES} bytes"));
+        return Err(format!(
+            "expected a reason of 1 to {MAX_REASON_BYTES} bytes"
+        ));
     }
     Ok(text.to_owned())
 }
@@ -103,23 +105,36 @@ impl Run {
             return check_files(self.config.path(), output);
         }
         let (is_forced, consent) = (self.force_sign.is_some(), self.consent);
-        let first = self.force_sign.map_or(FirstSignature::Careful, FirstSignature::Forced);
+        let first = self
+            .force_sign
+            .map_or(FirstSignature::Careful, FirstSignature::Forced);
         let config = Config::load(self.config.path()).map_err(|error| bad_input(&error))?;
-        serve(config, Start::Run { first, consent: is_forced.then_some(consent) })
+        serve(
+            config,
+            Start::Run {
+                first,
+                consent: is_forced.then_some(consent),
+            },
+        )
     }
 }
 
 /// How a node is started.
 pub(super) enum Start {
     /// As it is. With `consent`, the operator is asked first.
-    Run { first: FirstSignature, consent: Option<Consent> },
+    Run {
+        first: FirstSignature,
+        consent: Option<Consent>,
+    },
     /// After it has created or joined its cluster, if it has to.
     EnterCluster,
 }
 
 pub(super) fn warn_of_misspelled_variables<T: DeserializeOwned>() {
     for (name, meant) in Environment::misspelled::<T>() {
-        say(&format!("interlock: {name} is ignored: did you mean {meant}?"));
+        say(&format!(
+            "interlock: {name} is ignored: did you mean {meant}?"
+        ));
     }
 }
 
@@ -138,7 +153,11 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
         .build()
         .context("cannot start the node's threads")?;
     runtime.block_on(async {
-        if let Start::Run { consent: Some(consent), .. } = start {
+        if let Start::Run {
+            consent: Some(consent),
+            ..
+        } = start
+        {
             consent.ask(FORCED).await?;
         }
         let signals = stop_signal().context("cannot wait for signals")?;
@@ -171,10 +190,12 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
 /// Hardens this process, then reads the keys and the other files that the configuration names.
 pub(super) fn materials(config: Config) -> anyhow::Result<LoadedConfig> {
     harden(config.allow_core_dumps)?;
-    config.materials().map_err(|error| match StartFailureKind::of(&error) {
-        Some(StartFailureKind::Passing) => error,
-        Some(StartFailureKind::Lasting) | None => bad_input(&error),
-    })
+    config
+        .materials()
+        .map_err(|error| match StartFailureKind::of(&error) {
+            Some(StartFailureKind::Passing) => error,
+            Some(StartFailureKind::Lasting) | None => bad_input(&error),
+        })
 }
 
 /// The error of a start that fails until somebody has corrected a file, its owner or its mode.
@@ -200,14 +221,18 @@ pub(in crate::commands) fn harden(allow_core_dumps: bool) -> anyhow::Result<()> 
 /// Logs go to stderr, one line each; `RUST_LOG` says how much of what may be logged at all, and `level` what is
 /// logged without it.
 pub(in crate::commands) fn log_to_stderr(level: &str) {
-    let asked = std::env::var(EnvFilter::DEFAULT_ENV).ok().filter(|asked| !asked.trim().is_empty());
+    let asked = std::env::var(EnvFilter::DEFAULT_ENV)
+        .ok()
+        .filter(|asked| !asked.trim().is_empty());
     let filter = asked.and_then(|asked| EnvFilter::try_new(asked).ok());
     let filter = filter.unwrap_or_else(|| EnvFilter::new(level));
     let lines = tracing_subscriber::fmt::layer()
         .with_ansi(screen::has_colours(&std::io::stderr()))
         .with_writer(std::io::stderr);
     let harmless = filter_fn(|line| hardening::may_be_logged(line.target(), *line.level()));
-    tracing_subscriber::registry().with(lines.with_filter(filter.and(harmless))).init();
+    tracing_subscriber::registry()
+        .with(lines.with_filter(filter.and(harmless)))
+        .init();
 }
 
 /// Done once the process is asked to end. SIGHUP does not ask for that: it comes from a terminal
@@ -231,7 +256,9 @@ pub(in crate::commands) fn stop_signal() -> std::io::Result<impl Future<Output =
 
 /// Has this process go on after SIGHUP, where no runtime takes signals.
 pub(super) fn ignore_hangups() -> std::io::Result<()> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_io()
+        .build()?;
     let _entered = runtime.enter();
     // Tokio replaces the system's own reaction for as long as the process runs.
     signal(SignalKind::hangup()).map(drop)

@@ -156,7 +156,11 @@ pub(super) static SETTINGS: &[Setting] = &[
         table: "lookups",
         key: "keep",
         value: |_| "1100d".into(),
-        is_met: |it| it.lookups.as_ref().is_some_and(|lookups| lookups.keep.is_some()),
+        is_met: |it| {
+            it.lookups
+                .as_ref()
+                .is_some_and(|lookups| lookups.keep.is_some())
+        },
         risk: || msg!(production_risk_keep_lookups),
     },
     Setting {
@@ -187,13 +191,21 @@ pub(super) fn check_system(os: &str) -> Result<(), Failure> {
 
 /// The settings that a configuration lacks.
 pub(super) fn missing(config: &Config) -> Vec<&'static Setting> {
-    SETTINGS.iter().filter(|setting| !(setting.is_met)(config)).collect()
+    SETTINGS
+        .iter()
+        .filter(|setting| !(setting.is_met)(config))
+        .collect()
 }
 
 /// Adds the settings to a sandbox's configuration, except for metrics, whose port may be in use.
 pub(in crate::commands) fn apply_to_sandbox(config: &mut DocumentMut, country: Country) {
     let time_zone = "UTC".to_owned();
-    let inputs = SettingInputs { state: PathBuf::new(), country, time_zone, metrics: METRICS };
+    let inputs = SettingInputs {
+        state: PathBuf::new(),
+        country,
+        time_zone,
+        metrics: METRICS,
+    };
     for setting in SETTINGS {
         let table = match setting.table {
             "metrics" => continue,
@@ -221,7 +233,10 @@ impl SettingInputs {
 }
 
 fn requires(config: &Config, field: RequiredField) -> bool {
-    config.lookups.as_ref().is_some_and(|lookups| lookups.require.contains(&field))
+    config
+        .lookups
+        .as_ref()
+        .is_some_and(|lookups| lookups.require.contains(&field))
 }
 
 #[cfg(test)]
@@ -236,7 +251,10 @@ mod tests {
 
     #[test]
     fn the_guide_lists_every_production_setting() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/configuration.md");
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../docs/reference/configuration.md"
+        );
         let guide = std::fs::read_to_string(path).expect("the guide exists");
         for name in SETTINGS.iter().map(Setting::name) {
             assert!(guide.contains(&format!("| `{name}` |")), "{name}");

@@ -66,7 +66,9 @@ impl Restore {
         let content_keys = if self.without_contents {
             None
         } else {
-            let keys = self.content_keys.unwrap_or_else(|| content_keys_beside(&self.data));
+            let keys = self
+                .content_keys
+                .unwrap_or_else(|| content_keys_beside(&self.data));
             if !keys.is_dir() {
                 let message = format!(
                     "there are no content keys at {}: name them with --content-keys, or pass --without-contents if they are lost",
@@ -76,10 +78,17 @@ impl Restore {
             }
             Some(keys)
         };
-        let asked = RestoreOptions { from: self.from, data: self.data, content_keys };
+        let asked = RestoreOptions {
+            from: self.from,
+            data: self.data,
+            content_keys,
+        };
         let restored = interlock_node::restore(&asked)
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-        let loss = LossView::from(&LossRow::of_restore(restored.made_at.micros(), now().micros()));
+        let loss = LossView::from(&LossRow::of_restore(
+            restored.made_at.micros(),
+            now().micros(),
+        ));
         let warning = format!(
             "warning: commits since {} are lost, and peers resend only records\n\
              {}\n\
@@ -109,14 +118,25 @@ impl Restore {
 
 impl fmt::Display for Done {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { data, sha256, made_at, records, statements, .. } = self;
+        let Self {
+            data,
+            sha256,
+            made_at,
+            records,
+            statements,
+            ..
+        } = self;
         writeln!(f, "data        {}", data.display())?;
         writeln!(f, "sha256      {sha256}")?;
         writeln!(f, "made at     {made_at}")?;
         writeln!(f, "records     {records}")?;
         writeln!(f, "statements  {statements}")?;
         if self.loans_dropped > 0 {
-            writeln!(f, "loans       {} dropped for lack of a content key", self.loans_dropped)?;
+            writeln!(
+                f,
+                "loans       {} dropped for lack of a content key",
+                self.loans_dropped
+            )?;
         }
         write!(
             f,

@@ -64,7 +64,10 @@ fn feed(text: &str) -> Result<FeedId, String> {
         let (member, number) = text.split_once('/')?;
         let member: MemberId = member.parse().ok()?;
         let number = number.parse().ok().filter(|number| *number >= 1)?;
-        Some(FeedId { member, number: FeedNumber(number) })
+        Some(FeedId {
+            member,
+            number: FeedNumber(number),
+        })
     };
     read().ok_or_else(|| "expected a feed such as acme/1".to_owned())
 }
@@ -86,7 +89,10 @@ impl Signer {
             error => Failure::bad_input(error.to_string()).into(),
         })?;
         if let Some(number) = self.sign_again {
-            tracing::warn!(number, "lets this record be replaced, once: its operator says so");
+            tracing::warn!(
+                number,
+                "lets this record be replaced, once: its operator says so"
+            );
         }
         let public_key = key.public();
         let guard =
@@ -109,7 +115,10 @@ mod tests {
 
     #[test]
     fn a_feed_is_a_member_and_a_number() {
-        assert_eq!(feed("acme/2").map(|feed| feed.to_string()), Ok("acme/2".to_owned()));
+        assert_eq!(
+            feed("acme/2").map(|feed| feed.to_string()),
+            Ok("acme/2".to_owned())
+        );
         for wrong in ["acme", "acme/", "acme/0", "acme/x", "/1", "acme/1/1"] {
             assert!(feed(wrong).is_err(), "{wrong}");
         }

@@ -40,7 +40,11 @@ impl Status {
             members_with_unreadable_drafts: it.members_with_unreadable_drafts,
         });
         let absence = status.absence.take().map(AbsenceView::from);
-        output.result(&Report { status: status.into(), charters, absence })?;
+        output.result(&Report {
+            status: status.into(),
+            charters,
+            absence,
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -92,14 +96,26 @@ struct Draft {
 
 impl Draft {
     fn of(wire: v1::DraftSummary) -> Self {
-        let v1::DraftSummary { version, hash, proposer, awaits_signature } = wire;
-        Self { version, hash: hex(&hash), proposer, awaits_signature }
+        let v1::DraftSummary {
+            version,
+            hash,
+            proposer,
+            awaits_signature,
+        } = wire;
+        Self {
+            version,
+            hash: hex(&hash),
+            proposer,
+            awaits_signature,
+        }
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some(charters) = &self.charters else { return self.status.render(f) };
+        let Some(charters) = &self.charters else {
+            return self.status.render(f);
+        };
         // A fork has an alarm of its own.
         if self.status.charter_rivals.is_empty() {
             for Version { number, hash, .. } in &charters.unresolved {
@@ -119,9 +135,17 @@ impl fmt::Display for Report {
                 write!(f, "\nabsent       {}", sentence.text(Language::English))?;
             }
         }
-        for Version { number, effective_from, .. } in &charters.pending {
+        for Version {
+            number,
+            effective_from,
+            ..
+        } in &charters.pending
+        {
             let from = or_dash(effective_from.as_ref());
-            write!(f, "\npending      policy and limits of charter version {number}, from {from}")?;
+            write!(
+                f,
+                "\npending      policy and limits of charter version {number}, from {from}"
+            )?;
         }
         for member in &charters.members_with_unreadable_drafts {
             write!(
@@ -136,8 +160,18 @@ impl fmt::Display for Report {
                 short(hash)
             )?;
         }
-        for Draft { version, hash, proposer, awaits_signature } in &charters.drafts {
-            let state = if *awaits_signature { " awaits your signature" } else { "" };
+        for Draft {
+            version,
+            hash,
+            proposer,
+            awaits_signature,
+        } in &charters.drafts
+        {
+            let state = if *awaits_signature {
+                " awaits your signature"
+            } else {
+                ""
+            };
             write!(
                 f,
                 "\ndraft        version {version} ({}) from {proposer}{state}: see `interlock charter review`",

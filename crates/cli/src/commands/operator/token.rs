@@ -175,7 +175,11 @@ impl Create {
         let expires_at = self.expires.map(Moment::time);
         let request = v1::CreateTokenRequest {
             name: self.name,
-            roles: self.role.into_iter().map(|role| v1::Role::from(role).into()).collect(),
+            roles: self
+                .role
+                .into_iter()
+                .map(|role| v1::Role::from(role).into())
+                .collect(),
             expires_at: expires_at.map(timestamp),
             calls_per_second: self.rate.unwrap_or_default(),
             streams: self.streams.unwrap_or_default(),
@@ -186,15 +190,21 @@ impl Create {
         let v1::CreateTokenResponse { token, text } = node.call(&request).await?;
         let token = token.ok_or_else(|| Failure::new(Exit::Failed, "the node gave no token"))?;
         if (token.backend, &token.person) != (request.backend, &request.person) {
-            node.call(&v1::RevokeTokenRequest { name: token.name }).await?;
+            node.call(&v1::RevokeTokenRequest { name: token.name })
+                .await?;
             let why = "this node is too old to mark tokens, so the new token was revoked: upgrade the node, or omit --backend and --person";
             return Err(Failure::new(Exit::Failed, why).into());
         }
         warn_of_second_identity(&node, &token).await;
-        output.result(&NewToken { text, token: token.into() })?;
+        output.result(&NewToken {
+            text,
+            token: token.into(),
+        })?;
         let ends = expires_at.map(|at| format!("; it ends at {}", LocalTime(at)));
         let ends = ends.unwrap_or_default();
-        say(&format!("this token is shown once: the node keeps only its hash{ends}"));
+        say(&format!(
+            "this token is shown once: the node keeps only its hash{ends}"
+        ));
         Ok(Exit::Done)
     }
 }
@@ -206,7 +216,11 @@ pub(super) fn is_for_staff(token: &v1::Token) -> bool {
 
 /// The node does not know the provider's accounts, so it cannot check the name itself.
 async fn warn_of_second_identity(node: &Client, token: &v1::Token) {
-    if is_for_staff(token) && node.call(&v1::GetCallerRequest {}).await.is_ok_and(|it| it.four_eyes)
+    if is_for_staff(token)
+        && node
+            .call(&v1::GetCallerRequest {})
+            .await
+            .is_ok_and(|it| it.four_eyes)
     {
         say(
             "warning: if this token's holder also uses single sign-on, --person must be exactly their account name. Otherwise they count as two people, and can approve their own requests",
@@ -217,7 +231,9 @@ async fn warn_of_second_identity(node: &Client, token: &v1::Token) {
 impl List {
     async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        output.result(&Tokens { tokens: tokens(&node).await? })?;
+        output.result(&Tokens {
+            tokens: tokens(&node).await?,
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -230,14 +246,19 @@ async fn tokens(node: &Client) -> Result<Vec<TokenView>, Failure> {
 impl Mark {
     async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let Holder { backend, person } = self.holder;
-        let request =
-            v1::MarkTokenRequest { name: self.name, backend, person: person.unwrap_or_default() };
+        let request = v1::MarkTokenRequest {
+            name: self.name,
+            backend,
+            person: person.unwrap_or_default(),
+        };
         let node = self.node.connect().await?;
         let marked = node.call(&request).await?;
         if let Some(token) = &marked.token {
             warn_of_second_identity(&node, token).await;
         }
-        output.result(&Tokens { tokens: marked.token.into_iter().map(Into::into).collect() })?;
+        output.result(&Tokens {
+            tokens: marked.token.into_iter().map(Into::into).collect(),
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -249,10 +270,16 @@ impl Revoke {
             let tokens = tokens(&node).await?.into_iter();
             let tokens = tokens.filter(|token| token.name == self.name).collect();
             let preview = Tokens { tokens };
-            self.consent.ask(format!("{preview}\nWhoever has this token loses access.")).await?;
+            self.consent
+                .ask(format!("{preview}\nWhoever has this token loses access."))
+                .await?;
         }
-        let revoked = node.call(&v1::RevokeTokenRequest { name: self.name }).await?;
-        output.result(&Revoked { revoked: revoked.token.unwrap_or_default().into() })?;
+        let revoked = node
+            .call(&v1::RevokeTokenRequest { name: self.name })
+            .await?;
+        output.result(&Revoked {
+            revoked: revoked.token.unwrap_or_default().into(),
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -274,7 +301,11 @@ struct TokenView {
 
 impl From<v1::Token> for TokenView {
     fn from(token: v1::Token) -> Self {
-        let role = |role: v1::Role| role.as_str_name().trim_start_matches("ROLE_").to_lowercase();
+        let role = |role: v1::Role| {
+            role.as_str_name()
+                .trim_start_matches("ROLE_")
+                .to_lowercase()
+        };
         Self {
             roles: token.roles().map(role).collect(),
             created_at: time(token.created_at),
@@ -293,7 +324,11 @@ impl TokenView {
     /// At a terminal the list of all roles would take a line of its own.
     fn shown_roles(&self) -> String {
         let has_all = self.roles.len() == Role::value_variants().len();
-        if has_all && screen::is_for_people() { "all".to_owned() } else { self.roles.join(",") }
+        if has_all && screen::is_for_people() {
+            "all".to_owned()
+        } else {
+            self.roles.join(",")
+        }
     }
 }
 
@@ -320,14 +355,26 @@ impl fmt::Display for Tokens {
         if self.tokens.is_empty() {
             return write!(f, "no tokens");
         }
-        let titles =
-            ["NAME", "ID", "ROLES", "CREATED", "EXPIRES", "CALLS A SECOND", "STREAMS", "HOLDER"];
-        let mut table = Table::new(&titles).right(&["CALLS A SECOND", "STREAMS"]).spare(&[
-            "STREAMS",
-            "CALLS A SECOND",
+        let titles = [
+            "NAME",
+            "ID",
+            "ROLES",
             "CREATED",
-        ]);
-        let limit = |limit: u32| if limit == 0 { "any".to_owned() } else { limit.to_string() };
+            "EXPIRES",
+            "CALLS A SECOND",
+            "STREAMS",
+            "HOLDER",
+        ];
+        let mut table = Table::new(&titles)
+            .right(&["CALLS A SECOND", "STREAMS"])
+            .spare(&["STREAMS", "CALLS A SECOND", "CREATED"]);
+        let limit = |limit: u32| {
+            if limit == 0 {
+                "any".to_owned()
+            } else {
+                limit.to_string()
+            }
+        };
         for token in &self.tokens {
             table.row([
                 token.name.clone(),
@@ -337,7 +384,11 @@ impl fmt::Display for Tokens {
                 or_dash(token.expires_at.as_ref()),
                 limit(token.calls_per_second),
                 limit(token.streams),
-                if token.backend { "(backend)".to_owned() } else { or_dash(token.person.as_ref()) },
+                if token.backend {
+                    "(backend)".to_owned()
+                } else {
+                    or_dash(token.person.as_ref())
+                },
             ]);
         }
         write!(f, "{table}")

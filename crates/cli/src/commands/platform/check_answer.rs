@@ -28,7 +28,10 @@ pub(super) struct AnswerOptions {
 }
 
 #[derive(Debug, Serialize)]
-#[expect(clippy::struct_excessive_bools, reason = "the fields are the JSON format")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the fields are the JSON format"
+)]
 struct Answer {
     apply: Term<Measure>,
     /// The argument that brings it.
@@ -75,23 +78,36 @@ impl AnswerOptions {
         output: &mut Output,
     ) -> anyhow::Result<Exit> {
         let attributes = response.attributes.take().map(Scorecard::from);
-        let v1::CheckApplicationResponse { counts_partial, counts_recovering, .. } = response;
+        let v1::CheckApplicationResponse {
+            counts_partial,
+            counts_recovering,
+            ..
+        } = response;
         let view = ApplicationView::from(response);
         self.readiness.check(&view.freshness)?;
         if let Some(reason) = &view.not_recorded_reason {
             say(&(self.warning)(reason));
         }
         let is_well_formed = report_problems(&self.labels, &view.applicant.identifiers);
-        let ApplicantView { apply, decided_by, complete, verify_identity, .. } = view.applicant;
+        let ApplicantView {
+            apply,
+            decided_by,
+            complete,
+            verify_identity,
+            ..
+        } = view.applicant;
         if self.attributes && attributes.is_none() && view.counts.is_some() {
             say(NO_ATTRIBUTES);
         }
         let is_grave = self.at_least.is_some_and(|least| apply >= least);
         let decided_by = decided_by.map(|index| label(&self.labels, index));
-        let shared = view.shared_identifiers.into_iter().map(|mut users| SharedArgument {
-            argument: label(&self.labels, users.index.take().unwrap_or_default()),
-            users,
-        });
+        let shared = view
+            .shared_identifiers
+            .into_iter()
+            .map(|mut users| SharedArgument {
+                argument: label(&self.labels, users.index.take().unwrap_or_default()),
+                users,
+            });
         output.result(&Answer {
             apply,
             decided_by,
@@ -119,12 +135,28 @@ impl AnswerOptions {
 
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let by = self.decided_by.as_ref().map(|by| format!(", by {by}")).unwrap_or_default();
+        let by = self
+            .decided_by
+            .as_ref()
+            .map(|by| format!(", by {by}"))
+            .unwrap_or_default();
         writeln!(f, "apply {}{by}", self.apply)?;
-        let again = if self.known { "; this application was recorded before" } else { "" };
+        let again = if self.known {
+            "; this application was recorded before"
+        } else {
+            ""
+        };
         writeln!(f, "{}{again}", self.seen.shown())?;
-        let shared = self.shared_identifiers.iter().map(|it| (it.argument.clone(), &it.users));
-        write!(f, "{}{}", self.activities.shown(), SharedTables(shared.collect()))?;
+        let shared = self
+            .shared_identifiers
+            .iter()
+            .map(|it| (it.argument.clone(), &it.users));
+        write!(
+            f,
+            "{}{}",
+            self.activities.shown(),
+            SharedTables(shared.collect())
+        )?;
         if self.verify_identity {
             writeln!(f, "{}", Hint::VerifyIdentity)?;
         }
@@ -135,10 +167,16 @@ impl fmt::Display for Answer {
             )?;
         }
         if self.counts_recovering {
-            writeln!(f, "the counter is recovering lost entries: check again in a few minutes")?;
+            writeln!(
+                f,
+                "the counter is recovering lost entries: check again in a few minutes"
+            )?;
         }
         if !self.complete {
-            writeln!(f, "not everything could be looked up: the measure may be too mild")?;
+            writeln!(
+                f,
+                "not everything could be looked up: the measure may be too mild"
+            )?;
         }
         if let Some(attributes) = &self.attributes {
             writeln!(f, "\n{}", attributes.shown())?;

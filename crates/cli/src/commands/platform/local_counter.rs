@@ -39,7 +39,10 @@ impl LocalCounter {
             key_check: CounterKey::new(&secret).check(),
             signer: Arc::new(signer),
             store: Store::Memory(Memory::default()),
-            limits: Limits { daily_budget: DAILY_BUDGET, ..Limits::default() },
+            limits: Limits {
+                daily_budget: DAILY_BUDGET,
+                ..Limits::default()
+            },
             clock,
         };
         if is_restart {
@@ -54,7 +57,10 @@ impl LocalCounter {
              key = \"../counter.key\"\ntimeout = \"30s\"\n",
             running.addresses[0]
         );
-        Ok(Self { _running: running, settings })
+        Ok(Self {
+            _running: running,
+            settings,
+        })
     }
 }
 

@@ -14,8 +14,12 @@ pub(super) fn block_on(
     log_to_stderr("error");
     hardening::guard_panic_messages();
     open_files::raise_limit().context("cannot raise the limit of open files")?;
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime.context("cannot start the nodes' threads")?.block_on(command)
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .enable_all()
+        .build();
+    runtime
+        .context("cannot start the nodes' threads")?
+        .block_on(command)
 }
 
 /// Completes when the process is asked to stop, or its terminal is closed.

@@ -104,7 +104,10 @@ impl Lookup {
             Subjects::default()
         } else {
             let given = &self.subjects.subjects;
-            given.looked_up(&self.list, given.list_country(Box::pin(self.node.connect())).await?)?
+            given.looked_up(
+                &self.list,
+                given.list_country(Box::pin(self.node.connect())).await?,
+            )?
         };
         let (applicant, labels) = self.subjects.applicant_of(&named);
         let (subjects, applicants) = if self.person || is_customer {
@@ -140,22 +143,39 @@ impl Lookup {
                 let complete = complete && !has_refused;
                 let decided_by = decided_by.map(|index| label(&labels, index));
                 (
-                    Some(PersonView { apply, decided_by, complete, verify_identity, attributes }),
+                    Some(PersonView {
+                        apply,
+                        decided_by,
+                        complete,
+                        verify_identity,
+                        attributes,
+                    }),
                     identifiers,
                 )
             }
             None => (None, response.decisions),
         };
         let of_person = person.iter().map(|it| it.attributes.is_some());
-        let of_subjects = of_rows.iter().filter(|_| person.is_none()).map(Option::is_some);
+        let of_subjects = of_rows
+            .iter()
+            .filter(|_| person.is_none())
+            .map(Option::is_some);
         if self.attributes && !of_person.chain(of_subjects).all(|is_given| is_given) {
-            let advice = if self.allow_unknown_activity { "" } else { ALLOW_UNKNOWN };
+            let advice = if self.allow_unknown_activity {
+                ""
+            } else {
+                ALLOW_UNKNOWN
+            };
             crate::exit::say(&format!("{NO_ATTRIBUTES}{advice}"));
         }
-        let found =
-            self.at_least.is_some_and(|at_least| decisions.iter().any(|it| it.apply >= at_least));
+        let found = self
+            .at_least
+            .is_some_and(|at_least| decisions.iter().any(|it| it.apply >= at_least));
         let is_complete = report_problems(&labels, &decisions) && !has_refused;
-        let understood = decisions.into_iter().enumerate().filter(|(_, it)| !it.subject.is_empty());
+        let understood = decisions
+            .into_iter()
+            .enumerate()
+            .filter(|(_, it)| !it.subject.is_empty());
         let rows = understood
             .map(|(index, decision)| Row {
                 argument: label(&labels, index),
@@ -165,7 +185,12 @@ impl Lookup {
             })
             .collect();
         let freshness = response.freshness;
-        output.result(&Answer { person, decisions: rows, freshness, cursor: response.cursor })?;
+        output.result(&Answer {
+            person,
+            decisions: rows,
+            freshness,
+            cursor: response.cursor,
+        })?;
         Ok(match (found, is_complete) {
             (_, false) => Exit::Refused,
             (true, true) => Exit::No,
@@ -182,16 +207,36 @@ fn take_attributes(
         Some(person) => (person.attributes.take(), &mut person.identifiers),
         None => (None, &mut response.decisions),
     };
-    let of_rows = decisions.iter_mut().map(|it| it.attributes.take().map(|it| (*it).into()));
+    let of_rows = decisions
+        .iter_mut()
+        .map(|it| it.attributes.take().map(|it| (*it).into()));
     (of_person.map(Into::into), of_rows.collect())
 }
 
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let titles = ["SUBJECT", "TAG", "APPLY", "ANNOUNCED", "IN FORCE", "OWN", "SINCE", "UNTIL"];
+        let titles = [
+            "SUBJECT",
+            "TAG",
+            "APPLY",
+            "ANNOUNCED",
+            "IN FORCE",
+            "OWN",
+            "SINCE",
+            "UNTIL",
+        ];
         let mut table = Table::new(&titles);
-        for Row { argument, decision, .. } in &self.decisions {
-            let SubjectView { subject, apply, consortium, own, .. } = decision;
+        for Row {
+            argument, decision, ..
+        } in &self.decisions
+        {
+            let SubjectView {
+                subject,
+                apply,
+                consortium,
+                own,
+                ..
+            } = decision;
             table.row([
                 argument.clone(),
                 short(subject),
@@ -204,16 +249,29 @@ impl fmt::Display for Answer {
             ]);
         }
         writeln!(f, "{table}")?;
-        if let Some(PersonView { apply, decided_by, complete, .. }) = &self.person {
+        if let Some(PersonView {
+            apply,
+            decided_by,
+            complete,
+            ..
+        }) = &self.person
+        {
             let by = decided_by.as_ref().map(|by| format!(", because of {by}"));
             let at_least = if *complete { "" } else { "at least " };
             writeln!(f, "apply {at_least}{apply}{}", by.unwrap_or_default())?;
         }
-        for row in self.decisions.iter().filter(|row| row.decision.verify_identity) {
+        for row in self
+            .decisions
+            .iter()
+            .filter(|row| row.decision.verify_identity)
+        {
             writeln!(f, "{}: {}", row.argument, Hint::VerifyIdentity)?;
         }
         let of_person = self.person.iter().map(|it| ("the person", &it.attributes));
-        let of_subjects = self.decisions.iter().map(|it| (it.argument.as_str(), &it.attributes));
+        let of_subjects = self
+            .decisions
+            .iter()
+            .map(|it| (it.argument.as_str(), &it.attributes));
         for (whose, attributes) in of_person.chain(of_subjects) {
             if let Some(attributes) = attributes {
                 writeln!(f, "\nattributes of {whose}:\n{}\n", attributes.shown())?;

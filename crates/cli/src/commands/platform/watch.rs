@@ -73,9 +73,16 @@ enum Colour {
 
 impl Watch {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let country = self.subjects.list_country(Box::pin(self.node.connect())).await?;
-        let subjects =
-            self.subjects.any_in(country)?.into_iter().map(|named| named.subject).collect();
+        let country = self
+            .subjects
+            .list_country(Box::pin(self.node.connect()))
+            .await?;
+        let subjects = self
+            .subjects
+            .any_in(country)?
+            .into_iter()
+            .map(|named| named.subject)
+            .collect();
         let start = match (self.cursor, self.tail) {
             (Some(cursor), _) => Start::After(cursor),
             (None, true) => Start::Tail,
@@ -89,8 +96,11 @@ impl Watch {
             ..Default::default()
         };
         let mut follower = node.follow(decisions_from(start, request)).await?;
-        let colour =
-            if screen::has_colours(&io::stdout()) { Colour::Always } else { Colour::Never };
+        let colour = if screen::has_colours(&io::stdout()) {
+            Colour::Always
+        } else {
+            Colour::Never
+        };
         let mut events = 0;
         // The node repeats "caught up" to move the cursor on; people need it once.
         let mut told_caught_up = false;
@@ -107,8 +117,13 @@ impl Watch {
                     counted(outdated, "customer")
                 ));
             }
-            let Some(line) = Line::of(message) else { continue };
-            if let Update::CaughtUp { readiness: Some(verdict), .. } = &line.message
+            let Some(line) = Line::of(message) else {
+                continue;
+            };
+            if let Update::CaughtUp {
+                readiness: Some(verdict),
+                ..
+            } = &line.message
                 && verdict.reasons != degraded
             {
                 degraded.clone_from(&verdict.reasons);
@@ -118,11 +133,16 @@ impl Watch {
                     format!("warning: {verdict}")
                 });
             }
-            if let Update::CaughtUp { loss: Some(loss), .. } = &line.message
+            if let Update::CaughtUp {
+                loss: Some(loss), ..
+            } = &line.message
                 && reported_loss.replace(loss.clone()).as_ref() != Some(loss)
             {
                 let data = lost_data(loss).unwrap_or_default();
-                say(&format!("warning: the node's store has lost {}; {data}", loss.shown()));
+                say(&format!(
+                    "warning: the node's store has lost {}; {data}",
+                    loss.shown()
+                ));
             }
             let is_event = matches!(line.message, Update::Event(_));
             if output.is_json() {
@@ -149,7 +169,11 @@ impl Line {
             Update::Event(_) => "event",
         };
         let cursor = (!response.cursor.is_empty()).then_some(response.cursor);
-        Some(Self { kind, cursor, message })
+        Some(Self {
+            kind,
+            cursor,
+            message,
+        })
     }
 
     fn text(&self, colour: Colour, told_caught_up: &mut bool) -> Option<String> {
@@ -158,15 +182,24 @@ impl Line {
             Update::Event(view) => Some(event_line(view, colour)),
             Update::CaughtUp { subjects, .. } => {
                 let first = !std::mem::replace(told_caught_up, true);
-                first
-                    .then(|| format!("-- caught up ({}), following", counted(*subjects, "subject")))
+                first.then(|| {
+                    format!(
+                        "-- caught up ({}), following",
+                        counted(*subjects, "subject")
+                    )
+                })
             }
         }
     }
 }
 
 fn state_line(view: &SubjectView, colour: Colour) -> String {
-    let SubjectView { subject, apply, consortium, .. } = view;
+    let SubjectView {
+        subject,
+        apply,
+        consortium,
+        ..
+    } = view;
     let since = time_or_dash(consortium.since);
     let apply = painted(*apply, colour);
     let announced = &consortium.announced;
@@ -179,19 +212,36 @@ fn state_line(view: &SubjectView, colour: Colour) -> String {
 }
 
 fn event_line(view: &EventView, colour: Colour) -> String {
-    let EventView { change, scope, subject, from, to, because, .. } = view;
+    let EventView {
+        change,
+        scope,
+        subject,
+        from,
+        to,
+        because,
+        ..
+    } = view;
     let at = time_or_dash(view.at);
     let own = if *scope == Scope::Own { " (own)" } else { "" };
-    let ground = view.applied_because.as_ref().map(|because| format!(" ({because})"));
+    let ground = view
+        .applied_because
+        .as_ref()
+        .map(|because| format!(" ({because})"));
     let ground = ground.unwrap_or_default();
     let simulated = if view.simulated { ", simulated" } else { "" };
     let because = match because.len() {
         0 => String::new(),
         flags => format!(", because of {}", counted(flags, "flag")),
     };
-    let corrects = view.corrects.map(|number| format!(", corrects {number}")).unwrap_or_default();
+    let corrects = view
+        .corrects
+        .map(|number| format!(", corrects {number}"))
+        .unwrap_or_default();
     let ended = view.ended.as_ref().map(|ended| {
-        let flag = ended.flag.as_ref().map(|flag| format!(" of {}", short(flag)));
+        let flag = ended
+            .flag
+            .as_ref()
+            .map(|flag| format!(" of {}", short(flag)));
         format!(", ended by {}{}", ended.because, flag.unwrap_or_default())
     });
     let ended = ended.unwrap_or_default();
@@ -206,8 +256,16 @@ fn event_line(view: &EventView, colour: Colour) -> String {
 /// What to enforce for the customers whose identifier it is.
 fn customers(customers: &[CustomerDecisionView], colour: Colour) -> String {
     let customer = |it: &CustomerDecisionView| {
-        let removed = if it.removed { " (no customer any more)" } else { "" };
-        format!("; customer {}: {}{removed}", it.reference, painted(it.apply, colour))
+        let removed = if it.removed {
+            " (no customer any more)"
+        } else {
+            ""
+        };
+        format!(
+            "; customer {}: {}{removed}",
+            it.reference,
+            painted(it.apply, colour)
+        )
     };
     customers.iter().map(customer).collect()
 }
@@ -237,14 +295,20 @@ mod tests {
             scope: v1::Scope::Consortium.into(),
             from: v1::Measure::None.into(),
             to: v1::Measure::Lock.into(),
-            at: Some(prost_types::Timestamp { seconds: 0, nanos: 0 }),
+            at: Some(prost_types::Timestamp {
+                seconds: 0,
+                nanos: 0,
+            }),
             because: vec![vec![1; 32], vec![2; 32]],
             ..Default::default()
         }
     }
 
     fn line(kind: Kind, cursor: &str) -> Line {
-        let response = WatchDecisionsResponse { kind: Some(kind), cursor: cursor.to_owned() };
+        let response = WatchDecisionsResponse {
+            kind: Some(kind),
+            cursor: cursor.to_owned(),
+        };
         Line::of(response).expect("the kind is known")
     }
 
@@ -271,8 +335,13 @@ mod tests {
 
     #[test]
     fn people_are_told_once_that_it_caught_up() {
-        let caught_up =
-            line(Kind::CaughtUp(v1::StateEnd { subjects: 2, ..Default::default() }), "c");
+        let caught_up = line(
+            Kind::CaughtUp(v1::StateEnd {
+                subjects: 2,
+                ..Default::default()
+            }),
+            "c",
+        );
         let mut told = false;
         assert!(caught_up.text(Colour::Never, &mut told).is_some());
         assert!(caught_up.text(Colour::Never, &mut told).is_none());

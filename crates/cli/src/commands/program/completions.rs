@@ -26,9 +26,14 @@ impl Completions {
         program.set_bin_name(program.get_name().to_owned());
         program.build();
         let mut script = Vec::new();
-        self.shell.try_generate(&program, &mut script).context("cannot write the script")?;
-        output
-            .line(String::from_utf8(script).context("the script is not valid UTF-8")?.trim_end())?;
+        self.shell
+            .try_generate(&program, &mut script)
+            .context("cannot write the script")?;
+        output.line(
+            String::from_utf8(script)
+                .context("the script is not valid UTF-8")?
+                .trim_end(),
+        )?;
         Ok(Exit::Done)
     }
 }

@@ -41,7 +41,12 @@ impl Man {
         program.build();
         let mut left = vec![program];
         while let Some(command) = left.pop() {
-            left.extend(command.get_subcommands().filter(|it| !it.is_hide_set()).cloned());
+            left.extend(
+                command
+                    .get_subcommands()
+                    .filter(|it| !it.is_hide_set())
+                    .cloned(),
+            );
             let page = Page::new(command.clone())
                 .section(SECTION)
                 .source(concat!("interlock ", env!("CARGO_PKG_VERSION")))
@@ -57,7 +62,9 @@ impl Man {
 /// The page of a command. Its examples and tables keep their lines, which a page of [`Page::render`]
 /// would run together.
 fn text(command: &Command, page: &Page) -> io::Result<Vec<u8>> {
-    let is_program = command.get_bin_name().is_none_or(|name| !name.contains(' '));
+    let is_program = command
+        .get_bin_name()
+        .is_none_or(|name| !name.contains(' '));
     let mut text = Vec::new();
     page.render_title(&mut text)?;
     page.render_name_section(&mut text)?;
@@ -75,7 +82,10 @@ fn text(command: &Command, page: &Page) -> io::Result<Vec<u8>> {
     if !is_program {
         let mut also = Roff::new();
         also.control("SH", ["SEE ALSO"]);
-        also.text([bold("interlock"), roman(format!("({SECTION}), which has the exit codes"))]);
+        also.text([
+            bold("interlock"),
+            roman(format!("({SECTION}), which has the exit codes")),
+        ]);
         also.to_writer(&mut text)?;
     }
     Ok(text)
@@ -89,12 +99,25 @@ fn groups() -> Roff {
         page.control("SS", [heading]);
         for command in commands {
             page.control("TP", []);
-            page.text([bold(format!("interlock-{}", command.get_name())), roman("(1)")]);
-            page.text([roman(command.get_about().map(ToString::to_string).unwrap_or_default())]);
+            page.text([
+                bold(format!("interlock-{}", command.get_name())),
+                roman("(1)"),
+            ]);
+            page.text([roman(
+                command
+                    .get_about()
+                    .map(ToString::to_string)
+                    .unwrap_or_default(),
+            )]);
         }
     }
     page.control("PP", []);
-    page.text([roman(help::AFTER_COMMANDS.split_whitespace().collect::<Vec<_>>().join(" "))]);
+    page.text([roman(
+        help::AFTER_COMMANDS
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" "),
+    )]);
     page
 }
 
@@ -107,7 +130,11 @@ fn sections(help: &str) -> Roff {
         let rest: Vec<&str> = match first.split_once(':') {
             Some((heading, rest)) if heading.split(' ').count() <= 2 => {
                 page.control("SH", [heading.to_uppercase().as_str()]);
-                Some(rest.trim()).into_iter().filter(|rest| !rest.is_empty()).chain(lines).collect()
+                Some(rest.trim())
+                    .into_iter()
+                    .filter(|rest| !rest.is_empty())
+                    .chain(lines)
+                    .collect()
             }
             _ => {
                 page.control("PP", []);
@@ -117,7 +144,9 @@ fn sections(help: &str) -> Roff {
         if rest.first().is_some_and(|line| numbered(line).is_some()) {
             for line in rest {
                 if let Some((number, line)) = numbered(line) {
-                    page.control("TP", ["4"]).text([bold(number)]).text([roman(line)]);
+                    page.control("TP", ["4"])
+                        .text([bold(number)])
+                        .text([roman(line)]);
                 } else {
                     page.text([roman(line.trim_start())]);
                 }

@@ -84,12 +84,27 @@ impl Audit {
         if self.verify {
             let verdict = node.verify_audit().await?;
             output.result(&verdict.shown())?;
-            return Ok(if verdict.verified { Exit::Done } else { Exit::No });
+            return Ok(if verdict.verified {
+                Exit::Done
+            } else {
+                Exit::No
+            });
         }
-        let request = v1::ListAuditRequest { from: self.from, limit: self.limit };
-        let v1::ListAuditResponse { entries, head_number, head_hash } = node.call(&request).await?;
+        let request = v1::ListAuditRequest {
+            from: self.from,
+            limit: self.limit,
+        };
+        let v1::ListAuditResponse {
+            entries,
+            head_number,
+            head_hash,
+        } = node.call(&request).await?;
         let entries = entries.into_iter().map(Entry::new).collect();
-        output.result(&Listed { entries, head_number, head_hash: hex(&head_hash) })?;
+        output.result(&Listed {
+            entries,
+            head_number,
+            head_hash: hex(&head_hash),
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -107,9 +122,13 @@ impl Entry {
     fn footnote(&self) -> Option<String> {
         let parts = [
             self.view.approval.map(|id| format!("request {id}")),
-            self.approved_by.as_ref().map(|name| format!("approved by {}", printable(name))),
+            self.approved_by
+                .as_ref()
+                .map(|name| format!("approved by {}", printable(name))),
             self.view.import.map(|id| format!("import {id}")),
-            self.effect.as_ref().map(|effect| format!("effect: {}", effect.shown())),
+            self.effect
+                .as_ref()
+                .map(|effect| format!("effect: {}", effect.shown())),
         ];
         let parts: Vec<_> = parts.into_iter().flatten().collect();
         (!parts.is_empty()).then(|| format!("{}: {}", self.view.number, parts.join("; ")))
@@ -119,7 +138,13 @@ impl Entry {
 /// At a terminal an id is as short as in the column of subjects: nothing cuts it elsewhere.
 fn with_short_ids(text: &str) -> String {
     let is_id = |word: &str| word.len() == 64 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
-    let word = |word: &str| if is_id(word) { short(word) } else { word.to_owned() };
+    let word = |word: &str| {
+        if is_id(word) {
+            short(word)
+        } else {
+            word.to_owned()
+        }
+    };
     if screen::is_for_people() {
         text.split(' ').map(word).collect::<Vec<_>>().join(" ")
     } else {
@@ -130,7 +155,10 @@ fn with_short_ids(text: &str) -> String {
 impl fmt::Display for Listed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let titles = ["#", "AT", "BY", "UID", "ACT", "SUBJECT", "WHAT", "WHY"];
-        let mut table = Table::new(&titles).right(&["#", "UID"]).prose(&["WHY"]).spare(&["UID"]);
+        let mut table = Table::new(&titles)
+            .right(&["#", "UID"])
+            .prose(&["WHY"])
+            .spare(&["UID"]);
         for Entry { view: entry, .. } in &self.entries {
             table.row([
                 entry.number.to_string(),
@@ -138,7 +166,13 @@ impl fmt::Display for Listed {
                 entry.by.clone(),
                 or_dash(entry.uid.as_ref()),
                 entry.act.clone(),
-                or_dash(entry.subject.as_ref().map(|subject| short(subject)).as_ref()),
+                or_dash(
+                    entry
+                        .subject
+                        .as_ref()
+                        .map(|subject| short(subject))
+                        .as_ref(),
+                ),
                 with_short_ids(&localised(&entry.detail)),
                 entry.why.clone(),
             ]);
@@ -154,11 +188,19 @@ impl fmt::Display for Listed {
                 .filter_map(Entry::footnote)
                 .try_for_each(|it| write!(f, "\n{it}"))?;
         }
-        if screen::is_for_people() && self.entries.iter().any(|entry| entry.view.subject.is_some())
+        if screen::is_for_people()
+            && self
+                .entries
+                .iter()
+                .any(|entry| entry.view.subject.is_some())
         {
             write!(f, "\n(ids are shortened: -o json shows them in full)")?;
         }
-        write!(f, "\nthe log ends at entry {}, hash {}", self.head_number, self.head_hash)
+        write!(
+            f,
+            "\nthe log ends at entry {}, hash {}",
+            self.head_number, self.head_hash
+        )
     }
 }
 
@@ -168,7 +210,11 @@ impl Render for AuditVerdict {
             None => {
                 let entries = tallied(self.entries, "entry");
                 let intact = worded("intact", "whole");
-                write!(f, "{entries}, the chain is {intact}; head {}", self.head_hash)
+                write!(
+                    f,
+                    "{entries}, the chain is {intact}; head {}",
+                    self.head_hash
+                )
             }
             Some(broken) => write!(f, "broken: {broken}"),
         }

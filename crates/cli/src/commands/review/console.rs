@@ -118,8 +118,12 @@ impl Console {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         log_to_stderr("info");
         harden(false)?;
-        let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-        runtime.context("cannot start the console's threads")?.block_on(self.serve(output))
+        let runtime = tokio::runtime::Builder::new_multi_thread()
+            .enable_all()
+            .build();
+        runtime
+            .context("cannot start the console's threads")?
+            .block_on(self.serve(output))
     }
 
     async fn serve(self, output: &mut Output) -> anyhow::Result<Exit> {
@@ -128,7 +132,10 @@ impl Console {
         let node = client.address().to_string();
         let console = interlock_console::Console::bind(client, self.config()?).await;
         let console = console.map_err(|error| start_failure(&error))?;
-        output.result(&Listening { url: console.url().to_owned(), node })?;
+        output.result(&Listening {
+            url: console.url().to_owned(),
+            node,
+        })?;
         output.flush()?;
         service_manager::ready().await;
         let stop = async {
@@ -158,7 +165,9 @@ impl Console {
 
 impl Sso {
     fn relying_party(self) -> anyhow::Result<Option<RelyingParty>> {
-        let Some((issuer, client_id)) = self.issuer.zip(self.client_id) else { return Ok(None) };
+        let Some((issuer, client_id)) = self.issuer.zip(self.client_id) else {
+            return Ok(None);
+        };
         let proxy = self.proxy.as_deref().map(str::parse::<Proxy>).transpose();
         let proxy = proxy.map_err(|error| Failure::bad_input(format!("--sso-proxy: {error}")))?;
         let provider = Provider::new(&issuer, self.ca_file.as_deref(), proxy)
@@ -169,11 +178,21 @@ impl Sso {
             return Err(Failure::bad_input("--sso-secret-file: the file is empty").into());
         }
         let list = |text: &str| {
-            text.split([',', ' ']).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+            text.split([',', ' '])
+                .filter(|it| !it.is_empty())
+                .map(str::to_owned)
+                .collect()
         };
         let (scopes, prompt) = (list(&self.scopes), list(&self.prompt));
         let parameters = self.parameters;
-        let party = RelyingParty { provider, client_id, client_secret, scopes, prompt, parameters };
+        let party = RelyingParty {
+            provider,
+            client_id,
+            client_secret,
+            scopes,
+            prompt,
+            parameters,
+        };
         party
             .check_parameters()
             .map_err(|error| Failure::new(Exit::Usage, format!("--sso-parameter: {error}")))?;
@@ -183,19 +202,25 @@ impl Sso {
 
 fn parameter(text: &str) -> Result<(String, String), &'static str> {
     let pair = text.split_once('=').filter(|(name, _)| !name.is_empty());
-    pair.map(|(name, value)| (name.to_owned(), value.to_owned())).ok_or("expected NAME=VALUE")
+    pair.map(|(name, value)| (name.to_owned(), value.to_owned()))
+        .ok_or("expected NAME=VALUE")
 }
 
 fn idle_timeout(text: &str) -> Result<Span, String> {
     let span = text.parse::<Span>().map_err(|error| error.to_string())?;
-    if span < Span::from_secs(1) { Err("expected at least 1s".to_owned()) } else { Ok(span) }
+    if span < Span::from_secs(1) {
+        Err("expected at least 1s".to_owned())
+    } else {
+        Ok(span)
+    }
 }
 
 fn start_failure(error: &Error) -> anyhow::Error {
     let (exit, advice) = match error {
-        Error::Unencrypted(_) => {
-            (Exit::Usage, ": use --tls-certificate and --tls-key, or --behind-proxy")
-        }
+        Error::Unencrypted(_) => (
+            Exit::Usage,
+            ": use --tls-certificate and --tls-key, or --behind-proxy",
+        ),
         Error::NoPublicUrl => (Exit::Usage, ": use --public-url"),
         Error::InvalidPublicUrl { .. } => (Exit::Usage, ""),
         Error::Certificate(_) => (Exit::BadInput, ""),
@@ -206,6 +231,10 @@ fn start_failure(error: &Error) -> anyhow::Error {
 
 impl fmt::Display for Listening {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "The console is at {}, for the node at {}.", self.url, self.node)
+        write!(
+            f,
+            "The console is at {}, for the node at {}.",
+            self.url, self.node
+        )
     }
 }

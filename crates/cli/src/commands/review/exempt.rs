@@ -33,9 +33,18 @@ pub(crate) struct Exempt {
 
 impl Exempt {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (greatest, until) = (wire(self.greatest), Some(timestamp(self.until.told("--until"))));
+        let (greatest, until) = (
+            wire(self.greatest),
+            Some(timestamp(self.until.told("--until"))),
+        );
         let request = |fields| {
-            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            let ActFields {
+                subject,
+                borrower,
+                by,
+                why,
+                idempotency_key,
+            } = fields;
             v1::ExemptRequest {
                 subject,
                 greatest,

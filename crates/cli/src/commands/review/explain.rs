@@ -75,19 +75,34 @@ impl Explain {
         let node = self.node.connect().await?;
         if self.borrower {
             let language = language.code().to_owned();
-            let request =
-                v1::GetNoticeRequest { subject, language, at, purpose, consent, borrower };
+            let request = v1::GetNoticeRequest {
+                subject,
+                language,
+                at,
+                purpose,
+                consent,
+                borrower,
+            };
             let notice = Notice::from(node.call(&request).await?);
             if !notice.warning.is_empty() {
-                say(&format!("warning: do not send this notice: {}", notice.warning));
+                say(&format!(
+                    "warning: do not send this notice: {}",
+                    notice.warning
+                ));
             } else if let Some(verdict) = notice.readiness.as_ref().filter(|it| !it.ready) {
                 say(&format!("warning: do not send this notice: {verdict}"));
             }
             output.result(&notice.shown())?;
             return Ok(Exit::Done);
         }
-        let request =
-            v1::ExplainRequest { subject, borrower, at, purpose, consent, ..Default::default() };
+        let request = v1::ExplainRequest {
+            subject,
+            borrower,
+            at,
+            purpose,
+            consent,
+            ..Default::default()
+        };
         let (account, details) = node.explain_request(request).await?;
         if is_for_people && !output.is_json() {
             let zone = screen::zone().unwrap_or(TimeZone::UTC);
@@ -136,15 +151,29 @@ impl Render for Explained {
         writeln!(f, "at       {}", time_or_dash(account.at))?;
         let until = decision.apply_until.map(|until| format!(", until {until}"));
         let until = until.unwrap_or_default();
-        writeln!(f, "apply    {} ({}){until}", decision.apply, decision.because)?;
+        writeln!(
+            f,
+            "apply    {} ({}){until}",
+            decision.apply, decision.because
+        )?;
         for (whose, held) in [("consortium", &decision.consortium), ("own", &decision.own)] {
             writeln!(f, "{whose}: {}", sentence(held))?;
         }
-        if let Some(EndingView { measure, because, flag, since, at: Some(at) }) =
-            &account.borrower.ended
+        if let Some(EndingView {
+            measure,
+            because,
+            flag,
+            since,
+            at: Some(at),
+        }) = &account.borrower.ended
         {
-            let flag = flag.as_ref().map(|flag| format!(", flag {flag}")).unwrap_or_default();
-            let since = since.map(|since| format!("in force since {since}, ")).unwrap_or_default();
+            let flag = flag
+                .as_ref()
+                .map(|flag| format!(", flag {flag}"))
+                .unwrap_or_default();
+            let since = since
+                .map(|since| format!("in force since {since}, "))
+                .unwrap_or_default();
             writeln!(f, "ended: {measure}, {since}until {at}: {because}{flag}")?;
         }
         for act in &account.local {
@@ -164,15 +193,25 @@ impl Render for Explained {
         if let Some(check) = &details.last_check {
             check.render(f)?;
         } else if let Some(counter) = &account.counter {
-            let why =
-                counter.problem.as_deref().unwrap_or("no application check is on record here");
-            writeln!(f, "\napplications and loans are unknown: {}", printable(why))?;
+            let why = counter
+                .problem
+                .as_deref()
+                .unwrap_or("no application check is on record here");
+            writeln!(
+                f,
+                "\napplications and loans are unknown: {}",
+                printable(why)
+            )?;
         }
         for note in partial_counts(details) {
             writeln!(f, "\nhint: {}", note.text(Language::English))?;
         }
         for hint in &account.hints {
-            let text = if screen::is_for_people() { for_terminal(hint) } else { hint.to_string() };
+            let text = if screen::is_for_people() {
+                for_terminal(hint)
+            } else {
+                hint.to_string()
+            };
             writeln!(f, "\nhint: {text}")?;
         }
         write!(f, "\n{}", account.freshness.shown())
@@ -183,9 +222,16 @@ impl Render for Explained {
 fn for_terminal(hint: &Hint) -> String {
     match hint {
         Hint::Unheard { members } => {
-            format!("this node may be behind: no recent contact with {}", members.join(", "))
+            format!(
+                "this node may be behind: no recent contact with {}",
+                members.join(", ")
+            )
         }
-        Hint::CountOnce { issuer, reason, flags } => format!(
+        Hint::CountOnce {
+            issuer,
+            reason,
+            flags,
+        } => format!(
             "{issuer} has {flags} cases of {reason}: only the one with the most points counts"
         ),
         other => other.to_string(),
@@ -193,11 +239,19 @@ fn for_terminal(hint: &Hint) -> String {
 }
 
 fn sentence(decision: &DecisionView) -> String {
-    let DecisionView { announced, effective, .. } = decision;
-    let since = decision.since.map(|since| format!(", since {since}")).unwrap_or_default();
-    let until = decision
-        .until
-        .map_or_else(|| ", no change to come".to_owned(), |until| format!(", until {until}"));
+    let DecisionView {
+        announced,
+        effective,
+        ..
+    } = decision;
+    let since = decision
+        .since
+        .map(|since| format!(", since {since}"))
+        .unwrap_or_default();
+    let until = decision.until.map_or_else(
+        || ", no change to come".to_owned(),
+        |until| format!(", until {until}"),
+    );
     format!("{announced} announced, {effective} in force{since}{until}")
 }
 

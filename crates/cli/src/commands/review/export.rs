@@ -136,10 +136,20 @@ impl ExportCommand {
                 let (from, to) = period.bounds()?;
                 Request::Checks(v1::ExportChecksRequest { from, to, by, why })
             }
-            Self::Audit { period, all_columns, .. } => {
+            Self::Audit {
+                period,
+                all_columns,
+                ..
+            } => {
                 let filter = all_columns.then(v1::AuditFilter::default);
                 let (from, to) = period.bounds()?;
-                Request::Audit(v1::ExportAuditRequest { from, to, by, why, filter })
+                Request::Audit(v1::ExportAuditRequest {
+                    from,
+                    to,
+                    by,
+                    why,
+                    filter,
+                })
             }
         };
         common.export(request, output).await
@@ -178,7 +188,8 @@ impl ExportArgs {
             }
         };
         if was_ready {
-            self.readiness.check_verdict(Some(&export.source().readiness))?;
+            self.readiness
+                .check_verdict(Some(&export.source().readiness))?;
         }
         if format == Format::Csv && rows > MAX_EXCEL_ROWS {
             say(&format!(
@@ -187,22 +198,35 @@ impl ExportArgs {
         }
         if let Some(file) = file {
             let file = file.finish()?.display().to_string();
-            output.result(&Exported { file, rows, source: export.source() })?;
+            output.result(&Exported {
+                file,
+                rows,
+                source: export.source(),
+            })?;
         }
         Ok(Exit::Done)
     }
 
     fn format(&self, path: Option<&Path>, output: &Output) -> Result<Format, Failure> {
-        let extension = path.and_then(Path::extension).map(std::ffi::OsStr::to_ascii_lowercase);
-        match (self.row_format, extension.as_ref().and_then(|it| it.to_str())) {
-            (_, Some("xls" | "xlsx")) => {
-                Err(Failure::usage("--out: workbooks are not written; Excel opens a .csv file"))
-            }
+        let extension = path
+            .and_then(Path::extension)
+            .map(std::ffi::OsStr::to_ascii_lowercase);
+        match (
+            self.row_format,
+            extension.as_ref().and_then(|it| it.to_str()),
+        ) {
+            (_, Some("xls" | "xlsx")) => Err(Failure::usage(
+                "--out: workbooks are not written; Excel opens a .csv file",
+            )),
             (Some(RowFormat::Csv), _) | (None, Some("csv")) => Ok(Format::Csv),
             (Some(RowFormat::Jsonl), _) | (None, Some("jsonl" | "ndjson" | "json")) => {
                 Ok(Format::JsonLines)
             }
-            (None, _) => Ok(if output.is_json() { Format::JsonLines } else { Format::Csv }),
+            (None, _) => Ok(if output.is_json() {
+                Format::JsonLines
+            } else {
+                Format::Csv
+            }),
         }
     }
 }

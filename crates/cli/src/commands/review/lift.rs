@@ -37,7 +37,13 @@ impl Lift {
             Kind::Refusal => v1::ActKind::Refusal,
         };
         let request = |fields| {
-            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            let ActFields {
+                subject,
+                borrower,
+                by,
+                why,
+                idempotency_key,
+            } = fields;
             v1::LiftRequest {
                 subject,
                 kind: kind.into(),

@@ -34,9 +34,18 @@ pub(crate) struct Override {
 
 impl Override {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (measure, until) = (wire(self.measure), Some(timestamp(self.until.told("--until"))));
+        let (measure, until) = (
+            wire(self.measure),
+            Some(timestamp(self.until.told("--until"))),
+        );
         let request = |fields| {
-            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            let ActFields {
+                subject,
+                borrower,
+                by,
+                why,
+                idempotency_key,
+            } = fields;
             v1::OverrideRequest {
                 subject,
                 measure,
@@ -48,6 +57,8 @@ impl Override {
                 if_unchanged_since: None,
             }
         };
-        self.act.act(output, request, Client::override_measure).await
+        self.act
+            .act(output, request, Client::override_measure)
+            .await
     }
 }

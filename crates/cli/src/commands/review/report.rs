@@ -91,31 +91,64 @@ impl ReportCommand {
         let (by, why) = common.person.clone().into_fields();
         let file = common.create_file(output)?;
         match &self {
-            Self::Person { borrower, purpose, .. } => {
+            Self::Person {
+                borrower, purpose, ..
+            } => {
                 let PurposeArgs { purpose, consent } = purpose.clone();
                 let borrower = Some(borrower.required()?);
-                let request = v1::ReportPersonRequest { borrower, purpose, consent, by, why };
+                let request = v1::ReportPersonRequest {
+                    borrower,
+                    purpose,
+                    consent,
+                    by,
+                    why,
+                };
                 let node = common.node.connect().await?;
-                let report = PersonReport::fetch(&node, &request).await.map_err(Failure::from)?;
+                let report = PersonReport::fetch(&node, &request)
+                    .await
+                    .map_err(Failure::from)?;
                 common.readiness.check_source(&report.source)?;
                 for limitation in &report.limitations {
-                    say(&format!("note: {}", limitation.message().text(Language::English)));
+                    say(&format!(
+                        "note: {}",
+                        limitation.message().text(Language::English)
+                    ));
                 }
                 common.write(&report, PersonReport::html, file, output)
             }
             Self::Month { month, .. } => {
-                let request = v1::ReportMonthRequest { month: month.clone(), by, why };
+                let request = v1::ReportMonthRequest {
+                    month: month.clone(),
+                    by,
+                    why,
+                };
                 let node = common.node.connect().await?;
-                let report = MonthReport::fetch(&node, &request).await.map_err(Failure::from)?;
+                let report = MonthReport::fetch(&node, &request)
+                    .await
+                    .map_err(Failure::from)?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, MonthReport::html, file, output)
             }
-            Self::Results { period, window_days, bad_days, .. } => {
+            Self::Results {
+                period,
+                window_days,
+                bad_days,
+                ..
+            } => {
                 let (from, to) = period.bounds()?;
                 let (window_days, bad_days) = (*window_days, *bad_days);
-                let request = v1::ReportResultsRequest { from, to, window_days, bad_days, by, why };
+                let request = v1::ReportResultsRequest {
+                    from,
+                    to,
+                    window_days,
+                    bad_days,
+                    by,
+                    why,
+                };
                 let node = common.node.connect().await?;
-                let report = ResultsReport::fetch(&node, &request).await.map_err(Failure::from)?;
+                let report = ResultsReport::fetch(&node, &request)
+                    .await
+                    .map_err(Failure::from)?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, ResultsReport::html, file, output)
             }
@@ -127,7 +160,9 @@ impl ReportArgs {
     /// Fails before the node is asked, so that a report that cannot be saved is not audited.
     fn create_file(&self, output: &Output) -> anyhow::Result<Option<PrivateFile>> {
         if self.out.is_none() && !output.is_json() && io::stdout().is_terminal() {
-            return Err(Failure::usage("the report is an HTML page: name a file with --out").into());
+            return Err(
+                Failure::usage("the report is an HTML page: name a file with --out").into(),
+            );
         }
         self.out
             .as_deref()
@@ -148,7 +183,11 @@ impl ReportArgs {
         if let Some(file) = file {
             let extension = self.out.as_deref().and_then(Path::extension);
             let is_data = extension.is_some_and(|it| it.eq_ignore_ascii_case("json"));
-            let content = if is_data { serde_json::to_string(report)? } else { page() };
+            let content = if is_data {
+                serde_json::to_string(report)?
+            } else {
+                page()
+            };
             writeln!(file.file(), "{content}").with_context(|| file.failure())?;
             text = Some(format!("wrote {}", file.finish()?.display()));
         }
@@ -163,5 +202,7 @@ impl ReportArgs {
 
 fn month(text: &str) -> Result<String, &'static str> {
     let is_month = text.len() == 7 && format!("{text}-01").parse::<jiff::civil::Date>().is_ok();
-    is_month.then(|| text.to_owned()).ok_or("expected a month such as 2026-03")
+    is_month
+        .then(|| text.to_owned())
+        .ok_or("expected a month such as 2026-03")
 }

@@ -92,15 +92,32 @@ impl Evaluate {
         let policies = schedule(&self.policies)?;
         let said = self.said.said();
         let offset = self.said.utc_offset;
-        let events =
-            read_and_tell(&self.file, &Reading { said, offset, purpose: Purpose::LookingAt })?;
-        let named = self.derived.iter().flat_map(|copying| [copying.copier, copying.source]);
-        if let Some(stranger) = named.into_iter().find(|id| !events.contains_key(id.as_str())) {
+        let events = read_and_tell(
+            &self.file,
+            &Reading {
+                said,
+                offset,
+                purpose: Purpose::LookingAt,
+            },
+        )?;
+        let named = self
+            .derived
+            .iter()
+            .flat_map(|copying| [copying.copier, copying.source]);
+        if let Some(stranger) = named
+            .into_iter()
+            .find(|id| !events.contains_key(id.as_str()))
+        {
             let message = format!("--derived: expected issuers of the file, got {stranger}");
             return Err(Failure::usage(message).into());
         }
         let told = log_evidence::log_evidence(&events, self.derived.clone())?;
-        if let Counts { idle: idle @ 1.., withdrawals, .. } = told.counts() {
+        if let Counts {
+            idle: idle @ 1..,
+            withdrawals,
+            ..
+        } = told.counts()
+        {
             say(&format!(
                 "{}: {idle} of {withdrawals} withdrawals take nothing back: their issuer has no flag on the subject in this file",
                 self.file.display()
@@ -115,8 +132,15 @@ impl Evaluate {
             };
             self.k.iter().map(of).collect()
         };
-        let per_issuer = events.into_iter().map(|(issuer, events)| (issuer, events.len() as u64));
-        output.result(&Report::of(&told, per_issuer.collect(), self.measure, outcomes))?;
+        let per_issuer = events
+            .into_iter()
+            .map(|(issuer, events)| (issuer, events.len() as u64));
+        output.result(&Report::of(
+            &told,
+            per_issuer.collect(),
+            self.measure,
+            outcomes,
+        ))?;
         Ok(Exit::Done)
     }
 }
@@ -125,9 +149,15 @@ impl Evaluate {
 fn asking(policies: &Schedule, measure: Measure, k: u64) -> Schedule {
     policies.map(|policy| {
         let mut policy: Policy = policy.clone();
-        let blank = || MeasurePolicy { confirm: Confirm::Auto, rules: Vec::new() };
-        policy.measures.entry(measure).or_insert_with(blank).rules =
-            vec![Rule { points: 0, issuers: k, peer_permille: 0 }];
+        let blank = || MeasurePolicy {
+            confirm: Confirm::Auto,
+            rules: Vec::new(),
+        };
+        policy.measures.entry(measure).or_insert_with(blank).rules = vec![Rule {
+            points: 0,
+            issuers: k,
+            peer_permille: 0,
+        }];
         policy
     })
 }
@@ -136,8 +166,15 @@ fn copying(text: &str) -> Result<Copying, String> {
     let expected = "expected COPIER=SOURCE, two different issuers";
     let (copier, source) = text.split_once('=').ok_or(expected)?;
     let id = |text: &str| text.parse::<MemberId>().map_err(|error| error.to_string());
-    let copying = Copying { copier: id(copier)?, source: id(source)? };
-    if copying.copier == copying.source { Err(expected.to_owned()) } else { Ok(copying) }
+    let copying = Copying {
+        copier: id(copier)?,
+        source: id(source)?,
+    };
+    if copying.copier == copying.source {
+        Err(expected.to_owned())
+    } else {
+        Ok(copying)
+    }
 }
 
 impl Report {
@@ -163,8 +200,17 @@ impl Report {
 
 impl Line {
     fn of(k: Option<u64>, outcome: Outcome) -> Self {
-        let Outcome { ever, opened_by_withdrawal, at_end } = outcome;
-        Self { k, ever, opened_by_withdrawal, at_end }
+        let Outcome {
+            ever,
+            opened_by_withdrawal,
+            at_end,
+        } = outcome;
+        Self {
+            k,
+            ever,
+            opened_by_withdrawal,
+            at_end,
+        }
     }
 }
 
@@ -189,7 +235,9 @@ impl fmt::Display for Report {
         ];
         let mut table = Table::new(&titles).right(&titles);
         for line in &self.outcomes {
-            let k = line.k.map_or_else(|| "as the policy says".to_owned(), |k| k.to_string());
+            let k = line
+                .k
+                .map_or_else(|| "as the policy says".to_owned(), |k| k.to_string());
             let counts = [line.ever, line.opened_by_withdrawal, line.at_end];
             let counts = counts.map(|count| count.to_string());
             table.row([k].into_iter().chain(counts));

@@ -42,21 +42,58 @@ fn read(directory: &Path, name: &str) -> std::io::Result<String> {
 async fn the_manuals_certificates_are_accepted_and_wrong_ones_are_not() -> Outcome {
     let mut it = Fixture::new().await?;
     let directory = it.directory.path().to_owned();
-    run(Command::new("bash").args(["-ec", SCRIPT]).current_dir(&directory))?;
+    run(Command::new("bash")
+        .args(["-ec", SCRIPT])
+        .current_dir(&directory))?;
     let mut installed = ("", "");
     for (server, version, trusted, host, mode, error) in [
         ("self", "1.3", "self", "localhost", "full", ""),
         ("self", "1.3", "self", "127.0.0.1", "ca", ""),
-        ("self", "1.3", "self", "127.0.0.1", "full", "use sslmode=verify-ca"),
-        ("self", "1.3", "root", "localhost", "ca", "add it to ca_file"),
+        (
+            "self",
+            "1.3",
+            "self",
+            "127.0.0.1",
+            "full",
+            "use sslmode=verify-ca",
+        ),
+        (
+            "self",
+            "1.3",
+            "root",
+            "localhost",
+            "ca",
+            "add it to ca_file",
+        ),
         ("direct", "1.3", "root", "localhost", "full", ""),
-        ("direct", "1.3", "impostor", "localhost", "ca", "certificate"),
+        (
+            "direct",
+            "1.3",
+            "impostor",
+            "localhost",
+            "ca",
+            "certificate",
+        ),
         ("direct", "1.2", "root", "localhost", "full", ""),
         ("indirect", "1.2", "root", "localhost", "full", ""),
-        ("indirect", "1.2", "impostor", "localhost", "full", "certificate"),
+        (
+            "indirect",
+            "1.2",
+            "impostor",
+            "localhost",
+            "full",
+            "certificate",
+        ),
         ("unnamed", "1.3", "root", "localhost", "full", ""),
         ("unnamed", "1.3", "root", "127.0.0.1", "full", "is for"),
-        ("renamed", "1.3", "root", "localhost", "full", "not valid for name"),
+        (
+            "renamed",
+            "1.3",
+            "root",
+            "localhost",
+            "full",
+            "not valid for name",
+        ),
         ("renamed", "1.3", "root", "localhost", "ca", ""),
         ("by-leaf", "1.3", "root", "localhost", "ca", "certificate"),
         ("evading", "1.3", "root", "localhost", "full", "certificate"),
@@ -64,8 +101,10 @@ async fn the_manuals_certificates_are_accepted_and_wrong_ones_are_not() -> Outco
         ("expired", "1.3", "expired", "localhost", "ca", "Expired"),
     ] {
         if std::mem::replace(&mut installed, (server, version)) != installed {
-            it.server.write_file("server.key", &read(&directory, &format!("{server}.key"))?)?;
-            it.server.write_file("server.crt", &read(&directory, &format!("{server}.crt"))?)?;
+            it.server
+                .write_file("server.key", &read(&directory, &format!("{server}.key"))?)?;
+            it.server
+                .write_file("server.crt", &read(&directory, &format!("{server}.crt"))?)?;
             let settings = format!("ssl = on\nssl_max_protocol_version = 'TLSv{version}'\n");
             it.server.write_file("postgresql.auto.conf", &settings)?;
             it.server.restart()?;
@@ -76,9 +115,17 @@ async fn the_manuals_certificates_are_accepted_and_wrong_ones_are_not() -> Outco
             password: None,
             ca_pem: Some(read(&directory, &format!("{trusted}.crt"))?.into_bytes()),
         })?;
-        let got = database.exists().await.err().map(|it| it.to_string()).unwrap_or_default();
+        let got = database
+            .exists()
+            .await
+            .err()
+            .map(|it| it.to_string())
+            .unwrap_or_default();
         let is_expected = got.contains(error) && got.is_empty() == error.is_empty();
-        assert!(is_expected, "{server} by {trusted} at {host}, verify-{mode}: {got:?}");
+        assert!(
+            is_expected,
+            "{server} by {trusted} at {host}, verify-{mode}: {got:?}"
+        );
     }
     Ok(())
 }

@@ -32,8 +32,20 @@ async fn every_write_is_durable_in_a_session_that_has_lost_its_settings() -> Out
         it.database.prune(Duration::ZERO).await?;
     }
     assert_eq!(it.sql("SELECT min(step) FROM interlock_steps")?, "2");
-    assert!(it.database.halt_if_lacking(Position { step: 9, ..it.start }, "lost").await?);
-    it.database.amend_halt(it.start.cluster, "lost", "amended").await?;
+    assert!(
+        it.database
+            .halt_if_lacking(
+                Position {
+                    step: 9,
+                    ..it.start
+                },
+                "lost"
+            )
+            .await?
+    );
+    it.database
+        .amend_halt(it.start.cluster, "lost", "amended")
+        .await?;
     it.database.halt(it.start.cluster, "again").await?;
 
     it.sql(
@@ -49,9 +61,12 @@ async fn every_write_is_durable_in_a_session_that_has_lost_its_settings() -> Out
 #[ignore = "needs PostgreSQL"]
 async fn a_commit_raises_weaker_settings_and_keeps_a_stronger_one() -> Outcome {
     let it = Fixture::new().await?;
-    for (default, expected) in
-        [("off", "on"), ("local", "on"), ("remote_write", "on"), ("remote_apply", "remote_apply")]
-    {
+    for (default, expected) in [
+        ("off", "on"),
+        ("local", "on"),
+        ("remote_write", "on"),
+        ("remote_apply", "remote_apply"),
+    ] {
         let settings = it.sql(&format!(
             "SET synchronous_commit = {default}; SET client_min_messages = error;
             SELECT current_setting('synchronous_commit'), current_setting('lock_timeout'),
@@ -68,7 +83,10 @@ async fn a_commit_raises_weaker_settings_and_keeps_a_stronger_one() -> Outcome {
 async fn the_checks_find_a_pooler_and_need_no_spare_connection() -> Outcome {
     let it = Fixture::new().await?;
     let checks = it.database.session().checks().await?;
-    assert!(checks.keeps_session && !checks.has_fsync && !checks.is_synchronous, "{checks:?}");
+    assert!(
+        checks.keeps_session && !checks.has_fsync && !checks.is_synchronous,
+        "{checks:?}"
+    );
 
     it.sql("CREATE USER limited CONNECTION LIMIT 1")?;
     let limited = super::connect(&it.server.url(DATABASE).replace("interlock@", "limited@"))?;

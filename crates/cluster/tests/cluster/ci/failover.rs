@@ -34,7 +34,11 @@ async fn acknowledged_steps_survive_crashes_whatever_the_server_defaults_to() ->
 async fn a_synchronous_standby_replaces_a_frozen_primary_without_loss() -> Outcome {
     let mut it = Fixture::new().await?;
     let standby = it.standby(Replication::Synchronous)?;
-    assert!(eventually(async || it.database.roster().await).await?.synchronous_replication);
+    assert!(
+        eventually(async || it.database.roster().await)
+            .await?
+            .synchronous_replication
+    );
     let mut lease = it.lead("a").await?;
     let position = lease.append(b"one", b"").await?;
     it.database.fetch(position, &it.keys).await?;
@@ -42,8 +46,13 @@ async fn a_synchronous_standby_replaces_a_frozen_primary_without_loss() -> Outco
     it.server.freeze();
     assert!(is_unavailable(&lease.append(b"uncertain", b"").await));
     assert!(is_unavailable(&it.database.fetch(position, &it.keys).await));
-    let Err(Error::Unavailable(why)) = it.database.exists().await else { panic!("no primary") };
-    assert!(why.contains("read-only") && why.contains("no answer"), "{why}");
+    let Err(Error::Unavailable(why)) = it.database.exists().await else {
+        panic!("no primary")
+    };
+    assert!(
+        why.contains("read-only") && why.contains("no answer"),
+        "{why}"
+    );
 
     // The frozen server stays first in the URL.
     standby.promote()?;
@@ -67,13 +76,22 @@ async fn commits_lost_with_an_asynchronous_standby_are_noticed() -> Outcome {
     standby.restart()?;
     standby.promote()?;
 
-    assert_eq!(it.payloads(lost).await, Err(Error::LostCommits { node: 2, database: 1 }));
+    assert_eq!(
+        it.payloads(lost).await,
+        Err(Error::LostCommits {
+            node: 2,
+            database: 1
+        })
+    );
     // A node that never saw the lost step continues the log differently.
     let mut lease = it.lead("b").await?;
     assert!(!lease.is_continuous());
     for database in [2, 3] {
         lease.append(b"lost", b"").await?;
-        assert_eq!(it.payloads(lost).await, Err(Error::LostCommits { node: 2, database }));
+        assert_eq!(
+            it.payloads(lost).await,
+            Err(Error::LostCommits { node: 2, database })
+        );
     }
     Ok(())
 }
@@ -91,12 +109,16 @@ async fn a_commit_that_waits_for_its_standby_is_not_acknowledged() -> Outcome {
     let fetched = eventually(async || it.database.fetch(it.start, &it.keys).await).await?;
     assert!(fetched.steps.is_empty());
     let other = connect(&it.server.url(DATABASE))?;
-    assert!(is_unavailable(&other.acquire(&fetched.head, "b", &it.keys).await));
-    it.server.wait_until("SELECT count(*) = 0 FROM pg_locks WHERE NOT granted")?;
+    assert!(is_unavailable(
+        &other.acquire(&fetched.head, "b", &it.keys).await
+    ));
+    it.server
+        .wait_until("SELECT count(*) = 0 FROM pg_locks WHERE NOT granted")?;
     assert_eq!(it.sql(&format!("SELECT count(*) {WAITING}"))?, "1");
 
     standby.restart()?;
-    it.server.wait_until(&format!("SELECT count(*) = 0 {WAITING}"))?;
+    it.server
+        .wait_until(&format!("SELECT count(*) = 0 {WAITING}"))?;
     assert_eq!(it.payloads(it.start).await?, [b"uncertain"]);
     lease.release(None).await?;
 
@@ -104,7 +126,8 @@ async fn a_commit_that_waits_for_its_standby_is_not_acknowledged() -> Outcome {
     let mut lease = it.lead("b").await?;
     standby.kill();
     let append = tokio::spawn(async move { lease.append(b"cancelled", b"").await });
-    it.server.wait_until(&format!("SELECT bool_or(pg_cancel_backend(pid)) {WAITING}"))?;
+    it.server
+        .wait_until(&format!("SELECT bool_or(pg_cancel_backend(pid)) {WAITING}"))?;
     assert!(is_unavailable(&append.await?));
     Ok(())
 }
@@ -126,17 +149,26 @@ async fn a_halt_for_lost_commits_reaches_only_a_log_that_lacks_them() -> Outcome
     // The old primary is first in the URL, and writable.
     it.server.restart()?;
     it.server.set("synchronous_standby_names", "")?;
-    assert_eq!(connect(&url)?.fetch(shared, &it.keys).await?.head.position, latest);
+    assert_eq!(
+        connect(&url)?.fetch(shared, &it.keys).await?.head.position,
+        latest
+    );
 
     // A node that can reach only the old one halts it, and returns to the new one later.
     standby.stop();
     let database = connect(&url)?;
-    assert!(matches!(database.fetch(latest, &it.keys).await, Err(Error::LostCommits { .. })));
+    assert!(matches!(
+        database.fetch(latest, &it.keys).await,
+        Err(Error::LostCommits { .. })
+    ));
     assert!(eventually(async || database.halt_if_lacking(latest, "lost").await).await?);
     standby.restart()?;
     assert!(database.find_newer_server(Duration::from_secs(2)).await);
     assert!(!database.halt_if_lacking(latest, "lost").await?);
-    assert_eq!(database.fetch(latest, &it.keys).await?.head.position, latest);
+    assert_eq!(
+        database.fetch(latest, &it.keys).await?.head.position,
+        latest
+    );
     Ok(())
 }
 
@@ -158,7 +190,10 @@ async fn the_roster_tells_a_restore_from_a_restart_and_reports_old_snapshots() -
         assert_eq!(roster(&it).await?.continuity, Continuity::Unbroken);
     }
 
-    let (server, sleeper) = (&it.server, "FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+    let (server, sleeper) = (
+        &it.server,
+        "FROM pg_stat_activity WHERE wait_event = 'PgSleep'",
+    );
     std::thread::scope(|scope| {
         scope.spawn(|| server.sql(DATABASE, "SELECT pg_sleep(60)"));
         server.wait_until(&format!("SELECT count(*) = 1 {sleeper}"))?;
@@ -170,7 +205,10 @@ async fn the_roster_tells_a_restore_from_a_restart_and_reports_old_snapshots() -
             tokio::runtime::Handle::current().block_on(roster(&it))
         })?
         .snapshot_age;
-        server.sql(DATABASE, &format!("SELECT pg_terminate_backend(pid) {sleeper}"))?;
+        server.sql(
+            DATABASE,
+            &format!("SELECT pg_terminate_backend(pid) {sleeper}"),
+        )?;
         assert!(age >= 100, "{age}");
         Outcome::Ok(())
     })?;
@@ -227,7 +265,9 @@ async fn a_node_stays_with_its_own_history_and_halts_another_one() -> Outcome {
         database.note_position(position);
         eventually(async || database.exists().await).await?;
         database.find_newer_server(LIMIT).await;
-        eventually(async || database.exists().await).await?.ok_or(Error::NotInitialised)
+        eventually(async || database.exists().await)
+            .await?
+            .ok_or(Error::NotInitialised)
     };
     // On a busy machine, the halt may take more than one comparison.
     let deadline = Instant::now() + LIMIT;
@@ -235,11 +275,19 @@ async fn a_node_stays_with_its_own_history_and_halts_another_one() -> Outcome {
         assert!(Instant::now() < deadline, "the other log is not halted");
         assert_eq!(head_seen_from(latest).await?.position, latest);
     }
-    assert_eq!(head_seen_from(shared).await?.position, latest, "the other log is halted");
+    assert_eq!(
+        head_seen_from(shared).await?.position,
+        latest,
+        "the other log is halted"
+    );
 
     let keys = Keys::generate(&it.directory.path().join("other.keys"))?;
     it.database.create(&keys, true).await?;
-    assert_eq!(head_seen_from(latest).await?.position, latest, "the other cluster is younger");
+    assert_eq!(
+        head_seen_from(latest).await?.position,
+        latest,
+        "the other cluster is younger"
+    );
 
     // Once that one is in use, the node's own must not be led beside it.
     let database = connect(&url)?;
@@ -247,7 +295,10 @@ async fn a_node_stays_with_its_own_history_and_halts_another_one() -> Outcome {
     eventually(async || database.check_writable().await).await?;
     it.sql("UPDATE interlock_head SET term = 1")?;
     database.find_newer_server(LIMIT).await;
-    let refusal = database.check_writable().await.expect_err("it has been replaced");
+    let refusal = database
+        .check_writable()
+        .await
+        .expect_err("it has been replaced");
     assert!(refusal.to_string().contains("younger cluster"), "{refusal}");
     Ok(())
 }

@@ -27,8 +27,14 @@ async fn takeovers_releases_and_halts_fence_the_previous_holder() -> Outcome {
     second.release(Some("c")).await?;
     assert!(is_unavailable(&second.append(b"late", b"").await));
     let released = fetch().await?;
-    assert_eq!((released.head.leader, released.head.successor), (None, Some("c".to_owned())));
-    assert_eq!((released.steps.len(), released.state), (0, Some(b"a".to_vec())));
+    assert_eq!(
+        (released.head.leader, released.head.successor),
+        (None, Some("c".to_owned()))
+    );
+    assert_eq!(
+        (released.steps.len(), released.state),
+        (0, Some(b"a".to_vec()))
+    );
 
     let mut third = it.lead("c").await?;
     it.database.halt(it.keys.cluster(), "first").await?;
@@ -51,9 +57,13 @@ async fn contend(database: Database, keys: Keys, seed: u8) -> Result<Outcomes, E
     let (mut outcomes, mut random) = (Outcomes::default(), u64::from(seed));
     while outcomes.acknowledged.len() < 200 {
         let head = database.exists().await?.ok_or(Error::NotInitialised)?;
-        let Some(mut lease) = database.acquire(&head, "any", &keys).await? else { continue };
+        let Some(mut lease) = database.acquire(&head, "any", &keys).await? else {
+            continue;
+        };
         for _ in 0..20 {
-            random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+            random = random
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1);
             for _ in 0..(random >> 61).saturating_sub(4) {
                 database.roster().await?;
             }
@@ -76,7 +86,8 @@ async fn contend(database: Database, keys: Keys, seed: u8) -> Result<Outcomes, E
 async fn the_log_is_exactly_what_contenders_were_acknowledged() -> Outcome {
     let it = Fixture::new().await?;
     // Our sessions must not depend on the server's defaults.
-    it.server.set("default_transaction_isolation", "serializable")?;
+    it.server
+        .set("default_transaction_isolation", "serializable")?;
     let mut contenders = Vec::new();
     for seed in 1..=3 {
         let database = connect(&it.server.url(DATABASE))?;
@@ -87,7 +98,11 @@ async fn the_log_is_exactly_what_contenders_were_acknowledged() -> Outcome {
         let outcomes = contender.await??;
         deposed += outcomes.deposed;
         for (step, payload) in outcomes.acknowledged {
-            assert_eq!(acknowledged.insert(step, payload), None, "step {step} was given twice");
+            assert_eq!(
+                acknowledged.insert(step, payload),
+                None,
+                "step {step} was given twice"
+            );
         }
     }
     assert!(deposed > 0);
@@ -101,11 +116,16 @@ async fn the_log_is_exactly_what_contenders_were_acknowledged() -> Outcome {
 async fn a_runtime_without_io_can_connect_and_append() -> Outcome {
     let it = Fixture::new().await?;
     let (database, keys) = (connect(&it.server.url(DATABASE))?, it.keys.clone());
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build()?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_time()
+        .build()?;
     let commit_thread = tokio::task::spawn_blocking(move || {
         runtime.block_on(async {
             let head = database.exists().await?.ok_or(Error::NotInitialised)?;
-            let mut lease = database.acquire(&head, "a", &keys).await?.ok_or(Error::Deposed)?;
+            let mut lease = database
+                .acquire(&head, "a", &keys)
+                .await?
+                .ok_or(Error::Deposed)?;
             lease.append(b"one", b"").await
         })
     });

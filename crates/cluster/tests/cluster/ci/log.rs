@@ -12,27 +12,47 @@ async fn tables_are_created_once_replaced_on_request_and_versioned() -> Outcome 
     let it = Fixture::new().await?;
     let other = Keys::generate(&it.directory.path().join("other.keys"))?;
     let cluster = it.keys.cluster();
-    assert_eq!(it.database.create(&other, false).await, Err(Error::AlreadyInitialised { cluster }));
-    assert_eq!(it.database.fetch(it.start, &other).await.err(), Some(Error::OtherCluster));
+    assert_eq!(
+        it.database.create(&other, false).await,
+        Err(Error::AlreadyInitialised { cluster })
+    );
+    assert_eq!(
+        it.database.fetch(it.start, &other).await.err(),
+        Some(Error::OtherCluster)
+    );
 
     // Another member in the same database.
     it.sql("CREATE SCHEMA second")?;
-    let second = connect(&format!("{}?options=-csearch_path%3Dsecond", it.server.url(DATABASE)))?;
+    let second = connect(&format!(
+        "{}?options=-csearch_path%3Dsecond",
+        it.server.url(DATABASE)
+    ))?;
     assert_eq!(second.exists().await?, None);
-    assert_eq!(second.fetch(it.start, &it.keys).await.err(), Some(Error::NotInitialised));
+    assert_eq!(
+        second.fetch(it.start, &it.keys).await.err(),
+        Some(Error::NotInitialised)
+    );
     second.create(&other, false).await?;
 
     let mut lease = it.lead("a").await?;
     lease.append(b"one", b"").await?;
-    let start = connect(&it.server.url(DATABASE))?.create(&other, true).await?;
+    let start = connect(&it.server.url(DATABASE))?
+        .create(&other, true)
+        .await?;
     assert_eq!(lease.append(b"two", b"").await, Err(Error::Deposed));
     assert_eq!(it.payloads(it.start).await, Err(Error::OtherCluster));
-    assert_eq!(it.database.halt(cluster, "stale").await, Err(Error::OtherCluster));
+    assert_eq!(
+        it.database.halt(cluster, "stale").await,
+        Err(Error::OtherCluster)
+    );
     let head = it.database.fetch(start, &other).await?.head;
 
     it.sql("UPDATE interlock_head SET schema_version = 2")?;
     assert_eq!(it.database.exists().await, Err(Error::NewerSchema(2)));
-    assert_eq!(it.database.fetch(start, &other).await.err(), Some(Error::NewerSchema(2)));
+    assert_eq!(
+        it.database.fetch(start, &other).await.err(),
+        Some(Error::NewerSchema(2))
+    );
     assert!(it.database.acquire(&head, "a", &other).await?.is_none());
     Ok(())
 }
@@ -49,13 +69,31 @@ async fn fetches_are_bounded_and_verified() -> Outcome {
         positions.push(lease.append(payload, &[7; 1_000]).await?);
     }
     assert!(it.payloads(it.start).await? == expected);
-    assert_eq!(it.database.fetch(it.start, &it.keys).await?.steps.len(), 512);
+    assert_eq!(
+        it.database.fetch(it.start, &it.keys).await?.steps.len(),
+        512
+    );
     let large = it.database.fetch(positions[599], &it.keys).await?;
     assert_eq!((large.steps.len(), large.state), (2, Some(vec![7; 1_000])));
-    assert_eq!(it.sql("SELECT pg_relation_size('interlock_head') <= 4 * 8192")?, "t");
+    assert_eq!(
+        it.sql("SELECT pg_relation_size('interlock_head') <= 4 * 8192")?,
+        "t"
+    );
 
-    let lost = |node| Err(Error::LostCommits { node, database: 603 });
-    assert_eq!(it.payloads(Position { step: 604, ..positions[602] }).await, lost(604));
+    let lost = |node| {
+        Err(Error::LostCommits {
+            node,
+            database: 603,
+        })
+    };
+    assert_eq!(
+        it.payloads(Position {
+            step: 604,
+            ..positions[602]
+        })
+        .await,
+        lost(604)
+    );
     for step in [5, 603] {
         assert_eq!(it.payloads(Position { step, ..it.start }).await, lost(step));
     }
@@ -66,13 +104,18 @@ async fn fetches_are_bounded_and_verified() -> Outcome {
     ] {
         it.sql(damage)?;
         let step = damage.rsplit(' ').next().ok_or("no step")?;
-        let Err(Error::Unreadable(why)) = it.payloads(it.start).await else { panic!("{damage}") };
+        let Err(Error::Unreadable(why)) = it.payloads(it.start).await else {
+            panic!("{damage}")
+        };
         assert!(why.starts_with(&format!("step {step} ")), "{why}");
     }
 
     let mut lease = it.lead("b").await?;
     let too_large = vec![0; MAX_STATE_BYTES + 1];
-    assert_eq!(lease.append(b"", &too_large).await, Err(Error::TooLarge(too_large.len())));
+    assert_eq!(
+        lease.append(b"", &too_large).await,
+        Err(Error::TooLarge(too_large.len()))
+    );
     Ok(())
 }
 
@@ -103,7 +146,10 @@ async fn a_backup_is_unreadable_once_its_keys_are_forgotten() -> Outcome {
     let mut lease = it.lead("a").await?;
     lease.renew(None).await?;
     it.database.prune(DAY).await?;
-    assert_eq!((oldest_epoch().await?, it.payloads(it.start).await?.len()), (0, 1_100));
+    assert_eq!(
+        (oldest_epoch().await?, it.payloads(it.start).await?.len()),
+        (0, 1_100)
+    );
 
     pass(1)?;
     let mut lease = it.lead("a").await?;
@@ -111,7 +157,10 @@ async fn a_backup_is_unreadable_once_its_keys_are_forgotten() -> Outcome {
     let version = it.database.exists().await?.ok_or("gone")?.version;
     it.database.prune(DAY).await?;
     let fetched = it.database.fetch(erased, &it.keys).await?;
-    assert_eq!((fetched.head.oldest_epoch, fetched.head.version), (1, version));
+    assert_eq!(
+        (fetched.head.oldest_epoch, fetched.head.version),
+        (1, version)
+    );
     assert_eq!(it.sql("SELECT count(*) FROM interlock_steps")?, "1");
     assert_eq!(it.payloads(it.start).await, Err(Error::Pruned));
 
@@ -124,17 +173,35 @@ async fn a_backup_is_unreadable_once_its_keys_are_forgotten() -> Outcome {
     it.database.prune(DAY).await?;
     it.keys.forget_before(oldest_epoch().await?)?;
     assert_eq!(it.payloads(erased).await, Err(Error::Pruned));
-    assert_eq!(it.database.fetch(kept, &it.keys).await?.state, Some(b"state".to_vec()));
+    assert_eq!(
+        it.database.fetch(kept, &it.keys).await?.state,
+        Some(b"state".to_vec())
+    );
 
     it.server.restore(DATABASE, &backup)?;
-    assert_eq!(it.database.fetch(it.start, &old_keys).await?.steps[0].payload, b"erased");
+    assert_eq!(
+        it.database.fetch(it.start, &old_keys).await?.steps[0].payload,
+        b"erased"
+    );
     assert_eq!(it.payloads(it.start).await, Err(Error::Pruned));
     assert_eq!(it.database.fetch(erased, &it.keys).await?.state, None);
-    assert_eq!(it.payloads(kept).await, Err(Error::LostCommits { node: 1_101, database: 1_100 }));
+    assert_eq!(
+        it.payloads(kept).await,
+        Err(Error::LostCommits {
+            node: 1_101,
+            database: 1_100
+        })
+    );
     assert!(!it.lead("a").await?.is_continuous());
     // The remaining keys do not fit under another epoch's number either.
-    it.sql(&format!("UPDATE interlock_steps SET epoch = {}", it.keys.oldest_epoch()))?;
-    assert!(matches!(it.payloads(it.start).await, Err(Error::Unreadable(_))));
+    it.sql(&format!(
+        "UPDATE interlock_steps SET epoch = {}",
+        it.keys.oldest_epoch()
+    ))?;
+    assert!(matches!(
+        it.payloads(it.start).await,
+        Err(Error::Unreadable(_))
+    ));
     Ok(())
 }
 
@@ -161,8 +228,12 @@ async fn nodes_register_and_expire() -> Outcome {
          SET registered_at = now() - interval '1 day' * CASE name WHEN 'gone' THEN 31 ELSE 29 END",
     )?;
     let nodes = it.database.register(&node("a", 2)).await?.nodes;
-    let listed =
-        nodes.iter().map(|it| (it.name.as_str(), it.step, it.idle.as_secs() / 86_400 > 27));
-    assert_eq!(listed.collect::<Vec<_>>(), [("a", 2, false), ("b'; --", 1, true)]);
+    let listed = nodes
+        .iter()
+        .map(|it| (it.name.as_str(), it.step, it.idle.as_secs() / 86_400 > 27));
+    assert_eq!(
+        listed.collect::<Vec<_>>(),
+        [("a", 2, false), ("b'; --", 1, true)]
+    );
     Ok(())
 }

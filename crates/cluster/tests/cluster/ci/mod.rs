@@ -37,21 +37,37 @@ impl Fixture {
         let database = connect(&server.url(DATABASE))?;
         let keys = Keys::generate(&directory.path().join("cluster.keys"))?;
         let start = database.create(&keys, false).await?;
-        Ok(Self { server, database, keys, start, directory })
+        Ok(Self {
+            server,
+            database,
+            keys,
+            start,
+            directory,
+        })
     }
 
     /// Starts a standby, and adds it to the URL.
     fn standby(&mut self, mode: Replication) -> Outcome<Postgres> {
-        let standby = self.server.standby(&self.directory.path().join("standby"), mode)?;
-        self.database =
-            connect(&Postgres::url_of(&[self.server.port(), standby.port()], DATABASE))?;
+        let standby = self
+            .server
+            .standby(&self.directory.path().join("standby"), mode)?;
+        self.database = connect(&Postgres::url_of(
+            &[self.server.port(), standby.port()],
+            DATABASE,
+        ))?;
         Ok(standby)
     }
 
     /// Takes the lease without waiting for it to run out, which must be safe too.
     async fn lead(&self, node: &str) -> Outcome<Lease> {
-        let head = eventually(async || self.database.exists().await).await?.ok_or("no tables")?;
-        Ok(self.database.acquire(&head, node, &self.keys).await?.ok_or("lost the race")?)
+        let head = eventually(async || self.database.exists().await)
+            .await?
+            .ok_or("no tables")?;
+        Ok(self
+            .database
+            .acquire(&head, node, &self.keys)
+            .await?
+            .ok_or("lost the race")?)
     }
 
     /// All payloads after a position.
@@ -73,7 +89,11 @@ impl Fixture {
 }
 
 fn connect(url: &str) -> Result<Database, Error> {
-    Database::new(&Settings { url: url.to_owned(), password: None, ca_pem: None })
+    Database::new(&Settings {
+        url: url.to_owned(),
+        password: None,
+        ca_pem: None,
+    })
 }
 
 /// Repeats a call while the database is unavailable.

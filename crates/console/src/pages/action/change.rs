@@ -64,7 +64,11 @@ pub(super) struct RequestEffect {
 
 impl RequestEffect {
     pub(super) fn of(approval: &v1::Approval) -> Option<Self> {
-        let Some(approved) = approval.effect.as_ref().or(approval.requested_effect.as_ref()) else {
+        let Some(approved) = approval
+            .effect
+            .as_ref()
+            .or(approval.requested_effect.as_ref())
+        else {
             // Nodes up to 0.3.0 count only the effect of a recall.
             let recall = RecallView::from(approval.change.as_ref()?.recall.clone()?);
             return Some(Self {
@@ -73,12 +77,17 @@ impl RequestEffect {
             });
         };
         let summary = approval.effect.clone().map(EffectSummary::new);
-        Some(Self { summary, approved: Some(approved.clone().into()) })
+        Some(Self {
+            summary,
+            approved: Some(approved.clone().into()),
+        })
     }
 
     /// Reads the form field.
     pub(super) fn parse(field: Option<&str>) -> Result<Option<v1::EffectSummary>, Problem> {
-        let parsed = field.map(|it| it.parse::<ApprovedEffect>().map(Into::into)).transpose();
+        let parsed = field
+            .map(|it| it.parse::<ApprovedEffect>().map(Into::into))
+            .transpose();
         parsed.map_err(|_| Problem::Other(StatusCode::BAD_REQUEST, msg!(ui_problem_bad_request)))
     }
 }
@@ -101,16 +110,31 @@ async fn form(
     let Some(approval) = staff.client.find_approval(*id).await? else {
         return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
     };
-    let (facts, effect) = (item::approval(staff, &approval), RequestEffect::of(&approval));
+    let (facts, effect) = (
+        item::approval(staff, &approval),
+        RequestEffect::of(&approval),
+    );
     let change = approval.change.unwrap_or_default();
     let (admits_import, mut import) = (change.act == "IMPORT", None);
     if let Some(imported) = change.imported {
         let details = ImportDetails::read(staff, imported.into(), !admits_import).await?;
-        import = Some(if effect.is_some() { details.without_effects() } else { details });
+        import = Some(if effect.is_some() {
+            details.without_effects()
+        } else {
+            details
+        });
     }
-    let status = if error.is_some() { StatusCode::CONFLICT } else { StatusCode::OK };
+    let status = if error.is_some() {
+        StatusCode::CONFLICT
+    } else {
+        StatusCode::OK
+    };
     let (task, is_own) = (Task::Approval(*id), approval.own);
-    let claimed_by = if is_own { None } else { claims.claim(staff, &task) };
+    let claimed_by = if is_own {
+        None
+    } else {
+        claims.claim(staff, &task)
+    };
     let page = ChangePage {
         task,
         position,
@@ -123,7 +147,10 @@ async fn form(
         typed_reason,
         error,
     };
-    Ok((status, staff.page(Section::Work, &msg!(ui_task, task = "APPROVAL"), &page))
+    Ok((
+        status,
+        staff.page(Section::Work, &msg!(ui_task, task = "APPROVAL"), &page),
+    )
         .into_response())
 }
 
@@ -140,7 +167,10 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
                 idempotency_key: secret(),
                 ..Default::default()
             };
-            let done = staff.client.write(&request, request.idempotency_key.clone()).await;
+            let done = staff
+                .client
+                .write(&request, request.idempotency_key.clone())
+                .await;
             done.map(|it: v1::ActResponse| {
                 let effect = it.effect.filter(|_| !answer.admits_import);
                 with_effect((Tone::Done, msg!(ui_change_approved)), effect)
@@ -148,14 +178,24 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
         }
         Ok(why) => staff
             .client
-            .reject(v1::RejectRequest { id, why, ..Default::default() })
+            .reject(v1::RejectRequest {
+                id,
+                why,
+                ..Default::default()
+            })
             .await
             .map(|_| (Tone::Done, msg!(ui_done_rejected))),
     };
     match done {
         Ok((tone, notice)) => Ok(staff.redirect(&position.path(), tone, notice)),
         Err(error) if error.exceeds_approved_effect() => {
-            form(&staff, &address, answer.why, Some(problem::describe(&error))).await
+            form(
+                &staff,
+                &address,
+                answer.why,
+                Some(problem::describe(&error)),
+            )
+            .await
         }
         Err(error) => Ok(staff.redirect(&here, Tone::Warning, problem::describe(&error))),
     }
@@ -175,19 +215,37 @@ pub(crate) fn summary(staff: &Staff, change: &v1::PendingChange) -> Option<Messa
 
 /// One line for each item, after any notes on the change as a whole.
 pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
-    let PendingChangeView { act, items, takes_effect, recall, import, .. } = change;
+    let PendingChangeView {
+        act,
+        items,
+        takes_effect,
+        recall,
+        import,
+        ..
+    } = change;
     let label = |it: &PendingItemView| match (&it.customers[..], it.subject.as_str()) {
         ([], "") => msg!(ui_audit_details),
         ([], tag) => unregistered(tag),
-        (customers, _) => {
-            Message::verbatim(customers.iter().map(|it| masked(it)).collect::<Vec<_>>().join(", "))
-        }
+        (customers, _) => Message::verbatim(
+            customers
+                .iter()
+                .map(|it| masked(it))
+                .collect::<Vec<_>>()
+                .join(", "),
+        ),
     };
     // The items that follow a recall are the flags that it restores.
-    let restored = if act == "RECALL" { items.len().saturating_sub(1) } else { 0 };
+    let restored = if act == "RECALL" {
+        items.len().saturating_sub(1)
+    } else {
+        0
+    };
     let lines = items.iter().enumerate().map(|(index, it)| {
         let text = if restored > 0 && index > 0 {
-            msg!(ui_approval_restored, flag = describe(staff, "FLAG_RAISED", it))
+            msg!(
+                ui_approval_restored,
+                flag = describe(staff, "FLAG_RAISED", it)
+            )
         } else {
             describe(staff, &act, it)
         };
@@ -206,8 +264,14 @@ pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
         recall.map(|it| msg!(ui_recall_count, flags = it.flags, subjects = it.subjects)),
         (restored > 0).then(|| msg!(ui_approval_restores, count = restored)),
     ];
-    let note = notes.into_iter().flatten().reduce(|first, next| msg!(ui_sentences, first, next));
-    note.map(|it| (msg!(ui_dispute_note), it)).into_iter().chain(lines).collect()
+    let note = notes
+        .into_iter()
+        .flatten()
+        .reduce(|first, next| msg!(ui_sentences, first, next));
+    note.map(|it| (msg!(ui_dispute_note), it))
+        .into_iter()
+        .chain(lines)
+        .collect()
 }
 
 fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
@@ -215,7 +279,10 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
     let field = |field: &str, value: String| msg!(ui_change_field, field, value);
     let loan = it.loan.as_ref();
     let term = given(&it.term).map(|term| match act {
-        "DISPUTE" => msg!(ui_approval_claim, ground = msg!(ui_choice_ground, ground = term)),
+        "DISPUTE" => msg!(
+            ui_approval_claim,
+            ground = msg!(ui_choice_ground, ground = term)
+        ),
         "RESOLVE" => msg!(ui_choice_outcome, outcome = term),
         "WITHDRAW" | "RECALL" => msg!(ui_choice_cause, cause = term),
         "CURE" => msg!(report_cure, kind = term),
@@ -229,24 +296,37 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
         it.severity
             .map(|severity| msg!(ui_flag_severity, severity = msg!(report_severity, severity))),
         loan.map(|it| msg!(report_loan_status, status = it.status)),
-        loan.filter(|it| it.days_overdue > 0).map(|it| msg!(days, count = it.days_overdue)),
-        loan.and_then(|it| it.overdue_amount.clone()).map(|it| field("AMOUNT", it)),
+        loan.filter(|it| it.days_overdue > 0)
+            .map(|it| msg!(days, count = it.days_overdue)),
+        loan.and_then(|it| it.overdue_amount.clone())
+            .map(|it| field("AMOUNT", it)),
         loan.and_then(|it| it.buyer.as_deref())
             .map(|it| field("BUYER", staff.member_name(it).to_owned())),
-        loan.and_then(|it| it.as_of).map(|at| field("AS_OF", staff.locale.date(at))),
+        loan.and_then(|it| it.as_of)
+            .map(|at| field("AS_OF", staff.locale.date(at))),
         it.measure.map(|measure| match act {
             "CONFIRMED" | "REFUSED" => {
-                msg!(ui_change_field, field = "MEASURE", value = msg!(ui_measure, measure))
+                msg!(
+                    ui_change_field,
+                    field = "MEASURE",
+                    value = msg!(ui_measure, measure)
+                )
             }
             _ => msg!(ui_approval_applied, measure = msg!(ui_measure, measure)),
         }),
-        it.confidence.map(|percent| msg!(explain_factor_confidence, percent)),
+        it.confidence
+            .map(|percent| msg!(explain_factor_confidence, percent)),
         it.from.map(|at| field("FROM", staff.locale.time(at))),
         it.until.map(|at| field("UNTIL", staff.locale.time(at))),
-        it.group.clone().map(|it| field(if it.is_empty() { "NO_GROUP" } else { "GROUP" }, it)),
-        it.new_facts.then(|| msg!(ui_change_term, term = "NEW_FACTS")),
+        it.group
+            .clone()
+            .map(|it| field(if it.is_empty() { "NO_GROUP" } else { "GROUP" }, it)),
+        it.new_facts
+            .then(|| msg!(ui_change_term, term = "NEW_FACTS")),
         crate::words::items(
-            it.added_identifiers.iter().map(|id_type| msg!(report_id_type, id_type)),
+            it.added_identifiers
+                .iter()
+                .map(|id_type| msg!(report_id_type, id_type)),
         )
         .map(|value| msg!(ui_change_field, field = "ADDED", value)),
         given(&it.former_subject)
@@ -257,5 +337,8 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
 }
 
 fn unregistered(tag: &str) -> Message {
-    msg!(ui_subject_unknown, code = tag.get(..6).unwrap_or(tag).to_uppercase())
+    msg!(
+        ui_subject_unknown,
+        code = tag.get(..6).unwrap_or(tag).to_uppercase()
+    )
 }

@@ -46,9 +46,14 @@ impl Effect {
 
 impl Request {
     pub(super) async fn preview(self, staff: &Staff, subject: &Subject) -> Result<Effect, Error> {
-        let Self::Action(action) = self else { return Ok(Effect::default()) };
+        let Self::Action(action) = self else {
+            return Ok(Effect::default());
+        };
         if staff.uses_counter && matches!(*action, Action::DisputeActivity(_)) {
-            return Ok(Effect { notes: vec![msg!(ui_dispute_no_preview)], ..Effect::default() });
+            return Ok(Effect {
+                notes: vec![msg!(ui_dispute_no_preview)],
+                ..Effect::default()
+            });
         }
         let is_approval = matches!(*action, Action::Approve(_));
         let request = v1::PreviewActionRequest {
@@ -59,21 +64,35 @@ impl Request {
             ..Default::default()
         };
         let preview = staff.client.call(&request).await?;
-        let caveat = preview.outcomes.into_iter().find_map(|it| caveat(&it.into()));
+        let caveat = preview
+            .outcomes
+            .into_iter()
+            .find_map(|it| caveat(&it.into()));
         // An approval's page shows the summary above its choices.
         let summary = preview.effect.filter(|_| !is_approval);
-        let mut effect = Effect { needs_approval: preview.needs_approval, ..Effect::default() };
+        let mut effect = Effect {
+            needs_approval: preview.needs_approval,
+            ..Effect::default()
+        };
         let Some((before, after)) = preview.before.zip(preview.after) else {
             return Ok(effect.summarised(summary, caveat));
         };
         let (before, after) = (SubjectView::from(before), SubjectView::from(after));
-        let later = preview.after_notice.map(SubjectView::from).filter(|it| it.apply > after.apply);
-        effect.here = Some((before.apply, later.as_ref().map_or(after.apply, |it| it.apply)));
+        let later = preview
+            .after_notice
+            .map(SubjectView::from)
+            .filter(|it| it.apply > after.apply);
+        effect.here = Some((
+            before.apply,
+            later.as_ref().map_or(after.apply, |it| it.apply),
+        ));
         effect.everywhere = Some((before.consortium.announced, after.consortium.announced))
             .filter(|(before, after)| before != after);
         if let Some(at) = later.and(after.own.effective_until) {
             let measure = msg!(ui_measure, measure = after.apply);
-            effect.notes.push(msg!(ui_effect_later, measure, time = staff.locale.time(at)));
+            effect
+                .notes
+                .push(msg!(ui_effect_later, measure, time = staff.locale.time(at)));
         }
         if preview.issuer_may_extend {
             effect.notes.push(msg!(ui_effect_issuer_may_extend));
@@ -88,8 +107,13 @@ impl Request {
 
 /// Why a statement does less than its author expects.
 pub(super) fn caveat(outcome: &OutcomeView) -> Option<Message> {
-    let translated = outcome.why_diagnostic.as_ref().and_then(diagnostic::message);
-    let why = translated.clone().unwrap_or_else(|| Message::verbatim(&outcome.why));
+    let translated = outcome
+        .why_diagnostic
+        .as_ref()
+        .and_then(diagnostic::message);
+    let why = translated
+        .clone()
+        .unwrap_or_else(|| Message::verbatim(&outcome.why));
     match outcome.effect {
         StatementEffect::Held => Some(msg!(ui_effect_held)),
         StatementEffect::InEffect if !outcome.not_opened => translated,
@@ -99,7 +123,10 @@ pub(super) fn caveat(outcome: &OutcomeView) -> Option<Message> {
 
 /// The same for a loan report.
 pub(super) fn loan_caveat(outcome: &LoanOutcomeView) -> Option<Message> {
-    let translated = outcome.why_diagnostic.as_ref().and_then(diagnostic::message);
+    let translated = outcome
+        .why_diagnostic
+        .as_ref()
+        .and_then(diagnostic::message);
     let why = translated.or_else(|| outcome.why.as_ref().map(Message::verbatim));
     match outcome.result {
         LoanResult::Applied => why,

@@ -27,16 +27,22 @@ pub(super) async fn facts(
     pending: Option<&v1::Approval>,
 ) -> Result<Option<Facts>, Error> {
     Ok(match task {
-        Task::Review(_) => case.and_then(|case| case.queued(task)).map(|it| review(staff, it)),
+        Task::Review(_) => case
+            .and_then(|case| case.queued(task))
+            .map(|it| review(staff, it)),
         Task::Approval(_) => pending.map(|it| approval(staff, it)),
         Task::Dispute(id) | Task::Withdraw(id) => case.and_then(|case| {
             // Arrears that were withdrawn as repaid still count as history.
             let is_disputable = task.is_dispute() && case.disputable_flags.contains(id);
-            let history = case.flag(id).filter(|it| is_disputable || it.taken_back_at.is_none())?;
+            let history = case
+                .flag(id)
+                .filter(|it| is_disputable || it.taken_back_at.is_none())?;
             Some(flag(staff, case, history))
         }),
         Task::DisputeActivity(only) if staff.uses_counter => {
-            let kinds = ActivityKind::ALL.iter().filter(|it| only.is_none_or(|kind| kind == **it));
+            let kinds = ActivityKind::ALL
+                .iter()
+                .filter(|it| only.is_none_or(|kind| kind == **it));
             Some(
                 kinds
                     .map(|kind| (msg!(ui_dispute_covers, kind), msg!(ui_dispute_uncounted)))
@@ -57,12 +63,18 @@ pub(super) async fn facts(
             let origin = origin(staff, original.as_ref().unwrap_or(&open));
             Some([dispute(staff, &open.into()), origin].concat())
         }
-        Task::Told(id) => {
-            ResultGroup::find(&staff.client, *id).await?.map(|it| Untold::new(staff, &it).facts)
-        }
+        Task::Told(id) => ResultGroup::find(&staff.client, *id)
+            .await?
+            .map(|it| Untold::new(staff, &it).facts),
         Task::Remedy(id) => {
-            let open = staff.client.call(&v1::GetOverviewRequest {}).await?.wrongful;
-            open.into_iter().find(|it| it.id == *id).map(|it| wrongful(staff, it))
+            let open = staff
+                .client
+                .call(&v1::GetOverviewRequest {})
+                .await?
+                .wrongful;
+            open.into_iter()
+                .find(|it| it.id == *id)
+                .map(|it| wrongful(staff, it))
         }
         _ => Some(Vec::new()),
     })
@@ -78,13 +90,19 @@ pub(super) async fn awaits_approval(
         return Ok(true);
     }
     // Staff can answer disputes without the right to read a case.
-    let Task::Answer(id) = task else { return Ok(false) };
+    let Task::Answer(id) = task else {
+        return Ok(false);
+    };
     let open = own_dispute(staff, unhex(id).unwrap_or_default()).await?;
     Ok(open.is_some_and(|it| it.pending_answer != 0))
 }
 
 async fn own_dispute(staff: &Staff, flag: Vec<u8>) -> Result<Option<v1::OpenDispute>, Error> {
-    let request = v1::ListDisputesRequest { own_only: true, flag, ..Default::default() };
+    let request = v1::ListDisputesRequest {
+        own_only: true,
+        flag,
+        ..Default::default()
+    };
     Ok(staff.client.call(&request).await?.disputes.pop())
 }
 
@@ -95,17 +113,31 @@ pub(crate) fn requested(staff: &Staff, approval: &v1::Approval) -> Message {
     }
     let kind = ActKind::from(approval.kind());
     if approval.lift {
-        let task = if kind == ActKind::Override { Task::EndOverride } else { Task::EndExemption };
+        let task = if kind == ActKind::Override {
+            Task::EndOverride
+        } else {
+            Task::EndExemption
+        };
         return msg!(ui_task, task = task.code());
     }
     let measure = Term::<Measure>::from_wire(approval.measure);
-    let until = time(approval.until).map(|at| staff.locale.date(at)).unwrap_or_default();
-    msg!(ui_approval_request, action = words::manual_action(kind, measure), until)
+    let until = time(approval.until)
+        .map(|at| staff.locale.date(at))
+        .unwrap_or_default();
+    msg!(
+        ui_approval_request,
+        action = words::manual_action(kind, measure),
+        until
+    )
 }
 
 /// A sentence on a request that awaits approval.
 pub(crate) fn awaiting(staff: &Staff, approval: &v1::Approval) -> Message {
-    msg!(ui_waiting_approval, action = requested(staff, approval), by = approval.requested_by)
+    msg!(
+        ui_waiting_approval,
+        action = requested(staff, approval),
+        by = approval.requested_by
+    )
 }
 
 fn at(staff: &Staff, at: Option<interlock_client::Time>) -> Message {
@@ -113,8 +145,14 @@ fn at(staff: &Staff, at: Option<interlock_client::Time>) -> Message {
 }
 
 fn review(staff: &Staff, item: &v1::QueueItem) -> Facts {
-    let measure = msg!(ui_measure, measure = Term::<Measure>::from_wire(item.measure));
-    vec![(msg!(ui_queue_proposed), measure), (msg!(ui_queue_since), at(staff, time(item.since)))]
+    let measure = msg!(
+        ui_measure,
+        measure = Term::<Measure>::from_wire(item.measure)
+    );
+    vec![
+        (msg!(ui_queue_proposed), measure),
+        (msg!(ui_queue_since), at(staff, time(item.since))),
+    ]
 }
 
 pub(super) fn approval(staff: &Staff, approval: &v1::Approval) -> Facts {
@@ -124,25 +162,42 @@ pub(super) fn approval(staff: &Staff, approval: &v1::Approval) -> Facts {
     };
     let mut facts = vec![
         (msg!(ui_approval_action), requested(staff, approval)),
-        (msg!(ui_approval_by), Message::verbatim(&approval.requested_by)),
+        (
+            msg!(ui_approval_by),
+            Message::verbatim(&approval.requested_by),
+        ),
         (msg!(report_why), why),
         (msg!(report_deadline), at(staff, time(approval.expires_at))),
     ];
     facts.extend(
-        approval.change.iter().flat_map(|it| super::change::facts(staff, it.clone().into())),
+        approval
+            .change
+            .iter()
+            .flat_map(|it| super::change::facts(staff, it.clone().into())),
     );
     facts
 }
 
 fn wrongful(staff: &Staff, measure: v1::WrongfulMeasure) -> Facts {
     let ending = EndingView::from(measure.ending.unwrap_or_default());
-    let customers = measure.customers.iter().map(|it| masked(it)).collect::<Vec<_>>().join(", ");
+    let customers = measure
+        .customers
+        .iter()
+        .map(|it| masked(it))
+        .collect::<Vec<_>>()
+        .join(", ");
     vec![
         (msg!(report_customer), Message::verbatim(customers)),
-        (msg!(report_measure_title), msg!(ui_measure, measure = ending.measure)),
+        (
+            msg!(report_measure_title),
+            msg!(ui_measure, measure = ending.measure),
+        ),
         (msg!(report_since), at(staff, ending.since)),
         (msg!(report_lifted), at(staff, ending.at)),
-        (msg!(ui_answer_why), msg!(explain_end_cause, cause = ending.because)),
+        (
+            msg!(ui_answer_why),
+            msg!(explain_end_cause, cause = ending.because),
+        ),
     ]
 }
 
@@ -150,9 +205,15 @@ fn flag(staff: &Staff, case: &Case, history: &FlagHistory) -> Facts {
     let id = &history.flag.statement;
     let mut facts = vec![
         (msg!(report_lender), Message::verbatim(&history.issuer_name)),
-        (msg!(report_reason_title), msg!(report_reason, reason = history.flag.reason)),
+        (
+            msg!(report_reason_title),
+            msg!(report_reason, reason = history.flag.reason),
+        ),
         (msg!(report_reported), at(staff, history.flag.time)),
-        (msg!(ui_record_reference), Message::verbatim(words::record_reference(id))),
+        (
+            msg!(ui_record_reference),
+            Message::verbatim(words::record_reference(id)),
+        ),
     ];
     facts.extend(
         own_case(staff, &history.flag).map(|it| (msg!(report_case), Message::verbatim(it))),
@@ -179,7 +240,10 @@ fn activities(case: &Case, only: Option<ActivityKind>) -> Facts {
         .filter(|it| only.is_none_or(|kind| wire(kind) == it.kind));
     let fact = |it: &v1::DisputableActivity| {
         let kind = Term::<ActivityKind>::from_wire(it.kind);
-        (msg!(ui_dispute_covers, kind), msg!(ui_dispute_counts, own = it.own, others = it.others))
+        (
+            msg!(ui_dispute_covers, kind),
+            msg!(ui_dispute_counts, own = it.own, others = it.others),
+        )
     };
     covered.map(fact).collect()
 }
@@ -199,8 +263,14 @@ fn origin(staff: &Staff, dispute: &v1::OpenDispute) -> Facts {
         facts.push((msg!(ui_record_reference), Message::verbatim(reference)));
     }
     if !dispute.forwarder_name.is_empty() {
-        facts.push((msg!(ui_dispute_forwarder), Message::verbatim(&dispute.forwarder_name)));
-        facts.push((msg!(report_contact), words::contact(&dispute.forwarder_contact)));
+        facts.push((
+            msg!(ui_dispute_forwarder),
+            Message::verbatim(&dispute.forwarder_name),
+        ));
+        facts.push((
+            msg!(report_contact),
+            words::contact(&dispute.forwarder_contact),
+        ));
     }
     facts
 }
@@ -213,18 +283,30 @@ fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {
     let others = dispute.other_cases.iter().map(|it| reference(&it.case_ref));
     let facts = [
         (msg!(report_about), Some(disputed(dispute))),
-        (msg!(report_case), (!dispute.case_ref.is_empty()).then(|| reference(&dispute.case_ref))),
-        (msg!(ui_dispute_ground), dispute.ground.map(|ground| msg!(ui_choice_ground, ground))),
+        (
+            msg!(report_case),
+            (!dispute.case_ref.is_empty()).then(|| reference(&dispute.case_ref)),
+        ),
+        (
+            msg!(ui_dispute_ground),
+            dispute.ground.map(|ground| msg!(ui_choice_ground, ground)),
+        ),
         (msg!(report_opened), Some(at(staff, dispute.since))),
         (msg!(report_deadline), Some(at(staff, dispute.deadline))),
         (msg!(ui_dispute_other_cases), words::items(others)),
-        (msg!(ui_dispute_note), dispute.moot.then(|| msg!(node_dispute_moot))),
+        (
+            msg!(ui_dispute_note),
+            dispute.moot.then(|| msg!(node_dispute_moot)),
+        ),
         (
             msg!(ui_dispute_note),
             shared(dispute).map(|identifier| msg!(ui_dispute_link, identifier)),
         ),
     ];
-    facts.into_iter().filter_map(|(label, value)| Some((label, value?))).collect()
+    facts
+        .into_iter()
+        .filter_map(|(label, value)| Some((label, value?)))
+        .collect()
 }
 
 /// What a dispute is about.
@@ -238,5 +320,7 @@ pub(crate) fn disputed(dispute: &DisputeView) -> Message {
 
 /// The kind of identifier, if the dispute is about the use of one.
 fn shared(dispute: &DisputeView) -> Option<Message> {
-    dispute.shared_id_type.map(|id_type| msg!(notice_identifier, id_type))
+    dispute
+        .shared_id_type
+        .map(|id_type| msg!(notice_identifier, id_type))
 }

@@ -135,8 +135,11 @@ type Address = (Path<(String, String)>, Query<Target>, Query<Position>);
 async fn show(staff: Staff, address: Address, Extension(claims): Extension<Claims>) -> Page {
     let work = Work::open(staff, address).await?;
     // A requester who looks at their request must not keep it from the approvers.
-    let claimed_by =
-        if work.is_own_request() { None } else { claims.claim(&work.staff, &work.task) };
+    let claimed_by = if work.is_own_request() {
+        None
+    } else {
+        claims.claim(&work.staff, &work.task)
+    };
     work.form(&work.blank(), None, claimed_by).await
 }
 
@@ -156,10 +159,17 @@ async fn submit(
     }
     let choices = work.task.choices();
     let Some(choice) = choices.iter().find(|choice| choice.value == entries.choice) else {
-        return refuse(StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_action_needs_choice)).await;
+        return refuse(
+            StatusCode::UNPROCESSABLE_ENTITY,
+            msg!(ui_action_needs_choice),
+        )
+        .await;
     };
-    let read =
-        (work.borrower(&entries), reason(&work.staff, &entries.why), work.end(&entries.until));
+    let read = (
+        work.borrower(&entries),
+        reason(&work.staff, &entries.why),
+        work.end(&entries.until),
+    );
     let (borrower, why, until) = match read {
         (Ok(borrower), Ok(why), Ok(until)) => (borrower, why, until),
         (Err(error), ..) | (_, Err(error), _) | (.., Err(error)) => {
@@ -170,7 +180,10 @@ async fn submit(
         && entries.questioned != entries.until
     {
         let question = msg!(ui_action_distant_end, date = work.staff.locale.date(end));
-        let entries = Entries { questioned: entries.until.clone(), ..entries };
+        let entries = Entries {
+            questioned: entries.until.clone(),
+            ..entries
+        };
         return work.form(&entries, Some(question), None).await;
     }
     let terms = Terms {
@@ -181,14 +194,21 @@ async fn submit(
         key: &entries.key,
         ..work.terms(until)
     };
-    let sent = Request::new(&work.task, choice, &terms).send(&work.staff, &why).await;
+    let sent = Request::new(&work.task, choice, &terms)
+        .send(&work.staff, &why)
+        .await;
     drop(turn);
     let (tone, result) = match sent {
         Ok(done) => done,
         // The new form shows the colleague's action or the new effect, and needs a new choice.
         Err(error) if error.reason() == Some(&ErrorReason::ActionConflict) => {
-            let entries = Entries { why: entries.why.clone(), ..work.blank() };
-            let form = work.form(&entries, Some(problem::describe(&error)), None).await?;
+            let entries = Entries {
+                why: entries.why.clone(),
+                ..work.blank()
+            };
+            let form = work
+                .form(&entries, Some(problem::describe(&error)), None)
+                .await?;
             return Ok((StatusCode::CONFLICT, form).into_response());
         }
         Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
@@ -233,7 +253,10 @@ impl Work {
         // A case omits a request's items and its current effect.
         let pending = match task {
             Task::Approval(id)
-                if case.iter().flat_map(|it| &it.approvals).any(|it| it.id == id) =>
+                if case
+                    .iter()
+                    .flat_map(|it| &it.approvals)
+                    .any(|it| it.id == id) =>
             {
                 staff.client.find_approval(id).await?
             }
@@ -275,7 +298,11 @@ impl Work {
         error: Option<Message>,
         claimed_by: Option<String>,
     ) -> Page {
-        let choices = if self.facts.is_some() { self.previews().await? } else { Vec::new() };
+        let choices = if self.facts.is_some() {
+            self.previews().await?
+        } else {
+            Vec::new()
+        };
         let requests = self.case.iter().flat_map(|case| &case.approvals);
         let requests = requests.filter(|it| self.task != Task::Approval(it.id));
         let page = ActionPage {
@@ -285,19 +312,31 @@ impl Work {
                 || (self.task.is_dispute()
                     && choices.windows(2).all(|pair| pair[0].1 == pair[1].1)),
             needs_approval: !choices.is_empty()
-                && choices.iter().all(|(_, it)| it.as_ref().is_ok_and(|it| it.needs_approval)),
+                && choices
+                    .iter()
+                    .all(|(_, it)| it.as_ref().is_ok_and(|it| it.needs_approval)),
             choices,
             context: self.case.as_ref().map(|case| {
-                (Answer::new(&self.staff, &self.subject, case), Flags::new(&self.staff, case, None))
+                (
+                    Answer::new(&self.staff, &self.subject, case),
+                    Flags::new(&self.staff, case, None),
+                )
             }),
             claimed_by,
-            requests: requests.map(|approval| awaiting(&self.staff, approval)).collect(),
+            requests: requests
+                .map(|approval| awaiting(&self.staff, approval))
+                .collect(),
             error,
             earliest_end: self.day(Span::from_days(1)),
         };
-        let section =
-            if self.position.list_path().is_some() { Section::Work } else { Section::Borrower };
-        Ok(self.staff.page(section, &msg!(ui_task, task = self.task.code()), &page))
+        let section = if self.position.list_path().is_some() {
+            Section::Work
+        } else {
+            Section::Borrower
+        };
+        Ok(self
+            .staff
+            .page(section, &msg!(ui_task, task = self.task.code()), &page))
     }
 
     async fn previews(&self) -> Result<Vec<(Choice, Result<Effect, Message>)>, Error> {
@@ -337,7 +376,9 @@ impl Work {
 
     /// Whether the disputed flag still stands as it was. The node would accept "corrected" all the same.
     fn is_uncorrected(&self) -> bool {
-        let (Task::Answer(id), Some(case)) = (&self.task, &self.case) else { return false };
+        let (Task::Answer(id), Some(case)) = (&self.task, &self.case) else {
+            return false;
+        };
         let mut open = case.open_flags().into_iter().map(|history| &history.flag);
         open.any(|flag| {
             flag.statement == *id && flag.cured == 100 && flag.time <= flag.disputed_since
@@ -375,12 +416,23 @@ impl Work {
     fn terms(&self, until: Option<Time>) -> Terms<'_> {
         let queued = self.case.as_ref().and_then(|case| case.queued(&self.task));
         let borrower = &self.subject.borrower;
-        Terms { borrower, queued, until, seen: None, effect: None, why: "", key: "" }
+        Terms {
+            borrower,
+            queued,
+            until,
+            seen: None,
+            effect: None,
+            why: "",
+            key: "",
+        }
     }
 
     /// The member's calendar day after this period, as a date field has it.
     fn day(&self, period: Span) -> String {
-        let at = self.staff.locale.zoned(self.staff.source.as_of.plus(period));
+        let at = self
+            .staff
+            .locale
+            .zoned(self.staff.source.as_of.plus(period));
         at.map(|at| at.date().to_string()).unwrap_or_default()
     }
 
@@ -389,7 +441,10 @@ impl Work {
         if !self.task.has_end_date() {
             return Ok(None);
         }
-        let end = day.parse::<Date>().ok().and_then(|day| instant(&self.staff, day.into()));
+        let end = day
+            .parse::<Date>()
+            .ok()
+            .and_then(|day| instant(&self.staff, day.into()));
         end.filter(|end| *end > self.staff.source.as_of)
             .map(Some)
             .ok_or_else(|| msg!(ui_action_needs_end))
@@ -397,10 +452,12 @@ impl Work {
 
     /// Where the form leads when it is sent or cancelled.
     fn back(&self) -> String {
-        self.position.list_path().unwrap_or_else(|| match (&self.task, &self.case) {
-            (Task::Remedy(_) | Task::Told(_), _) | (_, None) => "/".to_owned(),
-            _ => self.page.clone(),
-        })
+        self.position
+            .list_path()
+            .unwrap_or_else(|| match (&self.task, &self.case) {
+                (Task::Remedy(_) | Task::Told(_), _) | (_, None) => "/".to_owned(),
+                _ => self.page.clone(),
+            })
     }
 }
 
@@ -412,19 +469,36 @@ impl ActionPage<'_> {
         let is_at_counter = id.is_some_and(StatementId::is_of_counter);
         msg!(
             ui_dispute_evidence,
-            task = if is_at_counter { "ANSWER_AT_COUNTER" } else { task.code() }
+            task = if is_at_counter {
+                "ANSWER_AT_COUNTER"
+            } else {
+                task.code()
+            }
         )
     }
 
     /// Links that narrow a dispute to applications or to loans, if the person may have both.
     fn scopes(&self) -> Vec<(Message, String)> {
-        let Work { staff, task, case, page, .. } = self.work;
+        let Work {
+            staff,
+            task,
+            case,
+            page,
+            ..
+        } = self.work;
         let has_both = staff.uses_counter
-            || case.as_ref().is_some_and(|it| it.disputable_activities.len() > 1);
-        let (Task::DisputeActivity(chosen), true) = (task, has_both) else { return Vec::new() };
+            || case
+                .as_ref()
+                .is_some_and(|it| it.disputable_activities.len() > 1);
+        let (Task::DisputeActivity(chosen), true) = (task, has_both) else {
+            return Vec::new();
+        };
         let kinds = ActivityKind::ALL.iter().copied().map(Some).chain([None]);
         let links = kinds.filter(|kind| kind != chosen).map(|kind| {
-            let label = msg!(ui_dispute_scope, kind = kind.map_or("BOTH", ActivityKind::name));
+            let label = msg!(
+                ui_dispute_scope,
+                kind = kind.map_or("BOTH", ActivityKind::name)
+            );
             (label, Task::DisputeActivity(kind).path(page))
         });
         links.collect()

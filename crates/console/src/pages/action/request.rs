@@ -58,13 +58,21 @@ impl Request {
         }
         let (borrower, number) = (Some(terms.borrower.clone()), choice.number);
         let (until, if_unchanged_since) = (terms.until.map(timestamp), terms.seen);
-        let v1::QueueItem { subject, measure, since, .. } =
-            terms.queued.cloned().unwrap_or_default();
+        let v1::QueueItem {
+            subject,
+            measure,
+            since,
+            ..
+        } = terms.queued.cloned().unwrap_or_default();
         let flag = unhex(&task.item()).unwrap_or_default();
         let is_yes = choice.value == YES;
         let lift = |kind: v1::ActKind| {
             let (borrower, kind) = (borrower.clone(), kind.into());
-            Action::Lift(request!(LiftRequest { borrower, kind, if_unchanged_since }))
+            Action::Lift(request!(LiftRequest {
+                borrower,
+                kind,
+                if_unchanged_since
+            }))
         };
         let action = match *task {
             Task::Review(_) if is_yes => Action::Confirm(request!(ConfirmRequest {
@@ -109,12 +117,15 @@ impl Request {
             Task::EndConfirmation => lift(v1::ActKind::Confirmation),
             Task::EndRefusal => lift(v1::ActKind::Refusal),
             Task::Protect => Action::Protect(request!(ProtectRequest { borrower })),
-            Task::EndProtection => {
-                Action::Protect(request!(ProtectRequest { borrower, end: true }))
-            }
-            Task::Dispute(_) => {
-                Action::OpenDispute(request!(OpenDisputeRequest { flag, borrower, ground: number }))
-            }
+            Task::EndProtection => Action::Protect(request!(ProtectRequest {
+                borrower,
+                end: true
+            })),
+            Task::Dispute(_) => Action::OpenDispute(request!(OpenDisputeRequest {
+                flag,
+                borrower,
+                ground: number
+            })),
             Task::DisputeActivity(kind) => {
                 Action::DisputeActivity(request!(DisputeActivityRequest {
                     kind: kind.map_or(0, wire),
@@ -126,12 +137,14 @@ impl Request {
                 identifiers_of: borrower,
                 ground: number
             })),
-            Task::Answer(_) => {
-                Action::ResolveDispute(request!(ResolveDisputeRequest { flag, outcome: number }))
-            }
-            Task::Withdraw(_) => {
-                Action::Withdraw(request!(WithdrawRequest { statement: flag, cause: number }))
-            }
+            Task::Answer(_) => Action::ResolveDispute(request!(ResolveDisputeRequest {
+                flag,
+                outcome: number
+            })),
+            Task::Withdraw(_) => Action::Withdraw(request!(WithdrawRequest {
+                statement: flag,
+                cause: number
+            })),
         };
         Self::Action(Box::new(action))
     }

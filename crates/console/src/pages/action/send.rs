@@ -19,7 +19,9 @@ type Notice = (Tone, Message);
 /// Sends a request that has its form's idempotency key.
 macro_rules! send {
     ($client:ident, $request:ident) => {
-        $client.write(&$request, $request.idempotency_key.clone()).await?
+        $client
+            .write(&$request, $request.idempotency_key.clone())
+            .await?
     };
 }
 
@@ -50,26 +52,40 @@ impl Request {
                 };
                 return Ok(with_effect(notice, effect));
             }
-            Self::Reject(request) => client.call(&request).await.map(|_| msg!(ui_done_rejected))?,
+            Self::Reject(request) => client
+                .call(&request)
+                .await
+                .map(|_| msg!(ui_done_rejected))?,
             Self::Remedy(id) => {
-                client.call(&v1::MarkRemediedRequest { id, by, why }).await?;
+                client
+                    .call(&v1::MarkRemediedRequest { id, by, why })
+                    .await?;
                 msg!(ui_done_recorded)
             }
             Self::Told(id) => {
                 let group = ResultGroup::find(client, id).await?;
                 for earlier in group.map(|it| it.earlier).unwrap_or_default() {
-                    let mark =
-                        v1::MarkToldRequest { id: earlier.id, by: by.clone(), why: why.clone() };
+                    let mark = v1::MarkToldRequest {
+                        id: earlier.id,
+                        by: by.clone(),
+                        why: why.clone(),
+                    };
                     client.call(&mark).await?;
                 }
                 client.call(&v1::MarkToldRequest { id, by, why }).await?;
                 msg!(ui_done_recorded)
             }
             Self::Brake(request) => {
-                let answer = client.answer_brake(v1::AnswerBrakeRequest { why, ..request }).await?;
+                let answer = client
+                    .answer_brake(v1::AnswerBrakeRequest { why, ..request })
+                    .await?;
                 // Only the audit entry has the effect.
-                let audit =
-                    client.call(&v1::ListAuditRequest { from: answer.audit, limit: 1 }).await;
+                let audit = client
+                    .call(&v1::ListAuditRequest {
+                        from: answer.audit,
+                        limit: 1,
+                    })
+                    .await;
                 let effect = audit.ok().and_then(|mut it| it.entries.pop()?.effect);
                 return Ok(with_effect(
                     (Tone::Done, msg!(ui_brake_done, count = answer.subjects)),
@@ -116,7 +132,11 @@ async fn act(client: &Client, action: Action) -> Result<Notice, Error> {
             let done = client.dispute_activity(request).await?;
             let count = done.disputed.saturating_sub(done.over_limit);
             let refused = (done.over_limit > 0).then_some(done.over_limit);
-            let tone = if count > 0 && refused.is_none() { Tone::Done } else { Tone::Warning };
+            let tone = if count > 0 && refused.is_none() {
+                Tone::Done
+            } else {
+                Tone::Warning
+            };
             (tone, msg!(ui_done_activities, count, refused))
         }
     })
@@ -132,7 +152,10 @@ async fn recall(
     }
     if request.restore {
         let done = client.send_recall(request).await?;
-        return Ok(with_effect(restored(outcome(&done.recall), done.counts), done.effect));
+        return Ok(with_effect(
+            restored(outcome(&done.recall), done.counts),
+            done.effect,
+        ));
     }
     // The request stays as it was previewed.
     let (preview, plan) = client.prepare_restore(&mut request.clone()).await?;
@@ -153,17 +176,33 @@ async fn recall(
 
 fn restored((tone, result): Notice, restored: RestoreCounts) -> Notice {
     let refused = (restored.refused > 0).then_some(restored.refused);
-    let tone = if refused.is_some() { Tone::Warning } else { tone };
-    (tone, msg!(ui_done_restored, result, count = restored.raised, refused))
+    let tone = if refused.is_some() {
+        Tone::Warning
+    } else {
+        tone
+    };
+    (
+        tone,
+        msg!(ui_done_restored, result, count = restored.raised, refused),
+    )
 }
 
 /// Adds a write's effect to its confirmation. One that is already a warning gets no further ones.
 pub(super) fn with_effect((tone, text): Notice, effect: Option<impl Into<EffectView>>) -> Notice {
-    let Some(mut summary) = effect.map(EffectSummary::new) else { return (tone, text) };
+    let Some(mut summary) = effect.map(EffectSummary::new) else {
+        return (tone, text);
+    };
     if matches!(tone, Tone::Warning) {
         summary = summary.without_warnings();
     }
-    (if summary.has_warnings() { Tone::Warning } else { tone }, summary.appended_to(text))
+    (
+        if summary.has_warnings() {
+            Tone::Warning
+        } else {
+            tone
+        },
+        summary.appended_to(text),
+    )
 }
 
 fn acted(done: WithEffect<ActView>) -> Notice {

@@ -16,6 +16,10 @@ pub(crate) struct SubmitLock(Arc<Mutex<()>>);
 impl SubmitLock {
     /// Without strict four eyes no answer waits, and the node itself refuses a second answer.
     pub(crate) async fn acquire(&self, staff: &Staff) -> Option<MutexGuard<'_, ()>> {
-        if staff.strict_four_eyes { Some(self.0.lock().await) } else { None }
+        if staff.strict_four_eyes {
+            Some(self.0.lock().await)
+        } else {
+            None
+        }
     }
 }

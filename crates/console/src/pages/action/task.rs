@@ -64,7 +64,11 @@ impl Task {
 
     /// The inverse of [`Self::path`].
     pub(crate) fn parse(name: &str, item: &str) -> Option<Self> {
-        let flag = || unhex(item).filter(|id| id.len() == 32).map(|_| item.to_owned());
+        let flag = || {
+            unhex(item)
+                .filter(|id| id.len() == 32)
+                .map(|_| item.to_owned())
+        };
         Some(match name {
             "review" => Self::Review(item.parse().ok()?),
             "approval" => Self::Approval(item.parse().ok().filter(|id| *id > 0)?),
@@ -155,12 +159,19 @@ impl Task {
     }
 
     pub(super) const fn is_dispute(&self) -> bool {
-        matches!(self, Self::Dispute(_) | Self::DisputeActivity(_) | Self::DisputeIdentifier)
+        matches!(
+            self,
+            Self::Dispute(_) | Self::DisputeActivity(_) | Self::DisputeIdentifier
+        )
     }
 
     /// A dispute's last choice has no ground, for charters that cannot record one.
     pub(super) fn choices(&self) -> Vec<Choice> {
-        let plain = |value, label| Choice { value, label, number: 0 };
+        let plain = |value, label| Choice {
+            value,
+            label,
+            number: 0,
+        };
         let yes = plain(YES, msg!(ui_task_submit, task = self.code()));
         let measures = |up_to: Measure, name: fn(&'static str) -> Message| {
             let measures = Measure::ALL.iter().copied().filter(move |it| *it <= up_to);
@@ -181,15 +192,21 @@ impl Task {
                     .collect()
             }
             Self::DisputeIdentifier => {
-                let grounds =
-                    DisputeGround::ALL.iter().copied().filter(|it| *it != DisputeGround::Repaid);
+                let grounds = DisputeGround::ALL
+                    .iter()
+                    .copied()
+                    .filter(|it| *it != DisputeGround::Repaid);
                 terms(grounds, |ground| msg!(ui_choice_ground, ground))
             }
-            Self::Answer(_) => {
-                terms(Outcome::ALL.iter().copied(), |outcome| msg!(ui_choice_outcome, outcome))
-            }
+            Self::Answer(_) => terms(Outcome::ALL.iter().copied(), |outcome| {
+                msg!(ui_choice_outcome, outcome)
+            }),
             Self::Withdraw(_) => {
-                let causes = [WithdrawCause::Error, WithdrawCause::Repaid, WithdrawCause::Other];
+                let causes = [
+                    WithdrawCause::Error,
+                    WithdrawCause::Repaid,
+                    WithdrawCause::Other,
+                ];
                 terms(causes.into_iter(), |cause| msg!(ui_choice_cause, cause))
             }
             _ => vec![yes],
@@ -201,5 +218,11 @@ fn terms<T: Vocabulary>(
     terms: impl Iterator<Item = T>,
     label: impl Fn(&'static str) -> Message,
 ) -> Vec<Choice> {
-    terms.map(|it| Choice { value: it.name(), label: label(it.name()), number: wire(it) }).collect()
+    terms
+        .map(|it| Choice {
+            value: it.name(),
+            label: label(it.name()),
+            number: wire(it),
+        })
+        .collect()
 }

@@ -41,7 +41,12 @@ impl<'a> Answer<'a> {
         let own = case.account.borrower.reported_measure.as_ref();
         let measure = own.map_or(case.account.decision.apply, |it| it.measure);
         let is_restricted = measure != Measure::None;
-        let references = case.account.decision.customers.iter().map(|it| masked(&it.reference));
+        let references = case
+            .account
+            .decision
+            .customers
+            .iter()
+            .map(|it| masked(&it.reference));
         let references = words::items(references.map(Message::verbatim));
         let customers = references.map(|reference| msg!(ui_subject_customer, reference));
         let text = |message: &Message| message.text(staff.locale.language);
@@ -76,14 +81,24 @@ impl<'a> Answer<'a> {
             purpose: translated_purpose(subject.purpose.clone(), staff.locale.language),
             customers: customers.filter(|it| {
                 subject.borrower.customer.is_empty()
-                    && !text(&subject.label).to_lowercase().contains(&text(it).to_lowercase())
+                    && !text(&subject.label)
+                        .to_lowercase()
+                        .contains(&text(it).to_lowercase())
             }),
             measure,
             meaning,
             check: case.last_check().cloned().map(|check| LastCheck { check }),
-            since: if is_restricted && own.is_none() { case.account.borrower.since } else { None },
+            since: if is_restricted && own.is_none() {
+                case.account.borrower.since
+            } else {
+                None
+            },
             until: is_restricted.then(|| until(staff, case)),
-            reasons: if is_restricted { reasons(case) } else { Vec::new() },
+            reasons: if is_restricted {
+                reasons(case)
+            } else {
+                Vec::new()
+            },
             notes: notes(staff, subject, case),
             warnings,
         }
@@ -96,7 +111,9 @@ fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
     if part.reported_measure.is_some() {
         return (msg!(ui_answer_own_until), Some(msg!(ui_answer_own_how)));
     }
-    let Some(end) = part.until else { return (msg!(ui_answer_no_end), None) };
+    let Some(end) = part.until else {
+        return (msg!(ui_answer_no_end), None);
+    };
     let next = part.next_measure.map(|measure| msg!(ui_measure, measure));
     let next = next.map(|measure| msg!(ui_answer_then, measure));
     // Only a manual action has a fixed end.
@@ -114,14 +131,26 @@ fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
     if account.decision.because == AppliedBecause::Overridden
         && account.borrower.reported_measure.is_none()
     {
-        return vec![(msg!(report_because, because = account.decision.because), None)];
+        return vec![(
+            msg!(report_because, because = account.decision.because),
+            None,
+        )];
     }
     let reported = case.notice.view.reasons.iter().map(|principal| {
-        let names = principal.reporters.iter().map(|it| Message::verbatim(&it.name));
-        (msg!(report_reason, reason = principal.reason), words::items(names))
+        let names = principal
+            .reporters
+            .iter()
+            .map(|it| Message::verbatim(&it.name));
+        (
+            msg!(report_reason, reason = principal.reason),
+            words::items(names),
+        )
     });
     let borrowing = case.activity_rules.iter().map(|rule| {
-        (msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"), Some(activity_reason(rule)))
+        (
+            msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"),
+            Some(activity_reason(rule)),
+        )
     });
     reported.chain(borrowing).collect()
 }
@@ -132,7 +161,10 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     let mut notes = Vec::new();
     let own = part.reported_measure.as_ref();
     if let Some(own) = own {
-        let date = own.reported_at.map(|at| staff.locale.date(at)).unwrap_or_default();
+        let date = own
+            .reported_at
+            .map(|at| staff.locale.date(at))
+            .unwrap_or_default();
         notes.push(msg!(ui_answer_own, date, measure = name(decision.apply)));
     } else if let Some(measure) = part.own_measure
         && part.next_measure.is_some_and(|next| next < measure)
@@ -142,7 +174,10 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     if case.flags.is_empty()
         && decision.apply == Measure::None
         && subject.shared_type().is_none()
-        && decision.customers.iter().all(|it| it.apply == Measure::None)
+        && decision
+            .customers
+            .iter()
+            .all(|it| it.apply == Measure::None)
     {
         notes.push(msg!(ui_answer_no_flags));
     }
@@ -156,34 +191,61 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     notes.extend(case.account.local.iter().map(|action| {
         let until = action.until.map(|at| staff.locale.time(at));
         let action_text = words::manual_action(action.kind, action.measure);
-        msg!(ui_answer_manual, action = action_text, until, by = action.by, why = action.why)
+        msg!(
+            ui_answer_manual,
+            action = action_text,
+            until,
+            by = action.by,
+            why = action.why
+        )
     }));
     let yields = case.account.local.iter().any(|action| action.yields);
     notes.extend(yields.then(|| msg!(ui_answer_yields)));
     if decision.consortium.effective != decision.apply {
         let cause = msg!(ui_answer_differs_because, because = decision.because);
-        notes.push(msg!(ui_answer_differs, measure = name(decision.consortium.effective), cause));
+        notes.push(msg!(
+            ui_answer_differs,
+            measure = name(decision.consortium.effective),
+            cause
+        ));
     }
-    if let Some(at) =
-        decision.own.effective_until.filter(|_| decision.own.announced > decision.own.effective)
+    if let Some(at) = decision
+        .own
+        .effective_until
+        .filter(|_| decision.own.announced > decision.own.effective)
     {
         let (measure, time) = (name(decision.own.announced), staff.locale.time(at));
         notes.push(msg!(ui_answer_announced, measure, time));
     }
-    let is_disputed = part.disputes.iter().any(|dispute| dispute.closed_at.is_none());
-    let ended =
-        part.ended.as_ref().filter(|it| is_disputed || it.because != EndedBecause::Disputed);
+    let is_disputed = part
+        .disputes
+        .iter()
+        .any(|dispute| dispute.closed_at.is_none());
+    let ended = part
+        .ended
+        .as_ref()
+        .filter(|it| is_disputed || it.because != EndedBecause::Disputed);
     let ended = ended.filter(|it| own.is_none_or(|own| own.measure < it.measure));
     notes.extend(ended.and_then(|ended| {
         let cause = msg!(explain_end_cause, cause = ended.because);
         let date = staff.locale.date(ended.at?);
-        Some(msg!(ui_answer_ended, measure = name(ended.measure), date, cause))
+        Some(msg!(
+            ui_answer_ended,
+            measure = name(ended.measure),
+            date,
+            cause
+        ))
     }));
     notes.extend(is_disputed.then(|| match part.until {
         Some(_) if own.is_none() => msg!(ui_answer_disputed),
         _ => msg!(ui_answer_dispute_open),
     }));
-    notes.extend(case.notice.view.repayment_helps.then(|| msg!(ui_answer_repayment_helps)));
+    notes.extend(
+        case.notice
+            .view
+            .repayment_helps
+            .then(|| msg!(ui_answer_repayment_helps)),
+    );
     notes.extend(unheard(staff, &case.account.freshness.members_unheard));
     notes
 }
@@ -191,7 +253,11 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
 /// A note on the members whose latest reports may be missing. A degraded node has a banner instead.
 pub(crate) fn unheard(staff: &Staff, members: &[String]) -> Option<Message> {
     let names = member_list(members.iter().map(|it| staff.member_name(it)))?;
-    staff.source.readiness.ready.then(|| msg!(ui_members_out_of_contact, names))
+    staff
+        .source
+        .readiness
+        .ready
+        .then(|| msg!(ui_members_out_of_contact, names))
 }
 
 fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Option<String>)> {
@@ -206,15 +272,32 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
         let problem = problem.unwrap_or_else(|| Message::verbatim(text));
         warnings.push((msg!(explain_note_incomplete, problem), None));
     }
-    warnings.extend(case.is_counter_unavailable().then(|| (msg!(ui_check_unavailable), None)));
+    warnings.extend(
+        case.is_counter_unavailable()
+            .then(|| (msg!(ui_check_unavailable), None)),
+    );
     let partial = partial_counts(&case.details).into_iter();
     warnings.extend(partial.map(|note| (msg!(ui_check_partial, note), None)));
-    warnings.extend(decision.verify_identity.then(|| (msg!(ui_answer_verify_identity), None)));
+    warnings.extend(
+        decision
+            .verify_identity
+            .then(|| (msg!(ui_answer_verify_identity), None)),
+    );
     warnings.extend(subject.shared_type().map(|id_type| {
-        (msg!(ui_answer_only_identifier, identifier = msg!(notice_identifier, id_type)), None)
+        (
+            msg!(
+                ui_answer_only_identifier,
+                identifier = msg!(notice_identifier, id_type)
+            ),
+            None,
+        )
     }));
     // One identifier does not cover a customer's others, which may have a more severe measure.
-    for customer in decision.customers.iter().filter(|it| it.apply != decision.apply) {
+    for customer in decision
+        .customers
+        .iter()
+        .filter(|it| it.apply != decision.apply)
+    {
         let reference = masked(&customer.reference);
         let whole = subject.customer(&customer.reference);
         let measure = msg!(ui_measure, measure = customer.apply);
@@ -223,11 +306,25 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
             Some(whole.remember(staff)),
         ));
     }
-    let shared = case.notice.view.reasons.iter().flat_map(|it| &it.shared_id_types).next();
+    let shared = case
+        .notice
+        .view
+        .reasons
+        .iter()
+        .flat_map(|it| &it.shared_id_types)
+        .next();
     warnings.extend(
-        shared.filter(|_| decision.apply != Measure::None && subject.shared_type().is_none()).map(
-            |id_type| (msg!(ui_answer_shared, identifier = msg!(notice_identifier, id_type)), None),
-        ),
+        shared
+            .filter(|_| decision.apply != Measure::None && subject.shared_type().is_none())
+            .map(|id_type| {
+                (
+                    msg!(
+                        ui_answer_shared,
+                        identifier = msg!(notice_identifier, id_type)
+                    ),
+                    None,
+                )
+            }),
     );
     warnings
 }

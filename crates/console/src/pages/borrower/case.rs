@@ -64,21 +64,31 @@ impl Case {
         let case = staff.client.call(&request).await?;
         // A default in place of a missing part would read as "no restriction".
         let (Some(mut explanation), Some(notice)) = (case.explanation, case.notice) else {
-            return Err(Error::InvalidResponse("the case has no decision".to_owned()));
+            return Err(Error::InvalidResponse(
+                "the case has no decision".to_owned(),
+            ));
         };
         // A first page has only the oldest flags, which do not explain today's points.
         if !explanation.next_page_token.is_empty() {
             let latest = case.flags.iter().filter(|it| !it.simulated);
             explanation.flags = latest.filter_map(|it| it.flag.clone()).collect();
         }
-        let rules = explanation.borrower.as_ref().map(|part| part.activities.clone());
-        let attributes = explanation.decision.iter().filter_map(|it| it.attributes.as_ref());
+        let rules = explanation
+            .borrower
+            .as_ref()
+            .map(|part| part.activities.clone());
+        let attributes = explanation
+            .decision
+            .iter()
+            .filter_map(|it| it.attributes.as_ref());
         let flags = case.flags.iter().filter_map(|it| it.flag.as_ref());
         let mut details = ExplanationDetails::from(&explanation);
         details.cures = CureTimes::new(flags.chain(&explanation.flags));
         Ok(Self {
             details,
-            overdue: attributes.flat_map(|it| it.overdue.iter().copied()).collect(),
+            overdue: attributes
+                .flat_map(|it| it.overdue.iter().copied())
+                .collect(),
             account: explanation.into(),
             notice: notice.into(),
             activity_rules: views(rules.unwrap_or_default()),
@@ -108,7 +118,10 @@ impl Case {
     }
 
     pub(crate) fn is_counter_unavailable(&self) -> bool {
-        self.account.counter.as_ref().is_some_and(|it| it.problem.is_some())
+        self.account
+            .counter
+            .as_ref()
+            .is_some_and(|it| it.problem.is_some())
     }
 
     /// The flags that have not ended, with the most points first.
@@ -160,16 +173,26 @@ impl Case {
 
     /// A flag's severity. For arrears it is a range of days, since flags do not carry the exact number.
     pub(crate) fn severity(&self, flag: &FlagView) -> Message {
-        let index = Severity::ALL.iter().position(|it| Term::Known(*it) == flag.severity);
-        let days = index.filter(|_| flag.reason == Reason::Overdue).and_then(|index| {
-            Some((self.overdue_days.get(index)?, self.overdue_days.get(index + 1)))
-        });
+        let index = Severity::ALL
+            .iter()
+            .position(|it| Term::Known(*it) == flag.severity);
+        let days = index
+            .filter(|_| flag.reason == Reason::Overdue)
+            .and_then(|index| {
+                Some((
+                    self.overdue_days.get(index)?,
+                    self.overdue_days.get(index + 1),
+                ))
+            });
         match days {
             Some((from, next)) => {
                 msg!(ui_flag_days, from, to = next.map(|it| it.saturating_sub(1)))
             }
             None => {
-                msg!(ui_flag_severity, severity = msg!(report_severity, severity = flag.severity))
+                msg!(
+                    ui_flag_severity,
+                    severity = msg!(report_severity, severity = flag.severity)
+                )
             }
         }
     }

@@ -21,11 +21,23 @@ impl LastCheck {
 
     /// Each finding with the measure that it calls for, the most severe first.
     fn reasons(&self) -> Vec<(Term<Measure>, Message)> {
-        let rules = self.check.activities.iter().map(|it| (it.measure, activity_reason(it)));
-        let shared = self.check.shared_identifiers.iter().filter(|it| it.review).map(|it| {
-            let identifier = msg!(notice_identifier, id_type = it.id_type);
-            (Term::Known(Measure::Review), msg!(ui_check_shared, identifier))
-        });
+        let rules = self
+            .check
+            .activities
+            .iter()
+            .map(|it| (it.measure, activity_reason(it)));
+        let shared = self
+            .check
+            .shared_identifiers
+            .iter()
+            .filter(|it| it.review)
+            .map(|it| {
+                let identifier = msg!(notice_identifier, id_type = it.id_type);
+                (
+                    Term::Known(Measure::Review),
+                    msg!(ui_check_shared, identifier),
+                )
+            });
         let mut reasons: Vec<_> = rules.chain(shared).collect();
         reasons.sort_by_key(|(measure, _)| std::cmp::Reverse(*measure));
         reasons
@@ -33,7 +45,11 @@ impl LastCheck {
 }
 
 pub(super) fn title(check: &LastCheckView) -> Message {
-    if check.drawdown { msg!(ui_drawdown_title) } else { msg!(ui_check_title) }
+    if check.drawdown {
+        msg!(ui_drawdown_title)
+    } else {
+        msg!(ui_check_title)
+    }
 }
 
 /// The number of people, and a line on their lenders and defaults.
@@ -42,6 +58,11 @@ fn users(counts: &SharedCountsView) -> (Message, Message) {
     let lenders = msg!(lenders, count = counts.lenders);
     (
         msg!(ui_check_people, bound, count = counts.people),
-        msg!(ui_check_spread, bound, lenders, defaulted = counts.defaulted),
+        msg!(
+            ui_check_spread,
+            bound,
+            lenders,
+            defaulted = counts.defaulted
+        ),
     )
 }

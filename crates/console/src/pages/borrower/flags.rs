@@ -63,24 +63,39 @@ impl<'a> Flags<'a> {
                 .changes_of(&history.flag.statement)
                 .map(|it| msg!(ui_waiting_flag, action = msg!(ui_change_act, act = it.act)))
                 .collect(),
-            actions: page.map(|page| actions(staff, case, history, page)).unwrap_or_default(),
+            actions: page
+                .map(|page| actions(staff, case, history, page))
+                .unwrap_or_default(),
         };
         let groups = group_copies(flags, |it| &it.flag);
-        let rows: Vec<_> = groups.iter().map(|it| row(it[0], documents(case, it))).collect();
-        Self { has_actions: rows.iter().any(|row| !row.actions.is_empty()), rows }
+        let rows: Vec<_> = groups
+            .iter()
+            .map(|it| row(it[0], documents(case, it)))
+            .collect();
+        Self {
+            has_actions: rows.iter().any(|row| !row.actions.is_empty()),
+            rows,
+        }
     }
 }
 
 /// What a flag and its copies are filed under, if the person has flags under several identifiers.
 pub(super) fn documents(case: &Case, copies: &[&FlagHistory]) -> Option<Message> {
-    let has_types = case.flags.windows(2).any(|it| it[0].flag.id_type != it[1].flag.id_type);
-    let names = copies.iter().map(|it| msg!(report_id_type, id_type = it.flag.id_type));
+    let has_types = case
+        .flags
+        .windows(2)
+        .any(|it| it[0].flag.id_type != it[1].flag.id_type);
+    let names = copies
+        .iter()
+        .map(|it| msg!(report_id_type, id_type = it.flag.id_type));
     Message::list(names, msg!(separator_items)).filter(|_| has_types || copies.len() > 1)
 }
 
 /// The reference of this member's own flag.
 pub(crate) fn own_case(staff: &Staff, flag: &FlagView) -> Option<String> {
-    flag.case_number().filter(|_| flag.issuer == staff.source.member).map(masked)
+    flag.case_number()
+        .filter(|_| flag.issuer == staff.source.member)
+        .map(masked)
 }
 
 fn actions(
@@ -90,7 +105,10 @@ fn actions(
     page: &str,
 ) -> Vec<(Message, String)> {
     let flag = &history.flag;
-    let (id, is_own) = (|| flag.statement.clone(), flag.issuer == staff.source.member);
+    let (id, is_own) = (
+        || flag.statement.clone(),
+        flag.issuer == staff.source.member,
+    );
     let may_dispute = staff.may(&[Role::Dispute]);
     let tasks = [
         (may_dispute && case.disputable_flags.contains(&flag.statement))
@@ -103,6 +121,11 @@ fn actions(
             && flag.reason != Reason::IdentityTheftVictim)
             .then(|| (msg!(ui_flag_withdraw), Task::Withdraw(id()))),
     ];
-    let offered = tasks.into_iter().flatten().filter(|(_, task)| !case.awaits_approval(task));
-    offered.map(|(label, task)| (label, task.path(page))).collect()
+    let offered = tasks
+        .into_iter()
+        .flatten()
+        .filter(|(_, task)| !case.awaits_approval(task));
+    offered
+        .map(|(label, task)| (label, task.path(page)))
+        .collect()
 }

@@ -37,13 +37,21 @@ struct Event {
 impl History {
     pub(super) fn new(staff: &Staff, case: &Case) -> Self {
         let mut events = flags(staff, case);
-        events.extend(disputes(case).chain(reports(case)).chain(actions(staff, case)));
+        events.extend(
+            disputes(case)
+                .chain(reports(case))
+                .chain(actions(staff, case)),
+        );
         events.extend(case.last_check().map(|check| Event {
             measure: Some(check.measure).filter(|it| *it != Measure::None),
             ..Event::new(check.at, "decision", super::check::title(check), [])
         }));
         // Pushed last, so that a decision is listed above the statement that caused it.
-        let decided = case.account.transitions.iter().filter(|it| it.at <= case.account.at);
+        let decided = case
+            .account
+            .transitions
+            .iter()
+            .filter(|it| it.at <= case.account.at);
         events.extend(decided.map(|change| Event {
             measure: Some(change.to),
             ..Event::new(change.at, "decision", msg!(report_consortium), [])
@@ -53,7 +61,11 @@ impl History {
         events.dedup();
         events.reverse();
         let older = events.split_off(events.len().min(OPEN_EVENTS));
-        Self { recent: events, older, truncated: case.truncated }
+        Self {
+            recent: events,
+            older,
+            truncated: case.truncated,
+        }
     }
 }
 
@@ -64,7 +76,13 @@ impl Event {
         title: Message,
         details: [Option<Message>; N],
     ) -> Self {
-        Self { at, kind, title, measure: None, details: details.into_iter().flatten().collect() }
+        Self {
+            at,
+            kind,
+            title,
+            measure: None,
+            details: details.into_iter().flatten().collect(),
+        }
     }
 
     fn detail(&self) -> Option<Message> {
@@ -73,7 +91,11 @@ impl Event {
 }
 
 fn lender(name: &str) -> Message {
-    if name.is_empty() { msg!(report_unnamed_lender) } else { Message::verbatim(name) }
+    if name.is_empty() {
+        msg!(report_unnamed_lender)
+    } else {
+        Message::verbatim(name)
+    }
 }
 
 fn reference(text: &str) -> Option<Message> {
@@ -104,7 +126,12 @@ fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
         events.extend(histories.iter().filter_map(|it| {
             let because = it.taken_back_because?;
             let details = [Some(name.clone()), Some(reason.clone()), own.clone()];
-            Some(Event::new(it.taken_back_at, "relief", msg!(report_taken_back, because), details))
+            Some(Event::new(
+                it.taken_back_at,
+                "relief",
+                msg!(report_taken_back, because),
+                details,
+            ))
         }));
     }
     events
@@ -118,33 +145,36 @@ fn repeats(staff: &Staff, period: &[&FlagHistory]) -> Option<Message> {
 }
 
 fn disputes(case: &Case) -> impl Iterator<Item = Event> {
-    case.disputes.iter().zip(&case.disputed_flags).flat_map(|(dispute, flag)| {
-        let name = match dispute.issuer_name.as_str() {
-            // A counter's totals may include this member's own entries.
-            "" if case.account.counter.is_some() => msg!(report_lenders_concerned),
-            name => lender(name),
-        };
-        let (name, about) = (Some(name), Some(dispute.about()));
-        let ground = dispute.ground.map(|ground| msg!(report_ground, ground));
-        let details = [
-            name.clone(),
-            about.clone(),
-            reference(&dispute.case_ref),
-            words::record_note(flag),
-            ground,
-        ];
-        let opened = Event::new(dispute.since, "dispute", msg!(ui_history_disputed), details);
-        let closed = (dispute.result != DisputeResult::Open).then(|| {
-            let result = dispute.state();
-            Event::new(
-                dispute.closed_at,
-                "dispute",
-                msg!(ui_history_answered, result),
-                [name, about],
-            )
-        });
-        [opened].into_iter().chain(closed)
-    })
+    case.disputes
+        .iter()
+        .zip(&case.disputed_flags)
+        .flat_map(|(dispute, flag)| {
+            let name = match dispute.issuer_name.as_str() {
+                // A counter's totals may include this member's own entries.
+                "" if case.account.counter.is_some() => msg!(report_lenders_concerned),
+                name => lender(name),
+            };
+            let (name, about) = (Some(name), Some(dispute.about()));
+            let ground = dispute.ground.map(|ground| msg!(report_ground, ground));
+            let details = [
+                name.clone(),
+                about.clone(),
+                reference(&dispute.case_ref),
+                words::record_note(flag),
+                ground,
+            ];
+            let opened = Event::new(dispute.since, "dispute", msg!(ui_history_disputed), details);
+            let closed = (dispute.result != DisputeResult::Open).then(|| {
+                let result = dispute.state();
+                Event::new(
+                    dispute.closed_at,
+                    "dispute",
+                    msg!(ui_history_answered, result),
+                    [name, about],
+                )
+            });
+            [opened].into_iter().chain(closed)
+        })
 }
 
 /// Repayments, verifications, receipts, and this member's applications and loans.
@@ -153,17 +183,33 @@ fn reports(case: &Case) -> impl Iterator<Item = Event> {
         let name = Some(lender(&it.issuer_name));
         let Some(kind) = it.cure else {
             let event = Event::new(it.at, "other", msg!(ui_history_receipt), [name]);
-            return vec![Event { measure: it.receipt, ..event }];
+            return vec![Event {
+                measure: it.receipt,
+                ..event
+            }];
         };
         let cure = msg!(report_cure, kind);
         let withdrawn = it.withdrawn_at.map(|at| {
-            Event::new(Some(at), "flag", msg!(ui_history_cure_withdrawn, cure), [name.clone()])
+            Event::new(
+                Some(at),
+                "flag",
+                msg!(ui_history_cure_withdrawn, cure),
+                [name.clone()],
+            )
         });
-        [Event::new(it.at, "relief", cure, [name])].into_iter().chain(withdrawn).collect()
+        [Event::new(it.at, "relief", cure, [name])]
+            .into_iter()
+            .chain(withdrawn)
+            .collect()
     });
     let activities = case.activities.iter().map(|it| {
         let details = [Some(msg!(ui_own_member)), reference(&it.case_ref)];
-        Event::new(it.observed_at, "other", msg!(report_activity, kind = it.kind), details)
+        Event::new(
+            it.observed_at,
+            "other",
+            msg!(report_activity, kind = it.kind),
+            details,
+        )
     });
     follow_ups.chain(activities)
 }
@@ -173,10 +219,20 @@ fn actions(staff: &Staff, case: &Case) -> impl Iterator<Item = Event> {
         let entry = &action.entry;
         let details = [
             Some(Message::verbatim(&entry.by)),
-            action.until.map(|at| msg!(report_until, date = staff.locale.time(at))),
+            action
+                .until
+                .map(|at| msg!(report_until, date = staff.locale.time(at))),
             (entry.why != NO_REASON).then(|| msg!(ui_quote, text = entry.why)),
         ];
-        let event = Event::new(entry.at, "staff", msg!(report_act, act = entry.act), details);
-        Event { measure: action.measure, ..event }
+        let event = Event::new(
+            entry.at,
+            "staff",
+            msg!(report_act, act = entry.act),
+            details,
+        );
+        Event {
+            measure: action.measure,
+            ..event
+        }
     })
 }

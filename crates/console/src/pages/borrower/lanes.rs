@@ -25,10 +25,15 @@ impl LenderLane {
     pub(super) fn all(case: &Case, now: Time) -> Vec<Self> {
         let mut by_lender = BTreeMap::<_, Vec<_>>::new();
         for history in &case.flags {
-            by_lender.entry(&history.flag.issuer).or_default().push(history);
+            by_lender
+                .entry(&history.flag.issuer)
+                .or_default()
+                .push(history);
         }
-        let mut lanes: Vec<_> =
-            by_lender.values().filter_map(|it| Self::new(case, it, now)).collect();
+        let mut lanes: Vec<_> = by_lender
+            .values()
+            .filter_map(|it| Self::new(case, it, now))
+            .collect();
         lanes.sort_by_key(Self::start);
         lanes
     }
@@ -38,7 +43,9 @@ impl LenderLane {
     }
 
     fn new(case: &Case, flags: &[&FlagHistory], now: Time) -> Option<Self> {
-        let main = flags.iter().max_by_key(|it| (it.flag.points, !has_ended(it), it.flag.time))?;
+        let main = flags
+            .iter()
+            .max_by_key(|it| (it.flag.points, !has_ended(it), it.flag.time))?;
         let mut spans = Vec::new();
         let mut marks = Vec::new();
         // Nightly repeats of a flag get one mark.
@@ -73,7 +80,13 @@ impl LenderLane {
             case.severity(flag)
         };
         let reason = msg!(report_reason, reason = flag.reason);
-        Some(Self { name: main.issuer_name.clone(), reason, state, spans, marks })
+        Some(Self {
+            name: main.issuer_name.clone(),
+            reason,
+            state,
+            spans,
+            marks,
+        })
     }
 }
 
@@ -86,12 +99,19 @@ fn active_until(case: &Case, history: &FlagHistory, now: Time) -> Option<Time> {
             let same_case = case.flags.iter().map(|it| &it.flag).filter(|it| {
                 (&it.issuer, it.reason, &it.case_ref) == (&flag.issuer, flag.reason, &flag.case_ref)
             });
-            same_case.filter(|it| it.time > flag.time).filter_map(|it| it.time).min()
+            same_case
+                .filter(|it| it.time > flag.time)
+                .filter_map(|it| it.time)
+                .min()
         }
         Standing::Expired | Standing::TakenBack | Standing::Settled => None,
         _ => return None,
     };
-    let cured_at = if flag.cured == 0 { case.details.cures.of(flag) } else { None };
+    let cured_at = if flag.cured == 0 {
+        case.details.cures.of(flag)
+    } else {
+        None
+    };
     let ends = [end, cured_at, history.taken_back_at, flag.expires_at];
     ends.into_iter().flatten().filter(|at| *at <= now).min()
 }

@@ -86,7 +86,10 @@ async fn show(
     staff.require(Section::Borrower.roles())?;
     let (subject, path) = (Subject::find(&staff, &handle)?, subject::path(&handle));
     let is_letter_open = options.letter.is_some();
-    let letter = options.letter.and_then(|code| code.parse().ok()).unwrap_or(staff.locale.language);
+    let letter = options
+        .letter
+        .and_then(|code| code.parse().ok())
+        .unwrap_or(staff.locale.language);
     let case = Case::get(&staff, &subject, letter).await?;
     // In a cluster, the case may come from another node or moment than the banner.
     if let Some(readiness) = case.notice.readiness.as_ref().filter(|it| !it.ready) {
@@ -109,7 +112,11 @@ async fn show(
         answer,
         check,
         waiting: waiting(&staff, &case, &path),
-        unapproved: case.unapproved_requests.iter().map(|it| unapproved(&staff, it)).collect(),
+        unapproved: case
+            .unapproved_requests
+            .iter()
+            .map(|it| unapproved(&staff, it))
+            .collect(),
         flags: Flags::new(&staff, &case, Some(&path)),
         past_arrears: Flags::past(&staff, &case, &path),
         timeline: Timeline::new(&case),
@@ -131,7 +138,12 @@ fn calculation(staff: &Staff, case: &Case) -> Explanation {
         Hint::Disputed { issuer, .. } | Hint::CountOnce { issuer, .. } => Some(issuer),
         _ => None,
     });
-    for issuer in account.flags.iter_mut().map(|it| &mut it.issuer).chain(in_hints) {
+    for issuer in account
+        .flags
+        .iter_mut()
+        .map(|it| &mut it.issuer)
+        .chain(in_hints)
+    {
         *issuer = staff.member_name(issuer).into();
     }
     let mut explanation = Explanation::with_periods(
@@ -148,15 +160,23 @@ fn calculation(staff: &Staff, case: &Case) -> Explanation {
 
 fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, Option<String>)> {
     let link = |task: Task| staff.may(&[task.role()]).then(|| task.path(page));
-    let queued = case.queued.iter().filter(|item| !case.awaits_approval(&Task::review(item)));
+    let queued = case
+        .queued
+        .iter()
+        .filter(|item| !case.awaits_approval(&Task::review(item)));
     let queued = queued.map(|item| {
-        let measure = msg!(ui_measure, measure = Term::<Measure>::from_wire(item.measure));
+        let measure = msg!(
+            ui_measure,
+            measure = Term::<Measure>::from_wire(item.measure)
+        );
         (msg!(ui_waiting_review, measure), link(Task::review(item)))
     });
-    let approvals = case
-        .approvals
-        .iter()
-        .map(|approval| (action::awaiting(staff, approval), link(Task::Approval(approval.id))));
+    let approvals = case.approvals.iter().map(|approval| {
+        (
+            action::awaiting(staff, approval),
+            link(Task::Approval(approval.id)),
+        )
+    });
     queued.chain(approvals).collect()
 }
 
@@ -170,7 +190,11 @@ fn unapproved(staff: &Staff, entry: &AuditEntry) -> Message {
     ];
     let details = Message::list(details.into_iter().flatten(), Message::verbatim(" · "))
         .expect("the first detail is always present");
-    msg!(ui_request_unapproved, action = msg!(ui_change_act, act = entry.requested), details)
+    msg!(
+        ui_request_unapproved,
+        action = msg!(ui_change_act, act = entry.requested),
+        details
+    )
 }
 
 /// The actions on the whole person that the roles allow.
@@ -192,10 +216,18 @@ fn tasks(staff: &Staff, subject: &Subject, case: &Case, page: &str) -> Vec<(&'st
         (Task::VerifyIdentity, !case.open_flags().is_empty()),
         (Task::EndProtection, has_own_marker),
         // A counter does not tell beforehand whether there is anything to dispute.
-        (Task::DisputeActivity(None), staff.uses_counter || !case.disputable_activities.is_empty()),
-        (Task::DisputeIdentifier, staff.uses_counter && subject.shared_type().is_none()),
+        (
+            Task::DisputeActivity(None),
+            staff.uses_counter || !case.disputable_activities.is_empty(),
+        ),
+        (
+            Task::DisputeIdentifier,
+            staff.uses_counter && subject.shared_type().is_none(),
+        ),
     ];
-    let offered = tasks.into_iter().filter(|(task, applies)| *applies && staff.may(&[task.role()]));
+    let offered = tasks
+        .into_iter()
+        .filter(|(task, applies)| *applies && staff.may(&[task.role()]));
     let links = offered.map(|(task, _)| (task.code(), task.path(page)));
     links.chain(entry::links(staff, case, page)).collect()
 }
@@ -211,11 +243,21 @@ impl BorrowerPage<'_> {
 
     /// The lines above a printed letter. The clerk writes in the name, which Interlock never has.
     fn letter_head(&self) -> [String; 3] {
-        let locale = Locale { language: self.letter, ..self.staff.locale.clone() };
+        let locale = Locale {
+            language: self.letter,
+            ..self.staff.locale.clone()
+        };
         let at = self.case.account.at.unwrap_or(self.staff.source.as_of);
         // The time leads to the entry in the look-up log.
         let time = locale.format(at, &Message::verbatim("%Y%m%d-%H%M%S"));
-        let tag = self.case.account.decision.subject.get(..6).unwrap_or_default().to_uppercase();
+        let tag = self
+            .case
+            .account
+            .decision
+            .subject
+            .get(..6)
+            .unwrap_or_default()
+            .to_uppercase();
         [
             msg!(ui_letter_reference, reference = format!("{time}-{tag}")),
             msg!(ui_letter_date, date = locale.date(at)),

@@ -76,7 +76,10 @@ mod tests {
     use super::*;
 
     fn certain(text: &str) -> Option<IdType> {
-        Readings::of(text, Country::CHINA).certain.first().map(Normalised::id_type)
+        Readings::of(text, Country::CHINA)
+            .certain
+            .first()
+            .map(Normalised::id_type)
     }
 
     #[test]
@@ -108,9 +111,11 @@ mod tests {
 
     #[test]
     fn identifiers_are_recognised_as_people_type_them() {
-        for text in
-            ["11010519491231002X", "110105 19491231 002x", "１１０１０５１９４９１２３１００２Ｘ"]
-        {
+        for text in [
+            "11010519491231002X",
+            "110105 19491231 002x",
+            "１１０１０５１９４９１２３１００２Ｘ",
+        ] {
             assert_eq!(certain(text), Some(IdType::IdNumber), "{text}");
         }
         for text in ["13912345678", "+86 139-1234-5678"] {
@@ -125,12 +130,17 @@ mod tests {
     fn a_mistyped_id_number_is_never_answered_as_something_else() {
         // It begins like a UnionPay card, so some of the typing errors are valid card numbers.
         let numbers = (1_230..1_250).map(|end| format!("62010219900307{end}"));
-        let valid = numbers.into_iter().find(|it| certain(it) == Some(IdType::IdNumber));
+        let valid = numbers
+            .into_iter()
+            .find(|it| certain(it) == Some(IdType::IdNumber));
         let valid = valid.expect("a check digit fits");
         for (at, digit) in (0..18).flat_map(|at| ('0'..='9').map(move |digit| (at, digit))) {
             let mut typed = valid.clone();
             typed.replace_range(at..=at, &digit.to_string());
-            assert!(typed == valid || certain(&typed).is_none(), "digit {at} as {digit}");
+            assert!(
+                typed == valid || certain(&typed).is_none(),
+                "digit {at} as {digit}"
+            );
         }
     }
 }

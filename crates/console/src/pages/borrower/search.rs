@@ -76,8 +76,17 @@ impl<'a> SearchForm<'a> {
 
     pub(crate) fn new(staff: &'a Staff) -> Self {
         let purpose = lock(&staff.session.state::<LastPurpose>().0).clone();
-        let typed = Query { purpose, ..Query::default() };
-        Self { staff, typed, asks_type: false, asks_country: false, autofocus: true }
+        let typed = Query {
+            purpose,
+            ..Query::default()
+        };
+        Self {
+            staff,
+            typed,
+            asks_type: false,
+            asks_country: false,
+            autofocus: true,
+        }
     }
 }
 
@@ -88,7 +97,11 @@ pub(crate) fn translated_purpose(logged: String, language: Language) -> String {
 
 /// The console's purpose that has this text in some language.
 pub(crate) fn own_purpose(text: &str) -> Option<Message> {
-    own_purposes().find(|it| Language::ALL.iter().any(|language| it.text(*language) == text))
+    own_purposes().find(|it| {
+        Language::ALL
+            .iter()
+            .any(|language| it.text(*language) == text)
+    })
 }
 
 /// The purposes that the console writes to the look-up log.
@@ -107,15 +120,24 @@ pub(crate) fn own_purposes() -> impl Iterator<Item = Message> {
 
 pub(super) async fn form(staff: Staff) -> Page {
     staff.require(Section::Borrower.roles())?;
-    let form = SearchForm { asks_type: true, ..SearchForm::new(&staff) };
-    let page = SearchPage { form, problem: None, readings: Vec::new() };
+    let form = SearchForm {
+        asks_type: true,
+        ..SearchForm::new(&staff)
+    };
+    let page = SearchPage {
+        form,
+        problem: None,
+        readings: Vec::new(),
+    };
     Ok(staff.page(Section::Borrower, &Section::Borrower.title(), &page))
 }
 
 pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     staff.require(Section::Borrower.roles())?;
     let (text, consent) = (query.q.trim(), query.consent.trim());
-    let chosen = SearchForm::TYPES.into_iter().find(|it| it.name() == query.id_type);
+    let chosen = SearchForm::TYPES
+        .into_iter()
+        .find(|it| it.name() == query.id_type);
     let asks_country = chosen.is_none() && lacks_country(text);
     let ask = |status, problem, readings| {
         let form = SearchForm {
@@ -124,8 +146,15 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
             asks_country,
             ..SearchForm::new(&staff)
         };
-        let page = SearchPage { form, problem: Some(problem), readings };
-        Ok((status, staff.page(Section::Borrower, &Section::Borrower.title(), &page))
+        let page = SearchPage {
+            form,
+            problem: Some(problem),
+            readings,
+        };
+        Ok((
+            status,
+            staff.page(Section::Borrower, &Section::Borrower.title(), &page),
+        )
             .into_response())
     };
     if let Some(problem) = check(&staff, text, &query.purpose, consent) {
@@ -135,7 +164,16 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     let purpose = msg!(ui_purpose, purpose = query.purpose).text(staff.locale.language);
     let link = |(label, borrower): (Message, v1::Borrower)| {
         let (purpose, consent) = (purpose.clone(), consent.to_owned());
-        (label.clone(), Subject { borrower, label, purpose, consent }.remember(&staff))
+        (
+            label.clone(),
+            Subject {
+                borrower,
+                label,
+                purpose,
+                consent,
+            }
+            .remember(&staff),
+        )
     };
     let by_identifier = |id: &Normalised| named(id.id_type(), text);
     let country = Some(query.country.trim()).filter(|it| asks_country && !it.is_empty());
@@ -153,16 +191,25 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
 
     let identifiers = Readings::of(text, staff.country);
     let found = find(&staff, text).await?;
-    let records: Vec<_> = found.records.iter().map(|it| link(by_record(&staff, it))).collect();
+    let records: Vec<_> = found
+        .records
+        .iter()
+        .map(|it| link(by_record(&staff, it)))
+        .collect();
     let own = by_reference(found, text);
     let is_unchecked = identifiers.is_unchecked_id && own.is_empty();
-    let certain: Vec<_> =
-        own.into_iter().chain(identifiers.certain.iter().map(by_identifier)).map(link).collect();
+    let certain: Vec<_> = own
+        .into_iter()
+        .chain(identifiers.certain.iter().map(by_identifier))
+        .map(link)
+        .collect();
     match &certain[..] {
         // A mistyped customer number may happen to be the reference of somebody else's record.
-        _ if !records.is_empty() => {
-            ask(StatusCode::OK, msg!(ui_search_record), [certain, records].concat())
-        }
+        _ if !records.is_empty() => ask(
+            StatusCode::OK,
+            msg!(ui_search_record),
+            [certain, records].concat(),
+        ),
         [_] if is_unchecked => ask(StatusCode::OK, msg!(ui_search_unchecked), certain),
         [(_, path)] => Ok(Redirect::to(path).into_response()),
         [] => {
@@ -177,7 +224,11 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
             };
             let mut readings: Vec<_> = identifiers.possible.iter().map(by_identifier).collect();
             readings.extend(other_spellings(&staff, text).await?);
-            ask(StatusCode::OK, problem, readings.into_iter().map(link).collect())
+            ask(
+                StatusCode::OK,
+                problem,
+                readings.into_iter().map(link).collect(),
+            )
         }
         _ => ask(StatusCode::OK, msg!(ui_search_ambiguous), certain),
     }
@@ -190,7 +241,10 @@ pub(crate) async fn only_reading(
 ) -> Result<Option<(Message, v1::Borrower)>, Error> {
     let mut readings = by_reference(find(staff, text).await?, text);
     readings.extend(
-        Readings::of(text, staff.country).certain.iter().map(|it| named(it.id_type(), text)),
+        Readings::of(text, staff.country)
+            .certain
+            .iter()
+            .map(|it| named(it.id_type(), text)),
     );
     Ok(readings.pop().filter(|_| readings.is_empty()))
 }
@@ -211,7 +265,12 @@ async fn other_spellings(staff: &Staff, text: &str) -> Result<Vec<(Message, v1::
 }
 
 async fn find(staff: &Staff, text: &str) -> Result<v1::FindBorrowerResponse, Error> {
-    staff.client.call(&v1::FindBorrowerRequest { reference: text.to_owned() }).await
+    staff
+        .client
+        .call(&v1::FindBorrowerRequest {
+            reference: text.to_owned(),
+        })
+        .await
 }
 
 fn named(id_type: IdType, value: &str) -> (Message, v1::Borrower) {
@@ -221,17 +280,28 @@ fn named(id_type: IdType, value: &str) -> (Message, v1::Borrower) {
 }
 
 fn by_record(staff: &Staff, record: &v1::FoundRecord) -> (Message, v1::Borrower) {
-    let subject =
-        Subject::of_tag(staff, &record.subject, &record.customers, &msg!(ui_purpose_dispute));
+    let subject = Subject::of_tag(
+        staff,
+        &record.subject,
+        &record.customers,
+        &msg!(ui_purpose_dispute),
+    );
     let case = (!record.case_ref.is_empty()).then(|| masked(&record.case_ref));
-    (msg!(ui_subject_of_record, subject = subject.label, case), subject.borrower)
+    (
+        msg!(ui_subject_of_record, subject = subject.label, case),
+        subject.borrower,
+    )
 }
 
 /// The customer and the borrower of the loan with this reference, each with a label.
 fn by_reference(own: v1::FindBorrowerResponse, text: &str) -> Vec<(Message, v1::Borrower)> {
     let reference = masked(text);
-    let customer = own.customer.map(|borrower| (msg!(ui_subject_customer, reference), borrower));
-    let loan = own.loan.map(|borrower| (msg!(ui_subject_loan, reference), borrower));
+    let customer = own
+        .customer
+        .map(|borrower| (msg!(ui_subject_customer, reference), borrower));
+    let loan = own
+        .loan
+        .map(|borrower| (msg!(ui_subject_loan, reference), borrower));
     customer.into_iter().chain(loan).collect()
 }
 
@@ -249,11 +319,19 @@ pub(super) fn choose_customer(
     path: &str,
 ) -> Response {
     let customers = case.account.decision.customers.iter().map(|it| {
-        let (whole, measure) =
-            (subject.customer(&it.reference), msg!(ui_measure, measure = it.apply));
-        (msg!(ui_search_customer, customer = whole.label, measure), whole.remember(staff))
+        let (whole, measure) = (
+            subject.customer(&it.reference),
+            msg!(ui_measure, measure = it.apply),
+        );
+        (
+            msg!(ui_search_customer, customer = whole.label, measure),
+            whole.remember(staff),
+        )
     });
-    let alone = (msg!(ui_search_only, identifier = subject.label), format!("{path}?alone"));
+    let alone = (
+        msg!(ui_search_only, identifier = subject.label),
+        format!("{path}?alone"),
+    );
     let page = SearchPage {
         form: SearchForm::new(staff),
         problem: Some(msg!(ui_search_registered, identifier = subject.label)),

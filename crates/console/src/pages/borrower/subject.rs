@@ -42,10 +42,13 @@ impl Subject {
         customers: &[String],
         purpose: &Message,
     ) -> Self {
-        let tag = borrower.identifiers.iter().find_map(|identifier| match &identifier.by {
-            Some(By::Tag(tag)) => tag.get(..3).map(hex),
-            _ => None,
-        });
+        let tag = borrower
+            .identifiers
+            .iter()
+            .find_map(|identifier| match &identifier.by {
+                Some(By::Tag(tag)) => tag.get(..3).map(hex),
+                _ => None,
+            });
         let references = customers.iter().map(|it| Message::verbatim(masked(it)));
         let label = match words::items(references) {
             Some(reference) if !borrower.customer.is_empty() => {
@@ -53,15 +56,30 @@ impl Subject {
             }
             // An action on one identifier may not cover the whole customer.
             Some(reference) => {
-                let id_type =
-                    borrower.identifiers.first().and_then(|it| from_wire::<IdType>(it.id_type));
+                let id_type = borrower
+                    .identifiers
+                    .first()
+                    .and_then(|it| from_wire::<IdType>(it.id_type));
                 let id_type = id_type.map(|id_type| msg!(report_id_type, id_type));
                 msg!(ui_subject_of_customer, id_type, reference)
             }
-            None => msg!(ui_subject_unknown, code = tag.unwrap_or_default().to_uppercase()),
+            None => msg!(
+                ui_subject_unknown,
+                code = tag.unwrap_or_default().to_uppercase()
+            ),
         };
-        let consent = if staff.consent_required { INTERNAL_CONSENT } else { "" }.to_owned();
-        Self { borrower, label, purpose: purpose.text(staff.locale.language), consent }
+        let consent = if staff.consent_required {
+            INTERNAL_CONSENT
+        } else {
+            ""
+        }
+        .to_owned();
+        Self {
+            borrower,
+            label,
+            purpose: purpose.text(staff.locale.language),
+            consent,
+        }
     }
 
     /// The same for an item that is about a tag. A single customer stands for all of their identifiers.
@@ -90,7 +108,11 @@ impl Subject {
 
     /// The first identifier's type, if all are phones, cards or devices, which do not identify a person.
     pub(crate) fn shared_type(&self) -> Option<IdType> {
-        let types = self.borrower.identifiers.iter().map(|it| from_wire::<IdType>(it.id_type));
+        let types = self
+            .borrower
+            .identifiers
+            .iter()
+            .map(|it| from_wire::<IdType>(it.id_type));
         let shared = types.map(|id_type| id_type.filter(|it| !it.is_document()));
         shared.collect::<Option<Vec<_>>>()?.first().copied()
     }
@@ -113,13 +135,21 @@ impl Subject {
         let subjects = staff.session.resumable_state::<Subjects>();
         let subjects = lock(&subjects.0);
         let found = subjects.iter().find(|(known, _)| known == handle);
-        found.map(|(_, subject)| subject.clone()).ok_or(Problem::NotFound)
+        found
+            .map(|(_, subject)| subject.clone())
+            .ok_or(Problem::NotFound)
     }
 }
 
 pub(crate) fn by_tag(tag: &[u8]) -> v1::Borrower {
-    let identifier = v1::Identifier { id_type: 0, by: Some(By::Tag(tag.to_vec())) };
-    v1::Borrower { identifiers: vec![identifier], ..Default::default() }
+    let identifier = v1::Identifier {
+        id_type: 0,
+        by: Some(By::Tag(tag.to_vec())),
+    };
+    v1::Borrower {
+        identifiers: vec![identifier],
+        ..Default::default()
+    }
 }
 
 /// The path of the Borrower page for a handle.

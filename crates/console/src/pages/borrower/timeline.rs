@@ -62,7 +62,11 @@ impl Timeline {
     /// `None` if the person never had a flag or a measure.
     pub(super) fn new(case: &Case) -> Option<Self> {
         let now = case.account.at?;
-        let changes = case.account.transitions.iter().filter_map(|it| Some((it.at?, it.to)));
+        let changes = case
+            .account
+            .transitions
+            .iter()
+            .filter_map(|it| Some((it.at?, it.to)));
         let changes: Vec<(Time, Term<Measure>)> = changes.collect();
         let past = changes.partition_point(|(at, _)| *at <= now);
         let first = past.saturating_sub(MAX_STEPS);
@@ -71,14 +75,19 @@ impl Timeline {
             let is_lasting = matches!(action.kind, ActKind::Exemption | ActKind::Override);
             is_lasting.then_some((action, action.at?, action.until?))
         });
-        let starts = shown.iter().map(|(at, _)| *at).chain(manual.clone().map(|(_, at, _)| at));
+        let starts = shown
+            .iter()
+            .map(|(at, _)| *at)
+            .chain(manual.clone().map(|(_, at, _)| at));
         let lenders = LenderLane::all(case, now);
         let starts = starts.chain(lenders.iter().filter_map(LenderLane::start));
         let axis = Axis::new(starts.clone().min()?, starts.max()?, now);
 
         let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([Time::MAX]);
-        let periods =
-            changes.iter().zip(ends).filter(|((_, measure), _)| *measure != Measure::None);
+        let periods = changes
+            .iter()
+            .zip(ends)
+            .filter(|((_, measure), _)| *measure != Measure::None);
         let decided = periods.flat_map(|((at, measure), end)| axis.bars(*at, end, *measure));
         let mut lanes = vec![(msg!(report_consortium), by_severity(decided.collect()))];
         lanes.extend(manual.map(|(action, at, until)| {
@@ -93,12 +102,21 @@ impl Timeline {
             is_planned: index >= past,
             is_current: index + 1 == past,
         });
-        Some(Self { axis, lenders, lanes, steps: steps.collect() })
+        Some(Self {
+            axis,
+            lenders,
+            lanes,
+            steps: steps.collect(),
+        })
     }
 
     /// The measures for the legend, since short bars have no label.
     fn measures(&self) -> BTreeSet<Term<Measure>> {
-        self.lanes.iter().flat_map(|(_, bars)| bars).map(|bar| bar.measure).collect()
+        self.lanes
+            .iter()
+            .flat_map(|(_, bars)| bars)
+            .map(|bar| bar.measure)
+            .collect()
     }
 }
 
@@ -110,7 +128,10 @@ fn by_severity(mut bars: Vec<Bar>) -> Vec<Bar> {
 
 impl Bar {
     fn has_room_for(&self, label: &str) -> bool {
-        let letters: f64 = label.chars().map(|it| if it.is_ascii() { 1.0 } else { 2.0 }).sum();
+        let letters: f64 = label
+            .chars()
+            .map(|it| if it.is_ascii() { 1.0 } else { 2.0 })
+            .sum();
         self.is_main && self.width >= (letters + 2.0) * LETTER_WIDTH
     }
 }
@@ -142,12 +163,25 @@ impl Axis {
     /// The past and the planned part of a period, as far as they are in the picture.
     fn bars(&self, from: Time, to: Time, measure: Term<Measure>) -> Vec<Bar> {
         let (from, to) = (from.max(self.from), to.min(self.to));
-        let parts = [(from, to.min(self.now), false), (from.max(self.now), to, true)];
+        let parts = [
+            (from, to.min(self.now), false),
+            (from.max(self.now), to, true),
+        ];
         let parts = parts.into_iter().filter(|(from, to, _)| from < to);
         let bar = |(from, to, is_planned)| {
             let width = (self.x(to) - self.x(from)).max(MIN_WIDTH);
-            let x = if is_planned { self.x(from) } else { self.x(to) - width };
-            Bar { x, width, measure, is_planned, is_main: false }
+            let x = if is_planned {
+                self.x(from)
+            } else {
+                self.x(to) - width
+            };
+            Bar {
+                x,
+                width,
+                measure,
+                is_planned,
+                is_main: false,
+            }
         };
         let mut bars: Vec<Bar> = parts.map(bar).collect();
         if let Some(widest) = bars.iter_mut().max_by(|a, b| a.width.total_cmp(&b.width)) {
@@ -163,14 +197,26 @@ mod tests {
 
     #[test]
     fn a_period_is_split_at_the_present_and_stays_inside_the_picture() {
-        let day = |days| Time::from_micros(0).expect("a time").plus(Span::from_days(days));
+        let day = |days| {
+            Time::from_micros(0)
+                .expect("a time")
+                .plus(Span::from_days(days))
+        };
         let axis = Axis::new(day(100), day(220), day(160));
         let bars = |from, to| -> Vec<_> {
             let bars = axis.bars(from, to, Measure::Lock.into());
-            bars.iter().map(|it| (it.x.round(), it.width.round(), it.is_planned)).collect()
+            bars.iter()
+                .map(|it| (it.x.round(), it.width.round(), it.is_planned))
+                .collect()
         };
-        assert_eq!(bars(day(0), Time::MAX), [(0.0, 60.0, false), (60.0, 40.0, true)]);
+        assert_eq!(
+            bars(day(0), Time::MAX),
+            [(0.0, 60.0, false), (60.0, 40.0, true)]
+        );
         assert_eq!(bars(day(0), day(10)), []);
-        assert_eq!(bars(day(160), day(160).plus(Span::from_secs(1))), [(60.0, 1.0, true)]);
+        assert_eq!(
+            bars(day(160), day(160).plus(Span::from_secs(1))),
+            [(60.0, 1.0, true)]
+        );
     }
 }

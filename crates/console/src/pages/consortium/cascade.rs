@@ -96,7 +96,13 @@ pub(super) struct Decision {
 impl Cascade {
     /// Adds the next entry. Call [`Self::settle`] after a series of them.
     pub(super) fn add(&mut self, entry: JournalEntryView) {
-        let JournalEntryView { number, recorded_at: at, event: Some(event), .. } = entry else {
+        let JournalEntryView {
+            number,
+            recorded_at: at,
+            event: Some(event),
+            ..
+        } = entry
+        else {
             return;
         };
         let subject = match &event {
@@ -120,7 +126,12 @@ impl Cascade {
             JournalEventView::Applied(applied) => lane.enforce(applied),
             JournalEventView::Held(_) | JournalEventView::Erased(_) => None,
         };
-        lane.steps.extend(kind.map(|kind| Step { number, at, kind, count: 1 }));
+        lane.steps.extend(kind.map(|kind| Step {
+            number,
+            at,
+            kind,
+            count: 1,
+        }));
         if lane.steps.len() > MAX_STEPS {
             lane.shorten();
         }
@@ -131,14 +142,17 @@ impl Cascade {
         let erased = std::mem::take(&mut self.erased);
         let held: BTreeSet<&RecordView> = self.held.iter().collect();
         for lane in self.lanes.values_mut() {
-            lane.steps.retain(|step| step.statement().is_none_or(|it| !erased.contains(&it.id)));
-            lane.flags().for_each(|flag| flag.is_held |= held.contains(&flag.record));
+            lane.steps
+                .retain(|step| step.statement().is_none_or(|it| !erased.contains(&it.id)));
+            lane.flags()
+                .for_each(|flag| flag.is_held |= held.contains(&flag.record));
         }
         self.held.drain(..self.held.len().saturating_sub(MAX_HELD));
         let mut latest: Vec<u64> = self.lanes.values().map(|lane| lane.latest).collect();
         latest.sort_unstable();
         let oldest = latest.iter().rev().nth(MAX_LANES - 1).copied().unwrap_or(0);
-        self.lanes.retain(|_, lane| lane.latest >= oldest && !lane.steps.is_empty());
+        self.lanes
+            .retain(|_, lane| lane.latest >= oldest && !lane.steps.is_empty());
     }
 
     /// Forgets all lanes, because entries were skipped that may have changed them.
@@ -165,7 +179,8 @@ impl Cascade {
 
 impl Step {
     pub(super) fn is_receipt(&self) -> bool {
-        self.statement().is_some_and(|it| it.kind == StatementKind::Receipt)
+        self.statement()
+            .is_some_and(|it| it.kind == StatementKind::Receipt)
     }
 
     pub(super) const fn statement(&self) -> Option<&Statement> {
@@ -179,7 +194,10 @@ impl Step {
 impl Lane {
     /// Removes one step. Receipts go first, so that those of many members do not displace the flags.
     fn shorten(&mut self) {
-        let receipts = self.steps.windows(2).position(|pair| pair.iter().all(Step::is_receipt));
+        let receipts = self
+            .steps
+            .windows(2)
+            .position(|pair| pair.iter().all(Step::is_receipt));
         if let Some(index) = receipts {
             let merged = self.steps.remove(index);
             self.steps[index].count += merged.count;
@@ -190,10 +208,12 @@ impl Lane {
     }
 
     fn flags(&mut self) -> impl Iterator<Item = &mut Statement> {
-        self.steps.iter_mut().filter_map(|step| match &mut step.kind {
-            StepKind::Statement(it) if it.kind == StatementKind::Flag => Some(it),
-            _ => None,
-        })
+        self.steps
+            .iter_mut()
+            .filter_map(|step| match &mut step.kind {
+                StepKind::Statement(it) if it.kind == StatementKind::Flag => Some(it),
+                _ => None,
+            })
     }
 
     fn last_decision(&self) -> Option<&Decision> {
@@ -205,13 +225,23 @@ impl Lane {
 
     fn accept(&mut self, kind: StatementKind, accepted: AcceptedView) -> StepKind {
         self.is_partial |= self.steps.is_empty() && kind != StatementKind::Flag;
-        let AcceptedView { statement: id, record, .. } = accepted;
+        let AcceptedView {
+            statement: id,
+            record,
+            ..
+        } = accepted;
         if kind == StatementKind::Receipt
             && let Some(in_force) = &mut self.in_force
         {
             in_force.receipts.extend(record.member().map(str::to_owned));
         }
-        StepKind::Statement(Statement { kind, corroborates: false, is_held: false, record, id })
+        StepKind::Statement(Statement {
+            kind,
+            corroborates: false,
+            is_held: false,
+            record,
+            id,
+        })
     }
 
     fn announce(
@@ -223,19 +253,31 @@ impl Lane {
         self.is_partial |= from != Measure::None && self.last_decision().is_none();
         if to > from {
             let mut witnesses = BTreeSet::new();
-            for flag in self.flags().filter(|flag| change.because.contains(&flag.id)) {
+            for flag in self
+                .flags()
+                .filter(|flag| change.because.contains(&flag.id))
+            {
                 if let Some(group) = flag.record.member().and_then(|member| groups.get(member)) {
                     flag.corroborates |= witnesses.insert(group) && witnesses.len() > 1;
                 }
             }
         }
-        StepKind::Decision(Decision { from, to, announced: Some(at), effective: None })
+        StepKind::Decision(Decision {
+            from,
+            to,
+            announced: Some(at),
+            effective: None,
+        })
     }
 
     /// Completes the step that announced the measure, or returns a new one.
     fn take_effect(&mut self, change: &MeasureChangeView) -> Option<StepKind> {
         let MeasureChangeView { from, to, at, .. } = *change;
-        let in_force = InForce { measure: to, number: self.latest, receipts: BTreeSet::new() };
+        let in_force = InForce {
+            measure: to,
+            number: self.latest,
+            receipts: BTreeSet::new(),
+        };
         self.in_force = (to > Measure::None).then_some(in_force);
         for step in self.steps.iter_mut().rev() {
             match &mut step.kind {
@@ -249,7 +291,12 @@ impl Lane {
             }
         }
         self.is_partial |= self.last_decision().is_none();
-        Some(StepKind::Decision(Decision { from, to, announced: None, effective: Some(at) }))
+        Some(StepKind::Decision(Decision {
+            from,
+            to,
+            announced: None,
+            effective: Some(at),
+        }))
     }
 
     fn enforce(&mut self, AppliedView { to, because, .. }: AppliedView) -> Option<StepKind> {

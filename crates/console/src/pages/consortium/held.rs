@@ -74,10 +74,18 @@ impl Held {
         page_token: String,
     ) -> Result<Self, Problem> {
         let is_first_page = page_token.is_empty();
-        let request = v1::ListHeldRequest { limit: PAGE_SIZE, page_token, ..Default::default() };
+        let request = v1::ListHeldRequest {
+            limit: PAGE_SIZE,
+            page_token,
+            ..Default::default()
+        };
         let page = staff.client.list_held(request).await?;
         Ok(Self {
-            rows: page.records.into_iter().map(|record| Row::new(staff, charter, record)).collect(),
+            rows: page
+                .records
+                .into_iter()
+                .map(|record| Row::new(staff, charter, record))
+                .collect(),
             may_govern: staff.may(&[Role::Govern]),
             is_first_page,
             next_page: page.next_page,
@@ -99,9 +107,18 @@ impl Row {
             _ if groups.contains(&own) => Standing::AcceptedHere,
             _ => Standing::Open,
         };
-        let names = record.released_by.iter().map(|it| Message::verbatim(staff.member_name(it)));
+        let names = record
+            .released_by
+            .iter()
+            .map(|it| Message::verbatim(staff.member_name(it)));
         let (member, accepted_by) = (staff.member_name(issuer).to_owned(), words::items(names));
-        Self { record, member, accepted_by, missing, standing }
+        Self {
+            record,
+            member,
+            accepted_by,
+            missing,
+            standing,
+        }
     }
 
     async fn find(
@@ -110,16 +127,29 @@ impl Row {
     ) -> Result<Self, Problem> {
         staff.require(&[Role::Govern])?;
         let member = member.parse().map_err(|_| Problem::NotFound)?;
-        let feed = FeedId { member, number: FeedNumber(*number) };
+        let feed = FeedId {
+            member,
+            number: FeedNumber(*number),
+        };
         let client = &staff.client;
-        let (record, charters) =
-            tokio::try_join!(client.held_record(feed, *sequence), client.verified_charters())?;
-        Ok(Self::new(staff, charters.newest(), record.ok_or(Problem::NotFound)?))
+        let (record, charters) = tokio::try_join!(
+            client.held_record(feed, *sequence),
+            client.verified_charters()
+        )?;
+        Ok(Self::new(
+            staff,
+            charters.newest(),
+            record.ok_or(Problem::NotFound)?,
+        ))
     }
 
     fn reasons(&self) -> Option<Message> {
         let counts = self.record.reasons.iter().map(|(reason, count)| {
-            msg!(ui_import_pair, name = msg!(report_reason, reason), value = count)
+            msg!(
+                ui_import_pair,
+                name = msg!(report_reason, reason),
+                value = count
+            )
         });
         Message::list(counts, msg!(separator_semicolon))
     }
@@ -139,12 +169,27 @@ impl Row {
 pub(super) async fn confirm(staff: Staff, place: Place) -> Page {
     let row = Row::find(&staff, &place).await?;
     let Path((member, feed, sequence)) = place;
-    let release = Some(v1::ReleaseRequest { member, feed, sequence, ..Default::default() });
-    let action = v1::PreviewActionRequest { release, ..Default::default() };
+    let release = Some(v1::ReleaseRequest {
+        member,
+        feed,
+        sequence,
+        ..Default::default()
+    });
+    let action = v1::PreviewActionRequest {
+        release,
+        ..Default::default()
+    };
     // Before the last acceptance, "no measure changes" would be true but misleading.
-    let effect =
-        if row.missing == 1 { EffectSummary::preview(&staff.client, action).await } else { None };
-    let page = AcceptPage { row, effect, key: session::secret() };
+    let effect = if row.missing == 1 {
+        EffectSummary::preview(&staff.client, action).await
+    } else {
+        None
+    };
+    let page = AcceptPage {
+        row,
+        effect,
+        key: session::secret(),
+    };
     Ok(staff.page(Section::Consortium, &msg!(ui_held_accept), &page))
 }
 
@@ -163,7 +208,12 @@ pub(super) async fn accept(
         Err(error) => return Ok(staff.redirect(uri.path(), Tone::Warning, error)),
     };
     let Path((member, feed, sequence)) = place;
-    let request = v1::ReleaseRequest { member, feed, sequence, idempotency_key: form.key };
+    let request = v1::ReleaseRequest {
+        member,
+        feed,
+        sequence,
+        idempotency_key: form.key,
+    };
     let notice = match row.missing - 1 {
         0 => msg!(ui_held_done_counts, member = row.member),
         count => msg!(ui_held_done_waits, member = row.member, count),

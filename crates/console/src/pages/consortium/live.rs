@@ -58,16 +58,31 @@ impl Live {
         let reader = staff.session.state::<Mutex<Reader>>();
         let mut reader = reader.lock().await;
         if let Some(charter) = charter {
-            let groups = charter.members.iter().map(|(id, it)| (id.to_string(), it.group.clone()));
+            let groups = charter
+                .members
+                .iter()
+                .map(|(id, it)| (id.to_string(), it.group.clone()));
             reader.cascade.groups = groups.collect();
         }
         reader.update(&staff.client, staff.source.as_of).await?;
         let lanes = reader.cascade.latest(LANES_SHOWN);
         let view = |(index, lane)| {
-            LaneView::new(staff, lane, if index == 0 { 2 * STEPS_PER_ROW } else { STEPS_PER_ROW })
+            LaneView::new(
+                staff,
+                lane,
+                if index == 0 {
+                    2 * STEPS_PER_ROW
+                } else {
+                    STEPS_PER_ROW
+                },
+            )
         };
         let burst = |count| {
-            msg!(ui_cascade_burst, count = words::number(count), most = words::number(MAX_ENTRIES))
+            msg!(
+                ui_cascade_burst,
+                count = words::number(count),
+                most = words::number(MAX_ENTRIES)
+            )
         };
         let is_restriction = |it: &SubjectsAt| it.measure > Measure::None && it.subjects > 0;
         Ok(Self {
@@ -82,7 +97,9 @@ impl Live {
 
 impl LaneView {
     fn new(staff: &Staff, lane: &Lane, most: usize) -> Self {
-        let runs = lane.steps.chunk_by(|one, next| one.is_receipt() && next.is_receipt());
+        let runs = lane
+            .steps
+            .chunk_by(|one, next| one.is_receipt() && next.is_receipt());
         let mut steps: Vec<StepView> = runs.filter_map(|run| StepView::new(staff, run)).collect();
         let cut = steps.len().saturating_sub(most);
         steps.drain(..cut);
@@ -99,7 +116,9 @@ impl LaneView {
 impl StepView {
     /// One step, or consecutive receipts as one.
     fn new(staff: &Staff, run: &[Step]) -> Option<Self> {
-        let Step { number, at, kind, .. } = run.last()?;
+        let Step {
+            number, at, kind, ..
+        } = run.last()?;
         let clock = |at: Time| staff.locale.format(at, &msg!(ui_cascade_format_clock));
         let when = Message::verbatim(clock(*at));
         let (icon, measure, title, lines) = match kind {
@@ -112,10 +131,20 @@ impl StepView {
                     0 => member,
                     count => msg!(ui_cascade_and_others, member, count),
                 };
-                (icon(statement.kind), None, statement_title(statement), vec![who, when])
+                (
+                    icon(statement.kind),
+                    None,
+                    statement_title(statement),
+                    vec![who, when],
+                )
             }
             StepKind::Decision(decision) => {
-                let Decision { from, to, announced, effective } = *decision;
+                let Decision {
+                    from,
+                    to,
+                    announced,
+                    effective,
+                } = *decision;
                 let (is_eased, measure) = (effective.is_some() && to < from, words::measure(to));
                 let announced = announced.filter(|_| !is_eased);
                 let mut lines = Vec::from_iter(
@@ -135,11 +164,21 @@ impl StepView {
             }
             StepKind::Revised(to) => {
                 let now = msg!(ui_cascade_now, measure = words::measure(*to));
-                ("withdraw", Some(*to), msg!(ui_cascade_revised), vec![now, when])
+                (
+                    "withdraw",
+                    Some(*to),
+                    msg!(ui_cascade_revised),
+                    vec![now, when],
+                )
             }
             StepKind::Local(to, because) => {
                 let here = msg!(ui_cascade_here, measure = words::measure(*to));
-                ("person", Some(*to), msg!(ui_cascade_local, because), vec![here, when])
+                (
+                    "person",
+                    Some(*to),
+                    msg!(ui_cascade_local, because),
+                    vec![here, when],
+                )
             }
         };
         let is_pending = match kind {
@@ -148,7 +187,15 @@ impl StepView {
             StepKind::Revised(_) | StepKind::Local(..) => false,
         };
         let is_announced = matches!(kind, StepKind::Decision(it) if it.to > it.from);
-        Some(Self { number: *number, icon, measure, is_pending, is_announced, title, lines })
+        Some(Self {
+            number: *number,
+            icon,
+            measure,
+            is_pending,
+            is_announced,
+            title,
+            lines,
+        })
     }
 }
 
@@ -164,7 +211,11 @@ pub(super) const fn icon(kind: StatementKind) -> &'static str {
 
 /// A symbol in `consortium/page.html`.
 pub(super) fn measure_icon(measure: Measure) -> &'static str {
-    if measure >= Measure::Lock { "lock" } else { "measure" }
+    if measure >= Measure::Lock {
+        "lock"
+    } else {
+        "measure"
+    }
 }
 
 pub(super) fn statement_title(statement: &Statement) -> Message {

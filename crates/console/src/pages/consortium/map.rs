@@ -75,8 +75,14 @@ impl Map {
     pub(super) fn new(staff: &Staff, peers: &[PeerView], lane: Option<&Lane>) -> Self {
         let said = |member: &str| {
             lane?.steps.iter().rev().find_map(|step| {
-                let it = step.statement().filter(|it| it.record.member() == Some(member))?;
-                Some(Said { number: step.number, icon: icon(it.kind), title: statement_title(it) })
+                let it = step
+                    .statement()
+                    .filter(|it| it.record.member() == Some(member))?;
+                Some(Said {
+                    number: step.number,
+                    icon: icon(it.kind),
+                    title: statement_title(it),
+                })
             })
         };
         let in_force = lane.and_then(|lane| lane.in_force.as_ref());
@@ -89,25 +95,48 @@ impl Map {
         };
         let mut dots: Vec<MemberMarker> = present.clone().map(dot).collect();
         dots.sort_by_key(|dot| (dot.link, !dot.has_receipt));
-        let reports = lane.iter().flat_map(|lane| &lane.steps).filter(|step| !step.is_receipt());
-        let reporters: Vec<&str> =
-            reports.filter_map(Step::statement).filter_map(|it| it.record.member()).collect();
-        let mut members: Vec<_> =
-            present.map(|peer| (peer, Link::of(peer), said(&peer.member))).collect();
+        let reports = lane
+            .iter()
+            .flat_map(|lane| &lane.steps)
+            .filter(|step| !step.is_receipt());
+        let reporters: Vec<&str> = reports
+            .filter_map(Step::statement)
+            .filter_map(|it| it.record.member())
+            .collect();
+        let mut members: Vec<_> = present
+            .map(|peer| (peer, Link::of(peer), said(&peer.member)))
+            .collect();
         let more = members.len().saturating_sub(MAX_MEMBERS);
         members.sort_by_key(|(peer, link, _)| (!reporters.contains(&peer.member.as_str()), *link));
         members.truncate(MAX_MEMBERS);
         members.sort_by_key(|(peer, ..)| &peer.member);
         let count = members.len();
-        let columns = if count == MAX_MEMBERS { FULL_MAP_NAME_COLUMNS } else { NAME_COLUMNS.0 };
+        let columns = if count == MAX_MEMBERS {
+            FULL_MAP_NAME_COLUMNS
+        } else {
+            NAME_COLUMNS.0
+        };
         let place = |(index, (peer, link, said)): (usize, (&PeerView, Link, Option<Said>))| {
             let ((x, y), name) = (position(index, count), staff.member_name(&peer.member));
-            let above = if said.is_some() || link != Link::Connected { -52 } else { -37 };
+            let above = if said.is_some() || link != Link::Connected {
+                -52
+            } else {
+                -37
+            };
             let initial = name.chars().take(1).flat_map(char::to_uppercase).collect();
             let name = shortened(name, columns);
             let text_y = if y < -60 { above } else { 44 };
             let has_receipt = has_receipt(&peer.member);
-            Place { x, y, text_y, name, initial, link, has_receipt, said }
+            Place {
+                x,
+                y,
+                text_y,
+                name,
+                initial,
+                link,
+                has_receipt,
+                said,
+            }
         };
         Self {
             name: shortened(&staff.source.member_name, NAME_COLUMNS.1),
@@ -129,16 +158,26 @@ impl Map {
     }
 
     pub(super) fn receipt_summary(&self) -> Message {
-        msg!(ui_cascade_receipts, count = self.dots.iter().filter(|dot| dot.has_receipt).count())
+        msg!(
+            ui_cascade_receipts,
+            count = self.dots.iter().filter(|dot| dot.has_receipt).count()
+        )
     }
 }
 
 /// Clockwise from the upper left; two members face each other diagonally.
-#[expect(clippy::cast_precision_loss, clippy::cast_possible_truncation, reason = "small numbers")]
+#[expect(
+    clippy::cast_precision_loss,
+    clippy::cast_possible_truncation,
+    reason = "small numbers"
+)]
 fn position(index: usize, count: usize) -> (i32, i32) {
     let step = TAU / count as f64;
     let angle = step * index as f64 - (step / 2.0).min(TAU / 6.0);
-    ((RADII.0 * angle.sin()).round() as i32, (-RADII.1 * angle.cos()).round() as i32)
+    (
+        (RADII.0 * angle.sin()).round() as i32,
+        (-RADII.1 * angle.cos()).round() as i32,
+    )
 }
 
 /// SVG text does not wrap. The table of members has the full names.

@@ -107,15 +107,22 @@ impl Link {
 
 impl Members {
     pub(super) async fn load(staff: &Staff) -> Result<Self, Problem> {
-        let v1::ListMembersResponse { members, since, counting, .. } =
-            staff.client.call(&v1::ListMembersRequest {}).await?;
+        let v1::ListMembersResponse {
+            members,
+            since,
+            counting,
+            ..
+        } = staff.client.call(&v1::ListMembersRequest {}).await?;
         let may_operate = staff.may(&[Role::Operate]);
         let mut absence = None;
         let (quota, counter, peers) = if may_operate {
             let request = v1::GetStatusRequest {};
             let (mut status, peers) =
                 tokio::try_join!(staff.client.call(&request), staff.client.peers())?;
-            absence = status.absence.take().and_then(|it| AbsenceNotice::new(staff, &it.into()));
+            absence = status
+                .absence
+                .take()
+                .and_then(|it| AbsenceNotice::new(staff, &it.into()));
             let status = StatusView::from(status);
             (status.quota, status.counter, peers.peers)
         } else {
@@ -123,8 +130,9 @@ impl Members {
         };
         let row = |record: &v1::MemberRecord| {
             let peer = peers.iter().find(|peer| peer.member == record.member);
-            let others =
-                members.iter().filter(|it| it.group == record.group && it.member != record.member);
+            let others = members
+                .iter()
+                .filter(|it| it.group == record.group && it.member != record.member);
             let others = member_list(others.map(|it| staff.member_name(&it.member)));
             Row {
                 name: staff.member_name(&record.member).to_owned(),
@@ -139,7 +147,15 @@ impl Members {
         rows.sort_by_key(|row| !row.is_own);
         let since = time(since).map(|at| staff.locale.date(at));
         let sections = TableSection::divide(rows);
-        Ok(Self { sections, absence, may_operate, since, counting, quota, counter })
+        Ok(Self {
+            sections,
+            absence,
+            may_operate,
+            since,
+            counting,
+            quota,
+            counter,
+        })
     }
 }
 
@@ -169,7 +185,10 @@ impl TableSection {
 
     /// By this id, the page keeps the section open or collapsed during updates.
     fn id(&self) -> String {
-        self.link.map_or_else(|| "members-others".to_owned(), |link| format!("members-{link:?}"))
+        self.link.map_or_else(
+            || "members-others".to_owned(),
+            |link| format!("members-{link:?}"),
+        )
     }
 
     const fn starts_open(&self) -> bool {
@@ -180,7 +199,13 @@ impl TableSection {
 impl Row {
     /// The labelled counts of mistakes and disputes, each with its share of the member's flags.
     fn faults(&self) -> [(Message, String); 3] {
-        let v1::MemberRecord { flags, mistakes, disputes, upheld, .. } = self.record;
+        let v1::MemberRecord {
+            flags,
+            mistakes,
+            disputes,
+            upheld,
+            ..
+        } = self.record;
         // The share can exceed 100%, since a mistake may concern a flag from before the period.
         let figure = |count: u64| match (count * 1_000).checked_div(flags) {
             Some(share @ 1..=1_000) => {
@@ -212,7 +237,11 @@ fn lag(staff: &Staff, peer: &PeerView) -> Vec<Message> {
         (peer.behind_records > 0).then(|| msg!(ui_members_ahead, count = peer.behind_records)),
     ];
     let lines: Vec<Message> = lines.into_iter().flatten().collect();
-    if lines.is_empty() { vec![msg!(ui_members_caught_up)] } else { lines }
+    if lines.is_empty() {
+        vec![msg!(ui_members_caught_up)]
+    } else {
+        lines
+    }
 }
 
 fn quota_use(quota: &QuotaView) -> Message {

@@ -47,7 +47,10 @@ pub(super) fn routes() -> Router {
         .route("/consortium", get(page))
         .route("/consortium/cascade", get(cascade))
         .route("/consortium/members", get(members))
-        .route("/consortium/held/{member}/{feed}/{sequence}", get(held::confirm).post(held::accept))
+        .route(
+            "/consortium/held/{member}/{feed}/{sequence}",
+            get(held::confirm).post(held::accept),
+        )
 }
 
 async fn page(staff: Staff, Query(paging): Query<Paging>) -> Page {
@@ -59,8 +62,10 @@ async fn page(staff: Staff, Query(paging): Query<Paging>) -> Page {
     } else {
         None
     };
-    let (members, held) =
-        tokio::try_join!(Members::load(&staff), Held::load(&staff, charter, paging.held))?;
+    let (members, held) = tokio::try_join!(
+        Members::load(&staff),
+        Held::load(&staff, charter, paging.held)
+    )?;
     let page = ConsortiumPage {
         name: &charter.name,
         member_count: charter.active().count(),

@@ -26,11 +26,16 @@ pub(super) struct Reader {
 impl Reader {
     /// Reads the entries that are new.
     pub(super) async fn update(&mut self, client: &Client, now: Time) -> Result<(), Error> {
-        self.burst = self.burst.filter(|(_, at)| now.since(*at) < BURST_SHOWN_FOR);
+        self.burst = self
+            .burst
+            .filter(|(_, at)| now.since(*at) < BURST_SHOWN_FOR);
         let has_gap = match self.read(client, MAX_ENTRIES, now).await {
             // The node was restored, so its journal is another one.
             Err(error)
-                if matches!(error.code(), Some(Code::FailedPrecondition | Code::OutOfRange)) =>
+                if matches!(
+                    error.code(),
+                    Some(Code::FailedPrecondition | Code::OutOfRange)
+                ) =>
             {
                 self.last = None;
                 self.read(client, MAX_ENTRIES, now).await?
@@ -54,17 +59,29 @@ impl Reader {
         if self.last.is_none() {
             self.cascade.clear();
         }
-        let cursor = self.last.as_ref().map(|(cursor, _)| cursor.clone()).unwrap_or_default();
-        let request =
-            v1::WatchJournalRequest { cursor, latest, until_now: true, ..Default::default() };
+        let cursor = self
+            .last
+            .as_ref()
+            .map(|(cursor, _)| cursor.clone())
+            .unwrap_or_default();
+        let request = v1::WatchJournalRequest {
+            cursor,
+            latest,
+            until_now: true,
+            ..Default::default()
+        };
         let mut entries = client.stream(&request).await?;
         let mut has_gap = false;
         // The node may send more if its journal grows meanwhile.
         for _ in 0..latest {
-            let Some(entry) = entries.next().await? else { break };
+            let Some(entry) = entries.next().await? else {
+                break;
+            };
             let entry = JournalEntryView::try_from(entry)?;
             let previous = self.last.replace((entry.cursor.clone(), entry.number));
-            let skipped = entry.number.saturating_sub(previous.as_ref().map_or(0, |it| it.1) + 1);
+            let skipped = entry
+                .number
+                .saturating_sub(previous.as_ref().map_or(0, |it| it.1) + 1);
             has_gap |= skipped > 0;
             if skipped > 0 && previous.is_some() {
                 self.cascade.clear();

@@ -44,7 +44,9 @@ impl Fields {
 
     /// A field's value, if it has one that differs from the one shown.
     pub(super) fn changed(&self, name: &str, shown: Option<&str>) -> Option<String> {
-        Some(self.get(name)).filter(|it| !it.is_empty() && Some(*it) != shown).map(str::to_owned)
+        Some(self.get(name))
+            .filter(|it| !it.is_empty() && Some(*it) != shown)
+            .map(str::to_owned)
     }
 }
 
@@ -61,8 +63,14 @@ pub(super) enum Edit {
 
 /// Applies the person's corrections to the draft that was shown. After an error it is unchanged.
 pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<Edit, Trouble> {
-    let zone = fields.get("zone").parse().map_err(|_| Trouble::Answer("ZONE"))?;
-    let mut days = fields.0.keys().filter(|it| it.starts_with("code") && it.ends_with("-days"));
+    let zone = fields
+        .get("zone")
+        .parse()
+        .map_err(|_| Trouble::Answer("ZONE"))?;
+    let mut days = fields
+        .0
+        .keys()
+        .filter(|it| it.starts_with("code") && it.ends_with("-days"));
     if days.any(|it| fields.has(it) && fields.get(it).parse::<u16>().is_err()) {
         return Err(Trouble::Answer("DAYS"));
     }
@@ -71,7 +79,11 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
     let (mut edit, mut answers) = (Edit::Entries, entries::answers(fields, draft, kind));
     let has_form = draft.form.is_some();
-    let mut qualifiers = if has_form { Vec::new() } else { entries::qualifiers(fields, draft) };
+    let mut qualifiers = if has_form {
+        Vec::new()
+    } else {
+        entries::qualifiers(fields, draft)
+    };
     if draft.sheets.len() > 1 && (is_changed || fields.has("reread")) {
         let ticked = sheets().filter(|(index, _)| is_ticked(*index));
         let names: Vec<_> = ticked.map(|(_, (name, _))| name.clone()).collect();
@@ -87,7 +99,11 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     let options = (Some(zone), fields.has("hidden_rows"));
     if answers.is_empty() && qualifiers.is_empty() {
         let is_same = options == (Some(draft.map.offset()), draft.map.read_hidden_rows);
-        edit = if is_same { Edit::Nothing } else { Edit::Options };
+        edit = if is_same {
+            Edit::Nothing
+        } else {
+            Edit::Options
+        };
     }
     (draft.map.time_zone, draft.map.read_hidden_rows) = options;
     // An answer that gives a column another field replaces these.
@@ -111,7 +127,9 @@ pub(super) fn request(kind: Kind, fields: &Fields, map: &Map) -> Result<Request,
             return Err(Trouble::Answer("BACKFILL_ACTIVITY"));
         }
         Kind::Loans => Request::Loans(loans::Options {
-            as_of: moment(fields.get("as_of"), map.offset()).or(Err(Trouble::Answer("DATE")))?.at,
+            as_of: moment(fields.get("as_of"), map.offset())
+                .or(Err(Trouble::Answer("DATE")))?
+                .at,
             applied_measure: fields.get("measure").parse().ok(),
             record_activity: fields.has("record_activity"),
             correction: fields.has("correction"),
@@ -122,13 +140,18 @@ pub(super) fn request(kind: Kind, fields: &Fields, map: &Map) -> Result<Request,
         Kind::Customers => Request::Customers {
             others: match fields.get("others") {
                 "keep" => Others::Keep,
-                "remove" => Others::Remove { at_most: fields.get("removals").parse().ok() },
+                "remove" => Others::Remove {
+                    at_most: fields.get("removals").parse().ok(),
+                },
                 _ => return Err(Trouble::Answer("OTHERS")),
             },
             is_correction: fields.has("wrong_identifiers"),
         },
         Kind::Activity => Request::Activity(
-            fields.get("activity").parse::<ActivityKind>().or(Err(Trouble::Answer("KIND")))?,
+            fields
+                .get("activity")
+                .parse::<ActivityKind>()
+                .or(Err(Trouble::Answer("KIND")))?,
         ),
     })
 }
@@ -152,10 +175,19 @@ impl From<Error> for Trouble {
             Error::ApprovalPending { import, .. } => {
                 Self::Other(msg!(ui_import_awaits_approval, id = import.to_string()))
             }
-            Error::EffectExceeded { import, applied, measures, .. } => {
+            Error::EffectExceeded {
+                import,
+                applied,
+                measures,
+                ..
+            } => {
                 let first = msg!(ui_import_exceeds_approval, id = import.to_string());
                 let first = EffectSummary::new(&measures[..]).appended_to(first);
-                Self::Other(msg!(ui_sentences, first, next = msg!(ui_import_resume, applied)))
+                Self::Other(msg!(
+                    ui_sentences,
+                    first,
+                    next = msg!(ui_import_resume, applied)
+                ))
             }
             Error::MapOutdated(_) => Self::Answer("MAP_OUTDATED"),
             Error::MapRequired => Self::Answer("MAP_REQUIRED"),

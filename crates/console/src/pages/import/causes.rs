@@ -38,7 +38,9 @@ pub(super) fn message(cause: &Cause) -> Message {
 impl Wording {
     pub(super) fn of(class: &CauseClass, sentence: &str) -> Self {
         if class.is_waiting {
-            let warning = sentence.split_once("; ").map(|(_, rest)| Self::of_part(class, rest));
+            let warning = sentence
+                .split_once("; ")
+                .map(|(_, rest)| Self::of_part(class, rest));
             return Self::Waiting(warning.map(Box::new));
         }
         Self::of_part(class, sentence)
@@ -93,9 +95,12 @@ pub(super) fn note(cause: &Cause) -> Option<(Message, Option<Message>)> {
 }
 
 fn known_field(name: &str) -> Option<Message> {
-    let mut columns =
-        [Kind::Loans, Kind::Customers, Kind::Activity].into_iter().flat_map(Kind::columns);
-    columns.find(|it| it.name.eq_ignore_ascii_case(name)).map(|it| field(it.name))
+    let mut columns = [Kind::Loans, Kind::Customers, Kind::Activity]
+        .into_iter()
+        .flat_map(Kind::columns);
+    columns
+        .find(|it| it.name.eq_ignore_ascii_case(name))
+        .map(|it| field(it.name))
 }
 
 #[cfg(test)]

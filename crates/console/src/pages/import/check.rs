@@ -48,7 +48,14 @@ struct CheckPage<'a> {
 }
 
 pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
-    let State { draft: Some(draft), answers, .. } = state else { return String::new() };
+    let State {
+        draft: Some(draft),
+        answers,
+        ..
+    } = state
+    else {
+        return String::new();
+    };
     let (trouble, examples) = match &state.stage {
         Stage::Checking(trouble) => (trouble.as_ref(), None),
         Stage::Confirming(examples) => (None, Some(examples.iter().map(sentence).collect())),
@@ -68,17 +75,27 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         settled.extend(groups.iter_mut().map(|it| it.split_off_settled(|_| true)));
     } else if draft.has_fields() {
         // The first two tables have the columns.
-        settled.extend(groups.iter_mut().take(2).map(|it| it.split_off_settled(Form::shows)));
+        settled.extend(
+            groups
+                .iter_mut()
+                .take(2)
+                .map(|it| it.split_off_settled(Form::shows)),
+        );
     }
     for list in [&mut groups, &mut settled] {
         list.retain(|group| !group.entries.is_empty());
     }
     let removals = match trouble {
         Some(Trouble::TooManyRemovals { missing, .. }) => Some(missing.to_string()),
-        _ => answers.has("removals").then(|| answers.get("removals").to_owned()),
+        _ => answers
+            .has("removals")
+            .then(|| answers.get("removals").to_owned()),
     };
     let measure = |it: &Measure| (it.name(), msg!(ui_measure, measure = it));
-    let today = staff.locale.zoned(staff.source.as_of).map(|it| it.date().to_string());
+    let today = staff
+        .locale
+        .zoned(staff.source.as_of)
+        .map(|it| it.date().to_string());
     staff.locale.render(&CheckPage {
         path: upload.path(),
         kind: upload.kind,
@@ -88,7 +105,11 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         draft,
         situation,
         requests: requests(draft, &groups),
-        sheets: draft.sheets.iter().map(|(name, is_read)| (shown(name), *is_read)).collect(),
+        sheets: draft
+            .sheets
+            .iter()
+            .map(|(name, is_read)| (shown(name), *is_read))
+            .collect(),
         groups,
         settled,
         examples,
@@ -120,12 +141,21 @@ fn requests(draft: &Draft, groups: &[MapSection]) -> Vec<Message> {
         requests.extend(is_open.then(|| msg!(ui_import_problem, problem = "UNDECIDED")));
         return requests;
     }
-    requests.extend(draft.problem.iter().map(|it| causes::message(&it.error.cause)));
+    requests.extend(
+        draft
+            .problem
+            .iter()
+            .map(|it| causes::message(&it.error.cause)),
+    );
     for (title, name) in &draft.gone {
         let field = (*name != IGNORE).then(|| field(name));
         requests.push(msg!(ui_import_gone, title = shown(title), field));
     }
-    if groups.iter().flat_map(|group| &group.entries).any(MapEntry::is_open) {
+    if groups
+        .iter()
+        .flat_map(|group| &group.entries)
+        .any(MapEntry::is_open)
+    {
         requests.push(msg!(ui_import_problem, problem = "UNDECIDED"));
     }
     for names in &draft.missing {
@@ -142,15 +172,32 @@ fn sentence(example: &Example) -> Message {
     let first = match (example.fate, &example.key, example.state) {
         (RowOutcome::Applied | RowOutcome::Unchanged, Some(key), Some(state)) => {
             let days = msg!(days, count = example.days_overdue);
-            let mut row = msg!(ui_import_example, state, key = shortened(key), days = days.clone());
+            let mut row = msg!(
+                ui_import_example,
+                state,
+                key = shortened(key),
+                days = days.clone()
+            );
             if state == "CURRENT" || (example.days_overdue > 0 && state != "OVERDUE") {
                 row = msg!(ui_import_example_days, row, days);
             }
-            if let Some(amount) = example.overdue_amount.as_ref().filter(|_| state == "OVERDUE") {
+            if let Some(amount) = example
+                .overdue_amount
+                .as_ref()
+                .filter(|_| state == "OVERDUE")
+            {
                 row = msg!(ui_import_example_amount, row, amount);
             }
-            let usual = if example.fate == RowOutcome::Applied { "RECORDED" } else { "UNCHANGED" };
-            msg!(ui_import_example_effect, row, effect = example.effect.unwrap_or(usual))
+            let usual = if example.fate == RowOutcome::Applied {
+                "RECORDED"
+            } else {
+                "UNCHANGED"
+            };
+            msg!(
+                ui_import_example_effect,
+                row,
+                effect = example.effect.unwrap_or(usual)
+            )
         }
         (RowOutcome::Refused, ..) => msg!(ui_import_example_refused, line),
         _ => msg!(ui_import_example_skipped, line),

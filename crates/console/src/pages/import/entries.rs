@@ -50,28 +50,39 @@ pub(super) struct MapEntry {
 /// The columns that are read, those that are not, each column's codes, the formats and the terms.
 pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
     let columns = || draft.columns.iter().enumerate();
-    let headings = |first| [first, msg!(ui_import_column_samples), msg!(ui_import_column_read_as)];
+    let headings = |first| {
+        [
+            first,
+            msg!(ui_import_column_samples),
+            msg!(ui_import_column_read_as),
+        ]
+    };
     let of_columns = |title, hint, entries| MapSection {
         title,
         hint: Some(hint),
         headings: headings(msg!(ui_import_column_title)),
         entries,
     };
-    let (unread, read): (Vec<_>, Vec<_>) =
-        columns().map(|(index, it)| column(index, it, kind)).partition(|it| it.chosen == IGNORE);
+    let (unread, read): (Vec<_>, Vec<_>) = columns()
+        .map(|(index, it)| column(index, it, kind))
+        .partition(|it| it.chosen == IGNORE);
     let mut groups = vec![
         of_columns(msg!(ui_import_columns), msg!(ui_import_columns_hint), read),
         of_columns(msg!(ui_import_unread), msg!(ui_import_unread_hint), unread),
     ];
-    groups.extend(columns().map(|(index, it)| MapSection {
-        title: msg!(ui_import_codes, title = shown(&it.title)),
-        hint: None,
-        headings: [
-            msg!(ui_import_code_value),
-            msg!(ui_import_remark_count),
-            msg!(ui_import_code_meaning),
-        ],
-        entries: codes(index, it).map(|(name, entry)| code(name, entry, it)).collect(),
+    groups.extend(columns().map(|(index, it)| {
+        MapSection {
+            title: msg!(ui_import_codes, title = shown(&it.title)),
+            hint: None,
+            headings: [
+                msg!(ui_import_code_value),
+                msg!(ui_import_remark_count),
+                msg!(ui_import_code_meaning),
+            ],
+            entries: codes(index, it)
+                .map(|(name, entry)| code(name, entry, it))
+                .collect(),
+        }
     }));
     let settings = draft.settings.iter().map(setting);
     groups.push(MapSection {
@@ -79,7 +90,12 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
         hint: None,
         headings: headings(msg!(ui_import_format)),
         entries: settings
-            .chain(draft.unit_columns().into_iter().map(|it| column_unit(it, &draft.columns[it])))
+            .chain(
+                draft
+                    .unit_columns()
+                    .into_iter()
+                    .map(|it| column_unit(it, &draft.columns[it])),
+            )
             .collect(),
     });
     groups.push(MapSection {
@@ -90,7 +106,12 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
             msg!(ui_import_term_text),
             msg!(ui_import_code_meaning),
         ],
-        entries: draft.terms.iter().enumerate().map(|(index, it)| term(index, it)).collect(),
+        entries: draft
+            .terms
+            .iter()
+            .enumerate()
+            .map(|(index, it)| term(index, it))
+            .collect(),
     });
     groups
 }
@@ -101,7 +122,11 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
     for (index, column) in draft.columns.iter().enumerate() {
         let (title, before) = (|| column.title.clone(), column.read_as.unwrap_or(IGNORE));
         let choice = fields.get(&format!("column{index}"));
-        let chosen = names.iter().copied().chain([IGNORE]).find(|name| *name == choice);
+        let chosen = names
+            .iter()
+            .copied()
+            .chain([IGNORE])
+            .find(|name| *name == choice);
         if let Some(name) = chosen.filter(|name| column.doubt.is_some() || *name != before) {
             answers.push(Answer::Columns(vec![(title(), name)]));
             if name != before {
@@ -110,29 +135,55 @@ pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer>
             }
         }
         for (name, entry) in codes(index, column) {
-            let Some(&code) = column.code_choices.iter().find(|it| **it == fields.get(&name))
+            let Some(&code) = column
+                .code_choices
+                .iter()
+                .find(|it| **it == fields.get(&name))
             else {
                 continue;
             };
             let keeps_code = entry.meaning.is_some_and(|it| it.code == code);
             let days = fields.get(&format!("{name}-days")).parse().ok();
-            let meaning =
-                CodeMeaning { code, days: days.filter(|_| keeps_code || code == "OVERDUE") };
+            let meaning = CodeMeaning {
+                code,
+                days: days.filter(|_| keeps_code || code == "OVERDUE"),
+            };
             if entry.is_open || entry.meaning != Some(meaning) {
-                answers.push(Answer::Code { title: title(), value: entry.value.clone(), meaning });
+                answers.push(Answer::Code {
+                    title: title(),
+                    value: entry.value.clone(),
+                    meaning,
+                });
             }
         }
-        let unit =
-            fields.changed(&format!("unit{index}"), column.unit.as_deref().or(Some(COMMON_UNIT)));
-        answers.extend(unit.map(|unit| Answer::Unit { title: title(), unit }));
+        let unit = fields.changed(
+            &format!("unit{index}"),
+            column.unit.as_deref().or(Some(COMMON_UNIT)),
+        );
+        answers.extend(unit.map(|unit| Answer::Unit {
+            title: title(),
+            unit,
+        }));
     }
     for DraftSetting { setting, value, .. } in &draft.settings {
         let value = fields.changed(setting.name(), value.as_deref());
         answers.extend(value.map(|value| Answer::Setting(*setting, value)));
     }
-    for (index, DraftTerm { kind, text, meaning, .. }) in draft.terms.iter().enumerate() {
+    for (
+        index,
+        DraftTerm {
+            kind,
+            text,
+            meaning,
+            ..
+        },
+    ) in draft.terms.iter().enumerate()
+    {
         let choice = fields.changed(&format!("term{index}"), *meaning);
-        let chosen = kind.choices().iter().find(|it| Some(**it) == choice.as_deref());
+        let chosen = kind
+            .choices()
+            .iter()
+            .find(|it| Some(**it) == choice.as_deref());
         answers.extend(chosen.map(|&meaning| Answer::Term {
             kind: *kind,
             text: text.clone(),
@@ -147,11 +198,26 @@ pub(super) fn qualifiers(fields: &Fields, draft: &Draft) -> Vec<(usize, Vec<&'st
     let changed = |(index, column): (usize, &DraftColumn)| {
         let is_ticked = |name: &str| fields.has(&format!("column{index}-{name}"));
         let shown = column.qualifier_choices();
-        let is_changed = shown.iter().any(|(name, is_set)| is_ticked(name) != *is_set);
-        is_changed
-            .then(|| (index, shown.iter().map(|it| it.0).filter(|it| is_ticked(it)).collect()))
+        let is_changed = shown
+            .iter()
+            .any(|(name, is_set)| is_ticked(name) != *is_set);
+        is_changed.then(|| {
+            (
+                index,
+                shown
+                    .iter()
+                    .map(|it| it.0)
+                    .filter(|it| is_ticked(it))
+                    .collect(),
+            )
+        })
     };
-    draft.columns.iter().enumerate().filter_map(changed).collect()
+    draft
+        .columns
+        .iter()
+        .enumerate()
+        .filter_map(changed)
+        .collect()
 }
 
 impl MapSection {
@@ -159,9 +225,16 @@ impl MapSection {
     pub(super) fn split_off_settled(&mut self, is_folded: fn(&str) -> bool) -> Self {
         let entries = self
             .entries
-            .extract_if(.., |it| !it.is_new && !it.is_open() && is_folded(&it.chosen))
+            .extract_if(.., |it| {
+                !it.is_new && !it.is_open() && is_folded(&it.chosen)
+            })
             .collect();
-        Self { title: self.title.clone(), hint: None, headings: self.headings.clone(), entries }
+        Self {
+            title: self.title.clone(),
+            hint: None,
+            headings: self.headings.clone(),
+            entries,
+        }
     }
 }
 
@@ -195,7 +268,11 @@ impl MapEntry {
         values: impl IntoIterator<Item = &'a str>,
         label: impl Fn(&str) -> Message,
     ) -> Self {
-        for value in values.into_iter().map(str::to_owned).chain([self.chosen.clone()]) {
+        for value in values
+            .into_iter()
+            .map(str::to_owned)
+            .chain([self.chosen.clone()])
+        {
             if !value.is_empty() && self.options.iter().all(|(it, _)| *it != value) {
                 let text = label(&value);
                 self.options.push((value, text));
@@ -206,17 +283,41 @@ impl MapEntry {
 }
 
 fn column(index: usize, column: &DraftColumn, kind: Kind) -> MapEntry {
-    let chosen = column.doubt.is_none().then(|| column.read_as.unwrap_or(IGNORE));
+    let chosen = column
+        .doubt
+        .is_none()
+        .then(|| column.read_as.unwrap_or(IGNORE));
     let label = Message::verbatim(shown(&column.title));
     let entry = MapEntry::new(format!("column{index}"), label, &column.samples, chosen);
-    let names =
-        [IGNORE].into_iter().chain(column.likely.iter().copied()).chain(kind.column_names());
+    let names = [IGNORE]
+        .into_iter()
+        .chain(column.likely.iter().copied())
+        .chain(kind.column_names());
     let qualifier = |(name, is_set): (&'static str, bool)| {
-        (name, msg!(ui_import_qualifier, qualifier = name.to_ascii_uppercase()), is_set)
+        (
+            name,
+            msg!(ui_import_qualifier, qualifier = name.to_ascii_uppercase()),
+            is_set,
+        )
     };
-    let qualifiers = column.qualifier_choices().into_iter().map(qualifier).collect();
-    MapEntry { hint: column.doubt.as_ref().map(doubt), qualifiers, is_new: column.is_new, ..entry }
-        .offering(names, |name| if name == IGNORE { msg!(ui_import_not_read) } else { field(name) })
+    let qualifiers = column
+        .qualifier_choices()
+        .into_iter()
+        .map(qualifier)
+        .collect();
+    MapEntry {
+        hint: column.doubt.as_ref().map(doubt),
+        qualifiers,
+        is_new: column.is_new,
+        ..entry
+    }
+    .offering(names, |name| {
+        if name == IGNORE {
+            msg!(ui_import_not_read)
+        } else {
+            field(name)
+        }
+    })
 }
 
 fn doubt(doubt: &ColumnDoubt) -> Message {
@@ -236,11 +337,18 @@ fn doubt(doubt: &ColumnDoubt) -> Message {
 
 /// A column's codes, each with the name of its form field.
 fn codes(index: usize, column: &DraftColumn) -> impl Iterator<Item = (String, &DraftCode)> {
-    column.codes.iter().enumerate().map(move |(place, code)| (format!("code{index}-{place}"), code))
+    column
+        .codes
+        .iter()
+        .enumerate()
+        .map(move |(place, code)| (format!("code{index}-{place}"), code))
 }
 
 fn code(name: String, code: &DraftCode, column: &DraftColumn) -> MapEntry {
-    let (chosen, days) = (code.meaning.map(|it| it.code), code.meaning.and_then(|it| it.days));
+    let (chosen, days) = (
+        code.meaning.map(|it| it.code),
+        code.meaning.and_then(|it| it.days),
+    );
     let lacks_days = code.is_open && code.takes_days && chosen == Some("OVERDUE");
     let chosen = chosen.filter(|_| !code.is_open || lacks_days);
     let label = if code.value == BLANK {
@@ -250,7 +358,9 @@ fn code(name: String, code: &DraftCode, column: &DraftColumn) -> MapEntry {
     };
     let entry = MapEntry {
         hint: lacks_days.then(|| msg!(ui_import_code_needs_days)),
-        days: days.map(|it| it.to_string()).or_else(|| code.takes_days.then(String::new)),
+        days: days
+            .map(|it| it.to_string())
+            .or_else(|| code.takes_days.then(String::new)),
         // A renamed column inherits codes, which may now mean something else.
         is_new: code.is_new || column.is_new,
         ..MapEntry::new(name, label, &[code.rows.to_string()], chosen)
@@ -262,13 +372,17 @@ fn meaning(code: &str) -> Message {
     if Status::ALL.iter().any(|(_, name)| *name == code) {
         return msg!(ui_import_status, status = code);
     }
-    code.parse::<Measure>().map_or_else(|_| msg!(ui_import_code, code), words::measure)
+    code.parse::<Measure>()
+        .map_or_else(|_| msg!(ui_import_code, code), words::measure)
 }
 
 fn setting(it: &DraftSetting) -> MapEntry {
     let name = it.setting.name();
     let label = msg!(ui_import_setting, setting = name.to_ascii_uppercase());
-    let sample = |number: &str| it.samples.get(number.parse::<usize>().ok()?.checked_sub(1)?);
+    let sample = |number: &str| {
+        it.samples
+            .get(number.parse::<usize>().ok()?.checked_sub(1)?)
+    };
     let describe = |value: &str| match (it.setting, value, sample(value)) {
         (Setting::AmountUnit, ..) => unit(value),
         (Setting::CaptionDate, _, Some(date)) => Message::verbatim(shortened(date)),
@@ -277,8 +391,11 @@ fn setting(it: &DraftSetting) -> MapEntry {
         _ => msg!(ui_import_setting_value, value = value.to_ascii_uppercase()),
     };
     let entry = MapEntry::new(name.to_owned(), label, &it.samples, it.value.as_deref());
-    MapEntry { is_new: it.is_new, ..entry }
-        .offering(it.choices.iter().map(String::as_str), describe)
+    MapEntry {
+        is_new: it.is_new,
+        ..entry
+    }
+    .offering(it.choices.iter().map(String::as_str), describe)
 }
 
 fn term(index: usize, it: &DraftTerm) -> MapEntry {
@@ -287,17 +404,28 @@ fn term(index: usize, it: &DraftTerm) -> MapEntry {
         Ok(_) => msg!(ui_import_month, month = value.to_owned()),
         Err(_) => msg!(ui_import_term_meaning, meaning = value.to_ascii_uppercase()),
     };
-    let entry =
-        MapEntry::new(format!("term{index}"), label, std::slice::from_ref(&it.sample), it.meaning);
-    MapEntry { is_new: it.is_new, ..entry }.offering(it.kind.choices().iter().copied(), describe)
+    let entry = MapEntry::new(
+        format!("term{index}"),
+        label,
+        std::slice::from_ref(&it.sample),
+        it.meaning,
+    );
+    MapEntry {
+        is_new: it.is_new,
+        ..entry
+    }
+    .offering(it.kind.choices().iter().copied(), describe)
 }
 
 fn column_unit(index: usize, column: &DraftColumn) -> MapEntry {
     let chosen = column.unit.as_deref().unwrap_or(COMMON_UNIT);
     let label = msg!(ui_import_unit_of, title = shown(&column.title));
     let entry = MapEntry::new(format!("unit{index}"), label, &column.samples, Some(chosen));
-    MapEntry { is_new: column.is_new, ..entry }
-        .offering(Setting::AmountUnit.choices().iter().copied(), unit)
+    MapEntry {
+        is_new: column.is_new,
+        ..entry
+    }
+    .offering(Setting::AmountUnit.choices().iter().copied(), unit)
 }
 
 fn unit(value: &str) -> Message {

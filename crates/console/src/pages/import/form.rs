@@ -32,12 +32,20 @@ impl FieldsForm {
             let chosen: &[usize] = if field.is_open { &[] } else { &field.columns };
             let first = chosen.first().map(usize::to_string).unwrap_or_default();
             let others = chosen.iter().skip(1).map(usize::to_string).collect();
-            FieldRow { field, first, others }
+            FieldRow {
+                field,
+                first,
+                others,
+            }
         };
         let columns: Vec<_> = draft.columns.iter().map(described).collect();
         Self {
             rows: form.fields().into_iter().map(row).collect(),
-            unread: form.unread_columns().into_iter().map(|it| columns[it].clone()).collect(),
+            unread: form
+                .unread_columns()
+                .into_iter()
+                .map(|it| columns[it].clone())
+                .collect(),
             columns,
         }
     }
@@ -73,5 +81,9 @@ pub(super) fn submit(draft: &mut Draft, fields: &Fields) {
 fn described(column: &DraftColumn) -> String {
     let samples: Vec<_> = column.samples.iter().map(|it| shortened(it)).collect();
     let title = shown(&column.title);
-    if samples.is_empty() { title } else { format!("{title} ({})", samples.join(" | ")) }
+    if samples.is_empty() {
+        title
+    } else {
+        format!("{title} ({})", samples.join(" | "))
+    }
 }

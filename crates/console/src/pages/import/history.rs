@@ -71,16 +71,34 @@ pub(super) fn routes() -> Router<Shared> {
 }
 
 async fn list(staff: Staff, Query(Fields { page, .. }): Query<Fields>) -> Page {
-    let request = v1::ListImportsRequest { limit: PAGE_SIZE, page, ..Default::default() };
-    let v1::ListImportsResponse { imports, next_page, .. } = staff.client.call(&request).await?;
-    let page = HistoryPage { imports: imports.into_iter().map(Into::into).collect(), next_page };
+    let request = v1::ListImportsRequest {
+        limit: PAGE_SIZE,
+        page,
+        ..Default::default()
+    };
+    let v1::ListImportsResponse {
+        imports, next_page, ..
+    } = staff.client.call(&request).await?;
+    let page = HistoryPage {
+        imports: imports.into_iter().map(Into::into).collect(),
+        next_page,
+    };
     Ok(staff.page(Section::Import, &msg!(ui_imports_title), &page))
 }
 
 async fn find(staff: &Staff, id: u64) -> Result<v1::Import, Problem> {
-    let found =
-        staff.client.call(&v1::ListImportsRequest { id, ..Default::default() }).await?.imports;
-    found.into_iter().find(|it| it.id == id).ok_or(Problem::NotFound)
+    let found = staff
+        .client
+        .call(&v1::ListImportsRequest {
+            id,
+            ..Default::default()
+        })
+        .await?
+        .imports;
+    found
+        .into_iter()
+        .find(|it| it.id == id)
+        .ok_or(Problem::NotFound)
 }
 
 fn may_import(staff: &Staff, import: &ImportView) -> bool {
@@ -112,22 +130,36 @@ async fn show(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) -
         needs_approval: staff.strict_four_eyes && import.file.kind == ImportKind::Loans,
         details: ImportDetails::read(&staff, import, may_undo).await?,
         is_undo_pending: pending_undo != 0,
-        request: staff.may(&[v1::Role::Review]).then(|| change::path(pending_undo)),
+        request: staff
+            .may(&[v1::Role::Review])
+            .then(|| change::path(pending_undo)),
     };
-    Ok(staff.page(Section::Import, &msg!(ui_imports_one, id = id.to_string()), &page))
+    Ok(staff.page(
+        Section::Import,
+        &msg!(ui_imports_one, id = id.to_string()),
+        &page,
+    ))
 }
 
 async fn undo(staff: Staff, Path(id): Path<u64>, Form(Fields { why, .. }): Form<Fields>) -> Page {
     let path = format!("/imports/{id}");
     let (tone, notice) = match reason(&staff, &why) {
         Err(problem) => (Tone::Warning, problem),
-        Ok(why) => match staff.client.with_reason(&why).call(&v1::UndoImportRequest { id }).await {
+        Ok(why) => match staff
+            .client
+            .with_reason(&why)
+            .call(&v1::UndoImportRequest { id })
+            .await
+        {
             Err(error) if error.pending_approval().is_some() => {
                 return Ok(Redirect::to(&path).into_response());
             }
             result => (
                 Tone::Done,
-                msg!(ui_imports_undo_started, state = ImportState::from(result?.state())),
+                msg!(
+                    ui_imports_undo_started,
+                    state = ImportState::from(result?.state())
+                ),
             ),
         },
     };
@@ -142,15 +174,21 @@ impl ImportDetails {
     ) -> Result<Self, Problem> {
         let (mut undo, mut undo_effect) = (None, None);
         if previews_undo && import.can_undo {
-            let mut preview = staff.client.call(&v1::PreviewUndoRequest { id: import.id }).await?;
+            let mut preview = staff
+                .client
+                .call(&v1::PreviewUndoRequest { id: import.id })
+                .await?;
             let warnings = EffectView::from(preview.effect.take().unwrap_or_default()).warnings;
             let view = undo.insert(UndoPreviewView::from(preview));
             let mut effect = EffectView::from(view.measures.as_deref().unwrap_or_default());
             effect.warnings = warnings;
             let effect = EffectSummary::new(effect);
             // The page itself says why measures are hidden.
-            undo_effect =
-                if view.measures.is_some() { Some(effect) } else { effect.beyond(|_| false) };
+            undo_effect = if view.measures.is_some() {
+                Some(effect)
+            } else {
+                effect.beyond(|_| false)
+            };
         }
         let planned = Some(&import.file.measures[..]).filter(|it| !it.is_empty());
         Ok(Self {
@@ -165,13 +203,19 @@ impl ImportDetails {
 
     /// For a page that shows a request's effect itself.
     pub(crate) fn without_effects(self) -> Self {
-        Self { planned_effect: None, undo_effect: None, ..self }
+        Self {
+            planned_effect: None,
+            undo_effect: None,
+            ..self
+        }
     }
 
     fn options(&self) -> Option<Message> {
         let (file, term) = (&self.import.file, |term: &str| msg!(ui_change_term, term));
         let parts = [
-            self.as_of.as_deref().map(|value| msg!(ui_change_field, field = "AS_OF", value)),
+            self.as_of
+                .as_deref()
+                .map(|value| msg!(ui_change_field, field = "AS_OF", value)),
             file.applied_measure
                 .map(|measure| msg!(ui_approval_applied, measure = msg!(ui_measure, measure))),
             file.correction.then(|| term("CORRECTION")),
@@ -181,10 +225,25 @@ impl ImportDetails {
     }
 
     fn events(&self) -> impl Iterator<Item = (Message, &ImportEventView)> {
-        let ImportView { started, answered, undone, state, .. } = &self.import;
-        let answer = if *state == ImportState::NotApproved { "NOT_APPROVED" } else { "APPROVED" };
-        let events =
-            [("STARTED", Some(started)), (answer, answered.as_ref()), ("UNDONE", undone.as_ref())];
-        events.into_iter().filter_map(|(event, it)| Some((msg!(ui_imports_event, event), it?)))
+        let ImportView {
+            started,
+            answered,
+            undone,
+            state,
+            ..
+        } = &self.import;
+        let answer = if *state == ImportState::NotApproved {
+            "NOT_APPROVED"
+        } else {
+            "APPROVED"
+        };
+        let events = [
+            ("STARTED", Some(started)),
+            (answer, answered.as_ref()),
+            ("UNDONE", undone.as_ref()),
+        ];
+        events
+            .into_iter()
+            .filter_map(|(event, it)| Some((msg!(ui_imports_event, event), it?)))
     }
 }

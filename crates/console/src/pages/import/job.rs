@@ -118,7 +118,17 @@ impl Upload {
             why: String::new(),
         });
         let (id, plan) = (secret(), Mutex::default());
-        Arc::new(Self { id, kind, name, source, shared, state, plan, is_wanted, _memory: memory })
+        Arc::new(Self {
+            id,
+            kind,
+            name,
+            source,
+            shared,
+            state,
+            plan,
+            is_wanted,
+            _memory: memory,
+        })
     }
 
     pub(super) fn path(&self) -> String {
@@ -137,10 +147,13 @@ impl Upload {
         task: Task,
     ) -> Result<(), Outdated> {
         let (mut started, mut result) = (None, Ok(()));
-        self.state.send_modify(|state| (started, result) = state.begin(self.kind, version, task));
+        self.state
+            .send_modify(|state| (started, result) = state.begin(self.kind, version, task));
         let Some(task) = started else { return result };
-        let caller =
-            Caller { client: staff.client.clone(), began: (staff.source.as_of, Instant::now()) };
+        let caller = Caller {
+            client: staff.client.clone(),
+            began: (staff.source.as_of, Instant::now()),
+        };
         let (upload, worker) = (self.clone(), self.clone());
         tokio::spawn(async move {
             let stage = tokio::task::spawn_blocking(move || worker.run(&task, &caller)).await;
@@ -161,7 +174,11 @@ impl Upload {
 
     /// Reads the file of the latest plan; `None` if there is none, or a task is using it.
     pub(super) fn with_input<T>(&self, read: impl FnOnce(&Input) -> T) -> Option<T> {
-        self.plan.try_lock().ok()?.as_ref().map(|(plan, _)| read(plan.input()))
+        self.plan
+            .try_lock()
+            .ok()?
+            .as_ref()
+            .map(|(plan, _)| read(plan.input()))
     }
 
     /// The next stage, or `None` if nobody wants the upload any more.
@@ -192,19 +209,34 @@ impl Upload {
     /// Goes as far towards a plan as the task, the map and the answers allow.
     async fn prepare(&self, task: &Task, caller: &Caller) -> Result<(Plan, Reservation), Stage> {
         let parser = self.shared.parsers.acquire().await;
-        let draft = self.read_draft().map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
+        let draft = self
+            .read_draft()
+            .map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
         let (state, ask) = (self.state(), |trouble| Stage::Checking(Some(trouble)));
         let is_unconfirmed = state.needs_confirmation();
-        let map = if is_unconfirmed { draft.confirm() } else { Some(draft.map.clone()) };
-        let map = map.filter(|_| !matches!(task, Task::Inspect)).ok_or(Stage::Checking(None))?;
+        let map = if is_unconfirmed {
+            draft.confirm()
+        } else {
+            Some(draft.map.clone())
+        };
+        let map = map
+            .filter(|_| !matches!(task, Task::Inspect))
+            .ok_or(Stage::Checking(None))?;
         let request = answers::request(self.kind, &state.answers, &map).map_err(ask)?;
         let bytes = usize::try_from(draft.plan_bytes).unwrap_or(usize::MAX);
-        let memory = self.shared.memory.reserve(bytes).ok_or_else(|| ask(Trouble::Busy))?;
+        let memory = self
+            .shared
+            .memory
+            .reserve(bytes)
+            .ok_or_else(|| ask(Trouble::Busy))?;
         let progress = |progress| self.report(progress);
         let failed = |error: Error| ask(error.into());
         let read = Request::read(request, self.source.clone(), &map, caller.now(), &progress);
         drop(parser);
-        let plan = read.map_err(failed)?.plan(&caller.client, caller.now(), &progress).await;
+        let plan = read
+            .map_err(failed)?
+            .plan(&caller.client, caller.now(), &progress)
+            .await;
         let plan = plan.map_err(failed)?;
         if is_unconfirmed {
             // The plan is dropped, so that nothing can apply it.
@@ -214,7 +246,12 @@ impl Upload {
     }
 
     fn read_draft(&self) -> Result<Arc<Draft>, Error> {
-        let State { map, draft, answers, .. } = self.state();
+        let State {
+            map,
+            draft,
+            answers,
+            ..
+        } = self.state();
         let draft = Arc::new(match draft.map(Arc::unwrap_or_clone) {
             Some(mut draft) => {
                 draft.refresh(&self.source)?;
@@ -225,13 +262,17 @@ impl Upload {
             }
             None => Draft::read(&self.source, self.kind, &map)?,
         });
-        self.state.send_modify(|state| state.draft = Some(draft.clone()));
+        self.state
+            .send_modify(|state| state.draft = Some(draft.clone()));
         Ok(draft)
     }
 
     async fn apply(&self, plan: &mut Plan, caller: &Caller, why: &str) -> Stage {
-        let result =
-            plan.apply(&caller.client.with_reason(why), caller.now(), &|it| self.report(it)).await;
+        let result = plan
+            .apply(&caller.client.with_reason(why), caller.now(), &|it| {
+                self.report(it)
+            })
+            .await;
         if let Err(Error::ApprovalPending { import, .. } | Error::EffectExceeded { import, .. }) =
             &result
         {
@@ -242,7 +283,10 @@ impl Upload {
             && let Err(error @ (Error::ApprovalPending { .. } | Error::EffectExceeded { .. })) =
                 result
         {
-            return Stage::Planned(Arc::new(Summary::pending(plan, &error.into())), Instant::now());
+            return Stage::Planned(
+                Arc::new(Summary::pending(plan, &error.into())),
+                Instant::now(),
+            );
         }
         let (done, total) = match self.state.borrow().stage {
             Stage::Working(Progress { done, total, .. }) => (done, total),
@@ -258,7 +302,8 @@ impl Upload {
     }
 
     fn report(&self, progress: Progress) {
-        self.state.send_modify(|state| state.stage = Stage::Working(progress));
+        self.state
+            .send_modify(|state| state.stage = Stage::Working(progress));
     }
 }
 
@@ -272,7 +317,9 @@ impl State {
     /// Takes the form of the check page, and returns the task that it asks for.
     fn submit(&mut self, kind: Kind, fields: Fields) -> Result<Task, Trouble> {
         self.answers = Arc::new(fields);
-        let Some(draft) = self.draft.as_mut().map(Arc::make_mut) else { return Ok(Task::Inspect) };
+        let Some(draft) = self.draft.as_mut().map(Arc::make_mut) else {
+            return Ok(Task::Inspect);
+        };
         let edit = answers::correct(draft, kind, &self.answers)?;
         match edit {
             // A person confirms only a map whose rows they have seen.
@@ -324,7 +371,11 @@ impl State {
             Task::Apply(_) => interlock_import::Stage::Applying,
             _ => interlock_import::Stage::Reading,
         };
-        self.stage = Stage::Working(Progress { stage, done: 0, total: 0 });
+        self.stage = Stage::Working(Progress {
+            stage,
+            done: 0,
+            total: 0,
+        });
         self.version += 1;
         (Some(task), result)
     }
@@ -333,6 +384,8 @@ impl State {
 impl Caller {
     fn now(&self) -> Time {
         let elapsed = i64::try_from(self.began.1.elapsed().as_micros()).ok();
-        self.began.0.plus(elapsed.and_then(Span::from_micros).unwrap_or(Span::MAX))
+        self.began
+            .0
+            .plus(elapsed.and_then(Span::from_micros).unwrap_or(Span::MAX))
     }
 }

@@ -133,7 +133,10 @@ async fn show(staff: Staff, Path(id): Path<String>) -> Page {
     let render = &staff.locale;
     let (step, body) = match &state.stage {
         Stage::Working(progress) => {
-            let working = Working { path: &upload.path(), bar: Bar::new(*progress) };
+            let working = Working {
+                path: &upload.path(),
+                bar: Bar::new(*progress),
+            };
             (progress.stage as usize, render.render(&working))
         }
         Stage::Unusable(causes) => (0, render.render(&Unusable { causes })),
@@ -156,7 +159,9 @@ async fn edit(staff: Staff, Path(id): Path<String>) -> Page {
 }
 
 async fn progress(staff: Staff, Path(id): Path<String>) -> Response {
-    let Ok(upload) = find(&staff, &id) else { return [("x-location", "/import")].into_response() };
+    let Ok(upload) = find(&staff, &id) else {
+        return [("x-location", "/import")].into_response();
+    };
     match upload.state().stage {
         Stage::Working(progress) => {
             // Or the idle timeout would end an import that somebody is watching.
@@ -188,7 +193,11 @@ async fn start(staff: &Staff, id: &str, version: u64, task: Task) -> Page {
     let is_outdated = upload.start(staff, version, task).is_err();
     upload.settle(PATIENCE).await;
     Ok(if is_outdated {
-        staff.redirect(&upload.path(), Tone::Warning, msg!(ui_import_problem, problem = "OUTDATED"))
+        staff.redirect(
+            &upload.path(),
+            Tone::Warning,
+            msg!(ui_import_problem, problem = "OUTDATED"),
+        )
     } else {
         Redirect::to(&upload.path()).into_response()
     })
@@ -196,7 +205,12 @@ async fn start(staff: &Staff, id: &str, version: u64, task: Task) -> Page {
 
 async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<String>) -> Page {
     let upload = find(&staff, &id)?;
-    let busy = || Problem::Other(StatusCode::SERVICE_UNAVAILABLE, msg!(ui_import_refusal_busy));
+    let busy = || {
+        Problem::Other(
+            StatusCode::SERVICE_UNAVAILABLE,
+            msg!(ui_import_refusal_busy),
+        )
+    };
     let parser = shared.parsers.acquire_owned().await;
     let (language, path) = (staff.locale.language, upload.path());
     let mut file = Download::new(&shared.memory, MAX_MEMORY_BYTES);
@@ -231,7 +245,10 @@ fn map_file(map: &Map, kind: &str) -> Page {
         )
     })?;
     let name = format!("attachment; filename=\"{}-map.toml\"", kind.to_lowercase());
-    let headers = [(CONTENT_TYPE, "application/toml"), (CONTENT_DISPOSITION, &name)];
+    let headers = [
+        (CONTENT_TYPE, "application/toml"),
+        (CONTENT_DISPOSITION, &name),
+    ];
     Ok((headers, saved.text).into_response())
 }
 
@@ -246,7 +263,11 @@ fn find(staff: &Staff, id: &str) -> Result<Arc<Upload>, Problem> {
 }
 
 fn frame(staff: &Staff, upload: &Upload, step: usize, body: String) -> Response {
-    staff.page(Section::Import, &msg!(ui_import_title), &Frame { upload, step, body })
+    staff.page(
+        Section::Import,
+        &msg!(ui_import_title),
+        &Frame { upload, step, body },
+    )
 }
 
 /// A kind's name in forms and in the catalogue.
@@ -278,6 +299,9 @@ impl Shared {
 impl Bar {
     fn new(Progress { stage, done, total }: Progress) -> Self {
         let stage = ["READING", "PLANNING", "APPLYING"][stage as usize];
-        Self { label: msg!(ui_import_stage, stage), percent: (done * 100).checked_div(total) }
+        Self {
+            label: msg!(ui_import_stage, stage),
+            percent: (done * 100).checked_div(total),
+        }
     }
 }

@@ -36,7 +36,10 @@ impl Request {
     ) -> Result<List, Error> {
         Ok(match self {
             Self::Loans(options) => List::Loans(LoanList::read(source, map, options, progress)?),
-            Self::Customers { others, is_correction } => {
+            Self::Customers {
+                others,
+                is_correction,
+            } => {
                 let mut list = CustomerList::read(source, map, progress)?;
                 list.is_correction = is_correction;
                 List::Customers(list, others)

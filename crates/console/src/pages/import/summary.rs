@@ -75,18 +75,25 @@ struct SummaryPage<'a> {
 }
 
 pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Summary) -> String {
-    let waiting = summary.remaining.iter().flat_map(|&Remaining { loans, next_at, done_at }| {
-        let [next, done] = [next_at, done_at].map(|at| staff.locale.time(at));
-        let left = if summary.is_plan {
-            msg!(ui_import_will_remain, count = loans)
-        } else {
-            msg!(ui_import_remains, count = loans)
-        };
-        [left, msg!(ui_import_room, next, done)]
-    });
+    let waiting = summary.remaining.iter().flat_map(
+        |&Remaining {
+             loans,
+             next_at,
+             done_at,
+         }| {
+            let [next, done] = [next_at, done_at].map(|at| staff.locale.time(at));
+            let left = if summary.is_plan {
+                msg!(ui_import_will_remain, count = loans)
+            } else {
+                msg!(ui_import_remains, count = loans)
+            };
+            [left, msg!(ui_import_room, next, done)]
+        },
+    );
     let moves = summary.measures.iter().flat_map(Measures::moves);
-    let moves: Vec<_> =
-        moves.map(|(from, to, subjects)| ChangeView { from, to, subjects }).collect();
+    let moves: Vec<_> = moves
+        .map(|(from, to, subjects)| ChangeView { from, to, subjects })
+        .collect();
     staff.locale.render(&SummaryPage {
         path: upload.path(),
         version: state.version,
@@ -104,13 +111,19 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
 
 impl Summary {
     pub(super) fn planned(plan: &Plan) -> Self {
-        let mut summary = Self { is_plan: true, ..Self::default() };
+        let mut summary = Self {
+            is_plan: true,
+            ..Self::default()
+        };
         summary.describe(plan);
         summary
     }
 
     pub(super) fn pending(plan: &Plan, trouble: &Trouble) -> Self {
-        Self { pending: Some(trouble.message()), ..Self::planned(plan) }
+        Self {
+            pending: Some(trouble.message()),
+            ..Self::planned(plan)
+        }
     }
 
     pub(super) fn applied(plan: &Plan) -> Self {
@@ -151,7 +164,13 @@ impl Summary {
             Plan::Activity(plan) => self.activity(plan),
         }
         let input = plan.input();
-        self.warnings.extend(input.gaps.iter().chain(&input.warnings).filter_map(causes::note));
+        self.warnings.extend(
+            input
+                .gaps
+                .iter()
+                .chain(&input.warnings)
+                .filter_map(causes::note),
+        );
         (self.counts, self.import) = (input.rows.counts(), input.import_id());
         self.remarks = remarks(input);
         let unlisted = self.remarks.drain(self.remarks.len().min(MAX_REMARKS)..);
@@ -159,8 +178,18 @@ impl Summary {
     }
 
     fn loans(&mut self, plan: &loans::Plan) {
-        let loans::Changes { repayments, exempt, sold, others, changes, renewals } =
-            if self.is_plan { plan.planned } else { plan.sent };
+        let loans::Changes {
+            repayments,
+            exempt,
+            sold,
+            others,
+            changes,
+            renewals,
+        } = if self.is_plan {
+            plan.planned
+        } else {
+            plan.sent
+        };
         self.figures = if plan.is_backfill() {
             vec![("HISTORY", changes), ("OTHERS", repayments + others)]
         } else {
@@ -171,28 +200,45 @@ impl Summary {
                 ("OTHERS", others),
             ]
         };
-        self.figures.extend([("EXEMPT", exempt), ("SOLD", sold)].into_iter().filter(|it| it.1 > 0));
-        (self.is_empty, self.measures) =
-            (plan.is_empty() && !plan.input.repeats_others(), plan.measures.clone());
+        self.figures.extend(
+            [("EXEMPT", exempt), ("SOLD", sold)]
+                .into_iter()
+                .filter(|it| it.1 > 0),
+        );
+        (self.is_empty, self.measures) = (
+            plan.is_empty() && !plan.input.repeats_others(),
+            plan.measures.clone(),
+        );
         (self.quota, self.remaining) = (plan.quota, plan.remaining);
         if let Some(flags) = plan.quota_to_propose() {
             self.warnings.push((msg!(ui_import_slow, flags), None));
         }
         if plan.not_in_effect > 0 {
-            self.warnings.push((msg!(ui_import_not_in_effect, count = plan.not_in_effect), None));
+            self.warnings.push((
+                msg!(ui_import_not_in_effect, count = plan.not_in_effect),
+                None,
+            ));
         }
         if plan.withheld() > 0 {
-            self.warnings.push((msg!(ui_import_withheld, count = plan.withheld()), None));
+            self.warnings
+                .push((msg!(ui_import_withheld, count = plan.withheld()), None));
         }
         if !plan.missing.is_empty() {
             let count = plan.missing.len();
-            self.warnings.push((msg!(ui_import_missing, count), named(plan.missing.iter())));
+            self.warnings
+                .push((msg!(ui_import_missing, count), named(plan.missing.iter())));
         }
     }
 
     fn customers(&mut self, plan: &customers::Plan) {
-        let customers::Changes { added, changed, unchanged, removed, not_removed, .. } =
-            plan.changes;
+        let customers::Changes {
+            added,
+            changed,
+            unchanged,
+            removed,
+            not_removed,
+            ..
+        } = plan.changes;
         let figures = [
             ("ADDED", added),
             ("CHANGED", changed),
@@ -200,31 +246,46 @@ impl Summary {
             ("REMOVED", removed),
         ];
         self.figures = figures.map(|(name, count)| (name, count.into())).into();
-        (self.is_empty, self.measures) =
-            (plan.is_empty() && !plan.input.repeats_others(), plan.measures.clone());
+        (self.is_empty, self.measures) = (
+            plan.is_empty() && !plan.input.repeats_others(),
+            plan.measures.clone(),
+        );
         if not_removed > 0 {
-            self.warnings.push((msg!(ui_import_not_removed, count = not_removed), None));
+            self.warnings
+                .push((msg!(ui_import_not_removed, count = not_removed), None));
         }
         if let Some(groups) = named(plan.changes.groups_without_limit.iter()) {
-            self.warnings.push((msg!(ui_import_group_without_limit, groups), None));
+            self.warnings
+                .push((msg!(ui_import_group_without_limit, groups), None));
         }
     }
 
     fn activity(&mut self, plan: &activity::Plan) {
-        let activity::Changes { recorded, known, too_old, closed } = plan.changes;
+        let activity::Changes {
+            recorded,
+            known,
+            too_old,
+            closed,
+        } = plan.changes;
         self.figures = vec![
             ("RECORDED", recorded),
             ("KNOWN", known),
             ("CLOSED", closed),
             ("TOO_OLD", too_old),
         ];
-        (self.is_empty, self.measures) =
-            (plan.is_empty() && !plan.input.repeats_others(), plan.measures.clone());
+        (self.is_empty, self.measures) = (
+            plan.is_empty() && !plan.input.repeats_others(),
+            plan.measures.clone(),
+        );
     }
 
     fn title(&self) -> Message {
         match self {
-            Self { is_plan: true, is_empty: true, .. } => msg!(ui_import_plan_empty),
+            Self {
+                is_plan: true,
+                is_empty: true,
+                ..
+            } => msg!(ui_import_plan_empty),
             Self { is_plan: true, .. } => msg!(ui_import_plan_title),
             _ if !self.is_finished() => msg!(ui_import_partly_title),
             _ if self.counts.refused > 0 => msg!(ui_import_done_refused),
@@ -233,10 +294,23 @@ impl Summary {
     }
 
     fn rows(&self) -> Message {
-        let Counts { total, applied, unchanged, skipped, refused } = self.counts;
+        let Counts {
+            total,
+            applied,
+            unchanged,
+            skipped,
+            refused,
+        } = self.counts;
         let [total, applied, unchanged, skipped, refused] =
             [total, applied, unchanged, skipped, refused].map(words::number);
-        msg!(ui_import_counts, total, applied, unchanged, skipped, refused)
+        msg!(
+            ui_import_counts,
+            total,
+            applied,
+            unchanged,
+            skipped,
+            refused
+        )
     }
 
     fn effect(&self, hidden: &Message) -> Message {
@@ -248,8 +322,19 @@ impl Summary {
     }
 
     fn quota(&self) -> Option<Message> {
-        let quota @ Quota { flags, window, used, .. } = self.quota?;
-        Some(msg!(ui_import_quota, used, flags, window = duration(window), share = quota.share()))
+        let quota @ Quota {
+            flags,
+            window,
+            used,
+            ..
+        } = self.quota?;
+        Some(msg!(
+            ui_import_quota,
+            used,
+            flags,
+            window = duration(window),
+            share = quota.share()
+        ))
     }
 }
 
@@ -267,7 +352,10 @@ fn remarks(input: &Input) -> Vec<Remark> {
             RowOutcome::Skipped => 3,
         };
         let sheet = remark.sheet.filter(|_| has_sheets);
-        groups.entry((rank, cause, sheet)).or_default().extend(remark.lines);
+        groups
+            .entry((rank, cause, sheet))
+            .or_default()
+            .extend(remark.lines);
     }
     let mut groups: Vec<_> = groups.into_iter().collect();
     groups.sort_by_key(|((rank, ..), lines)| (*rank, usize::MAX - lines.len()));
@@ -306,7 +394,11 @@ fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, M
             ];
             let ticked = ticked.into_iter().filter(|(name, _)| answers.has(name));
             settings.extend(ticked.map(|(_, label)| (msg!(ui_import_option), label)));
-            settings.extend(answers.has("label").then(|| (msg!(ui_import_label), text("label"))));
+            settings.extend(
+                answers
+                    .has("label")
+                    .then(|| (msg!(ui_import_label), text("label"))),
+            );
         }
         Kind::Customers => {
             let others = match answers.get("others") {
@@ -323,8 +415,13 @@ fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, M
             settings.push((field("kind"), kind));
         }
     }
-    let Some(Draft { map, columns, .. }) = draft.as_deref() else { return settings };
-    settings.push((msg!(ui_import_zone), Message::verbatim(format!("UTC{}", map.offset()))));
+    let Some(Draft { map, columns, .. }) = draft.as_deref() else {
+        return settings;
+    };
+    settings.push((
+        msg!(ui_import_zone),
+        Message::verbatim(format!("UTC{}", map.offset())),
+    ));
     for column in columns {
         let title = || Message::verbatim(format!("“{}”", shown(&column.title)));
         settings.extend(column.read_as.map(|name| (field(name), title())));
@@ -336,5 +433,9 @@ fn settings(kind: Kind, State { answers, draft, .. }: &State) -> Vec<(Message, M
 fn named<'a>(names: impl ExactSizeIterator<Item = &'a String>) -> Option<Message> {
     let count = names.len().saturating_sub(MAX_NAMED);
     let items = words::items(names.take(MAX_NAMED).map(Message::verbatim))?;
-    Some(if count == 0 { items } else { msg!(ui_import_and_more, items, count) })
+    Some(if count == 0 {
+        items
+    } else {
+        msg!(ui_import_and_more, items, count)
+    })
 }

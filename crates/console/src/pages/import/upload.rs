@@ -31,16 +31,23 @@ const MAX_MAP_BYTES: usize = 64 * 1024;
 /// A file, its map and the rest of the form.
 pub(super) const MAX_REQUEST_BYTES: usize = MAX_FILE_MIB * MIB + MAX_MAP_BYTES + 16 * 1024;
 /// What a file may unpack to.
-const LIMITS: Limits =
-    Limits { bytes: 64 << 20, unpacked_bytes: 128 << 20, rows: 300_000, workbook_cells: 4_000_000 };
+const LIMITS: Limits = Limits {
+    bytes: 64 << 20,
+    unpacked_bytes: 128 << 20,
+    rows: 300_000,
+    workbook_cells: 4_000_000,
+};
 /// What an upload counts as at least. This also limits the number of threads.
 const MIN_RESERVED_BYTES: usize = 4 * MIB;
 const MAX_UPLOADS_PER_SESSION: usize = 3;
 const MAX_NAME_CHARS: usize = 80;
 /// How long a browser may take to send a file.
 const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
-pub(super) const KINDS: [(Kind, Role); 3] =
-    [(Kind::Loans, Role::Flag), (Kind::Customers, Role::Watch), (Kind::Activity, Role::Apply)];
+pub(super) const KINDS: [(Kind, Role); 3] = [
+    (Kind::Loans, Role::Flag),
+    (Kind::Customers, Role::Watch),
+    (Kind::Activity, Role::Apply),
+];
 
 /// A session's uploads, oldest first.
 pub(super) struct Uploads {
@@ -96,10 +103,18 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     let uploads = staff.session.state::<Uploads>();
     let declared = guard::header(request.headers(), CONTENT_LENGTH).and_then(|it| it.parse().ok());
     let length = declared.unwrap_or(MAX_REQUEST_BYTES);
-    let admitted = (length <= MAX_REQUEST_BYTES).then_some(()).ok_or(Refusal::TooLarge);
+    let admitted = (length <= MAX_REQUEST_BYTES)
+        .then_some(())
+        .ok_or(Refusal::TooLarge);
     let admitted = admitted.and_then(|()| {
         let slot = uploads.slot().ok_or(Refusal::TooMany)?;
-        Ok((slot, shared.memory.reserve(length.max(MIN_RESERVED_BYTES)).ok_or(Refusal::Busy)?))
+        Ok((
+            slot,
+            shared
+                .memory
+                .reserve(length.max(MIN_RESERVED_BYTES))
+                .ok_or(Refusal::Busy)?,
+        ))
     });
     let (slot, memory) = match admitted {
         Ok(admitted) => admitted,
@@ -112,21 +127,36 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         return Ok(Refusal::Missing.page(&staff));
     };
     let read = tokio::time::timeout(UPLOAD_TIMEOUT, read(parts, length)).await;
-    let Received { kind: (kind, role), name, bytes, mut map } =
-        match read.unwrap_or(Err(Refusal::Broken)) {
-            Ok(file) => file,
-            Err(refusal) => return Ok(refusal.page(&staff)),
-        };
+    let Received {
+        kind: (kind, role),
+        name,
+        bytes,
+        mut map,
+    } = match read.unwrap_or(Err(Refusal::Broken)) {
+        Ok(file) => file,
+        Err(refusal) => return Ok(refusal.page(&staff)),
+    };
     staff.require(&[role])?;
     let (wanted, is_wanted) = watch::channel(());
-    let source = Source::bytes(&name, bytes).with_limits(LIMITS).in_country(staff.country);
-    let offset = staff.locale.zoned(staff.source.as_of).map(|now| now.strftime("%:z").to_string());
+    let source = Source::bytes(&name, bytes)
+        .with_limits(LIMITS)
+        .in_country(staff.country);
+    let offset = staff
+        .locale
+        .zoned(staff.source.as_of)
+        .map(|now| now.strftime("%:z").to_string());
     if let Some(offset) = offset.and_then(|it| it.parse().ok()) {
         map.assume_zone(offset, staff.country);
     }
     let upload = Upload::new(shared, kind, name, (source, map), memory, is_wanted);
-    lock(&uploads.held).push(Held { upload: upload.clone(), _slot: slot, _wanted: wanted });
-    upload.start(&staff, 0, Task::Inspect).map_err(|_| Problem::NotFound)?;
+    lock(&uploads.held).push(Held {
+        upload: upload.clone(),
+        _slot: slot,
+        _wanted: wanted,
+    });
+    upload
+        .start(&staff, 0, Task::Inspect)
+        .map_err(|_| Problem::NotFound)?;
     upload.settle(PATIENCE).await;
     Ok(Redirect::to(&upload.path()).into_response())
 }
@@ -163,7 +193,12 @@ async fn read(mut parts: Multipart, length: usize) -> Result<Received, Refusal> 
     }
     match (kind, name) {
         _ if bytes.len() > MAX_FILE_MIB * MIB => Err(Refusal::TooLarge),
-        (Some(kind), Some(name)) if !bytes.is_empty() => Ok(Received { kind, name, bytes, map }),
+        (Some(kind), Some(name)) if !bytes.is_empty() => Ok(Received {
+            kind,
+            name,
+            bytes,
+            map,
+        }),
         _ => Err(Refusal::Missing),
     }
 }
@@ -187,18 +222,30 @@ fn page(staff: &Staff, refusal: Option<Message>) -> Response {
         };
         (held.upload.clone(), msg!(ui_import_state, state), class)
     };
-    let uploads = lock(&staff.session.state::<Uploads>().held).iter().rev().map(describe).collect();
+    let uploads = lock(&staff.session.state::<Uploads>().held)
+        .iter()
+        .rev()
+        .map(describe)
+        .collect();
     let kinds = allowed.map(|(kind, _)| kind_code(kind)).collect();
     staff.page(
         Section::Import,
         &msg!(ui_import_title),
-        &UploadPage { kinds, refusal, sharing: staff.sharing(), uploads },
+        &UploadPage {
+            kinds,
+            refusal,
+            sharing: staff.sharing(),
+            uploads,
+        },
     )
 }
 
 impl Uploads {
     pub(super) fn find(&self, id: &str) -> Option<Arc<Upload>> {
-        lock(&self.held).iter().find(|it| it.upload.id == id).map(|it| it.upload.clone())
+        lock(&self.held)
+            .iter()
+            .find(|it| it.upload.id == id)
+            .map(|it| it.upload.clone())
     }
 
     pub(super) fn discard(&self, id: &str) {
@@ -222,14 +269,20 @@ impl Uploads {
 
 impl Default for Uploads {
     fn default() -> Self {
-        Self { held: Mutex::default(), slots: Arc::new(Semaphore::new(MAX_UPLOADS_PER_SESSION)) }
+        Self {
+            held: Mutex::default(),
+            slots: Arc::new(Semaphore::new(MAX_UPLOADS_PER_SESSION)),
+        }
     }
 }
 
 impl Refusal {
     fn page(self, staff: &Staff) -> Response {
         let (status, message) = match self {
-            Self::Missing => (StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_import_refusal_missing)),
+            Self::Missing => (
+                StatusCode::UNPROCESSABLE_ENTITY,
+                msg!(ui_import_refusal_missing),
+            ),
             Self::TooLarge => (
                 StatusCode::PAYLOAD_TOO_LARGE,
                 msg!(ui_import_refusal_too_large, mib = MAX_FILE_MIB),
@@ -238,9 +291,15 @@ impl Refusal {
                 StatusCode::TOO_MANY_REQUESTS,
                 msg!(ui_import_refusal_too_many, most = MAX_UPLOADS_PER_SESSION),
             ),
-            Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, msg!(ui_import_refusal_busy)),
+            Self::Busy => (
+                StatusCode::SERVICE_UNAVAILABLE,
+                msg!(ui_import_refusal_busy),
+            ),
             Self::Broken => (StatusCode::BAD_REQUEST, msg!(ui_import_refusal_broken)),
-            Self::BadMap => (StatusCode::UNPROCESSABLE_ENTITY, msg!(ui_import_refusal_bad_map)),
+            Self::BadMap => (
+                StatusCode::UNPROCESSABLE_ENTITY,
+                msg!(ui_import_refusal_bad_map),
+            ),
         };
         (status, page(staff, Some(message))).into_response()
     }
@@ -248,6 +307,10 @@ impl Refusal {
 
 impl From<MultipartError> for Refusal {
     fn from(error: MultipartError) -> Self {
-        if error.status() == StatusCode::PAYLOAD_TOO_LARGE { Self::TooLarge } else { Self::Broken }
+        if error.status() == StatusCode::PAYLOAD_TOO_LARGE {
+            Self::TooLarge
+        } else {
+            Self::Broken
+        }
     }
 }

@@ -42,12 +42,18 @@ mod tests {
             ("dispute_rest = 'soon'", "dispute_rest 须为时长"),
             ("peers = 1", "peers 须为用方括号"),
             ("activity = []", "activity 需要更高"),
-            ("cure.REPAID.reasons = ['OVERDUE', 'OVERDUE']", "cure.REPAID.reasons[1] 中有重复项"),
+            (
+                "cure.REPAID.reasons = ['OVERDUE', 'OVERDUE']",
+                "cure.REPAID.reasons[1] 中有重复项",
+            ),
             ("[[measure.LOCK.rule]]", "measure.LOCK.rule[0] 未设任何条件"),
             ("[measure.NONE]", "measure.NONE 不能使用"),
         ] {
             let error = Policy::from_toml("p", &format!("version = 1\n{line}\n")).expect_err(line);
-            let reworded = FileError { message: String::new(), ..error };
+            let reworded = FileError {
+                message: String::new(),
+                ..error
+            };
             let text = describe(&reworded).text(Language::Chinese);
             assert!(text.starts_with(expected), "{line}: {text}");
         }

@@ -52,8 +52,14 @@ pub(super) fn routes() -> Router {
     let limit = DefaultBodyLimit::max(preview::MAX_FORM_BYTES);
     Router::new()
         .route("/policy", get(page))
-        .route("/policy/drafts/{proposer}/{hash}", get(drafts::review::show))
-        .route("/policy/preview", get(preview::form).post(preview::evaluate).layer(limit))
+        .route(
+            "/policy/drafts/{proposer}/{hash}",
+            get(drafts::review::show),
+        )
+        .route(
+            "/policy/preview",
+            get(preview::form).post(preview::evaluate).layer(limit),
+        )
 }
 
 /// The open drafts and pending versions, for those who may open this page.
@@ -64,17 +70,36 @@ pub(super) async fn announcements(staff: &Staff) -> Vec<Announcement> {
     let (drafts, charters) = tokio::join!(Drafts::load(staff), staff.client.verified_charters());
     let open = drafts.summaries.iter().map(|it| Announcement {
         tone: it.stage.tone(),
-        text: msg!(ui_draft_announcement, title = it.title, stage = it.stage.title()),
+        text: msg!(
+            ui_draft_announcement,
+            title = it.title,
+            stage = it.stage.title()
+        ),
     });
-    let pending = charters.iter().flat_map(|it| it.pending(staff.source.as_of));
-    let pending = pending.map(|it| Announcement { tone: "", text: pending_title(staff, it) });
-    let problem = drafts.problem.or_else(|| drafts::failure_notice(charters.as_ref().err()?));
+    let pending = charters
+        .iter()
+        .flat_map(|it| it.pending(staff.source.as_of));
+    let pending = pending.map(|it| Announcement {
+        tone: "",
+        text: pending_title(staff, it),
+    });
+    let problem = drafts
+        .problem
+        .or_else(|| drafts::failure_notice(charters.as_ref().err()?));
     let warnings = drafts.overtaken.into_iter().chain(problem);
-    open.chain(pending).chain(warnings.map(|text| Announcement { tone: "warning", text })).collect()
+    open.chain(pending)
+        .chain(warnings.map(|text| Announcement {
+            tone: "warning",
+            text,
+        }))
+        .collect()
 }
 
 fn pending_title(staff: &Staff, charter: &Charter) -> Message {
-    let date = charter.effective_from.map(|at| staff.locale.time(at)).unwrap_or_default();
+    let date = charter
+        .effective_from
+        .map(|at| staff.locale.time(at))
+        .unwrap_or_default();
     msg!(ui_policy_pending, version = charter.version, date)
 }
 
@@ -91,7 +116,10 @@ async fn page(staff: Staff) -> Page {
         let changes = table::changes(&tables(previous), &tables(charter));
         pending.push((
             pending_title(&staff, charter),
-            Changes { changes, headings: [msg!(ui_policy_before), msg!(ui_policy_then)] },
+            Changes {
+                changes,
+                headings: [msg!(ui_policy_before), msg!(ui_policy_then)],
+            },
         ));
         previous = charter;
     }

@@ -75,9 +75,17 @@ impl Moves {
             headings: [msg!(ui_moves_without), msg!(ui_moves_with)],
             rows: population.rows(moves),
         }];
-        tables.extend(exceptions.into_iter().map(|(why, moves)| why.table(population.rows(moves))));
+        tables.extend(
+            exceptions
+                .into_iter()
+                .map(|(why, moves)| why.table(population.rows(moves))),
+        );
         tables.retain(|table| !table.rows.is_empty());
-        Self { title, totals, tables }
+        Self {
+            title,
+            totals,
+            tables,
+        }
     }
 
     pub(super) fn affects_anyone(&self) -> bool {
@@ -90,36 +98,62 @@ impl Population<'_> {
         moves.sort_by_key(|it| Reverse((it.to > it.from, it.count)));
         moves
             .into_iter()
-            .map(|change| MoveRow { examples: self.examples(&change), change })
+            .map(|change| MoveRow {
+                examples: self.examples(&change),
+                change,
+            })
             .collect()
     }
 
     fn examples(self, change: &MoveView) -> Vec<Example> {
-        let Self::Customers(staff) = self else { return Vec::new() };
-        change.examples.iter().take(MAX_EXAMPLES).map(|it| Example::new(staff, it)).collect()
+        let Self::Customers(staff) = self else {
+            return Vec::new();
+        };
+        change
+            .examples
+            .iter()
+            .take(MAX_EXAMPLES)
+            .map(|it| Example::new(staff, it))
+            .collect()
     }
 }
 
 impl Exception {
     fn table(self, rows: Vec<MoveRow>) -> MoveTable {
         let (class, caption) = match self {
-            Self::Braked => ("braked", (msg!(ui_moves_braked), msg!(ui_moves_braked_hint))),
-            Self::Unconfirmed => {
-                ("unconfirmed", (msg!(ui_moves_unconfirmed), msg!(ui_moves_unconfirmed_hint)))
-            }
+            Self::Braked => (
+                "braked",
+                (msg!(ui_moves_braked), msg!(ui_moves_braked_hint)),
+            ),
+            Self::Unconfirmed => (
+                "unconfirmed",
+                (msg!(ui_moves_unconfirmed), msg!(ui_moves_unconfirmed_hint)),
+            ),
             Self::Kept => ("kept", (msg!(ui_moves_kept), msg!(ui_moves_kept_hint))),
         };
         let headings = [msg!(ui_moves_stays_at), msg!(ui_moves_instead_of)];
-        MoveTable { class, caption: Some(caption), headings, rows }
+        MoveTable {
+            class,
+            caption: Some(caption),
+            headings,
+            rows,
+        }
     }
 }
 
 impl Example {
     fn new(staff: &Staff, reference: &str) -> Self {
-        let (borrower, purpose) =
-            (Borrower::customer(reference).into(), msg!(ui_purpose, purpose = "COMPLIANCE"));
+        let (borrower, purpose) = (
+            Borrower::customer(reference).into(),
+            msg!(ui_purpose, purpose = "COMPLIANCE"),
+        );
         let subject = Subject::listed(staff, borrower, &[reference.to_owned()], &purpose);
-        let path = staff.may(Section::Borrower.roles()).then(|| subject.remember(staff));
-        Self { reference: masked(reference), path }
+        let path = staff
+            .may(Section::Borrower.roles())
+            .then(|| subject.remember(staff));
+        Self {
+            reference: masked(reference),
+            path,
+        }
     }
 }

@@ -64,7 +64,11 @@ pub(super) async fn form(staff: Staff) -> Page {
     staff.require(ROLES)?;
     let charters = staff.client.verified_charters().await?;
     let text = policy_text(charters.at(staff.source.as_of));
-    let page = PreviewPage { text, mistake: None, outcome: None };
+    let page = PreviewPage {
+        text,
+        mistake: None,
+        outcome: None,
+    };
     Ok(staff.page(Section::Policy, &msg!(ui_policy_preview_title), &page))
 }
 
@@ -91,15 +95,28 @@ pub(super) async fn evaluate(staff: Staff, uri: Uri, form: Multipart) -> Page {
         }
     };
     let (status, page) = match outcome {
-        Ok(outcome) => {
-            (StatusCode::OK, PreviewPage { text, mistake: None, outcome: Some(outcome) })
-        }
+        Ok(outcome) => (
+            StatusCode::OK,
+            PreviewPage {
+                text,
+                mistake: None,
+                outcome: Some(outcome),
+            },
+        ),
         Err(mistake) => (
             StatusCode::UNPROCESSABLE_ENTITY,
-            PreviewPage { text, mistake: Some(mistake), outcome: None },
+            PreviewPage {
+                text,
+                mistake: Some(mistake),
+                outcome: None,
+            },
         ),
     };
-    Ok((status, staff.page(Section::Policy, &msg!(ui_policy_preview_title), &page)).into_response())
+    Ok((
+        status,
+        staff.page(Section::Policy, &msg!(ui_policy_preview_title), &page),
+    )
+        .into_response())
 }
 
 /// The text, and the file if one was chosen.
@@ -120,11 +137,17 @@ async fn fields(mut form: Multipart) -> Result<(String, Option<Vec<u8>>), Multip
 /// The charter's policy as a file of its own, with its comments.
 pub(super) fn policy_text(charter: &Charter) -> String {
     let mut document: DocumentMut = charter.text.parse().expect("a parsed charter is TOML");
-    let policy = document.remove("policy").map(Item::into_table).and_then(Result::ok);
+    let policy = document
+        .remove("policy")
+        .map(Item::into_table)
+        .and_then(Result::ok);
     let mut policy = policy.expect("a parsed charter has a policy table");
     policy.set_dotted(false);
     policy.decor_mut().clear();
-    DocumentMut::from(policy).to_string().trim_start().to_owned()
+    DocumentMut::from(policy)
+        .to_string()
+        .trim_start()
+        .to_owned()
 }
 
 pub(super) fn parse(text: &str) -> Result<Policy, Mistake> {
@@ -139,8 +162,9 @@ pub(super) fn parse(text: &str) -> Result<Policy, Mistake> {
         return Ok(policy);
     }
     // The node refuses this too, but without the line.
-    let found =
-        parse_toml("policy", text, |table| Err::<(), _>(table.require("groups")?.key_error("")));
+    let found = parse_toml("policy", text, |table| {
+        Err::<(), _>(table.require("groups")?.key_error(""))
+    });
     let mistake = Mistake::at(text, found.expect_err("the closure always fails"));
     Err(Mistake {
         title: msg!(ui_policy_error_groups, line = mistake.line),
@@ -164,8 +188,20 @@ impl Outcome {
             client.policy_effect(text.to_owned(), |_| ())
         )
         .map_err(|error| problem::describe(&error))?;
-        let PolicyEffectView { preview, borrowers_kept, customers_kept, caveats, .. } = effect;
-        let PolicyPreviewView { at, subjects, borrowers, customers, readiness } = preview;
+        let PolicyEffectView {
+            preview,
+            borrowers_kept,
+            customers_kept,
+            caveats,
+            ..
+        } = effect;
+        let PolicyPreviewView {
+            at,
+            subjects,
+            borrowers,
+            customers,
+            readiness,
+        } = preview;
         let at = at.unwrap_or(staff.source.as_of);
         let current = charters.at(at);
         let changes = table::changes(
@@ -196,7 +232,10 @@ impl Outcome {
                     [(Exception::Kept, customers_kept)],
                 ),
             ],
-            changes: Changes { changes, headings: [msg!(ui_policy_now), msg!(ui_policy_proposed)] },
+            changes: Changes {
+                changes,
+                headings: [msg!(ui_policy_now), msg!(ui_policy_proposed)],
+            },
             warnings,
         })
     }
@@ -205,8 +244,9 @@ impl Outcome {
 impl Mistake {
     fn at(text: &str, error: FileError) -> Self {
         let line = error.line;
-        let near =
-            (1..).zip(text.lines()).filter(|(number, _)| line.abs_diff(*number) <= CONTEXT_LINES);
+        let near = (1..)
+            .zip(text.lines())
+            .filter(|(number, _)| line.abs_diff(*number) <= CONTEXT_LINES);
         let excerpt =
             near.map(|(number, text)| (number, text.chars().take(MAX_LINE_CHARS).collect()));
         Self {
@@ -220,6 +260,11 @@ impl Mistake {
 
 impl From<Message> for Mistake {
     fn from(title: Message) -> Self {
-        Self { title, detail: None, line: 0, excerpt: Vec::new() }
+        Self {
+            title,
+            detail: None,
+            line: 0,
+            excerpt: Vec::new(),
+        }
     }
 }

@@ -42,28 +42,48 @@ pub(super) struct Change {
 impl Table {
     pub(super) fn facts(id: &'static str, title: Message, notes: Vec<Row>) -> Self {
         let heading = title.clone();
-        Self { id, title, point_columns: 0, heading, columns: Vec::new(), rows: Vec::new(), notes }
+        Self {
+            id,
+            title,
+            point_columns: 0,
+            heading,
+            columns: Vec::new(),
+            rows: Vec::new(),
+            notes,
+        }
     }
 
     /// Each cell with the words that identify it among all tables.
     fn cells(&self) -> impl Iterator<Item = (Message, &[Message])> {
         let rows = self.rows.iter().flat_map(|row| {
-            self.columns.iter().zip(&row.cells).enumerate().map(|(index, (column, lines))| {
-                let topic = if index < self.point_columns {
-                    msg!(ui_policy_topic_points, row = row.label, column = *column)
-                } else {
-                    msg!(ui_policy_topic, row = row.label, column = *column)
-                };
-                (topic, lines.as_slice())
-            })
+            self.columns
+                .iter()
+                .zip(&row.cells)
+                .enumerate()
+                .map(|(index, (column, lines))| {
+                    let topic = if index < self.point_columns {
+                        msg!(ui_policy_topic_points, row = row.label, column = *column)
+                    } else {
+                        msg!(ui_policy_topic, row = row.label, column = *column)
+                    };
+                    (topic, lines.as_slice())
+                })
         });
-        rows.chain(self.notes.iter().map(|note| (note.label.clone(), note.lines())))
+        rows.chain(
+            self.notes
+                .iter()
+                .map(|note| (note.label.clone(), note.lines())),
+        )
     }
 }
 
 impl Row {
     pub(super) fn fact(label: Message, lines: impl IntoIterator<Item = Message>) -> Self {
-        Self { label, measure: None, cells: vec![lines.into_iter().collect()] }
+        Self {
+            label,
+            measure: None,
+            cells: vec![lines.into_iter().collect()],
+        }
     }
 
     /// The lines of the first cell, which is a note's only one.
@@ -79,10 +99,17 @@ pub(super) fn changes(before: &[Table], after: &[Table]) -> Vec<Change> {
     for (topic, after) in after.iter().flat_map(Table::cells) {
         let place = old.iter().position(|(other, _)| *other == topic);
         let before = place.map(|place| old.remove(place).1).unwrap_or_default();
-        changes.push(Change { topic, before: before.to_vec(), after: after.to_vec() });
+        changes.push(Change {
+            topic,
+            before: before.to_vec(),
+            after: after.to_vec(),
+        });
     }
-    let removed =
-        |(topic, before): (_, &[_])| Change { topic, before: before.to_vec(), after: Vec::new() };
+    let removed = |(topic, before): (_, &[_])| Change {
+        topic,
+        before: before.to_vec(),
+        after: Vec::new(),
+    };
     changes.extend(old.into_iter().map(removed));
     changes.retain(|change| change.before != change.after);
     changes

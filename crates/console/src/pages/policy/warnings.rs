@@ -18,7 +18,9 @@ pub(super) struct Warnings {
 
 impl Warnings {
     pub(super) fn new(warnings: Vec<Warning>) -> Self {
-        Self { lines: warnings.into_iter().map(warning).collect() }
+        Self {
+            lines: warnings.into_iter().map(warning).collect(),
+        }
     }
 
     pub(super) fn with_gaps(mut self, gaps: Vec<ProtectionGap>) -> Self {
@@ -34,7 +36,10 @@ fn gap(gap: ProtectionGap) -> Message {
             msg!(ui_policy_warning_too_few_lenders, lenders, needed)
         }
         ProtectionGap::OneLenderCanFreeze(measure) => {
-            msg!(ui_policy_warning_one_lender, measure = words::measure(measure))
+            msg!(
+                ui_policy_warning_one_lender,
+                measure = words::measure(measure)
+            )
         }
     }
 }
@@ -54,8 +59,15 @@ fn warning(warning: Warning) -> Message {
             msg!(ui_policy_warning_notice, period = duration(delay))
         }
         Warning::ZeroIssuerCap | Warning::NoReasons => msg!(ui_policy_warning_nothing_counts),
-        Warning::WitnessPointsAboveCap { witness_points, issuer_cap } => {
-            msg!(ui_policy_warning_witnesses, needed = witness_points, most = issuer_cap)
+        Warning::WitnessPointsAboveCap {
+            witness_points,
+            issuer_cap,
+        } => {
+            msg!(
+                ui_policy_warning_witnesses,
+                needed = witness_points,
+                most = issuer_cap
+            )
         }
         Warning::NoRules => msg!(ui_policy_warning_no_rules),
         Warning::PeersIgnored => msg!(ui_policy_warning_peers),
@@ -84,8 +96,15 @@ fn of_measure(warning: MeasureWarning) -> Message {
             let why = match why {
                 Unreachable::PeersIgnored => msg!(ui_policy_warning_peers),
                 Unreachable::NoSupportingFlags => msg!(ui_policy_warning_unsupported),
-                Unreachable::NoWitnesses { group_points, witness_points } => {
-                    msg!(ui_policy_warning_witnesses, needed = witness_points, most = group_points)
+                Unreachable::NoWitnesses {
+                    group_points,
+                    witness_points,
+                } => {
+                    msg!(
+                        ui_policy_warning_witnesses,
+                        needed = witness_points,
+                        most = group_points
+                    )
                 }
                 Unreachable::TooManyGroups(count) => msg!(ui_policy_warning_too_many, count),
             };
@@ -93,7 +112,12 @@ fn of_measure(warning: MeasureWarning) -> Message {
         }
         MeasureWarning::SingleGroup { rule } => msg!(ui_policy_warning_single, rule),
         MeasureWarning::Redundant { rule } => msg!(ui_policy_warning_redundant, rule),
-        MeasureWarning::EasierThanMilder { rule, points, milder, milder_points } => {
+        MeasureWarning::EasierThanMilder {
+            rule,
+            points,
+            milder,
+            milder_points,
+        } => {
             msg!(
                 ui_policy_warning_easier,
                 rule,
@@ -110,7 +134,10 @@ fn of_activity(warning: ActivityWarning) -> Message {
         ActivityWarning::ZeroWindow => msg!(ui_policy_warning_no_window),
         ActivityWarning::TooManyLenders(count) => msg!(ui_policy_warning_too_many, count),
         ActivityWarning::AboveCeilings(measure) => {
-            msg!(ui_policy_warning_ceilings, measure = words::measure(measure))
+            msg!(
+                ui_policy_warning_ceilings,
+                measure = words::measure(measure)
+            )
         }
         ActivityWarning::TwoApplications => msg!(ui_policy_warning_two_offers),
         ActivityWarning::Redundant { .. } => msg!(ui_policy_warning_activity_redundant),

@@ -40,26 +40,44 @@ pub(super) fn tables(policy: &Policy, charter: &Charter) -> Vec<Table> {
         activities,
         release_k,
     } = policy;
-    let ceiling =
-        if *skin_in_game { msg!(ui_policy_skin_in_game) } else { msg!(ui_policy_no_skin_in_game) };
+    let ceiling = if *skin_in_game {
+        msg!(ui_policy_skin_in_game)
+    } else {
+        msg!(ui_policy_no_skin_in_game)
+    };
     let adding = vec![
         Row::fact(msg!(ui_policy_formula_label), [msg!(ui_policy_formula)]),
         Row::fact(msg!(ui_policy_cases_label), [cases(policy)]),
-        Row::fact(msg!(ui_policy_cap_label), [msg!(ui_policy_cap, points = issuer_cap)]),
+        Row::fact(
+            msg!(ui_policy_cap_label),
+            [msg!(ui_policy_cap, points = issuer_cap)],
+        ),
         Row::fact(
             msg!(ui_policy_witness_label),
             [msg!(ui_policy_witness, points = witness_points)],
         ),
         Row::fact(msg!(ui_policy_groups_label), affiliates(groups, charter)),
-        Row::fact(msg!(ui_policy_trust_label), weights(*default_trust, trust, charter)),
+        Row::fact(
+            msg!(ui_policy_trust_label),
+            weights(*default_trust, trust, charter),
+        ),
         Row::fact(msg!(ui_policy_skin_label), [ceiling]),
-        Row::fact(msg!(ui_policy_id_types_label), identifiers(id_type_ceilings)),
-        Row::fact(msg!(ui_policy_receipts_label), [receipts(*peer_receipts, peers, charter)]),
+        Row::fact(
+            msg!(ui_policy_id_types_label),
+            identifiers(id_type_ceilings),
+        ),
+        Row::fact(
+            msg!(ui_policy_receipts_label),
+            [receipts(*peer_receipts, peers, charter)],
+        ),
     ];
     let disputes = [
         Row::fact(
             msg!(ui_policy_deadline_label),
-            [msg!(ui_policy_deadline, period = duration(*dispute_deadline))],
+            [msg!(
+                ui_policy_deadline,
+                period = duration(*dispute_deadline)
+            )],
         ),
         Row::fact(
             msg!(ui_policy_rest_label),
@@ -80,7 +98,11 @@ pub(super) fn tables(policy: &Policy, charter: &Charter) -> Vec<Table> {
         reason_table(reasons),
         severity_table(policy),
         Table::facts("points", msg!(ui_policy_points_title), adding),
-        Table::facts("activity", msg!(ui_policy_activity_title), activity_rows(policy, activities)),
+        Table::facts(
+            "activity",
+            msg!(ui_policy_activity_title),
+            activity_rows(policy, activities),
+        ),
         Table::facts("disputes", msg!(ui_policy_disputes_title), disputes),
         Table::facts("limits", msg!(ui_policy_limits_title), limits),
     ]
@@ -94,16 +116,25 @@ fn measure_table(
 ) -> Table {
     let row = |measure: &Measure| {
         // `confirm` is read through `Policy::confirm_of`, which knows that CLOSE always waits.
-        let rules =
-            measures.get(measure).map_or(&[][..], |MeasurePolicy { confirm: _, rules }| rules);
+        let rules = measures
+            .get(measure)
+            .map_or(&[][..], |MeasurePolicy { confirm: _, rules }| rules);
         let mut begins: Vec<Message> = rules.iter().map(entry).collect();
         let mut ends: Vec<Message> = rules.iter().map(|rule| exit(rule, exit_percent)).collect();
-        if policy.activities.iter().any(|rule| rule.measure == *measure) {
+        if policy
+            .activities
+            .iter()
+            .any(|rule| rule.measure == *measure)
+        {
             begins.push(msg!(ui_policy_begins_activity));
             ends.push(msg!(ui_policy_ends_activity));
         }
         let begins = alternatives(begins, |text| msg!(ui_policy_or, text = *text));
-        let begins = if begins.is_empty() { vec![msg!(ui_policy_no_rule)] } else { begins };
+        let begins = if begins.is_empty() {
+            vec![msg!(ui_policy_no_rule)]
+        } else {
+            begins
+        };
         let effect = match policy.confirm_of(*measure) {
             Confirm::Auto => msg!(ui_policy_automatic),
             Confirm::Manual => msg!(ui_policy_manual),
@@ -113,21 +144,36 @@ fn measure_table(
             alternatives(ends, |text| msg!(ui_policy_and, text = *text)),
             vec![effect],
         ];
-        Row { label: words::measure(*measure), measure: Some(*measure), cells }
+        Row {
+            label: words::measure(*measure),
+            measure: Some(*measure),
+            cells,
+        }
     };
     Table {
         id: "measures",
         title: msg!(ui_policy_measures_title),
         point_columns: 0,
         heading: msg!(ui_policy_measure),
-        columns: vec![msg!(ui_policy_begins), msg!(ui_policy_ends), msg!(ui_policy_effect)],
-        rows: Measure::ALL.iter().filter(|it| **it > Measure::None).map(row).collect(),
+        columns: vec![
+            msg!(ui_policy_begins),
+            msg!(ui_policy_ends),
+            msg!(ui_policy_effect),
+        ],
+        rows: Measure::ALL
+            .iter()
+            .filter(|it| **it > Measure::None)
+            .map(row)
+            .collect(),
         notes: vec![
             Row::fact(
                 msg!(ui_policy_notice_label),
                 [msg!(ui_policy_notice, period = duration(notice_delay))],
             ),
-            Row::fact(msg!(ui_policy_exit_label), [msg!(ui_policy_exit, percent = exit_percent)]),
+            Row::fact(
+                msg!(ui_policy_exit_label),
+                [msg!(ui_policy_exit, percent = exit_percent)],
+            ),
         ],
     }
 }
@@ -141,7 +187,11 @@ fn alternatives(mut lines: Vec<Message>, join: impl Fn(&Message) -> Message) -> 
 }
 
 fn entry(rule: &Rule) -> Message {
-    let Rule { points, issuers, peer_permille } = *rule;
+    let Rule {
+        points,
+        issuers,
+        peer_permille,
+    } = *rule;
     let parts = [
         (points > 0).then(|| msg!(ui_policy_needs_points, points)),
         (issuers > 0).then(|| msg!(ui_policy_needs_witnesses, count = issuers)),
@@ -152,9 +202,18 @@ fn entry(rule: &Rule) -> Message {
 }
 
 fn exit(rule: &Rule, exit_percent: u64) -> Message {
-    let Rule { points, issuers, peer_permille } = *rule;
+    let Rule {
+        points,
+        issuers,
+        peer_permille,
+    } = *rule;
     let parts = [
-        (points > 0).then(|| msg!(ui_policy_below_points, points = rule.exit_points(exit_percent))),
+        (points > 0).then(|| {
+            msg!(
+                ui_policy_below_points,
+                points = rule.exit_points(exit_percent)
+            )
+        }),
         (issuers > 0).then(|| msg!(ui_policy_below_witnesses, count = issuers)),
         (peer_permille > 0).then(|| msg!(ui_policy_below_peers, percent = percent(peer_permille))),
     ];
@@ -180,22 +239,36 @@ fn reason_table(reasons: &BTreeMap<Reason, ReasonPolicy>) -> Table {
         let expiry = msg!(ui_policy_expires, period = duration(*max_life));
         let mut most = vec![words::ceiling(ceiling)];
         most.extend((!propagates).then(|| msg!(ui_policy_own_only)));
-        let mut cells: Vec<_> =
-            points.iter().map(|points| vec![Message::verbatim(points.to_string())]).collect();
+        let mut cells: Vec<_> = points
+            .iter()
+            .map(|points| vec![Message::verbatim(points.to_string())])
+            .collect();
         cells.push(decay.iter().map(step).chain([expiry]).collect());
         cells.extend([most, vec![words::ceiling(disputed_ceiling.min(ceiling))]]);
-        Row { label: words::reason(*reason), measure: None, cells }
+        Row {
+            label: words::reason(*reason),
+            measure: None,
+            cells,
+        }
     };
     let undefined = Reason::ALL.iter().filter(|it| !reasons.contains_key(it));
     let undefined = items(undefined.map(|it| words::reason(*it)));
     let undefined = undefined.map(|reasons| msg!(ui_policy_undefined, reasons));
-    let more = [msg!(ui_policy_decay), msg!(ui_policy_ceiling), msg!(ui_policy_disputed_ceiling)];
+    let more = [
+        msg!(ui_policy_decay),
+        msg!(ui_policy_ceiling),
+        msg!(ui_policy_disputed_ceiling),
+    ];
     Table {
         id: "reasons",
         title: msg!(ui_policy_reasons_title),
         point_columns: Severity::ALL.len(),
         heading: msg!(ui_policy_reason),
-        columns: Severity::ALL.iter().map(|it| words::severity(*it)).chain(more).collect(),
+        columns: Severity::ALL
+            .iter()
+            .map(|it| words::severity(*it))
+            .chain(more)
+            .collect(),
         rows: reasons.iter().map(row).collect(),
         notes: undefined
             .into_iter()
@@ -210,7 +283,11 @@ fn severity_table(policy: &Policy) -> Table {
         (first, None) => vec![msg!(ui_policy_days_from, first)],
     };
     let cells = Severity::ALL.iter().map(days).collect();
-    let mut rows = vec![Row { label: msg!(ui_policy_days_label), measure: None, cells }];
+    let mut rows = vec![Row {
+        label: msg!(ui_policy_days_label),
+        measure: None,
+        cells,
+    }];
     for (reason, ReasonPolicy { criteria, .. }) in &policy.reasons {
         let cell = |severity: &Severity| {
             criteria
@@ -221,7 +298,11 @@ fn severity_table(policy: &Policy) -> Table {
         };
         let cells = Severity::ALL.iter().map(cell).collect();
         if !criteria.is_empty() {
-            rows.push(Row { label: words::reason(*reason), measure: None, cells });
+            rows.push(Row {
+                label: words::reason(*reason),
+                measure: None,
+                cells,
+            });
         }
     }
     Table {
@@ -229,25 +310,39 @@ fn severity_table(policy: &Policy) -> Table {
         title: msg!(ui_policy_severities_title),
         point_columns: 0,
         heading: msg!(ui_policy_reason),
-        columns: Severity::ALL.iter().map(|it| words::severity(*it)).collect(),
+        columns: Severity::ALL
+            .iter()
+            .map(|it| words::severity(*it))
+            .collect(),
         rows,
         notes: Vec::new(),
     }
 }
 
 fn cases(policy: &Policy) -> Message {
-    if policy.has_cases() { msg!(ui_policy_cases) } else { msg!(ui_policy_no_cases) }
+    if policy.has_cases() {
+        msg!(ui_policy_cases)
+    } else {
+        msg!(ui_policy_no_cases)
+    }
 }
 
 fn name(member: MemberId, charter: &Charter) -> Message {
-    let named = charter.members.get(&member).map(|it| it.name.clone()).filter(|it| !it.is_empty());
+    let named = charter
+        .members
+        .get(&member)
+        .map(|it| it.name.clone())
+        .filter(|it| !it.is_empty());
     Message::verbatim(named.unwrap_or_else(|| member.to_string()))
 }
 
 fn affiliates(groups: &[BTreeSet<MemberId>], charter: &Charter) -> Vec<Message> {
     let shared = groups.iter().filter(|group| group.len() > 1);
     let names = shared.filter_map(|group| items(group.iter().map(|it| name(*it, charter))));
-    or_else(names.map(|members| msg!(ui_policy_group, members)), msg!(ui_policy_no_groups))
+    or_else(
+        names.map(|members| msg!(ui_policy_group, members)),
+        msg!(ui_policy_no_groups),
+    )
 }
 
 fn weights(default: u64, trust: &BTreeMap<MemberId, u64>, charter: &Charter) -> Vec<Message> {
@@ -264,8 +359,15 @@ fn weights(default: u64, trust: &BTreeMap<MemberId, u64>, charter: &Charter) -> 
 
 /// A consortium's own text is shown as it is. That of the sample policy is translated.
 fn criterion(reason: Reason, severity: Severity, text: &str) -> Message {
-    let sample = msg!(ui_policy_sample_criterion, key = format!("{reason}_{severity}"));
-    if sample.text(Language::English) == text { sample } else { Message::verbatim(text) }
+    let sample = msg!(
+        ui_policy_sample_criterion,
+        key = format!("{reason}_{severity}")
+    );
+    if sample.text(Language::English) == text {
+        sample
+    } else {
+        Message::verbatim(text)
+    }
 }
 
 fn identifiers(ceilings: &BTreeMap<IdType, Measure>) -> Vec<Message> {
@@ -293,7 +395,12 @@ fn receipts(receipts: PeerReceipts, peers: &BTreeSet<MemberId>, charter: &Charte
 
 fn activity_rows(policy: &Policy, rules: &[ActivityRule]) -> Vec<Row> {
     let lines = |wanted| {
-        let line = |&ActivityRule { kind, within, lenders, measure }| {
+        let line = |&ActivityRule {
+                        kind,
+                        within,
+                        lenders,
+                        measure,
+                    }| {
             let (period, measure) = (duration(within), words::measure(measure));
             (kind == wanted).then(|| match kind {
                 ActivityKind::Applied => msg!(ui_policy_applied, lenders, period, measure),
@@ -329,7 +436,16 @@ fn dispute_scope(policy: &Policy) -> [Message; 2] {
     ]
 }
 
-fn cure((kind, CurePolicy { reasons, scope, percent }): (&CureKind, &CurePolicy)) -> Row {
+fn cure(
+    (
+        kind,
+        CurePolicy {
+            reasons,
+            scope,
+            percent,
+        },
+    ): (&CureKind, &CurePolicy),
+) -> Row {
     let line = items(reasons.iter().map(|it| words::reason(*it))).map(|reasons| match scope {
         CureScope::Own if *percent == 0 => msg!(ui_policy_cure_ends_own, reasons),
         CureScope::Any if *percent == 0 => msg!(ui_policy_cure_ends_any, reasons),
@@ -340,10 +456,22 @@ fn cure((kind, CurePolicy { reasons, scope, percent }): (&CureKind, &CurePolicy)
 }
 
 fn limit_rows(limits: Limits) -> Vec<Row> {
-    let Limits { max_clock_skew, min_keep, retention, statements_a_day, disputes_a_day } = limits;
+    let Limits {
+        max_clock_skew,
+        min_keep,
+        retention,
+        statements_a_day,
+        disputes_a_day,
+    } = limits;
     let daily = [
-        msg!(ui_policy_daily_statements, count = words::number(statements_a_day)),
-        msg!(ui_policy_daily_disputes, count = words::number(disputes_a_day)),
+        msg!(
+            ui_policy_daily_statements,
+            count = words::number(statements_a_day)
+        ),
+        msg!(
+            ui_policy_daily_disputes,
+            count = words::number(disputes_a_day)
+        ),
     ];
     let kept = [
         msg!(ui_policy_retention, period = duration(retention)),

@@ -41,8 +41,17 @@ pub(super) async fn index(staff: Staff) -> Page {
     staff.require(&[Role::Audit])?;
     let criteria = BadLoanCriteria::DEFAULT;
     let (window_days, bad_days) = (criteria.window_days.into(), criteria.bad_days.into());
-    let form = ResultsForm { window_days, bad_days, ..ResultsForm::default() };
-    Ok(ResultsPage { form, problem: None, report: None }.respond(staff))
+    let form = ResultsForm {
+        window_days,
+        bad_days,
+        ..ResultsForm::default()
+    };
+    Ok(ResultsPage {
+        form,
+        problem: None,
+        report: None,
+    }
+    .respond(staff))
 }
 
 pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Page {
@@ -50,15 +59,28 @@ pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Pag
     match fetched {
         Ok(results) => {
             let language = staff.locale.language;
-            let report = Some((results.summary_html(language), results.details_html(language)));
-            Ok(ResultsPage { form, problem: None, report }.respond(staff))
+            let report = Some((
+                results.summary_html(language),
+                results.details_html(language),
+            ));
+            Ok(ResultsPage {
+                form,
+                problem: None,
+                report,
+            }
+            .respond(staff))
         }
         Err(Failure::Page(problem)) => Err(problem),
         Err(Failure::Form(problem)) => {
             // The reason may have been refused for an identifier in it.
             form.why = interlock_tables::mask_identifiers(&form.why);
             let problem = Some(form_problem(problem));
-            let page = ResultsPage { form, problem, report: None }.respond(staff);
+            let page = ResultsPage {
+                form,
+                problem,
+                report: None,
+            }
+            .respond(staff);
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
         }
     }

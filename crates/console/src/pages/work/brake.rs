@@ -44,12 +44,22 @@ pub(super) async fn show(staff: Staff) -> Page {
         return Ok(staff.redirect(PATH, Tone::Warning, msg!(ui_waiting_closed)));
     }
     let effect = |let_through| {
-        let answer_brake = Some(v1::AnswerBrakeRequest { let_through, ..Default::default() });
-        let action = v1::PreviewActionRequest { answer_brake, ..Default::default() };
+        let answer_brake = Some(v1::AnswerBrakeRequest {
+            let_through,
+            ..Default::default()
+        });
+        let action = v1::PreviewActionRequest {
+            answer_brake,
+            ..Default::default()
+        };
         EffectSummary::preview(&staff.client, action)
     };
     let (enforced, refused) = tokio::join!(effect(true), effect(false));
-    let page = BrakePage { count, choices: [("YES", enforced), ("NO", refused)], key: secret() };
+    let page = BrakePage {
+        count,
+        choices: [("YES", enforced), ("NO", refused)],
+        key: secret(),
+    };
     Ok(staff.page(Section::Work, &msg!(ui_brake, count), &page))
 }
 
@@ -76,8 +86,11 @@ pub(super) async fn answer(
     if staff.client.call(&v1::GetOverviewRequest {}).await?.braked != answer.count {
         return back(Tone::Warning, msg!(ui_brake_changed));
     }
-    let request =
-        v1::AnswerBrakeRequest { let_through, idempotency_key: answer.key, ..Default::default() };
+    let request = v1::AnswerBrakeRequest {
+        let_through,
+        idempotency_key: answer.key,
+        ..Default::default()
+    };
     let (tone, notice) = Request::Brake(request).send(&staff, &why).await?;
     back(tone, notice)
 }
@@ -85,5 +98,8 @@ pub(super) async fn answer(
 /// Whether a refusal of all these measures already waits for a second person.
 async fn refusal_waits(staff: &Staff) -> Result<bool, Problem> {
     let requests = pending_requests(staff, v1::ListApprovalsRequest::default()).await?;
-    Ok(requests.iter().filter_map(|it| it.change.as_ref()).any(|it| it.act == "BRAKE_KEPT_BACK"))
+    Ok(requests
+        .iter()
+        .filter_map(|it| it.change.as_ref())
+        .any(|it| it.act == "BRAKE_KEPT_BACK"))
 }

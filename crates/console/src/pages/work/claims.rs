@@ -35,6 +35,8 @@ impl Claims {
         let mut claims = lock(&self.0);
         claims.retain(|_, (_, since)| since.elapsed() < CLAIM_PERIOD);
         let mut others = claims.iter().filter(|(name, _)| **name != staff.token.name);
-        others.find(|(_, (claimed, _))| claimed == task).map(|(name, _)| name.clone())
+        others
+            .find(|(_, (claimed, _))| claimed == task)
+            .map(|(name, _)| name.clone())
     }
 }

@@ -34,17 +34,25 @@ pub(super) struct ItemEffect {
 impl ItemEffect {
     /// The effect when the list was read. It takes a call only if the node did not list it.
     pub(super) async fn listed(staff: &Staff, item: &WorkItem) -> Self {
-        let Some(effect) = &item.listed_effect else { return Self::current(staff, item).await };
+        let Some(effect) = &item.listed_effect else {
+            return Self::current(staff, item).await;
+        };
         let summary = Some(EffectSummary::new(effect.clone()));
-        Self { caption: msg!(ui_change_effect), summary, routine: routine(item, effect.clone()) }
+        Self {
+            caption: msg!(ui_change_effect),
+            summary,
+            routine: routine(item, effect.clone()),
+        }
     }
 
     pub(super) async fn current(staff: &Staff, item: &WorkItem) -> Self {
         let (caption, summary, current) = match &item.effect_source {
             EffectSource::Note(note) => (note.clone(), None, Some(v1::EffectSummary::default())),
-            EffectSource::Requested(effect) => {
-                (msg!(ui_work_effect_requested), Some(EffectSummary::new(effect.clone())), None)
-            }
+            EffectSource::Requested(effect) => (
+                msg!(ui_work_effect_requested),
+                Some(EffectSummary::new(effect.clone())),
+                None,
+            ),
             EffectSource::Preview(action) => {
                 let request = v1::PreviewActionRequest {
                     action: Some(Action::clone(action)),
@@ -65,7 +73,11 @@ impl ItemEffect {
                 }
             }
         };
-        Self { caption, summary, routine: current.and_then(|it| routine(item, it)) }
+        Self {
+            caption,
+            summary,
+            routine: current.and_then(|it| routine(item, it)),
+        }
     }
 }
 
@@ -77,7 +89,10 @@ fn routine(item: &WorkItem, effect: v1::EffectSummary) -> Option<ApprovedEffect>
 pub(super) fn is_mild(effect: &EffectView) -> bool {
     !(effect.partial || effect.measures_hidden || effect.no_effect)
         && effect.warnings.is_empty()
-        && effect.measures.iter().all(|it| it.from.max(it.to) < Measure::Freeze)
+        && effect
+            .measures
+            .iter()
+            .all(|it| it.from.max(it.to) < Measure::Freeze)
 }
 
 #[cfg(test)]
@@ -94,9 +109,18 @@ mod tests {
             parse("NONE:REVIEW=1,LOCK:NONE=1"),
             parse("NONE:UNKNOWN_99=1"),
             parse("none,partial"),
-            v1::EffectSummary { no_effect: true, ..parse("none") },
-            v1::EffectSummary { measures_hidden: true, ..parse("none") },
-            v1::EffectSummary { warnings: vec![v1::EffectWarning::default()], ..parse("none") },
+            v1::EffectSummary {
+                no_effect: true,
+                ..parse("none")
+            },
+            v1::EffectSummary {
+                measures_hidden: true,
+                ..parse("none")
+            },
+            v1::EffectSummary {
+                warnings: vec![v1::EffectWarning::default()],
+                ..parse("none")
+            },
         ] {
             assert!(!is_mild(&effect.clone().into()), "{effect:?}");
         }

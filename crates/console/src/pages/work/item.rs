@@ -18,8 +18,13 @@ use crate::pages::untold::{ResultGroup, Untold};
 use crate::staff::Staff;
 
 /// The requests that can be routine, if their effect is mild.
-const ROUTINE_ACTS: [&str; 5] =
-    ["LOAN_REPORTED", "FLAG_RAISED", "CURE", "RECEIPT", "CUSTOMER_REGISTERED"];
+const ROUTINE_ACTS: [&str; 5] = [
+    "LOAN_REPORTED",
+    "FLAG_RAISED",
+    "CURE",
+    "RECEIPT",
+    "CUSTOMER_REGISTERED",
+];
 
 pub(crate) struct WorkItem {
     pub kind: Kind,
@@ -75,15 +80,25 @@ pub(super) enum Expiry {
 
 impl WorkItem {
     pub(super) fn review(staff: &Staff, item: &v1::QueueItem) -> Self {
-        let customers: Vec<_> = item.customers.iter().map(|it| it.reference.clone()).collect();
+        let customers: Vec<_> = item
+            .customers
+            .iter()
+            .map(|it| it.reference.clone())
+            .collect();
         let subject = Subject::of_tag(staff, &item.subject, &customers, &msg!(ui_purpose_review));
-        let reasons: BTreeSet<_> =
-            item.flags.iter().map(|it| Term::<Reason>::from_wire(it.reason)).collect();
+        let reasons: BTreeSet<_> = item
+            .flags
+            .iter()
+            .map(|it| Term::<Reason>::from_wire(it.reason))
+            .collect();
         let reasons = reasons.iter().map(|reason| msg!(report_reason, reason));
         let what = Message::list(reasons, msg!(separator_semicolon))
             .unwrap_or_else(|| msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"));
-        let lenders: BTreeSet<_> =
-            item.flags.iter().map(|it| staff.member_name(&it.issuer)).collect();
+        let lenders: BTreeSet<_> = item
+            .flags
+            .iter()
+            .map(|it| staff.member_name(&it.issuer))
+            .collect();
         let confirm = Action::Confirm(v1::ConfirmRequest {
             subject: item.subject.clone(),
             measure: item.measure,
@@ -91,7 +106,11 @@ impl WorkItem {
             ..Default::default()
         });
         let review = Self {
-            state: if item.braked { ItemState::Braked } else { ItemState::Open },
+            state: if item.braked {
+                ItemState::Braked
+            } else {
+                ItemState::Open
+            },
             measure: Some(Term::from_wire(item.measure)),
             details: lenders.into_iter().map(Message::verbatim).collect(),
             since: time(item.since),
@@ -103,8 +122,12 @@ impl WorkItem {
     }
 
     pub(super) fn dispute(staff: &Staff, open: &v1::OpenDispute) -> Self {
-        let subject =
-            Subject::of_tag(staff, &open.subject, &open.customers, &msg!(ui_purpose_dispute));
+        let subject = Subject::of_tag(
+            staff,
+            &open.subject,
+            &open.customers,
+            &msg!(ui_purpose_dispute),
+        );
         let view = DisputeView::from(open.clone());
         let details = [
             (!view.own).then(|| Message::verbatim(staff.member_name(&view.issuer))),
@@ -127,14 +150,22 @@ impl WorkItem {
             },
             details: details.into_iter().flatten().collect(),
             since: view.since,
-            deadline: view.deadline.filter(|_| !view.moot).map(|at| (at, Expiry::RecordLapses)),
+            deadline: view
+                .deadline
+                .filter(|_| !view.moot)
+                .map(|at| (at, Expiry::RecordLapses)),
             effect_source: if may_answer {
                 EffectSource::Preview(Box::new(uphold))
             } else {
                 EffectSource::Note(msg!(ui_work_effect_for_respondent))
             },
             task: may_answer.then(|| Task::Answer(view.flag.clone())),
-            ..Self::new(Kind::Disputes, Some(subject), &open.customers, action::disputed(&view))
+            ..Self::new(
+                Kind::Disputes,
+                Some(subject),
+                &open.customers,
+                action::disputed(&view),
+            )
         };
         dispute.answered_by(open.pending_answer)
     }
@@ -148,10 +179,17 @@ impl WorkItem {
             Expiry::RequestExpires
         };
         let is_report = change.is_some_and(|it| ROUTINE_ACTS.contains(&it.act.as_str()));
-        let effect = approval.effect.as_ref().or(approval.requested_effect.as_ref());
+        let effect = approval
+            .effect
+            .as_ref()
+            .or(approval.requested_effect.as_ref());
         let expires_at = time(approval.expires_at);
         let mut item = Self {
-            state: if approval.own { ItemState::Requested } else { ItemState::Open },
+            state: if approval.own {
+                ItemState::Requested
+            } else {
+                ItemState::Open
+            },
             deadline: match lapse {
                 Some(at) if Some(at) <= expires_at => Some((at, Expiry::RecordLapses)),
                 _ => expires_at.map(|at| (at, expiry)),
@@ -165,7 +203,10 @@ impl WorkItem {
         };
         // Counting the effect of an import or a recall can take seconds, so only its own page does.
         if item.task.is_some() && item.subject.is_some() {
-            let approve = Action::Approve(v1::ApproveRequest { id, ..Default::default() });
+            let approve = Action::Approve(v1::ApproveRequest {
+                id,
+                ..Default::default()
+            });
             item.effect_source = EffectSource::Preview(Box::new(approve));
             item.may_be_routine = !approval.own && is_report;
         }
@@ -186,7 +227,8 @@ impl WorkItem {
         item.details.pop();
         // The audit log names only a request's first borrower, so the request's number is the label.
         if let Some(subject) = &item.subject {
-            item.details.push(msg!(ui_work_includes, subject = subject.label));
+            item.details
+                .push(msg!(ui_work_includes, subject = subject.label));
         }
         if imports
             .iter()
@@ -194,7 +236,8 @@ impl WorkItem {
         {
             item.state = ItemState::ToImport;
         }
-        item.details.extend((decided.why != NO_REASON).then(|| quote(&decided.by, &decided.why)));
+        item.details
+            .extend((decided.why != NO_REASON).then(|| quote(&decided.by, &decided.why)));
         item
     }
 
@@ -203,21 +246,38 @@ impl WorkItem {
         let (borrower, customers) = (by_tag(&measure.subject), &measure.customers);
         let subject = Subject::listed(staff, borrower, customers, &msg!(ui_purpose_remedy));
         let ending = EndingView::from(measure.ending.clone().unwrap_or_default());
-        let date = ending.at.map(|at| staff.locale.date(at)).unwrap_or_default();
+        let date = ending
+            .at
+            .map(|at| staff.locale.date(at))
+            .unwrap_or_default();
         let cause = msg!(explain_end_cause, cause = ending.because);
         Self {
             measure: Some(ending.measure),
             since: ending.at,
             task: Some(Task::Remedy(measure.id)),
-            ..Self::new(Kind::Remedies, Some(subject), customers, msg!(ui_work_ended, date, cause))
+            ..Self::new(
+                Kind::Remedies,
+                Some(subject),
+                customers,
+                msg!(ui_work_ended, date, cause),
+            )
         }
     }
 
     pub(super) fn untold(staff: &Staff, group: &ResultGroup) -> Self {
         let untold = &group.latest;
-        let subject =
-            Subject::of_tag(staff, &untold.subject, &untold.customers, &msg!(ui_purpose_told));
-        let Untold { result, at, details, .. } = Untold::new(staff, group);
+        let subject = Subject::of_tag(
+            staff,
+            &untold.subject,
+            &untold.customers,
+            &msg!(ui_purpose_told),
+        );
+        let Untold {
+            result,
+            at,
+            details,
+            ..
+        } = Untold::new(staff, group);
         Self {
             details,
             since: at,
@@ -255,10 +315,15 @@ impl WorkItem {
 
     fn of_request(staff: &Staff, approval: &v1::Approval) -> Self {
         let (customers, purpose) = (&approval.customers, msg!(ui_purpose_approval));
-        let subject =
-            approval.borrower.clone().map(|it| Subject::listed(staff, it, customers, &purpose));
+        let subject = approval
+            .borrower
+            .clone()
+            .map(|it| Subject::listed(staff, it, customers, &purpose));
         let details = [
-            approval.change.as_ref().and_then(|it| action::change::summary(staff, it)),
+            approval
+                .change
+                .as_ref()
+                .and_then(|it| action::change::summary(staff, it)),
             Some(quote(&approval.requested_by, &approval.why)),
         ];
         let mut parts = approval.change.iter().flat_map(|it| &it.items);
@@ -271,7 +336,12 @@ impl WorkItem {
                 EffectSource::Requested,
             ),
             request: approval.id,
-            ..Self::new(Kind::Approvals, subject, customers, action::requested(staff, approval))
+            ..Self::new(
+                Kind::Approvals,
+                subject,
+                customers,
+                action::requested(staff, approval),
+            )
         }
     }
 
@@ -281,7 +351,12 @@ impl WorkItem {
             return self;
         }
         let effect_source = EffectSource::Note(msg!(ui_work_effect_of_request, id));
-        Self { state: ItemState::Answered, effect_source, task: None, ..self }
+        Self {
+            state: ItemState::Answered,
+            effect_source,
+            task: None,
+            ..self
+        }
     }
 
     pub(crate) const fn stage(&self) -> Stage {
@@ -296,7 +371,10 @@ impl WorkItem {
     }
 
     pub(crate) const fn is_own_request(&self) -> bool {
-        matches!(self.state, ItemState::Requested | ItemState::ToImport | ItemState::Decided(_))
+        matches!(
+            self.state,
+            ItemState::Requested | ItemState::ToImport | ItemState::Decided(_)
+        )
     }
 
     pub(super) fn is_declined(&self) -> bool {
@@ -311,14 +389,19 @@ impl WorkItem {
 
     pub(super) fn label(&self) -> Message {
         let request = || msg!(ui_work_request, id = self.request);
-        let subject =
-            self.subject.as_ref().filter(|_| !matches!(self.state, ItemState::Decided(_)));
+        let subject = self
+            .subject
+            .as_ref()
+            .filter(|_| !matches!(self.state, ItemState::Decided(_)));
         subject.map_or_else(request, |it| it.label.clone())
     }
 
     /// The task's form, or else the Borrower page.
     pub(super) fn path(&self, staff: &Staff, position: &Position) -> Option<String> {
-        let (page, query) = (self.subject.clone().map(|it| it.remember(staff)), position.query());
+        let (page, query) = (
+            self.subject.clone().map(|it| it.remember(staff)),
+            position.query(),
+        );
         match (&self.task, page) {
             _ if matches!(self.state, ItemState::ToImport) => {
                 Some(Section::Import.path().to_owned())
@@ -331,5 +414,9 @@ impl WorkItem {
 }
 
 fn quote(by: &str, why: &str) -> Message {
-    if why == NO_REASON { Message::verbatim(by) } else { msg!(ui_approval_detail, by, why) }
+    if why == NO_REASON {
+        Message::verbatim(by)
+    } else {
+        msg!(ui_approval_detail, by, why)
+    }
 }

@@ -55,7 +55,13 @@ impl WorkList {
         keep: &(dyn Fn(&WorkItem) -> bool + Sync),
     ) -> Result<Self, Problem> {
         let (measure, reason) = (position.only.parse().ok(), position.only.parse().ok());
-        let reader = ListReader { staff, position, measure, reason, is_ranked: wanted > 0 };
+        let reader = ListReader {
+            staff,
+            position,
+            measure,
+            reason,
+            is_ranked: wanted > 0,
+        };
         if !position.only.is_empty() && reader.measure.is_none() && reader.reason.is_none() {
             return Err(Problem::NotFound);
         }
@@ -64,22 +70,29 @@ impl WorkList {
         // A result that is still to be told also shows how its request ended.
         let untold = list.items.iter().filter(|it| it.kind == Kind::Tell);
         let untold: BTreeSet<u64> = untold.map(|it| it.request).collect();
-        list.items.retain(|it| !(it.is_own_request() && untold.contains(&it.request)));
+        list.items
+            .retain(|it| !(it.is_own_request() && untold.contains(&it.request)));
 
         let now = staff.source.as_of;
         let ahead = |items: &[WorkItem]| {
-            items.iter().filter(|it| it.rank(now).0 <= Urgency::Review).count()
+            items
+                .iter()
+                .filter(|it| it.rank(now).0 <= Urgency::Review)
+                .count()
         };
         let (mut reads, mut pages) = (0, staff.client.pages(reader.queue_request(wanted)));
         while reader.needs_reviews() && ahead(&list.items) < wanted {
-            let Some(page) = pages.next().await? else { break };
+            let Some(page) = pages.next().await? else {
+                break;
+            };
             reads += 1;
             if reads > MAX_READS {
                 list.incomplete.push(Kind::Reviews);
                 break;
             }
             let queued = page.items.iter().map(|it| WorkItem::review(staff, it));
-            list.items.extend(queued.filter(|it| reader.matches(it) && keep(it)));
+            list.items
+                .extend(queued.filter(|it| reader.matches(it) && keep(it)));
         }
         list.items.sort_by_key(|it| it.rank(now));
         Ok(list)
@@ -95,17 +108,27 @@ impl ListReader<'_> {
             self.optional(
                 (has_cases && self.lists(Kind::Tell)).then_some(v1::ListUntoldRequest {})
             ),
-            self.optional(self.lists(Kind::Approvals).then_some(v1::ListOwnRequestsRequest {})),
+            self.optional(
+                self.lists(Kind::Approvals)
+                    .then_some(v1::ListOwnRequestsRequest {})
+            ),
             self.all_requests(),
             self.disputes(),
         )?;
         let imports = self.imports(&own.decided).await?;
-        let (requests, disputes, more_disputes) =
-            (all.unwrap_or(own.pending), disputes.disputes, !disputes.next_page.is_empty());
+        let (requests, disputes, more_disputes) = (
+            all.unwrap_or(own.pending),
+            disputes.disputes,
+            !disputes.next_page.is_empty(),
+        );
         let counting = disputes.iter().filter(|it| !it.moot);
-        let lapses: BTreeMap<_, _> =
-            counting.filter_map(|it| Some((it.pending_answer, time(it.deadline)?))).collect();
-        let mut items: Vec<_> = disputes.iter().map(|it| WorkItem::dispute(staff, it)).collect();
+        let lapses: BTreeMap<_, _> = counting
+            .filter_map(|it| Some((it.pending_answer, time(it.deadline)?)))
+            .collect();
+        let mut items: Vec<_> = disputes
+            .iter()
+            .map(|it| WorkItem::dispute(staff, it))
+            .collect();
         let mut per_borrower = BTreeMap::new();
         for tag in requests.iter().flat_map(subjects) {
             *per_borrower.entry(tag).or_insert(0_u32) += 1;
@@ -116,8 +139,17 @@ impl ListReader<'_> {
             item.may_be_routine &= subjects(request).all(|tag| per_borrower[tag] == 1);
             item
         }));
-        items.extend(own.decided.into_iter().map(|it| WorkItem::decided(staff, it, &imports)));
-        items.extend(overview.wrongful.iter().map(|it| WorkItem::remedy(staff, it)));
+        items.extend(
+            own.decided
+                .into_iter()
+                .map(|it| WorkItem::decided(staff, it, &imports)),
+        );
+        items.extend(
+            overview
+                .wrongful
+                .iter()
+                .map(|it| WorkItem::remedy(staff, it)),
+        );
         items.extend(ResultGroup::all(&untold.results).map(|it| WorkItem::untold(staff, &it)));
         let more_remedies =
             overview.counting || overview.wrongful_count > overview.wrongful.len() as u64;
@@ -127,9 +159,18 @@ impl ListReader<'_> {
             more_remedies.then_some(Kind::Remedies),
             untold.more.then_some(Kind::Tell),
         ];
-        let incomplete = incomplete.into_iter().flatten().filter(|it| self.lists(*it)).collect();
+        let incomplete = incomplete
+            .into_iter()
+            .flatten()
+            .filter(|it| self.lists(*it))
+            .collect();
         let declined = items.iter().filter(|it| it.is_declined()).count();
-        Ok(WorkList { items, overview, incomplete, declined })
+        Ok(WorkList {
+            items,
+            overview,
+            incomplete,
+            declined,
+        })
     }
 
     /// An empty response without a request, or while a cluster's leader is too old to know the call.
@@ -137,7 +178,9 @@ impl ListReader<'_> {
         &self,
         request: Option<Q>,
     ) -> Result<Q::Response, Error> {
-        let Some(request) = request else { return Ok(Q::Response::default()) };
+        let Some(request) = request else {
+            return Ok(Q::Response::default());
+        };
         match self.staff.client.call(&request).await {
             Err(error) if error.code() == Some(tonic::Code::Unimplemented) => {
                 Ok(Q::Response::default())
@@ -153,7 +196,10 @@ impl ListReader<'_> {
                 .iter()
                 .filter_map(|it| it.request.as_ref()?.change.as_ref())
                 .any(|it| it.act == "IMPORT");
-        Ok(self.optional(is_needed.then(v1::ListImportsRequest::default)).await?.imports)
+        Ok(self
+            .optional(is_needed.then(v1::ListImportsRequest::default))
+            .await?
+            .imports)
     }
 
     /// Everybody's pending requests, if they are listed.
@@ -165,7 +211,10 @@ impl ListReader<'_> {
         let with_effects = self.is_ranked
             && self.position.whose != Whose::Mine
             && matches!(self.position.state, Stage::All | Stage::Open);
-        let request = v1::ListApprovalsRequest { with_effects, ..Default::default() };
+        let request = v1::ListApprovalsRequest {
+            with_effects,
+            ..Default::default()
+        };
         pending_requests(self.staff, request).await.map(Some)
     }
 
@@ -186,7 +235,9 @@ impl ListReader<'_> {
             ..Default::default()
         });
         for _ in 0..MAX_READS {
-            let Some(page) = pages.next().await? else { break };
+            let Some(page) = pages.next().await? else {
+                break;
+            };
             all.disputes.extend(page.disputes);
             all.next_page = page.next_page;
         }
@@ -237,7 +288,10 @@ pub(super) async fn pending_requests(
     staff: &Staff,
     request: v1::ListApprovalsRequest,
 ) -> Result<Vec<v1::Approval>, Error> {
-    let request = v1::ListApprovalsRequest { limit: LIST_PAGE, ..request };
+    let request = v1::ListApprovalsRequest {
+        limit: LIST_PAGE,
+        ..request
+    };
     let (mut all, mut pages) = (Vec::new(), staff.client.pages(request));
     while let Some(page) = pages.next().await? {
         all.extend(page.approvals);
@@ -247,5 +301,9 @@ pub(super) async fn pending_requests(
 
 /// The tags of a request's listed items.
 fn subjects(request: &v1::Approval) -> impl Iterator<Item = &[u8]> {
-    request.change.iter().flat_map(|it| &it.items).map(|it| it.subject.as_slice())
+    request
+        .change
+        .iter()
+        .flat_map(|it| &it.items)
+        .map(|it| it.subject.as_slice())
 }

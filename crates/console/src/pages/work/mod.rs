@@ -54,7 +54,9 @@ pub(super) fn routes() -> Router {
         .route("/decide", post(together::decide))
         .route("/brake", get(brake::show).post(brake::answer));
     // Up to 0.3.0 these pages were under `/queues`.
-    Router::new().nest(PATH, pages.clone()).nest("/queues", pages)
+    Router::new()
+        .nest(PATH, pages.clone())
+        .nest("/queues", pages)
 }
 
 /// The items that "next" has passed on the session's request, until it opens the list again.
@@ -91,20 +93,38 @@ async fn show(
     staff.require(Section::Work.roles())?;
     lock(&staff.session.state::<Skipped>().0).clear();
     let position = position.or_kind(kind);
-    let path = |page| Position { page, ..position.clone() }.path();
+    let path = |page| {
+        Position {
+            page,
+            ..position.clone()
+        }
+        .path()
+    };
     let earlier = usize::from(position.page) * PAGE_SIZE;
-    let WorkList { items, overview, incomplete, .. } =
-        WorkList::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
+    let WorkList {
+        items,
+        overview,
+        incomplete,
+        ..
+    } = WorkList::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
     if earlier > 0 && items.len() <= earlier {
         return Ok(Redirect::to(&path(0)).into_response());
     }
-    let start = position.next_path().filter(|_| items.iter().any(|it| it.open_task().is_some()));
+    let start = position
+        .next_path()
+        .filter(|_| items.iter().any(|it| it.open_task().is_some()));
     let first_page = (earlier > 0).then(|| path(0));
     let next_page = (items.len() > earlier + PAGE_SIZE).then(|| path(position.page + 1));
     let items = items.into_iter().skip(earlier).take(PAGE_SIZE).collect();
     let mut table = WorkTable::new(&staff, &claims, &position, items).await;
-    let choices = [(Kind::Approvals, "YES"), (Kind::Approvals, "NO"), (Kind::Tell, "TOLD")];
-    let choices = choices.into_iter().filter(|(kind, _)| table.has_routine(*kind));
+    let choices = [
+        (Kind::Approvals, "YES"),
+        (Kind::Approvals, "NO"),
+        (Kind::Tell, "TOLD"),
+    ];
+    let choices = choices
+        .into_iter()
+        .filter(|(kind, _)| table.has_routine(*kind));
     let choices: Vec<_> = choices.map(|(_, choice)| choice).collect();
     table.is_selectable = !choices.is_empty();
     let page = WorkPage {
@@ -130,11 +150,16 @@ async fn next(
 ) -> Page {
     staff.require(Section::Work.roles())?;
     let skipped = staff.session.state::<Skipped>();
-    let skip =
-        skip.and_then(|text| text.split_once(':').and_then(|(name, item)| Task::parse(name, item)));
+    let skip = skip.and_then(|text| {
+        text.split_once(':')
+            .and_then(|(name, item)| Task::parse(name, item))
+    });
     let has_room = lock(&skipped.0).len() < MAX_SKIPPED;
     lock(&skipped.0).extend(skip.filter(|_| has_room));
-    let position = Position { page: 0, ..position.or_kind(Kind::All) };
+    let position = Position {
+        page: 0,
+        ..position.or_kind(Kind::All)
+    };
     let is_free = |item: &WorkItem| {
         item.open_task().is_some_and(|task| {
             !lock(&skipped.0).contains(task) && claims.holder(&staff, task).is_none()

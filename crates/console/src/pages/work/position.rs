@@ -76,11 +76,17 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 
 impl Position {
     pub(crate) fn start(kind: Kind) -> Self {
-        Self { kind: Some(kind), ..Self::default() }
+        Self {
+            kind: Some(kind),
+            ..Self::default()
+        }
     }
 
     pub(super) fn or_kind(self, kind: Kind) -> Self {
-        Self { kind: self.kind.or(Some(kind)), ..self }
+        Self {
+            kind: self.kind.or(Some(kind)),
+            ..self
+        }
     }
 
     pub(super) fn includes(&self, kind: Kind) -> bool {

@@ -26,13 +26,18 @@ pub(super) enum Urgency {
 
 impl WorkItem {
     pub(super) fn is_due_soon(&self, now: Time) -> bool {
-        self.deadline.is_some_and(|(at, _)| at <= now.plus(DUE_SOON))
+        self.deadline
+            .is_some_and(|(at, _)| at <= now.plus(DUE_SOON))
     }
 
     /// The sort key. Within a part, the nearest deadline or the oldest item comes first, but of
     /// closed items the newest.
     pub(super) fn rank(&self, now: Time) -> (Urgency, i64) {
-        let at = self.deadline.map(|(at, _)| at).or(self.since).map_or(0, Time::micros);
+        let at = self
+            .deadline
+            .map(|(at, _)| at)
+            .or(self.since)
+            .map_or(0, Time::micros);
         let urgency = match (self.stage(), self.kind) {
             _ if self.is_declined() => Urgency::Declined,
             (Stage::Closed, _) => Urgency::Closed,
@@ -47,7 +52,14 @@ impl WorkItem {
                 (false, true) => Urgency::MinorDueLater,
             },
         };
-        (urgency, if self.stage() == Stage::Closed { -at } else { at })
+        (
+            urgency,
+            if self.stage() == Stage::Closed {
+                -at
+            } else {
+                at
+            },
+        )
     }
 }
 
@@ -68,24 +80,47 @@ mod tests {
             ..WorkItem::new(kind, None, &[], Message::verbatim(""))
         };
         let decided = |outcome: &str| ItemState::Decided(outcome.to_owned());
-        let request =
-            |days| item(Kind::Approvals, ItemState::Open, days, Some(Expiry::RequestExpires));
-        let dispute =
-            |days| item(Kind::Disputes, ItemState::Open, days, Some(Expiry::RecordLapses));
+        let request = |days| {
+            item(
+                Kind::Approvals,
+                ItemState::Open,
+                days,
+                Some(Expiry::RequestExpires),
+            )
+        };
+        let dispute = |days| {
+            item(
+                Kind::Disputes,
+                ItemState::Open,
+                days,
+                Some(Expiry::RecordLapses),
+            )
+        };
         let items = [
             request(2),
             dispute(3),
-            WorkItem { is_minor: true, ..request(1) },
+            WorkItem {
+                is_minor: true,
+                ..request(1)
+            },
             dispute(5),
             request(6),
             dispute(17),
-            WorkItem { is_minor: true, ..request(4) },
+            WorkItem {
+                is_minor: true,
+                ..request(4)
+            },
             item(Kind::Remedies, ItemState::Open, 1, None),
             item(Kind::Reviews, ItemState::Braked, 9, None),
             item(Kind::Reviews, ItemState::Open, 8, None),
             item(Kind::Tell, ItemState::Open, 30, None),
             item(Kind::Approvals, decided("APPROVAL_REJECTED"), 5, None),
-            item(Kind::Disputes, ItemState::Answered, 1, Some(Expiry::RecordLapses)),
+            item(
+                Kind::Disputes,
+                ItemState::Answered,
+                1,
+                Some(Expiry::RecordLapses),
+            ),
             item(Kind::Approvals, decided("APPROVAL_GRANTED"), 1, None),
             item(Kind::Approvals, decided("APPROVAL_TIMED_OUT"), 2, None),
         ];

@@ -66,7 +66,14 @@ struct Row {
 impl Row {
     fn new(staff: &Staff, subject: Subject, what: Message, at: Option<Time>) -> Self {
         let (label, path) = (subject.label.clone(), subject.remember(staff));
-        Self { label, path, measure: None, what, detail: None, at }
+        Self {
+            label,
+            path,
+            measure: None,
+            what,
+            detail: None,
+            at,
+        }
     }
 }
 
@@ -76,7 +83,10 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
         return Ok(Redirect::to(PATH).into_response());
     }
     let tokens = staff.session.state::<PageTokens>();
-    let known = lock(&tokens.0).iter().find(|(handle, _)| *handle == selection.page).cloned();
+    let known = lock(&tokens.0)
+        .iter()
+        .find(|(handle, _)| *handle == selection.page)
+        .cloned();
     let page = match known {
         Some((_, token)) => token,
         None if selection.page.is_empty() => String::new(),
@@ -84,7 +94,10 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
     };
     let (tab, (rows, next)) = match tab {
         Tab::Manual => ("MANUAL", manual(&staff, &page).await?),
-        Tab::Restricted => ("RESTRICTED", restricted(&staff, &selection.only, page).await?),
+        Tab::Restricted => (
+            "RESTRICTED",
+            restricted(&staff, &selection.only, page).await?,
+        ),
     };
     let next = next.map(|token| {
         let (handle, mut tokens) = (secret(), lock(&tokens.0));
@@ -92,8 +105,19 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
         tokens.truncate(MAX_PAGES);
         handle
     });
-    let measures = Measure::ALL.iter().copied().filter(|it| *it >= Measure::Review).rev().collect();
-    let page = RestrictionsPage { tab, selection, measures, rows, next };
+    let measures = Measure::ALL
+        .iter()
+        .copied()
+        .filter(|it| *it >= Measure::Review)
+        .rev()
+        .collect();
+    let page = RestrictionsPage {
+        tab,
+        selection,
+        measures,
+        rows,
+        next,
+    };
     Ok(staff.page(Section::Work, &msg!(ui_restrictions, tab), &page))
 }
 
@@ -106,12 +130,16 @@ async fn manual(staff: &Staff, page: &str) -> Result<(Vec<Row>, Option<String>),
             && time(act.until) > Some(staff.source.as_of)
             && act.audit >= first
     };
-    let mut pages = staff.client.pages(v1::ListLocalRequest { limit: 1_000, ..Default::default() });
+    let mut pages = staff.client.pages(v1::ListLocalRequest {
+        limit: 1_000,
+        ..Default::default()
+    });
     while let Some(response) = pages.next().await? {
         for part in &response.subjects {
             for act in part.acts.iter().filter(|it| is_listed(it)) {
-                let (_, kept) =
-                    found.entry(act.audit).or_insert_with(|| (act.clone(), part.clone()));
+                let (_, kept) = found
+                    .entry(act.audit)
+                    .or_insert_with(|| (act.clone(), part.clone()));
                 // A document names its customer better than a shared phone does.
                 if part.customers.len() == 1 {
                     kept.clone_from(part);
@@ -131,7 +159,10 @@ async fn manual(staff: &Staff, page: &str) -> Result<(Vec<Row>, Option<String>),
             Term::<Measure>::from_wire(act.measure),
         );
         let detail = Some(msg!(ui_approval_detail, by = act.by, why = act.why));
-        Row { detail, ..Row::new(staff, subject, what, time(act.until)) }
+        Row {
+            detail,
+            ..Row::new(staff, subject, what, time(act.until))
+        }
     });
     Ok((rows.collect(), next))
 }
@@ -143,16 +174,26 @@ async fn restricted(
 ) -> Result<(Vec<Row>, Option<String>), Problem> {
     let measure = match only {
         "" => None,
-        name => Some(wire(name.parse::<Measure>().map_err(|_| Problem::NotFound)?)),
+        name => Some(wire(
+            name.parse::<Measure>().map_err(|_| Problem::NotFound)?,
+        )),
     };
     let purpose = msg!(ui_purpose_list).text(staff.locale.language);
-    let mut request = v1::ListRestrictedRequest { limit: 0, page, measure, purpose };
+    let mut request = v1::ListRestrictedRequest {
+        limit: 0,
+        page,
+        measure,
+        purpose,
+    };
     let mut rows = Vec::new();
     for _ in 0..MAX_READS {
         request.limit = u32::try_from(PAGE_SIZE - rows.len()).expect("a page is small");
         let response = staff.client.call(&request).await?;
         rows.extend(response.customers.into_iter().map(|customer| {
-            let what = msg!(report_because, because = AppliedBecause::from(customer.because()));
+            let what = msg!(
+                report_because,
+                because = AppliedBecause::from(customer.because())
+            );
             let borrower = Borrower::customer(&customer.reference).into();
             let purpose = msg!(ui_purpose, purpose = "COMPLIANCE");
             let subject = Subject::listed(staff, borrower, &[customer.reference], &purpose);

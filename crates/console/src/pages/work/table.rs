@@ -37,7 +37,10 @@ impl WorkTable {
         position: &Position,
         items: Vec<WorkItem>,
     ) -> Self {
-        let previews: Vec<_> = items.iter().map(|it| ItemEffect::listed(staff, it)).collect();
+        let previews: Vec<_> = items
+            .iter()
+            .map(|it| ItemEffect::listed(staff, it))
+            .collect();
         let effects = join_all(previews).await;
         let rows = items.into_iter().zip(effects).map(|(item, effect)| Row {
             path: item.path(staff, position),
@@ -46,7 +49,10 @@ impl WorkTable {
             effect,
             item,
         });
-        Self { rows: rows.collect(), is_selectable: false }
+        Self {
+            rows: rows.collect(),
+            is_selectable: false,
+        }
     }
 
     pub(crate) const fn is_empty(&self) -> bool {
@@ -54,7 +60,9 @@ impl WorkTable {
     }
 
     pub(super) fn has_routine(&self, kind: Kind) -> bool {
-        self.rows.iter().any(|row| row.item.kind == kind && row.effect.routine.is_some())
+        self.rows
+            .iter()
+            .any(|row| row.item.kind == kind && row.effect.routine.is_some())
     }
 }
 
@@ -91,7 +99,11 @@ impl Row {
             ItemState::Decided(act) => {
                 return (
                     msg!(report_act, act),
-                    if self.item.is_declined() { "error" } else { "done" },
+                    if self.item.is_declined() {
+                        "error"
+                    } else {
+                        "done"
+                    },
                 );
             }
         };
@@ -112,7 +124,11 @@ impl Row {
             Expiry::TakesEffect => "TAKES_EFFECT",
             Expiry::RequestExpires => "EXPIRES",
         };
-        Some((at, msg!(ui_dispute_left, period), msg!(ui_work_expiry, expiry)))
+        Some((
+            at,
+            msg!(ui_dispute_left, period),
+            msg!(ui_work_expiry, expiry),
+        ))
     }
 
     fn is_due_soon(&self) -> bool {

@@ -27,7 +27,10 @@ pub(super) async fn decide(
     let back = |tone, notice| Ok(staff.redirect(&position.path(), tone, notice));
     let [choice, why] = ["choice", "why"].map(|name| selected.remove(name).unwrap_or_default());
     if selected.len() > PAGE_SIZE {
-        return Err(Problem::Other(StatusCode::BAD_REQUEST, msg!(ui_problem_bad_request)));
+        return Err(Problem::Other(
+            StatusCode::BAD_REQUEST,
+            msg!(ui_problem_bad_request),
+        ));
     }
     let why = match action::reason(&staff, &why) {
         _ if selected.is_empty() => return back(Tone::Warning, msg!(ui_together_needs_items)),
@@ -41,7 +44,10 @@ pub(super) async fn decide(
             continue;
         };
         let result = match request(&staff, item, &shown, &choice, &why).await {
-            Ok(request) => request.send(&staff, &why).await.map_err(|it| problem::describe(&it)),
+            Ok(request) => request
+                .send(&staff, &why)
+                .await
+                .map_err(|it| problem::describe(&it)),
             Err(refusal) => Err(refusal),
         };
         match result {
@@ -50,9 +56,18 @@ pub(super) async fn decide(
         }
     }
     notes.extend((!selected.is_empty()).then(|| msg!(ui_together_closed, count = selected.len())));
-    let tone = if notes.is_empty() { Tone::Done } else { Tone::Warning };
+    let tone = if notes.is_empty() {
+        Tone::Done
+    } else {
+        Tone::Warning
+    };
     let done = msg!(ui_together_done, choice, count);
-    back(tone, notes.into_iter().fold(done, |first, next| msg!(ui_sentences, first, next)))
+    back(
+        tone,
+        notes
+            .into_iter()
+            .fold(done, |first, next| msg!(ui_sentences, first, next)),
+    )
 }
 
 /// The request for an item, or why it is left open. The node itself refuses only an effect that has
@@ -65,18 +80,28 @@ async fn request(
     why: &str,
 ) -> Result<Request, Message> {
     let current = ItemEffect::current(staff, item).await.routine;
-    let effect =
-        current.filter(|it| it.to_string() == shown).ok_or_else(|| msg!(ui_together_changed))?;
+    let effect = current
+        .filter(|it| it.to_string() == shown)
+        .ok_or_else(|| msg!(ui_together_changed))?;
     let (by, why, idempotency_key) = (String::new(), why.to_owned(), secret());
     match (&item.task, choice) {
         (&Some(Task::Approval(id)), "YES") => {
             let approved_effect = Some(effect.into());
-            let approve = v1::ApproveRequest { id, by, why, idempotency_key, approved_effect };
+            let approve = v1::ApproveRequest {
+                id,
+                by,
+                why,
+                idempotency_key,
+                approved_effect,
+            };
             Ok(Request::Action(Box::new(Action::Approve(approve))))
         }
-        (&Some(Task::Approval(id)), "NO") => {
-            Ok(Request::Reject(v1::RejectRequest { id, by, why, idempotency_key }))
-        }
+        (&Some(Task::Approval(id)), "NO") => Ok(Request::Reject(v1::RejectRequest {
+            id,
+            by,
+            why,
+            idempotency_key,
+        })),
         (&Some(Task::Told(id)), "TOLD") => Ok(Request::Told(id)),
         _ => Err(msg!(ui_together_other_kind)),
     }

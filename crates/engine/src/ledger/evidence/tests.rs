@@ -26,8 +26,13 @@ fn row(millis: i64) -> StatementRow {
 
 /// What is known of the subject: the time of each statement, and whether it is erased.
 fn known(ledger: &dyn Ledger) -> Vec<(i64, bool)> {
-    let rows = evidence_of(ledger, SUBJECT).expect("memory").unwrap_or_default();
-    let known = rows.statements.iter().map(|row| (row.position.time.micros() / 1_000, row.erased));
+    let rows = evidence_of(ledger, SUBJECT)
+        .expect("memory")
+        .unwrap_or_default();
+    let known = rows
+        .statements
+        .iter()
+        .map(|row| (row.position.time.micros() / 1_000, row.erased));
     known.collect()
 }
 
@@ -45,7 +50,11 @@ mod full {
 }
 
 fn compare_with_one_row(cases: u32) {
-    let config = ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() };
+    let config = ProptestConfig {
+        cases,
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    };
     proptest!(config, |(acts in proptest::collection::vec((0_u8..20, 0_i64..400), 0..500))| {
         let mut ledger = MemoryLedger::default();
         let mut expected: BTreeMap<i64, bool> = BTreeMap::new();
@@ -85,18 +94,33 @@ fn a_long_row_is_divided_and_only_newer_programs_open_the_ledger() {
     let mut written = 0;
     for millis in 0..600 {
         let mut draft = Draft::new(&ledger);
-        draft.insert_evidence(SUBJECT, &row(millis)).expect("memory");
+        draft
+            .insert_evidence(SUBJECT, &row(millis))
+            .expect("memory");
         let changes = draft.into_changes();
-        written = changes.iter().map(|(.., value)| value.map_or(0, <[u8]>::len)).sum();
+        written = changes
+            .iter()
+            .map(|(.., value)| value.map_or(0, <[u8]>::len))
+            .sum();
         ledger.commit(&changes);
-        let rows = ledger.prefix(Column::Evidence, SUBJECT.as_bytes()).expect("memory").len();
+        let rows = ledger
+            .prefix(Column::Evidence, SUBJECT.as_bytes())
+            .expect("memory")
+            .len();
         let format = ledger.get(Column::Meta, super::super::MetaKey::Format.bytes());
         assert_eq!(rows > 1, format.expect("memory").is_some());
         assert!(
-            if millis < 100 { rows == 1 } else { millis < 140 || rows > 1 },
+            if millis < 100 {
+                rows == 1
+            } else {
+                millis < 140 || rows > 1
+            },
             "{rows}, {millis}"
         );
     }
-    assert!(written < 2 * MAX_FIRST_BYTES, "{written} bytes for one statement");
+    assert!(
+        written < 2 * MAX_FIRST_BYTES,
+        "{written} bytes for one statement"
+    );
     assert_eq!(known(&ledger).len(), 600);
 }

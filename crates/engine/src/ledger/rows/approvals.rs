@@ -84,13 +84,17 @@ impl ApprovalRow {
 
     /// The person's tags at the time of the request.
     pub fn subjects(&self) -> impl Iterator<Item = SubjectTag> {
-        self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag))
+        self.tags
+            .iter()
+            .filter_map(|tag| SubjectTag::from_slice(tag))
     }
 
     /// All requests, including expired ones that have not been removed yet.
     pub(crate) fn stored(ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
         let rows = ledger.prefix(Column::Meta, APPROVALS)?;
-        rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value)).collect()
+        rows.iter()
+            .map(|(_, value)| <Self as StoredRow>::decode(value))
+            .collect()
     }
 
     pub(crate) const fn is_expired(&self, now: Time) -> bool {

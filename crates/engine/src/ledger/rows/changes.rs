@@ -184,13 +184,18 @@ impl PendingChangeRow {
     /// [`LedgerError`].
     pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerError> {
         let rows = ledger.prefix(Column::Meta, PREFIX)?;
-        let rows = rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value));
-        rows.filter(|row| row.as_ref().map_or(true, |it| it.is_pending(now))).collect()
+        let rows = rows
+            .iter()
+            .map(|(_, value)| <Self as StoredRow>::decode(value));
+        rows.filter(|row| row.as_ref().map_or(true, |it| it.is_pending(now)))
+            .collect()
     }
 
     /// The tags that it concerns.
     pub fn subjects(&self) -> impl Iterator<Item = SubjectTag> {
-        self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag))
+        self.tags
+            .iter()
+            .filter_map(|tag| SubjectTag::from_slice(tag))
     }
 
     /// A dispute or an approved change never expires: it stays until the node has signed it.

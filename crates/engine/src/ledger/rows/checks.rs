@@ -211,7 +211,9 @@ fn align_expiry(rows: &mut [CheckRow]) {
     for row in &*rows {
         // An expired application that is recorded again has the same id.
         let known = latest.get(row.application.as_slice()).copied();
-        let place = known.filter(|it| row.summary.at < ends[*it].0).unwrap_or(ends.len());
+        let place = known
+            .filter(|it| row.summary.at < ends[*it].0)
+            .unwrap_or(ends.len());
         if place == ends.len() {
             ends.push((row.expires_at, row.has_links));
         } else if row.has_links && !ends[place].1 {

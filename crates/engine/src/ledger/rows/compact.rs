@@ -101,6 +101,12 @@ impl<'a> Reader<'a> {
         let time = Time::from_micros(self.number()?.cast_signed())?;
         let member: MemberId = std::str::from_utf8(self.bytes()?).ok()?.parse().ok()?;
         let feed = FeedNumber(self.small()?);
-        Some(Position { time, member, feed, sequence: self.number()?, index: self.small()? })
+        Some(Position {
+            time,
+            member,
+            feed,
+            sequence: self.number()?,
+            index: self.small()?,
+        })
     }
 }

@@ -47,14 +47,19 @@ pub struct PepperId {
 impl PepperId {
     /// The id of the pepper with this epoch and check value.
     pub fn new(epoch: u32, check: Digest) -> Self {
-        Self { epoch, check: u32::from_be_bytes(std::array::from_fn(|at| check.0[at])) }
+        Self {
+            epoch,
+            check: u32::from_be_bytes(std::array::from_fn(|at| check.0[at])),
+        }
     }
 }
 
 impl CustomerRow {
     /// The customer's tags.
     pub fn subjects(&self) -> impl Iterator<Item = SubjectTag> {
-        self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag))
+        self.tags
+            .iter()
+            .filter_map(|tag| SubjectTag::from_slice(tag))
     }
 
     /// Whether a tag is one of the customer's.
@@ -112,7 +117,11 @@ impl CustomerCountsRow {
             cohort.count += 1;
         } else if !customer.peppers.is_empty() {
             let (epoch, peppers) = (customer.epoch, customer.peppers.clone());
-            self.cohorts.push(CohortRow { epoch, peppers, count: 1 });
+            self.cohorts.push(CohortRow {
+                epoch,
+                peppers,
+                count: 1,
+            });
         }
     }
 

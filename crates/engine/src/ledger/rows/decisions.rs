@@ -37,13 +37,18 @@ impl DecisionRow {
 
     /// The recorded changes of the applied measure, the oldest first.
     pub fn applied_changes(&self) -> impl DoubleEndedIterator<Item = EffectiveRow> {
-        let current = self.applied_since.map(|at| EffectiveRow { at, measure: self.applied });
+        let current = self.applied_since.map(|at| EffectiveRow {
+            at,
+            measure: self.applied,
+        });
         self.applied_before.iter().copied().chain(current)
     }
 
     /// The measure recorded for `at`; NONE before the first recorded change.
     pub fn applied_at(&self, at: Time) -> Measure {
-        let change = self.applied_changes().rfind(|change| change.at <= at.micros());
+        let change = self
+            .applied_changes()
+            .rfind(|change| change.at <= at.micros());
         change.map_or(Measure::None, |change| measure(change.measure))
     }
 
@@ -58,7 +63,10 @@ impl DecisionRow {
 
     /// Whether a victim marker counts at `at`.
     pub fn is_protected(&self, at: Time) -> bool {
-        self.protection.partition_point(|change| *change <= at.micros()) % 2 == 1
+        self.protection
+            .partition_point(|change| *change <= at.micros())
+            % 2
+            == 1
     }
 
     /// Whether the row can be omitted: nothing was decided or applied, and nothing will be.
@@ -145,16 +153,24 @@ impl ScopeRow {
 
     /// The measure announced at `at`.
     pub fn announced(&self, at: Time) -> Measure {
-        self.latest(at).map_or(Measure::None, |step| measure(step.to))
+        self.latest(at)
+            .map_or(Measure::None, |step| measure(step.to))
     }
 
     /// Since when the announced measure has been `least` or graver without a break, if it is at `at`.
     pub fn at_least_since(&self, least: Measure, at: Time) -> Option<Time> {
         let mut since = self.earlier.as_ref().and_then(|earlier| {
-            let earlier = earlier.at_least.iter().find(|row| measure(row.measure) == least);
+            let earlier = earlier
+                .at_least
+                .iter()
+                .find(|row| measure(row.measure) == least);
             earlier.map(|row| row.at)
         });
-        for step in self.transitions.iter().take_while(|step| step.at <= at.micros()) {
+        for step in self
+            .transitions
+            .iter()
+            .take_while(|step| step.at <= at.micros())
+        {
             since = (measure(step.to) >= least).then(|| since.unwrap_or(step.at));
         }
         since.and_then(Time::from_micros)
@@ -162,12 +178,19 @@ impl ScopeRow {
 
     /// The last change of the announced measure up to `at`.
     pub fn latest(&self, at: Time) -> Option<&TransitionRow> {
-        self.transitions.iter().rev().find(|step| step.at <= at.micros())
+        self.transitions
+            .iter()
+            .rev()
+            .find(|step| step.at <= at.micros())
     }
 
     /// The measure in force at `at`.
     pub fn in_force(&self, at: Time) -> Measure {
-        let step = self.effective.iter().rev().find(|step| step.at <= at.micros());
+        let step = self
+            .effective
+            .iter()
+            .rev()
+            .find(|step| step.at <= at.micros());
         step.map_or(Measure::None, |step| measure(step.measure))
     }
 

@@ -37,12 +37,19 @@ impl EffectLimit {
                 crossing.map(|it| it.subjects).fold(0, u64::saturating_add)
             }));
         }
-        Self { crossings, is_partial: effect.is_partial }
+        Self {
+            crossings,
+            is_partial: effect.is_partial,
+        }
     }
 
     /// Whether an effect stays within the limit.
     pub fn covers(&self, effect: &EffectRow) -> bool {
-        Self::of(effect).crossings.iter().zip(&self.crossings).all(|(count, limit)| count <= limit)
+        Self::of(effect)
+            .crossings
+            .iter()
+            .zip(&self.crossings)
+            .all(|(count, limit)| count <= limit)
     }
 
     /// Raises the limit so that it covers everything that `other` covers.
@@ -70,7 +77,12 @@ impl AuditLinkRow {
 
     /// The row that expires first sorts first.
     pub(crate) fn key(expires_at: Time, id: u64) -> Vec<u8> {
-        [Self::PREFIX, &expires_at.micros().to_be_bytes(), &id.to_be_bytes()].concat()
+        [
+            Self::PREFIX,
+            &expires_at.micros().to_be_bytes(),
+            &id.to_be_bytes(),
+        ]
+        .concat()
     }
 
     pub(crate) fn prefix(name: [u8; 32]) -> u64 {
@@ -90,11 +102,18 @@ impl AuditLinkRow {
         let mut ids = BTreeSet::new();
         loop {
             let rows = ledger.range(Column::Meta, &from, &end, LINKS_PER_PAGE)?;
-            let Some((last, _)) = rows.last() else { return Ok(ids) };
+            let Some((last, _)) = rows.last() else {
+                return Ok(ids);
+            };
             from = [last, &[0][..]].concat();
             for (_, value) in &rows {
                 let row = <Self as StoredRow>::decode(value)?;
-                ids.extend(wanted.iter().any(|it| row.prefixes.contains(it)).then_some(row.id));
+                ids.extend(
+                    wanted
+                        .iter()
+                        .any(|it| row.prefixes.contains(it))
+                        .then_some(row.id),
+                );
             }
         }
     }

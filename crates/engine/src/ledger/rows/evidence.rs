@@ -46,12 +46,22 @@ impl StatementRow {
         held: bool,
         of_day: u64,
     ) -> Self {
-        Self { position, id, statement: statement.to_vec(), held, of_day, erased: false }
+        Self {
+            position,
+            id,
+            statement: statement.to_vec(),
+            held,
+            of_day,
+            erased: false,
+        }
     }
 
     /// The feed in which it stands.
     pub const fn feed_id(&self) -> FeedId {
-        FeedId { member: self.position.member, number: self.position.feed }
+        FeedId {
+            member: self.position.member,
+            number: self.position.feed,
+        }
     }
 
     /// Decodes the statement. It was checked under the charter's rules before it was stored.
@@ -61,7 +71,12 @@ impl StatementRow {
     pub fn placed(&self) -> Result<PositionedStatement, LedgerError> {
         let statement = Statement::reread(&self.statement)
             .ok_or_else(|| corrupt(Column::Evidence, &"a statement that does not decode"))?;
-        Ok(PositionedStatement { position: self.position, id: self.id, statement, held: self.held })
+        Ok(PositionedStatement {
+            position: self.position,
+            id: self.id,
+            statement,
+            held: self.held,
+        })
     }
 
     /// The row's bytes.
@@ -96,8 +111,9 @@ impl StatementRow {
             None => (&[][..], &self.statement[..]),
             Some((_, at)) => (&self.statement[..at], &self.statement[at + 32..]),
         };
-        let packed =
-            (encoding != Encoding::Plain).then(|| pack(&[], &[before, behind].concat())).flatten();
+        let packed = (encoding != Encoding::Plain)
+            .then(|| pack(&[], &[before, behind].concat()))
+            .flatten();
         out.byte(first | if packed.is_some() { PACKED } else { 0 });
         out.position(self.position);
         out.number(self.of_day);
@@ -127,7 +143,11 @@ impl StatementRow {
         let of_day = from.number()?;
         let id = from.id()?;
         let kept = from.bytes()?;
-        let unpacked = if first & PACKED == 0 { None } else { Some(unpack(kept)?) };
+        let unpacked = if first & PACKED == 0 {
+            None
+        } else {
+            Some(unpack(kept)?)
+        };
         let kept = unpacked.as_deref().unwrap_or(kept);
         let statement = match (first & !PACKED) >> CUT_SHIFT {
             0 => kept.to_vec(),
@@ -137,7 +157,14 @@ impl StatementRow {
             }
         };
         let (held, erased) = (first & HELD != 0, first & ERASED != 0);
-        Some(Self { position, id, statement, held, of_day, erased })
+        Some(Self {
+            position,
+            id,
+            statement,
+            held,
+            of_day,
+            erased,
+        })
     }
 }
 
@@ -147,7 +174,10 @@ fn write_all(
     subject: Option<SubjectTag>,
     encoding: Encoding,
 ) -> Vec<u8> {
-    let bytes = statements.iter().map(|row| ROW_BYTES + row.statement.len()).sum();
+    let bytes = statements
+        .iter()
+        .map(|row| ROW_BYTES + row.statement.len())
+        .sum();
     let mut out = Writer::with_capacity(bytes);
     for row in statements {
         row.write(subject, encoding, &mut out);
@@ -209,7 +239,9 @@ impl EvidenceRow {
     /// # Errors
     /// [`LedgerError::Corrupt`].
     pub fn from_bytes(subject: SubjectTag, bytes: &[u8]) -> Result<Self, LedgerError> {
-        Ok(Self { statements: read_all(Column::Evidence, bytes, Some(subject))? })
+        Ok(Self {
+            statements: read_all(Column::Evidence, bytes, Some(subject))?,
+        })
     }
 
     /// Inserts a statement into an encoded row; none if the row has it already.
@@ -258,7 +290,9 @@ impl StoredRow for AwaitedRow {
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
-        Ok(Self { by: read_all(Self::COLUMN, bytes, None)? })
+        Ok(Self {
+            by: read_all(Self::COLUMN, bytes, None)?,
+        })
     }
 }
 
@@ -281,9 +315,13 @@ impl StoredRow for ErasureRow {
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
-        let (done, erases) =
-            bytes.split_first().ok_or_else(|| corrupt(Self::COLUMN, &"an empty row"))?;
-        Ok(Self { erases: read_all(Self::COLUMN, erases, None)?, done: *done != 0 })
+        let (done, erases) = bytes
+            .split_first()
+            .ok_or_else(|| corrupt(Self::COLUMN, &"an empty row"))?;
+        Ok(Self {
+            erases: read_all(Self::COLUMN, erases, None)?,
+            done: *done != 0,
+        })
     }
 }
 
@@ -310,7 +348,9 @@ impl StoredRow for DisputeDayRow {
         let mut from = Reader::new(bytes);
         let subject = from.bytes().map(SubjectTag::from_slice);
         let dispute = StatementRow::read(None, &mut from).filter(|_| from.is_empty());
-        let row = subject.zip(dispute).map(|(subject, dispute)| Self { dispute, subject });
+        let row = subject
+            .zip(dispute)
+            .map(|(subject, dispute)| Self { dispute, subject });
         row.ok_or_else(|| corrupt(Self::COLUMN, &"no dispute"))
     }
 }

@@ -115,8 +115,15 @@ impl ImportRow {
     /// # Errors
     /// [`LedgerError`].
     pub fn list(ledger: &dyn Ledger, last: u64, limit: usize) -> Result<Vec<Self>, LedgerError> {
-        let rows = ledger.range(Column::Meta, &Self::key(last), &end_of_prefix(PREFIX), limit)?;
-        rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value)).collect()
+        let rows = ledger.range(
+            Column::Meta,
+            &Self::key(last),
+            &end_of_prefix(PREFIX),
+            limit,
+        )?;
+        rows.iter()
+            .map(|(_, value)| <Self as StoredRow>::decode(value))
+            .collect()
     }
 
     /// Whether this is a later import of exactly the same rows, which is undone with the original.
@@ -130,7 +137,9 @@ impl ImportRow {
     /// [`LedgerError`].
     pub fn repeats(&self, ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
         let rows = ledger.range(Column::Meta, PREFIX, &Self::key(self.id), usize::MAX)?;
-        let later = rows.iter().map(|(_, value)| <Self as StoredRow>::decode(value));
+        let later = rows
+            .iter()
+            .map(|(_, value)| <Self as StoredRow>::decode(value));
         let differs = |it: &Self| !it.is_repeat_of(self);
         later.filter(|it| !it.as_ref().is_ok_and(differs)).collect()
     }

@@ -61,13 +61,25 @@ impl LoanCheckRow {
     pub const ID_PREFIX: &[u8] = b"summary\0";
 
     pub(crate) fn new(key: &[u8], loan: &LoanRow, check: CheckRow, now: Time) -> Self {
-        let CheckRow { summary, subject, application, case_ref, .. } = check;
+        let CheckRow {
+            summary,
+            subject,
+            application,
+            case_ref,
+            ..
+        } = check;
         let times = [summary.at, now.micros()].map(i64::to_be_bytes);
         let digest = Sha256::digest([loan.content_id.as_slice(), times.as_flattened()].concat());
         Self {
             content_id: [Self::ID_PREFIX, &digest[Self::ID_PREFIX.len()..]].concat(),
             loan: key.to_vec(),
-            check: CheckRow { summary, subject, application, case_ref, ..CheckRow::default() },
+            check: CheckRow {
+                summary,
+                subject,
+                application,
+                case_ref,
+                ..CheckRow::default()
+            },
             most_severe: None,
             matched_at: None,
         }
@@ -110,9 +122,14 @@ impl LoanCheckRow {
         let is_borrowers = |it: &Self| {
             loan.application().is_some()
                 || it.has_loan_number()
-                || borrower.iter().flat_map(|own| &own.all).any(|tag| it.check.subject == tag.0)
+                || borrower
+                    .iter()
+                    .flat_map(|own| &own.all)
+                    .any(|tag| it.check.subject == tag.0)
         };
-        let rows = checks.iter().map(|it| Self::new(key, loan, it.clone(), now));
+        let rows = checks
+            .iter()
+            .map(|it| Self::new(key, loan, it.clone(), now));
         let candidates = rows.clone().filter(is_borrowers);
         let Some(best) = candidates.filter(|it| it.fits(loan)).min_by_key(Self::rank) else {
             return Ok(None);
@@ -121,15 +138,25 @@ impl LoanCheckRow {
         let has_same_tag = |it: &Self| it.check.subject == best.check.subject;
         let severe = rows
             .filter(|it| it.check.case_ref == best.check.case_ref)
-            .filter(
-                |it| if has_same_tag(it) { it.check.summary.at <= last.at } else { it.fits(loan) },
-            )
+            .filter(|it| {
+                if has_same_tag(it) {
+                    it.check.summary.at <= last.at
+                } else {
+                    it.fits(loan)
+                }
+            })
             .filter(|it| it.check.summary.severity() > last.severity())
             .max_by_key(|it| it.check.summary.severity());
         Ok(Some(match severe {
             // Deleting an application finds its answers by the tag, so a row has the answers under only one.
-            Some(other) if !has_same_tag(&other) => Self { matched_at: Some(last.at), ..other },
-            same => Self { most_severe: same.map(|it| it.check.summary), ..best },
+            Some(other) if !has_same_tag(&other) => Self {
+                matched_at: Some(last.at),
+                ..other
+            },
+            same => Self {
+                most_severe: same.map(|it| it.check.summary),
+                ..best
+            },
         }))
     }
 
@@ -166,13 +193,22 @@ impl LoanCheckRow {
             &end_of_prefix(LOAN_CHECKS),
             ROWS_PER_PAGE + 1,
         )?;
-        let page = rows.iter().take(ROWS_PER_PAGE).map(|(_, value)| Self::decode(value));
-        Ok((page.collect::<Result<_, _>>()?, rows.get(ROWS_PER_PAGE).map(|(key, _)| key.clone())))
+        let page = rows
+            .iter()
+            .take(ROWS_PER_PAGE)
+            .map(|(_, value)| Self::decode(value));
+        Ok((
+            page.collect::<Result<_, _>>()?,
+            rows.get(ROWS_PER_PAGE).map(|(key, _)| key.clone()),
+        ))
     }
 
     /// The one or two checks that it keeps, the older first.
     pub fn into_checks(self) -> Vec<CheckRow> {
-        let earlier = self.most_severe.map(|summary| CheckRow { summary, ..self.check.clone() });
+        let earlier = self.most_severe.map(|summary| CheckRow {
+            summary,
+            ..self.check.clone()
+        });
         earlier.into_iter().chain([self.check]).collect()
     }
 
@@ -183,7 +219,12 @@ impl LoanCheckRow {
 
     /// Its key in the column `retention`.
     pub fn key(&self) -> Vec<u8> {
-        [LOAN_CHECKS, self.check.subject.as_slice(), self.loan.as_slice()].concat()
+        [
+            LOAN_CHECKS,
+            self.check.subject.as_slice(),
+            self.loan.as_slice(),
+        ]
+        .concat()
     }
 
     /// Whether the application has the loan's number.
@@ -201,7 +242,9 @@ impl LoanCheckRow {
     /// whose check has expired.
     pub(crate) fn is_kept_by(&self, loan: &LoanRow) -> bool {
         let at = self.check.summary.at;
-        let is_recent = loan.granted_at().is_some_and(|grant| grant - BEFORE_GRANT.micros() <= at);
+        let is_recent = loan
+            .granted_at()
+            .is_some_and(|grant| grant - BEFORE_GRANT.micros() <= at);
         loan.identifiers.iter().any(|it| it.tags.contains(&self.check.subject))
             // After a rollback, 0.4.0 may have matched a drawdown check.
             && !self.check.is_drawdown()
@@ -213,7 +256,9 @@ impl LoanCheckRow {
 impl LoanRow {
     /// A time by which it had been granted, µs. A date stands for its whole day, and a full second for that second.
     pub(crate) fn granted_before(&self) -> Option<i64> {
-        let at = self.granted_at().or_else(|| Some(self.history.first()?.state.as_of))?;
+        let at = self
+            .granted_at()
+            .or_else(|| Some(self.history.first()?.state.as_of))?;
         let second = Span::from_secs(1);
         let units = [(ZONE_STEP, Span::from_days(1)), (second, second)];
         let unit = units.into_iter().find(|(step, _)| at % step.micros() == 0);

@@ -224,19 +224,32 @@ pub struct LoanIdentifierRow {
 impl LoanIdentifierRow {
     /// The identifier, unless the row is damaged.
     pub fn identifier(&self) -> Option<IdentifierTags> {
-        let all: Vec<_> = self.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag)).collect();
+        let all: Vec<_> = self
+            .tags
+            .iter()
+            .filter_map(|tag| SubjectTag::from_slice(tag))
+            .collect();
         let current = *all.get(self.current as usize)?;
-        Some(IdentifierTags { id_type: IdType::from_number(self.id_type), current, all })
+        Some(IdentifierTags {
+            id_type: IdType::from_number(self.id_type),
+            current,
+            all,
+        })
     }
 }
 
 impl From<&IdentifierTags> for LoanIdentifierRow {
     fn from(identifier: &IdentifierTags) -> Self {
-        let current = identifier.all.iter().position(|tag| *tag == identifier.current);
+        let current = identifier
+            .all
+            .iter()
+            .position(|tag| *tag == identifier.current);
         Self {
             id_type: identifier.id_type.map_or(0, |it| it.number().into()),
             tags: identifier.all.iter().map(|tag| tag.0.to_vec()).collect(),
-            current: current.and_then(|index| index.try_into().ok()).unwrap_or_default(),
+            current: current
+                .and_then(|index| index.try_into().ok())
+                .unwrap_or_default(),
         }
     }
 }
@@ -257,7 +270,10 @@ impl LoanRow {
 
     /// The borrower's identifiers, the preferred one first.
     pub(crate) fn borrower(&self) -> Vec<IdentifierTags> {
-        self.identifiers.iter().filter_map(LoanIdentifierRow::identifier).collect()
+        self.identifiers
+            .iter()
+            .filter_map(LoanIdentifierRow::identifier)
+            .collect()
     }
 
     /// Whether the loan has a current state. It has none if it was only back-filled.
@@ -267,7 +283,10 @@ impl LoanRow {
 
     /// The state to show: the current one, or else the last of the history.
     pub fn shown(&self) -> &LoanState {
-        self.history.last().filter(|_| !self.has_latest()).map_or(&self.latest, |it| &it.state)
+        self.history
+            .last()
+            .filter(|_| !self.has_latest())
+            .map_or(&self.latest, |it| &it.state)
     }
 
     pub(crate) fn state_at(&self, as_of: i64) -> Option<&DatedState> {
@@ -279,12 +298,16 @@ impl LoanRow {
     }
 
     fn place_of(&self, as_of: i64) -> Option<usize> {
-        self.history.binary_search_by_key(&as_of, |it| it.state.as_of).ok()
+        self.history
+            .binary_search_by_key(&as_of, |it| it.state.as_of)
+            .ok()
     }
 
     /// Whether the current flag waits for the quota.
     pub fn has_waiting_flag(&self) -> bool {
-        self.dated_payment().and_then(|it| it.waiting).is_some_and(|it| it.is_current)
+        self.dated_payment()
+            .and_then(|it| it.waiting)
+            .is_some_and(|it| it.is_current)
     }
 
     /// The entry of [`Self::payment`] in the history.
@@ -298,7 +321,9 @@ impl LoanRow {
 
     /// When the row expires.
     pub fn expires_at(&self, retention: Span) -> Time {
-        Time::from_micros(self.reported_at).unwrap_or(Time::MIN).plus(retention)
+        Time::from_micros(self.reported_at)
+            .unwrap_or(Time::MIN)
+            .plus(retention)
     }
 
     /// Drops the states that are past the retention, except the one to show. Returns whether there were any.

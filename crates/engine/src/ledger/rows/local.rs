@@ -126,7 +126,8 @@ impl LocalRow {
     pub(crate) fn rank_overrides(&mut self, now: Time) {
         if !self.displaced.is_empty() {
             self.displaced.extend(self.overriding.take());
-            self.displaced.sort_by_key(|act| (act.is_live(now), act.measure, act.audit));
+            self.displaced
+                .sort_by_key(|act| (act.is_live(now), act.measure, act.audit));
             self.overriding = self.displaced.pop();
         }
     }
@@ -134,15 +135,31 @@ impl LocalRow {
     /// The state without anything that was granted to a particular person.
     pub(crate) fn for_stranger(&self) -> Self {
         let general = |act: Option<&ActRow>| act.filter(|act| act.holder.is_empty()).cloned();
-        let (exemption, overriding) =
-            (general(self.exemption.as_ref()), general(self.overriding.as_ref()));
-        Self { exemption, overriding, group_limit: None, ..self.clone() }
+        let (exemption, overriding) = (
+            general(self.exemption.as_ref()),
+            general(self.overriding.as_ref()),
+        );
+        Self {
+            exemption,
+            overriding,
+            group_limit: None,
+            ..self.clone()
+        }
     }
 
     /// Whether it says nothing but whose identifier it is.
     pub(crate) fn is_membership_only(&self) -> bool {
-        let Self { customers, group_limit, .. } = self.clone();
-        *self == Self { customers, group_limit, ..Self::default() }
+        let Self {
+            customers,
+            group_limit,
+            ..
+        } = self.clone();
+        *self
+            == Self {
+                customers,
+                group_limit,
+                ..Self::default()
+            }
     }
 }
 
@@ -205,12 +222,14 @@ impl ActRow {
         if self.unreviewed.is_empty() {
             return self.yields;
         }
-        tags.iter().any(|tag| self.unreviewed.iter().any(|it| *it == tag.0))
+        tags.iter()
+            .any(|tag| self.unreviewed.iter().any(|it| *it == tag.0))
     }
 
     /// Whether it lists one of these tags as covered.
     pub(crate) fn lists(&self, tags: &[SubjectTag]) -> bool {
-        tags.iter().any(|tag| self.covers.iter().any(|it| *it == tag.0))
+        tags.iter()
+            .any(|tag| self.covers.iter().any(|it| *it == tag.0))
     }
 
     /// Whether it holds at `at`: from when it was done, up to and without its end.
@@ -291,7 +310,10 @@ impl StoredRow for SealedRow {
         let split = bytes.split_at_checked(32);
         split
             .and_then(|(hash, entry)| {
-                Some(Self { hash: Digest::from_slice(hash)?, entry: entry.to_vec() })
+                Some(Self {
+                    hash: Digest::from_slice(hash)?,
+                    entry: entry.to_vec(),
+                })
             })
             .ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Audit.name(),

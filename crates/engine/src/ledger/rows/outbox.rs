@@ -165,7 +165,10 @@ pub struct CounterWrite {
 
 /// The change of one entry.
 #[derive(Clone, PartialEq, Eq, Message)]
-#[expect(clippy::struct_excessive_bools, reason = "the fields are independent, and stored")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the fields are independent, and stored"
+)]
 pub struct CounterWriteItem {
     /// The entry's id.
     #[prost(bytes = "vec", tag = "1")]

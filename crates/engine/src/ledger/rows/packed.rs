@@ -43,8 +43,10 @@ pub(super) fn unpack(packed: &[u8]) -> Option<Vec<u8>> {
 fn find_run(bytes: &[u8]) -> Option<usize> {
     let mut start = 0;
     // Searching each window from its end skips most bytes.
-    while let Some(other) =
-        bytes.get(start..start + MIN_DIGITS)?.iter().rposition(|it| !is_digit(*it))
+    while let Some(other) = bytes
+        .get(start..start + MIN_DIGITS)?
+        .iter()
+        .rposition(|it| !is_digit(*it))
     {
         start += other + 1;
     }

@@ -61,11 +61,17 @@ pub struct QueuedItem {
 
 impl QueuedWrite {
     pub(crate) fn loan(key: Vec<u8>) -> Self {
-        Self::Loan(QueuedLoan { key, ..QueuedLoan::default() })
+        Self::Loan(QueuedLoan {
+            key,
+            ..QueuedLoan::default()
+        })
     }
 
     pub(crate) fn update(update: Vec<u8>) -> Self {
-        Self::Update(QueuedUpdate { update, ..QueuedUpdate::default() })
+        Self::Update(QueuedUpdate {
+            update,
+            ..QueuedUpdate::default()
+        })
     }
 
     /// The id of the entry whose checks wait for this write.
@@ -85,11 +91,27 @@ impl QueuedWrite {
     }
 
     pub(crate) fn into_row(self, queued_at: i64) -> OutboxItem {
-        let empty = OutboxItem { queued_at, ..OutboxItem::default() };
+        let empty = OutboxItem {
+            queued_at,
+            ..OutboxItem::default()
+        };
         match self {
-            Self::Update(QueuedUpdate { update, entry, import, is_repeat, loan, tags }) => {
-                OutboxItem { update: Some(update), entry, import, is_repeat, loan, tags, ..empty }
-            }
+            Self::Update(QueuedUpdate {
+                update,
+                entry,
+                import,
+                is_repeat,
+                loan,
+                tags,
+            }) => OutboxItem {
+                update: Some(update),
+                entry,
+                import,
+                is_repeat,
+                loan,
+                tags,
+                ..empty
+            },
             Self::Loan(loan) => OutboxItem {
                 loan: Some(loan.key),
                 tags: loan.tags,
@@ -100,12 +122,28 @@ impl QueuedWrite {
                 loss: loan.loss,
                 ..empty
             },
-            Self::Disown { number, tags } => OutboxItem { disowned: Some(number), tags, ..empty },
-            Self::Follow(activity) => OutboxItem { followed: Some(activity), ..empty },
-            Self::Undo { import, is_deferred } => {
-                OutboxItem { undo: Some(import), import: is_deferred.then_some(import), ..empty }
-            }
-            Self::Barrier { entry, import } => OutboxItem { entry, import, ..empty },
+            Self::Disown { number, tags } => OutboxItem {
+                disowned: Some(number),
+                tags,
+                ..empty
+            },
+            Self::Follow(activity) => OutboxItem {
+                followed: Some(activity),
+                ..empty
+            },
+            Self::Undo {
+                import,
+                is_deferred,
+            } => OutboxItem {
+                undo: Some(import),
+                import: is_deferred.then_some(import),
+                ..empty
+            },
+            Self::Barrier { entry, import } => OutboxItem {
+                entry,
+                import,
+                ..empty
+            },
             Self::Placeholder => empty,
         }
     }
@@ -117,17 +155,34 @@ impl QueuedItem {
     /// # Errors
     /// [`LedgerError`].
     pub fn read(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<Self>, LedgerError> {
-        Ok(ledger.get(Column::Meta, key)?.and_then(|bytes| Self::decode(&bytes)))
+        Ok(ledger
+            .get(Column::Meta, key)?
+            .and_then(|bytes| Self::decode(&bytes)))
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
         let row = OutboxItem::decode(bytes).ok()?;
         let queued_at = row.queued_at;
         let write = match row {
-            OutboxItem { update: Some(update), entry, import, is_repeat, loan, tags, .. } => {
-                QueuedWrite::Update(QueuedUpdate { update, entry, import, is_repeat, loan, tags })
-            }
-            OutboxItem { loan: Some(key), .. } => QueuedWrite::Loan(QueuedLoan {
+            OutboxItem {
+                update: Some(update),
+                entry,
+                import,
+                is_repeat,
+                loan,
+                tags,
+                ..
+            } => QueuedWrite::Update(QueuedUpdate {
+                update,
+                entry,
+                import,
+                is_repeat,
+                loan,
+                tags,
+            }),
+            OutboxItem {
+                loan: Some(key), ..
+            } => QueuedWrite::Loan(QueuedLoan {
                 key,
                 tags: row.tags,
                 former: row.former,
@@ -136,11 +191,21 @@ impl QueuedItem {
                 is_correction: row.is_correction,
                 loss: row.loss,
             }),
-            OutboxItem { disowned: Some(number), tags, .. } => QueuedWrite::Disown { number, tags },
-            OutboxItem { followed: Some(activity), .. } => QueuedWrite::Follow(activity),
-            OutboxItem { undo: Some(import), .. } => {
-                QueuedWrite::Undo { import, is_deferred: row.import.is_some() }
-            }
+            OutboxItem {
+                disowned: Some(number),
+                tags,
+                ..
+            } => QueuedWrite::Disown { number, tags },
+            OutboxItem {
+                followed: Some(activity),
+                ..
+            } => QueuedWrite::Follow(activity),
+            OutboxItem {
+                undo: Some(import), ..
+            } => QueuedWrite::Undo {
+                import,
+                is_deferred: row.import.is_some(),
+            },
             // Its content is in a field that this release does not know.
             _ if row.encoded_len() < bytes.len() => return None,
             _ if row.entry.is_empty() => QueuedWrite::Placeholder,

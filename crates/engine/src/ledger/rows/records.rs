@@ -52,7 +52,9 @@ pub(crate) struct EncodedLogRow(Vec<u8>);
 
 impl EncodedLogRow {
     pub(crate) fn new(stored: Vec<u8>) -> Result<Self, LedgerError> {
-        let [COMPACT, rest @ ..] = &stored[..] else { return Ok(Self(stored)) };
+        let [COMPACT, rest @ ..] = &stored[..] else {
+            return Ok(Self(stored));
+        };
         packed::unpack(rest)
             .map(Self)
             .ok_or_else(|| corrupt(Column::Log, &"a malformed compact row"))
@@ -74,11 +76,15 @@ impl EncodedLogRow {
             }
         }
         let entry = StoredEntry::from_trusted_store(record, index);
-        Ok(entry.map_err(|error| corrupt(Column::Log, &error))?.map(|it| (it, case.to_vec())))
+        Ok(entry
+            .map_err(|error| corrupt(Column::Log, &error))?
+            .map(|it| (it, case.to_vec())))
     }
 
     pub(crate) fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
-        LogRow::decode(&self.0[..]).map_err(|error| corrupt(Column::Log, &error))?.verified()
+        LogRow::decode(&self.0[..])
+            .map_err(|error| corrupt(Column::Log, &error))?
+            .verified()
     }
 }
 

@@ -120,7 +120,10 @@ pub struct RetentionRow {
 impl RetentionRow {
     /// The last record that need not be scanned again.
     pub fn scanned(&self) -> u64 {
-        let done = self.open.first().map_or(self.through, |open| open.saturating_sub(1));
+        let done = self
+            .open
+            .first()
+            .map_or(self.through, |open| open.saturating_sub(1));
         self.indexed.max(done)
     }
 }

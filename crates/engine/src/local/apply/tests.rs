@@ -30,10 +30,19 @@ fn scope(steps: &[(i64, Measure)], policies: &Schedule) -> ScopeRow {
     let mut from = Measure::None;
     let mut timeline = Timeline::default();
     for (at, to) in steps {
-        let after_last = timeline.transitions.last().is_none_or(|last| last.at < second(*at));
+        let after_last = timeline
+            .transitions
+            .last()
+            .is_none_or(|last| last.at < second(*at));
         if *to != from && after_last {
             let (because, activities) = (Vec::new(), Vec::new());
-            let step = Transition { at: second(*at), from, to: *to, because, activities };
+            let step = Transition {
+                at: second(*at),
+                from,
+                to: *to,
+                because,
+                activities,
+            };
             timeline.transitions.push(step);
             from = *to;
         }
@@ -51,7 +60,10 @@ fn scope(steps: &[(i64, Measure)], policies: &Schedule) -> ScopeRow {
             })
             .collect(),
         effective: effective
-            .map(|(at, to)| EffectiveRow { at: at.micros(), measure: to.number().into() })
+            .map(|(at, to)| EffectiveRow {
+                at: at.micros(),
+                measure: to.number().into(),
+            })
             .collect(),
         ..ScopeRow::default()
     }
@@ -88,25 +100,34 @@ fn worlds() -> impl Strategy<Value = (ScopeRow, Schedule, LocalRow, i64)> {
     let manual = proptest::collection::vec(measures(), 0..4);
     let answers = proptest::collection::vec((measures(), 0..60_i64, 0..60_i64), 0..4);
     let refusal = proptest::option::of((measures(), 0..60_i64, 0..60_i64));
-    (steps, manual, for_a_while(), for_a_while(), answers, refusal, 0..110_i64).prop_map(
-        |(mut steps, mut manual, exemption, overriding, answers, refusal, at)| {
-            steps.sort_by_key(|(at, _)| *at);
-            manual.retain(|measure| *measure != Measure::None);
-            manual.sort_unstable();
-            manual.dedup();
-            let policies = policies(&manual);
-            let scope = scope(&steps, &policies);
-            let answer = |(measure, at, since)| act(measure, at, None, Some(since));
-            let local = LocalRow {
-                exemption,
-                overriding,
-                confirmations: answers.into_iter().map(answer).collect(),
-                refusal: refusal.map(answer),
-                ..LocalRow::default()
-            };
-            (scope, policies, local, at)
-        },
+    (
+        steps,
+        manual,
+        for_a_while(),
+        for_a_while(),
+        answers,
+        refusal,
+        0..110_i64,
     )
+        .prop_map(
+            |(mut steps, mut manual, exemption, overriding, answers, refusal, at)| {
+                steps.sort_by_key(|(at, _)| *at);
+                manual.retain(|measure| *measure != Measure::None);
+                manual.sort_unstable();
+                manual.dedup();
+                let policies = policies(&manual);
+                let scope = scope(&steps, &policies);
+                let answer = |(measure, at, since)| act(measure, at, None, Some(since));
+                let local = LocalRow {
+                    exemption,
+                    overriding,
+                    confirmations: answers.into_iter().map(answer).collect(),
+                    refusal: refusal.map(answer),
+                    ..LocalRow::default()
+                };
+                (scope, policies, local, at)
+            },
+        )
 }
 
 proptest! {
@@ -243,7 +264,11 @@ proptest! {
 fn applied(steps: &[(i64, Measure)], manual: &[Measure], local: &LocalRow, at: &[i64]) -> String {
     let policies = policies(manual);
     let scope = scope(steps, &policies);
-    let ground = ApplyInputs { scope: &scope, policies: &policies, local };
+    let ground = ApplyInputs {
+        scope: &scope,
+        policies: &policies,
+        local,
+    };
     let told = at.iter().map(|at| {
         let Applied { measure, because } = ground.apply(second(*at));
         format!("{at} {measure} {}", because.name())
@@ -254,8 +279,10 @@ fn applied(steps: &[(i64, Measure)], manual: &[Measure], local: &LocalRow, at: &
 #[test]
 fn a_confirmation_is_for_the_measure_as_it_was_announced_then() {
     use Measure::{Close, Freeze, Lock, None as Nothing};
-    let confirmed =
-        LocalRow { confirmations: vec![act(Lock, 11, None, Some(10))], ..LocalRow::default() };
+    let confirmed = LocalRow {
+        confirmations: vec![act(Lock, 11, None, Some(10))],
+        ..LocalRow::default()
+    };
     let manual = [Freeze, Lock];
     assert_eq!(
         applied(
@@ -277,10 +304,17 @@ fn a_confirmation_is_for_the_measure_as_it_was_announced_then() {
         "25 LOCK WAITS, 35 LOCK CONFIRMED, 45 ZERO_LIMIT WAITS",
         "it goes on under a graver one, and does not spread to a milder one"
     );
-    let close =
-        LocalRow { confirmations: vec![act(Close, 11, None, Some(10))], ..LocalRow::default() };
+    let close = LocalRow {
+        confirmations: vec![act(Close, 11, None, Some(10))],
+        ..LocalRow::default()
+    };
     assert_eq!(
-        applied(&[(10, Close), (20, Lock), (30, Close)], &[], &close, &[15, 25, 35]),
+        applied(
+            &[(10, Close), (20, Lock), (30, Close)],
+            &[],
+            &close,
+            &[15, 25, 35]
+        ),
         "15 CLOSE CONFIRMED, 25 LOCK DECIDED, 35 LOCK WAITS"
     );
 }
@@ -288,9 +322,17 @@ fn a_confirmation_is_for_the_measure_as_it_was_announced_then() {
 #[test]
 fn a_refusal_ends_with_what_it_refuses() {
     use Measure::{Freeze, Lock};
-    let refused = LocalRow { refusal: Some(act(Lock, 11, None, Some(10))), ..LocalRow::default() };
+    let refused = LocalRow {
+        refusal: Some(act(Lock, 11, None, Some(10))),
+        ..LocalRow::default()
+    };
     assert_eq!(
-        applied(&[(10, Lock), (20, Freeze), (30, Lock)], &[Lock], &refused, &[15, 25, 35]),
+        applied(
+            &[(10, Lock), (20, Freeze), (30, Lock)],
+            &[Lock],
+            &refused,
+            &[15, 25, 35]
+        ),
         "15 FREEZE REFUSED, 25 FREEZE DECIDED, 35 FREEZE WAITS"
     );
 }

@@ -23,13 +23,20 @@ fn written(entries: u64) -> (Log, AuditHead) {
             detail: "LOCK".to_owned().into(),
         };
         let now = Time::from_micros(1_000 * number.cast_signed()).expect("in range");
-        assert_eq!(append_audit(&mut draft, now, entry).expect("memory"), number);
+        assert_eq!(
+            append_audit(&mut draft, now, entry).expect("memory"),
+            number
+        );
         let changes = draft.into_changes();
         ledger.commit(&changes);
     }
     let rows = ledger.all(Column::Audit).expect("memory");
-    let log = rows.into_iter().map(|(key, value)| (number_of_key(&key).expect("a number"), value));
-    let head = ledger.get(Column::Meta, MetaKey::AuditHead.bytes()).expect("memory");
+    let log = rows
+        .into_iter()
+        .map(|(key, value)| (number_of_key(&key).expect("a number"), value));
+    let head = ledger
+        .get(Column::Meta, MetaKey::AuditHead.bytes())
+        .expect("memory");
     let head = head.map(|bytes| {
         <AuditHeadRow as crate::ledger::rows::StoredRow>::decode(&bytes).expect("a row")
     });
@@ -56,9 +63,14 @@ fn a_log_as_it_was_written_verifies() {
     let row = SealedRow::decode(&log[1].1).expect("a row");
     let first = SealedRow::decode(&log[0].1).expect("a row");
     let mut chain = AuditChain::default();
-    chain.next(1, &first.hash.0, &first.entry).expect("the first entry is intact");
+    chain
+        .next(1, &first.hash.0, &first.entry)
+        .expect("the first entry is intact");
     let row = chain.next(2, &row.hash.0, &row.entry).expect("it follows");
-    assert_eq!((row.by.as_str(), row.why.as_str(), row.uid), ("li", "a test", Some(1_000)));
+    assert_eq!(
+        (row.by.as_str(), row.why.as_str(), row.uid),
+        ("li", "a test", Some(1_000))
+    );
     assert_eq!(row.subject(), Some(SubjectTag([7; 32])));
 }
 
@@ -84,23 +96,40 @@ fn any_byte_of_any_entry_that_is_changed_is_noticed_at_that_entry() {
 fn entries_left_out_cut_off_or_put_in_are_noticed() {
     let (log, head) = written(5);
     let without = |number: u64| -> Log {
-        log.iter().filter(|(other, _)| *other != number).cloned().collect()
+        log.iter()
+            .filter(|(other, _)| *other != number)
+            .cloned()
+            .collect()
     };
     for number in 1..=4 {
-        assert_eq!(verify(&without(number), head), Err(AuditBroken::Missing { expected: number }));
+        assert_eq!(
+            verify(&without(number), head),
+            Err(AuditBroken::Missing { expected: number })
+        );
     }
-    assert_eq!(verify(&without(5), head), Err(AuditBroken::OtherEnd { found: 4, head: 5 }));
+    assert_eq!(
+        verify(&without(5), head),
+        Err(AuditBroken::OtherEnd { found: 4, head: 5 })
+    );
     // An entry of another log, well formed and with its own hash.
     let mut swapped = log.clone();
     swapped[2].1.clone_from(&log[1].1);
     assert_eq!(verify(&swapped, head), Err(AuditBroken::Unchained(3)));
     // The whole end written anew.
-    let mut anew = AuditRow { number: 5, previous: vec![0; 32], ..AuditRow::default() };
+    let mut anew = AuditRow {
+        number: 5,
+        previous: vec![0; 32],
+        ..AuditRow::default()
+    };
     let previous = SealedRow::decode(&log[3].1).expect("a row").hash;
     anew.previous = previous.0.to_vec();
     let bytes = anew.encode_to_vec();
     let mut forged = log.clone();
-    forged[4].1 = SealedRow { hash: hash_of(&bytes), entry: bytes }.encode();
+    forged[4].1 = SealedRow {
+        hash: hash_of(&bytes),
+        entry: bytes,
+    }
+    .encode();
     assert_eq!(verify(&forged, head), Err(AuditBroken::OtherHead(5)));
 }
 
@@ -120,16 +149,33 @@ proptest! {
 fn an_entry_of_an_earlier_release_has_the_values_in_its_text() {
     let time: Time = "2026-03-01T08:00:00Z".parse().expect("a time");
     let facts = |act: &str, detail: String| {
-        AuditRow { act: act.to_owned(), detail, subject: vec![1; 32], ..AuditRow::default() }
-            .facts()
+        AuditRow {
+            act: act.to_owned(),
+            detail,
+            subject: vec![1; 32],
+            ..AuditRow::default()
+        }
+        .facts()
     };
     let (measure, at) = (Some(Measure::Review.number().into()), Some(time.micros()));
     assert_eq!(
-        facts("APPROVAL_GRANTED", format!("request 7, EXEMPTED at most REVIEW until {time}")),
-        AuditFacts { measure, until: at, approval: Some(7), ..AuditFacts::default() }
+        facts(
+            "APPROVAL_GRANTED",
+            format!("request 7, EXEMPTED at most REVIEW until {time}")
+        ),
+        AuditFacts {
+            measure,
+            until: at,
+            approval: Some(7),
+            ..AuditFacts::default()
+        }
     );
     assert_eq!(
         facts("REMEDIED", format!("REVIEW that ended at {time}")),
-        AuditFacts { measure, ended_at: at, ..AuditFacts::default() }
+        AuditFacts {
+            measure,
+            ended_at: at,
+            ..AuditFacts::default()
+        }
     );
 }

@@ -41,14 +41,23 @@ fn told(count: usize, measure: Measure) -> Vec<(&'static str, u64)> {
     let policies = Schedule::constant(Policy::from_toml("p", &policy).expect("a good policy"));
     let file = EvidenceFile::parse("e", &lines).expect("good evidence");
     let members: BTreeSet<MemberId> = file.issuers();
-    let evidence = file.subjects(&members).remove("s").expect("it is there").evidence;
-    let setting =
-        EvaluationContext { policies: &policies, members: &members, view: Perspective::Consortium };
+    let evidence = file
+        .subjects(&members)
+        .remove("s")
+        .expect("it is there")
+        .evidence;
+    let setting = EvaluationContext {
+        policies: &policies,
+        members: &members,
+        view: Perspective::Consortium,
+    };
     let at = "2026-02-01T00:00:00Z".parse().expect("a time");
     let mut reports = Reports::new(&setting, "acme".parse().expect("an id"), at);
     reports.add(0, &evidence, measure);
     let reasons = reports.principal_reasons().into_iter();
-    reasons.map(|reason| (reason.reason.name(), reason.points)).collect()
+    reasons
+        .map(|reason| (reason.reason.name(), reason.points))
+        .collect()
 }
 
 #[test]
@@ -66,6 +75,10 @@ fn the_weightiest_come_first_and_there_are_at_most_four() {
         ],
         "equal ones in the order of the vocabulary; what does not support a lock is left out"
     );
-    assert_eq!(told(5, Measure::Review).last(), Some(&("OTHER", 40)), "it supports a review");
+    assert_eq!(
+        told(5, Measure::Review).last(),
+        Some(&("OTHER", 40)),
+        "it supports a review"
+    );
     assert_eq!(told(5, Measure::Close), [], "nothing supports that");
 }

@@ -32,14 +32,24 @@ impl Planner<'_> {
     ) -> Result<(), LedgerError> {
         let (measure, audit) = (act.measure(), act.audit);
         let gives_way = self.settings.four_eyes || act.yields_on(&[]);
-        let fate = if gives_way { ActionFate::GivesWay } else { ActionFate::Eases };
+        let fate = if gives_way {
+            ActionFate::GivesWay
+        } else {
+            ActionFate::Eases
+        };
         if measure >= MAX_OVERRIDE
-            || self.planned.moves.iter().any(|it| (it.fate, it.audit) == (fate, audit))
+            || self
+                .planned
+                .moves
+                .iter()
+                .any(|it| (it.fate, it.audit) == (fate, audit))
         {
             return Ok(());
         }
-        let added =
-            self.documents.iter().filter(|it| !it.all.contains(&source) && !act.lists(&it.all));
+        let added = self
+            .documents
+            .iter()
+            .filter(|it| !it.all.contains(&source) && !act.lists(&it.all));
         for &subject in added.flat_map(|it| &it.all) {
             let local = self.local(subject)?;
             let applied = match local.overriding.as_ref().filter(|it| it.is_live(self.now)) {
@@ -50,7 +60,13 @@ impl Planner<'_> {
                 None => self.decided(subject)?,
             };
             if applied >= LEAST_GUARDED && applied > measure {
-                self.planned.moves.push(ActionMove { fate, kind, measure, audit, subject });
+                self.planned.moves.push(ActionMove {
+                    fate,
+                    kind,
+                    measure,
+                    audit,
+                    subject,
+                });
                 break;
             }
         }
@@ -60,7 +76,10 @@ impl Planner<'_> {
     /// Whether an action is an override that eases nothing for the new identifiers, and was not taken
     /// to spare the earlier ones.
     pub(super) fn restricts(&self, kind: ActKind, act: &ActRow) -> Result<bool, LedgerError> {
-        let earlier = self.old.subjects().filter(|_| act.measure() < LEAST_GUARDED);
+        let earlier = self
+            .old
+            .subjects()
+            .filter(|_| act.measure() < LEAST_GUARDED);
         let mut decided = Measure::None;
         for tag in self.new.row.subjects().chain(earlier) {
             decided = decided.max(self.decided(tag)?);

@@ -53,12 +53,16 @@ impl Planner<'_> {
             return holder.clone();
         }
         let identifiers = [self.old, self.new.row].map(|row| row.identifier_tags(row.epoch));
-        let shared =
-            identifiers.iter().flatten().filter(|it| it.id_type.is_some() && !it.is_document());
+        let shared = identifiers
+            .iter()
+            .flatten()
+            .filter(|it| it.id_type.is_some() && !it.is_document());
         holder - &shared.flat_map(|it| it.all.iter().copied()).collect()
     }
 
     pub(super) fn is_exclusive(&self, identifier: &IdentifierTags) -> Result<bool, LedgerError> {
-        Ok(self.other_accounts(identifier.all.iter().copied())?.is_empty())
+        Ok(self
+            .other_accounts(identifier.all.iter().copied())?
+            .is_empty())
     }
 }

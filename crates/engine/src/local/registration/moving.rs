@@ -18,7 +18,10 @@ impl Planner<'_> {
         source: SubjectTag,
         act: &ActRow,
     ) -> Result<(), LedgerError> {
-        let (holder, covered) = (tags(&act.holder), &tags(&act.covers) | &Tags::from([source]));
+        let (holder, covered) = (
+            tags(&act.holder),
+            &tags(&act.covers) | &Tags::from([source]),
+        );
         let is_correction = self.new.kind == RegistrationKind::Correction;
         let note = |fate, subject| ActionMove {
             fate,
@@ -32,16 +35,23 @@ impl Planner<'_> {
             let mut still_applies = false;
             for tag in self.new.row.documents() {
                 still_applies |= covered.contains(&tag)
-                    || self.stored(kind, tag)?.iter().any(|it| it.audit == act.audit);
+                    || self
+                        .stored(kind, tag)?
+                        .iter()
+                        .any(|it| it.audit == act.audit);
             }
             if !still_applies {
-                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+                self.planned
+                    .moves
+                    .push(note(ActionFate::LeftBehind, source));
             }
             return Ok(());
         }
         if self.may_be_anothers(act, &holder)? {
             if !self.documents.is_empty() || !holder.iter().any(|tag| self.new.row.has(*tag)) {
-                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+                self.planned
+                    .moves
+                    .push(note(ActionFate::LeftBehind, source));
             }
             return Ok(());
         }
@@ -53,12 +63,16 @@ impl Planner<'_> {
             }
             if self.old.documents().next().is_some() && !self.old.documents().any(|it| it == source)
             {
-                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+                self.planned
+                    .moves
+                    .push(note(ActionFate::LeftBehind, source));
                 return Ok(());
             }
             false
         } else {
-            identity.iter().all(|it| it.all.iter().any(|tag| holder.contains(tag)))
+            identity
+                .iter()
+                .all(|it| it.all.iter().any(|tag| holder.contains(tag)))
         };
         let mut applies = is_in_place;
         let mut moved = act.clone();
@@ -67,7 +81,11 @@ impl Planner<'_> {
             let is_same = (is_personal && self.is_same_person())
                 || self.new.row.documents().any(|tag| holder.contains(&tag));
             let follows = is_same || self.restricts(kind, act)?;
-            let targets = if follows { self.targets(kind, act, &identity)? } else { Tags::new() };
+            let targets = if follows {
+                self.targets(kind, act, &identity)?
+            } else {
+                Tags::new()
+            };
             if let Some(first) = targets.first() {
                 applies = true;
                 self.note_easing(kind, source, act)?;
@@ -75,7 +93,11 @@ impl Planner<'_> {
                 moved.holder = bytes(&(&self.still_identifying(&holder) | &targets));
                 moved.covers = bytes(&(&covered | &self.new.row.subjects().collect()));
                 // A copy without a holder stays as it is: it is for anyone with that identifier.
-                let copies = if holder.is_empty() { &Tags::new() } else { &covered };
+                let copies = if holder.is_empty() {
+                    &Tags::new()
+                } else {
+                    &covered
+                };
                 self.replace_copies(kind, act.audit, copies, Some(&moved))?;
                 for tag in &targets {
                     self.store(kind, *tag, act.audit, Some(&moved))?;
@@ -90,12 +112,16 @@ impl Planner<'_> {
                     self.planned.moves.push(note(fate, *new));
                 }
             } else {
-                self.planned.moves.push(note(ActionFate::LeftBehind, source));
+                self.planned
+                    .moves
+                    .push(note(ActionFate::LeftBehind, source));
             }
         }
         if is_correction {
             let released = self.release(kind, (act, &covered), applies.then_some(moved))?;
-            self.planned.moves.extend(released.map(|(fate, subject)| note(fate, subject)));
+            self.planned
+                .moves
+                .extend(released.map(|(fate, subject)| note(fate, subject)));
         }
         Ok(())
     }
@@ -113,9 +139,14 @@ impl Planner<'_> {
             right.extend(account.subjects());
         }
         let wrong = covered - &right;
-        let holders =
-            if act.holder.is_empty() { wrong.clone() } else { &tags(&act.holder) & &wrong };
-        let Some(subject) = holders.first().or(wrong.first()).copied() else { return Ok(None) };
+        let holders = if act.holder.is_empty() {
+            wrong.clone()
+        } else {
+            &tags(&act.holder) & &wrong
+        };
+        let Some(subject) = holders.first().or(wrong.first()).copied() else {
+            return Ok(None);
+        };
         let without = |act: &ActRow, dropped: &Tags| ActRow {
             holder: bytes(&(&tags(&act.holder) - dropped)),
             covers: bytes(&(&tags(&act.covers) - dropped)),
@@ -128,12 +159,21 @@ impl Planner<'_> {
         // An action that covers all of another customer's identifiers may have been taken for them.
         let may_be_theirs = self.possible_owners(act, &holders)?.iter().any(|account| {
             let identifiers = account.identifier_tags(account.epoch);
-            identifiers.iter().all(|it| it.all.iter().any(|tag| covered.contains(tag)))
+            identifiers
+                .iter()
+                .all(|it| it.all.iter().any(|tag| covered.contains(tag)))
         });
         let stays = !holders.is_empty() && (needs_approval || may_be_theirs);
         let theirs = stays.then(|| without(act, &right));
         self.replace_copies(kind, act.audit, &wrong, theirs.as_ref())?;
-        Ok(Some((if stays { ActionFate::NotReleased } else { ActionFate::Released }, subject)))
+        Ok(Some((
+            if stays {
+                ActionFate::NotReleased
+            } else {
+                ActionFate::Released
+            },
+            subject,
+        )))
     }
 
     /// The tags to store an action under. It never replaces another, and gives way to a later one,
@@ -147,7 +187,10 @@ impl Planner<'_> {
         let mut targets = Tags::new();
         for identifier in identity {
             // On a phone, card or device that others have too, the action would reach them.
-            let is_held = identifier.all.iter().any(|tag| tags(&act.holder).contains(tag));
+            let is_held = identifier
+                .all
+                .iter()
+                .any(|tag| tags(&act.holder).contains(tag));
             if !(identifier.is_document() || is_held || self.is_exclusive(identifier)?) {
                 return Ok(targets);
             }
@@ -168,7 +211,10 @@ impl Planner<'_> {
     pub(super) fn keeps_both(&self, kind: ActKind, local: &LocalRow) -> bool {
         kind == ActKind::Override
             && local.displaced.len() < MAX_DISPLACED
-            && local.overriding.as_ref().is_some_and(|it| it.is_not_for(self.new.reference))
+            && local
+                .overriding
+                .as_ref()
+                .is_some_and(|it| it.is_not_for(self.new.reference))
     }
 }
 

@@ -16,8 +16,10 @@ impl Planner<'_> {
         for tag in tags {
             for member in self.local(tag)?.customers {
                 if member.reference != self.new.reference {
-                    accounts
-                        .extend(row::<CustomerRow>(self.ledger, &customer_key(&member.reference))?);
+                    accounts.extend(row::<CustomerRow>(
+                        self.ledger,
+                        &customer_key(&member.reference),
+                    )?);
                 }
             }
         }
@@ -33,7 +35,11 @@ impl Planner<'_> {
         act: Option<&ActRow>,
     ) -> Result<(), LedgerError> {
         for tag in under {
-            if self.stored(kind, *tag)?.iter().any(|stored| stored.audit == audit) {
+            if self
+                .stored(kind, *tag)?
+                .iter()
+                .any(|stored| stored.audit == audit)
+            {
                 self.store(kind, *tag, audit, act)?;
             }
         }
@@ -62,10 +68,15 @@ impl Planner<'_> {
         let mut local = self.local(tag)?;
         if kind == ActKind::Override {
             local.displaced.extend(local.overriding.take());
-            local.displaced.retain(|it| it.audit != audit && it.is_live(self.now));
+            local
+                .displaced
+                .retain(|it| it.audit != audit && it.is_live(self.now));
         }
         let (slot, valid_from) = local.slot_mut(kind);
-        *slot = act.map(|act| ActRow { yields: act.yields_on(&[tag]), ..act.clone() });
+        *slot = act.map(|act| ActRow {
+            yields: act.yields_on(&[tag]),
+            ..act.clone()
+        });
         *valid_from = act.map_or(*valid_from, |act| act.audit.min(*valid_from));
         local.rank_overrides(self.now);
         self.planned.rows.insert(tag, local);

@@ -38,11 +38,17 @@ impl Planner<'_> {
             reached.extend(self.local(tag)?.customers);
         }
         for tag in self.added_by_correction() {
-            if self.stored(kind, tag)?.iter().all(|it| it.audit != act.audit) {
+            if self
+                .stored(kind, tag)?
+                .iter()
+                .all(|it| it.audit != act.audit)
+            {
                 let others = self.local(tag)?.customers.into_iter();
-                marked
-                    .not_for
-                    .extend(others.filter(|it| !reached.contains(it)).map(|it| it.reference));
+                marked.not_for.extend(
+                    others
+                        .filter(|it| !reached.contains(it))
+                        .map(|it| it.reference),
+                );
             }
         }
         marked.not_for.sort();
@@ -57,11 +63,16 @@ impl Planner<'_> {
         under: &Tags,
     ) -> Result<Vec<CustomerRow>, LedgerError> {
         let (holder, mut owners) = (tags(&act.holder), Vec::new());
-        for tag in under.iter().filter(|tag| holder.is_empty() || holder.contains(tag)) {
+        for tag in under
+            .iter()
+            .filter(|tag| holder.is_empty() || holder.contains(tag))
+        {
             for member in self.local(*tag)?.customers {
                 if member.reference != self.new.reference && !act.is_not_for(&member.reference) {
-                    owners
-                        .extend(row::<CustomerRow>(self.ledger, &customer_key(&member.reference))?);
+                    owners.extend(row::<CustomerRow>(
+                        self.ledger,
+                        &customer_key(&member.reference),
+                    )?);
                 }
             }
         }

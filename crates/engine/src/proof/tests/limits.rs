@@ -15,7 +15,13 @@ fn within(
 ) -> Verdict {
     let mut room = OptionalContent::LIMITS;
     change(&mut room);
-    let file = export_within(&room, &world.ledger, world.replica.charters(), SUBJECT, wanted);
+    let file = export_within(
+        &room,
+        &world.ledger,
+        world.replica.charters(),
+        SUBJECT,
+        wanted,
+    );
     verify(&file.expect("it is proven"), None).expect("it verifies")
 }
 
@@ -40,16 +46,25 @@ fn window(world: &mut World, by: u8, before: i64) -> usize {
     let mut records = vec![world.say(by, at(1), std::slice::from_ref(&other))];
     for index in 0..before {
         let time = Time::from_micros(at(200).micros() + index).expect("in range");
-        let seen = Statement::Seen(Seen { heads: vec![head_of(&records[0])] });
+        let seen = Statement::Seen(Seen {
+            heads: vec![head_of(&records[0])],
+        });
         records.push(world.say(by, time, &[seen]));
     }
     world.say(by, at(201), &[flag(SUBJECT, at(0))]);
-    records.iter().map(|record| record.signed().header.len() + 8).sum()
+    records
+        .iter()
+        .map(|record| record.signed().header.len() + 8)
+        .sum()
 }
 
 fn head_of(record: &VerifiedRecord) -> SeenHead {
     let header = record.header();
-    SeenHead { feed: header.feed, sequence: header.sequence, id: record.id() }
+    SeenHead {
+        feed: header.feed,
+        sequence: header.sequence,
+        id: record.id(),
+    }
 }
 
 #[test]
@@ -60,7 +75,11 @@ fn a_window_is_shown_by_as_many_headers_as_max_run() {
         let mut world = World::new();
         window(&mut world, 1, before);
         let verdict = within(&world, NOW(), |_| ());
-        assert_eq!(breaker_on_its_word(&verdict, feed(1)), on_its_word, "{before} in the window");
+        assert_eq!(
+            breaker_on_its_word(&verdict, feed(1)),
+            on_its_word,
+            "{before} in the window"
+        );
     }
 }
 
@@ -89,7 +108,9 @@ fn what_others_have_seen_takes_at_most_max_seen_bytes_unless_it_settles_a_fork()
     world.say(1, at(2), &[flag(SUBJECT, at(2))]);
     let last = world.say(1, at(4), &[flag(SubjectTag([8; 32]), at(4))]);
     let cost = |by: u8, world: &mut World| {
-        let said = Statement::Seen(Seen { heads: vec![head_of(&last)] });
+        let said = Statement::Seen(Seen {
+            heads: vec![head_of(&last)],
+        });
         let statement = said.encode().expect("in range").len();
         let record = world.say(by, at(6), &[said]);
         record.signed().header.len() + statement + SEEN_OVERHEAD_BYTES
@@ -99,14 +120,26 @@ fn what_others_have_seen_takes_at_most_max_seen_bytes_unless_it_settles_a_fork()
     let within_bytes = |world: &World, seen_bytes| {
         seen(&within(world, NOW(), |room| room.seen_bytes = seen_bytes))
     };
-    for (bytes, groups) in [(first - 1, 0), (first, 1), (both - 1, 1), (both, 2), (both + 1, 2)] {
+    for (bytes, groups) in [
+        (first - 1, 0),
+        (first, 1),
+        (both - 1, 1),
+        (both, 2),
+        (both + 1, 2),
+    ] {
         assert_eq!(within_bytes(&world, bytes), groups, "{bytes}");
     }
     assert_eq!(within_bytes(&world, MAX_SEEN_BYTES), 2);
     let mut twin = World::new();
     let rival = twin.say(1, at(2), &[flag(SubjectTag([9; 32]), at(2))]);
-    let inputs = vec![Input::Records { from: feed(1).member, records: vec![rival] }];
-    let step = world.replica.step(&world.ledger, at(1_000), inputs).expect("memory");
+    let inputs = vec![Input::Records {
+        from: feed(1).member,
+        records: vec![rival],
+    }];
+    let step = world
+        .replica
+        .step(&world.ledger, at(1_000), inputs)
+        .expect("memory");
     world.ledger.commit(&step.changes);
     let settled = within(&world, NOW(), |room| room.seen_bytes = 0);
     assert_eq!((settled.forks.len(), seen(&settled)), (1, 2));
@@ -118,13 +151,20 @@ fn what_was_seen_at_an_earlier_entry_is_looked_for_in_as_many_records_as_max_see
     let mut world = World::new();
     world.say(1, at(2), &[flag(SUBJECT, at(2))]);
     let first = world.say(1, at(3), &[flag(SubjectTag([8; 32]), at(3))]);
-    world.say(2, at(6), &[Statement::Seen(Seen { heads: vec![head_of(&first)] })]);
+    world.say(
+        2,
+        at(6),
+        &[Statement::Seen(Seen {
+            heads: vec![head_of(&first)],
+        })],
+    );
     for second in 0..4 {
         world.say(2, at(7 + second), &[flag(SubjectTag([9; 32]), at(7))]);
     }
     world.say(3, at(20), &[flag(SUBJECT, at(20))]);
-    let journal =
-        read_journal(&world.ledger, 1, usize::MAX, EntryFilter::Changes).expect("memory").entries;
+    let journal = read_journal(&world.ledger, 1, usize::MAX, EntryFilter::Changes)
+        .expect("memory")
+        .entries;
     let lock = journal.iter().find_map(|entry| match &entry.event {
         JournalEvent::Announced(told) if told.to == Measure::Lock => Some(entry.number),
         _ => None,
@@ -132,10 +172,20 @@ fn what_was_seen_at_an_earlier_entry_is_looked_for_in_as_many_records_as_max_see
     let entry = DecisionSelector::Entry(lock.expect("it was announced"));
     // What it says later takes the place of what it had said.
     let later = world.say(1, at(21), &[flag(SubjectTag([8; 32]), at(21))]);
-    world.say(2, at(22), &[Statement::Seen(Seen { heads: vec![head_of(&later)] })]);
+    world.say(
+        2,
+        at(22),
+        &[Statement::Seen(Seen {
+            heads: vec![head_of(&later)],
+        })],
+    );
     for (seen_lookback, groups) in [(4, 0), (5, 1), (6, 1), (MAX_SEEN_LOOKBACK, 1)] {
         let verdict = within(&world, entry, |room| room.seen_lookback = seen_lookback);
-        assert_eq!(seen(&verdict), groups, "{seen_lookback} records of its five");
+        assert_eq!(
+            seen(&verdict),
+            groups,
+            "{seen_lookback} records of its five"
+        );
     }
 }
 
@@ -149,7 +199,11 @@ fn a_place_in_its_feed_is_proven_in_feeds_as_long_as_max_proven_feed() {
             room.run = 0;
         });
         assert_eq!(verdict.decided.announced_now, Measure::Lock);
-        assert_eq!(seen(&verdict), groups, "the feed has four records, provable are {proven_feed}");
+        assert_eq!(
+            seen(&verdict),
+            groups,
+            "the feed has four records, provable are {proven_feed}"
+        );
     }
 }
 
@@ -174,7 +228,10 @@ fn as_many_differences_as_max_differences_are_told_apart() {
     ] {
         let mut result = Recomputed::default();
         (0..found).for_each(|_| result.differs(Difference::Evidence { subject: SUBJECT }));
-        assert_eq!((result.differ, result.differences.len()), (found as u64, listed));
+        assert_eq!(
+            (result.differ, result.differences.len()),
+            (found as u64, listed)
+        );
     }
 }
 
@@ -184,6 +241,9 @@ fn acknowledgements_are_omitted_if_the_bundle_would_be_too_large() {
     let full = export(&world.ledger, world.replica.charters(), SUBJECT, NOW()).expect("proven");
     for (bundle_bytes, groups) in [(full.len(), 2), (full.len() - 1, 0)] {
         let verdict = within(&world, NOW(), |room| room.bundle_bytes = bundle_bytes);
-        assert_eq!((verdict.decided.announced_now, seen(&verdict)), (Measure::Lock, groups));
+        assert_eq!(
+            (verdict.decided.announced_now, seen(&verdict)),
+            (Measure::Lock, groups)
+        );
     }
 }

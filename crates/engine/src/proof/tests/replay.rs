@@ -44,7 +44,9 @@ fn subject(number: usize) -> SubjectTag {
 
 fn populated(subjects: usize) -> World {
     let mut world = World::new();
-    let flags: Vec<_> = (0..subjects).map(|number| flag(subject(number), at(1))).collect();
+    let flags: Vec<_> = (0..subjects)
+        .map(|number| flag(subject(number), at(1)))
+        .collect();
     for (second, flags) in (1..).zip(flags.chunks(128)) {
         world.say(1, at(second), flags);
     }
@@ -75,13 +77,19 @@ fn subjects_are_compared_a_page_at_a_time() {
         on_range: &|column, rows| {
             assert!(rows.len() <= MAX_ROWS_AT_ONCE, "{column:?}");
             if matches!(column, Column::Evidence | Column::Decisions) {
-                listed.borrow_mut().extend(rows.iter().map(|(key, _)| key.clone()));
+                listed
+                    .borrow_mut()
+                    .extend(rows.iter().map(|(key, _)| key.clone()));
                 most_listed.set(most_listed.get().max(listed.borrow().len()));
             }
         },
     });
     assert_eq!((found.subjects, found.differ), (SUBJECTS as u64, 0));
-    assert_eq!(most_listed.get(), MAX_ROWS_AT_ONCE, "subjects read but not yet compared");
+    assert_eq!(
+        most_listed.get(),
+        MAX_ROWS_AT_ONCE,
+        "subjects read but not yet compared"
+    );
 }
 
 #[test]
@@ -95,7 +103,11 @@ fn subjects_that_only_one_ledger_has_are_found_on_every_page() {
         }
     });
     let found = replay(&world.ledger);
-    let mut differing: Vec<_> = found.differences.iter().filter_map(Difference::subject).collect();
+    let mut differing: Vec<_> = found
+        .differences
+        .iter()
+        .filter_map(Difference::subject)
+        .collect();
     differing.dedup();
     assert_eq!((found.subjects, differing), (SUBJECTS as u64, removed));
 }
@@ -106,7 +118,13 @@ fn every_invalid_record_is_counted_once_and_only_the_first_are_listed() {
     let records = MAX_DIFFERENCES as u64 + 100;
     tamper(&mut world, |draft| {
         for arrival in 1..=records {
-            draft.put(number_key(arrival), &LogRow { record: vec![0xff], ..LogRow::default() });
+            draft.put(
+                number_key(arrival),
+                &LogRow {
+                    record: vec![0xff],
+                    ..LogRow::default()
+                },
+            );
         }
     });
     // The feed's head differs too, so the log is read several times.
@@ -115,7 +133,11 @@ fn every_invalid_record_is_counted_once_and_only_the_first_are_listed() {
     for (expected, difference) in (1..).zip(&found.differences) {
         assert!(matches!(difference, Difference::Record { arrival, .. } if *arrival == expected));
     }
-    assert_eq!(found.differ, records + 3, "and the head, the evidence and the decision");
+    assert_eq!(
+        found.differ,
+        records + 3,
+        "and the head, the evidence and the decision"
+    );
 }
 
 #[test]

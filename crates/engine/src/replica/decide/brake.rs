@@ -64,7 +64,10 @@ impl Brake {
 
     pub(crate) fn state(&self) -> BrakeState {
         let engaged_at = self.row.engaged_at.and_then(Time::from_micros);
-        BrakeState { engaged_at, waiting: self.row.waiting }
+        BrakeState {
+            engaged_at,
+            waiting: self.row.waiting,
+        }
     }
 
     /// Whether a measure that has newly come to a customer must wait.
@@ -74,7 +77,12 @@ impl Brake {
         newly: &Newly<'_>,
         work: &mut Work<'_>,
     ) -> Result<bool, LedgerError> {
-        let &Newly { from, to, at, local } = newly;
+        let &Newly {
+            from,
+            to,
+            at,
+            local,
+        } = newly;
         let (Some(BrakeSettings { customers, within }), Some(customer)) =
             (settings, local.customers.first())
         else {
@@ -85,7 +93,9 @@ impl Brake {
             return Ok(false);
         }
         let key = customer_key(&customer.reference);
-        let Some(known) = work.draft.row::<CustomerRow>(&key)? else { return Ok(false) };
+        let Some(known) = work.draft.row::<CustomerRow>(&key)? else {
+            return Ok(false);
+        };
         let counted_at = known.counted_at.and_then(Time::from_micros);
         let begin = at.minus(within);
         // A time in the future is left over from a wrong clock.
@@ -96,14 +106,24 @@ impl Brake {
         if count >= u64::from(customers) {
             return Ok(true);
         }
-        work.draft.put(key, &CustomerRow { counted_at: Some(at.micros()), ..known });
+        work.draft.put(
+            key,
+            &CustomerRow {
+                counted_at: Some(at.micros()),
+                ..known
+            },
+        );
         self.note(counted_at, at, within, work);
         Ok(false)
     }
 
     /// Whether a person has let measures through, within the last window.
     fn lets_through(&self, within: Span, at: Time) -> bool {
-        let answer = self.row.answer.as_ref().filter(|answer| answer.lets_through);
+        let answer = self
+            .row
+            .answer
+            .as_ref()
+            .filter(|answer| answer.lets_through);
         let given = answer.and_then(|answer| Time::from_micros(answer.at));
         given.is_some_and(|given| at < given.plus(within))
     }
@@ -115,7 +135,11 @@ impl Brake {
         }
         self.set_count(at, self.window.get(&at).unwrap_or(&0) + 1, work);
         // What is caught up on may be of some time before the latest.
-        let latest = self.window.range(..=work.now).next_back().map_or(at, |(latest, _)| *latest);
+        let latest = self
+            .window
+            .range(..=work.now)
+            .next_back()
+            .map_or(at, |(latest, _)| *latest);
         let end = latest.minus(within).minus(within);
         while let Some((&oldest, _)) = self.window.first_key_value()
             && oldest < end
@@ -130,7 +154,13 @@ impl Brake {
             work.draft.remove(Column::Meta, brake_window_key(at));
         } else {
             self.window.insert(at, customers);
-            work.draft.put(brake_window_key(at), &BrakeWindowRow { at: at.micros(), customers });
+            work.draft.put(
+                brake_window_key(at),
+                &BrakeWindowRow {
+                    at: at.micros(),
+                    customers,
+                },
+            );
         }
     }
 
@@ -149,7 +179,11 @@ impl Brake {
             self.row.waiting += 1;
             if self.row.engaged_at.is_none() {
                 self.row.engaged_at = Some(work.now.micros());
-                let braked = LocalEvent::Braked { subject, measure, at: work.now };
+                let braked = LocalEvent::Braked {
+                    subject,
+                    measure,
+                    at: work.now,
+                };
                 work.events.push(JournalEvent::Local(braked));
             }
         } else {
@@ -165,10 +199,16 @@ impl Brake {
     /// Does to a subject what a person answered while it waited.
     pub(super) fn answer(&self, scope: &ScopeRow, local: &mut LocalRow, work: &Work<'_>) {
         let now = work.now;
-        if scope.announced(now).max(scope.announced(work.trusted.unwrap_or(now))) < LEAST_BRAKED {
+        if scope
+            .announced(now)
+            .max(scope.announced(work.trusted.unwrap_or(now)))
+            < LEAST_BRAKED
+        {
             (local.braked, local.while_braked) = (None, 0);
         }
-        let Some(answer) = &self.row.answer else { return };
+        let Some(answer) = &self.row.answer else {
+            return;
+        };
         if local.braked.is_none_or(|since| since > answer.at) {
             return;
         }

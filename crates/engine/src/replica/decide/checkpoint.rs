@@ -96,11 +96,21 @@ impl Checkpoints {
         {
             let statements = std::mem::take(&mut checkpoint.statements);
             let (evidence, ids) = assemble(&statements);
-            let evidence = SubjectEvidence { statements, evidence, ids };
-            return Ok(Known { evidence, checkpoint: Some(checkpoint) });
+            let evidence = SubjectEvidence {
+                statements,
+                evidence,
+                ids,
+            };
+            return Ok(Known {
+                evidence,
+                checkpoint: Some(checkpoint),
+            });
         }
         let evidence = subject_evidence_by(eligibility, draft, subject)?;
-        Ok(Known { evidence, checkpoint: None })
+        Ok(Known {
+            evidence,
+            checkpoint: None,
+        })
     }
 
     /// Keeps a checkpoint for the next decision on the subject.
@@ -133,12 +143,16 @@ impl Checkpoint {
         for row in added {
             let (placed, ineligible) = eligibility.check(row)?;
             // A dispute or an answer may name a flag that is not here.
-            let names_a_flag =
-                matches!(placed.statement, Statement::Dispute(_) | Statement::Resolve(_));
+            let names_a_flag = matches!(
+                placed.statement,
+                Statement::Dispute(_) | Statement::Resolve(_)
+            );
             if placed.position.time <= self.through || names_a_flag {
                 return Ok(false);
             }
-            let place = self.statements.binary_search_by_key(&placed.position, |it| it.position);
+            let place = self
+                .statements
+                .binary_search_by_key(&placed.position, |it| it.position);
             if let (Err(place), None) = (place, ineligible) {
                 self.statements.insert(place, placed);
             }
@@ -182,15 +196,24 @@ impl Known {
     /// setting with this index.
     fn known_flags(&self, index: usize) -> Option<(Time, Measure)> {
         let checkpoint = self.checkpoint.as_ref()?;
-        let by_flags = checkpoint.by_flags.get(index).copied().unwrap_or(Measure::None);
+        let by_flags = checkpoint
+            .by_flags
+            .get(index)
+            .copied()
+            .unwrap_or(Measure::None);
         Some((checkpoint.through, by_flags))
     }
 
     /// Before when no change matters for decisions that go on from the checkpoint.
     pub(super) fn settled_before(&self, settings: &[EvaluationContext<'_>]) -> Option<Time> {
         let policies = settings.iter().flat_map(|setting| setting.policies.all());
-        let notice = policies.map(|policy| policy.notice_delay).max().unwrap_or_default();
-        self.checkpoint.as_ref().map(|checkpoint| checkpoint.through.minus(notice))
+        let notice = policies
+            .map(|policy| policy.notice_delay)
+            .max()
+            .unwrap_or_default();
+        self.checkpoint
+            .as_ref()
+            .map(|checkpoint| checkpoint.through.minus(notice))
     }
 
     /// The evidence for the setting with this index.
@@ -203,8 +226,15 @@ impl Known {
         };
         // What ended them may not be here.
         let mut evidence = evidence.clone();
-        let flags = evidence.flags.iter_mut().map(|flag| &mut flag.withdrawn_at).zip(&ids.flags);
-        let activities = evidence.activities.iter_mut().map(|it| &mut it.withdrawn_at);
+        let flags = evidence
+            .flags
+            .iter_mut()
+            .map(|flag| &mut flag.withdrawn_at)
+            .zip(&ids.flags);
+        let activities = evidence
+            .activities
+            .iter_mut()
+            .map(|it| &mut it.withdrawn_at);
         for (withdrawn_at, id) in flags.chain(activities.zip(&ids.activities)) {
             if over.contains(id) {
                 *withdrawn_at = Some(withdrawn_at.map_or(through, |at| at.min(through)));
@@ -220,17 +250,27 @@ impl Known {
         let began_with = self.checkpoint.as_ref().map_or(0, |last| last.began_with);
         let latest = self.evidence.statements.last()?.position.time;
         let through = latest.min(now).minus(LATENESS);
-        let is_later = self.checkpoint.as_ref().is_none_or(|last| last.through < through);
+        let is_later = self
+            .checkpoint
+            .as_ref()
+            .is_none_or(|last| last.through < through);
         if statements < MIN_STATEMENTS + 2 * began_with || !is_later {
             let statements = self.evidence.statements;
-            return self.checkpoint.map(|last| Checkpoint { statements, ..last });
+            return self
+                .checkpoint
+                .map(|last| Checkpoint { statements, ..last });
         }
         let mut over: Vec<Ids<bool>> = Vec::with_capacity(settings.len());
         let mut by_flags = Vec::with_capacity(settings.len());
         for (index, setting) in settings.iter().enumerate() {
             let evidence = self.evidence_in(index);
             over.push(over_at(setting, &evidence, through));
-            by_flags.push(flags_at(setting, &evidence, self.known_flags(index), through));
+            by_flags.push(flags_at(
+                setting,
+                &evidence,
+                self.known_flags(index),
+                through,
+            ));
         }
         let needed = Needed::after(through, &self.evidence, &over);
         let ids = &self.evidence.ids;
@@ -243,7 +283,13 @@ impl Known {
         let over = over.collect();
         let mut statements = self.evidence.statements;
         statements.retain(|placed| needed.has(placed));
-        Some(Checkpoint { through, began_with: statements.len(), statements, over, by_flags })
+        Some(Checkpoint {
+            through,
+            began_with: statements.len(),
+            statements,
+            over,
+            by_flags,
+        })
     }
 }
 
@@ -263,7 +309,11 @@ struct Needed {
 impl Needed {
     /// `over` says for each setting which flags and activities are over at `through`.
     fn after(through: Time, known: &SubjectEvidence, over: &[Ids<bool>]) -> Self {
-        let SubjectEvidence { statements, evidence, ids } = known;
+        let SubjectEvidence {
+            statements,
+            evidence,
+            ids,
+        } = known;
         let named: BTreeSet<StatementId> = statements.iter().filter_map(disputed).collect();
         let mut needed = Self {
             through,
@@ -273,9 +323,13 @@ impl Needed {
             receipts: BTreeSet::new(),
         };
         // Of each disputed case, the latest flag is shown to people.
-        let disputed = evidence.disputes.iter().map(|dispute| &evidence.flags[dispute.flag]);
-        let mut disputed: BTreeSet<(MemberId, Reason, &Option<String>)> =
-            disputed.map(|flag| (flag.position.member, flag.reason, &flag.case)).collect();
+        let disputed = evidence
+            .disputes
+            .iter()
+            .map(|dispute| &evidence.flags[dispute.flag]);
+        let mut disputed: BTreeSet<(MemberId, Reason, &Option<String>)> = disputed
+            .map(|flag| (flag.position.member, flag.reason, &flag.case))
+            .collect();
         // A cure touches only flags from before it.
         let mut first: Option<Position> = None;
         for (index, (flag, id)) in evidence.flags.iter().zip(&ids.flags).enumerate().rev() {
@@ -294,7 +348,10 @@ impl Needed {
                 needed.targets.insert(*id);
             }
             if needed.targets.contains(id) {
-                let feed = FeedId { member: position.member, number: position.feed };
+                let feed = FeedId {
+                    member: position.member,
+                    number: position.feed,
+                };
                 needed.records.insert((feed, position.sequence));
             }
         }
@@ -304,7 +361,10 @@ impl Needed {
             }
         }
         let mut receipts = BTreeMap::new();
-        for placed in statements.iter().filter(|placed| placed.position.time <= through) {
+        for placed in statements
+            .iter()
+            .filter(|placed| placed.position.time <= through)
+        {
             match &placed.statement {
                 Statement::Cure(_) if first.is_some_and(|first| first < placed.position) => {
                     needed.targets.insert(placed.id);

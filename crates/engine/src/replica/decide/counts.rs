@@ -27,7 +27,9 @@ impl MeasureCounts {
     }
 
     pub(crate) fn write(&self, draft: &mut Draft<'_>) {
-        let row = MeasureCountsRow { subjects: self.0.to_vec() };
+        let row = MeasureCountsRow {
+            subjects: self.0.to_vec(),
+        };
         draft.put(MetaKey::MeasureCounts.bytes().to_vec(), &row);
     }
 

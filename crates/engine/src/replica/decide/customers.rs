@@ -32,8 +32,12 @@ impl Decisions {
         }
         let (mut counts, mut from) = (CustomerCountsRow::default(), CUSTOMERS.to_vec());
         loop {
-            let rows =
-                ledger.range(Column::Local, &from, &end_of_prefix(CUSTOMERS), RECOUNT_PAGE)?;
+            let rows = ledger.range(
+                Column::Local,
+                &from,
+                &end_of_prefix(CUSTOMERS),
+                RECOUNT_PAGE,
+            )?;
             for (_, value) in &rows {
                 counts.add(&CustomerRow::decode(value)?);
             }
@@ -57,19 +61,33 @@ impl Decisions {
         let (now, policies, mode) = (work.now, self.own_policies(charters), self.settings.mode);
         let apply = |rows: &TagRows, local: &LocalRow| match mode {
             Mode::Real => {
-                ApplyInputs { scope: rows.scope(), policies: &policies, local }.apply(now).measure
+                ApplyInputs {
+                    scope: rows.scope(),
+                    policies: &policies,
+                    local,
+                }
+                .apply(now)
+                .measure
             }
             Mode::Simulated => Measure::None,
         };
         for reference in touched {
-            let profile =
-                Profile::read(&work.draft, &[], Some(&reference), charters.at(now).pepper_epoch)?;
+            let profile = Profile::read(
+                &work.draft,
+                &[],
+                Some(&reference),
+                charters.at(now).pepper_epoch,
+            )?;
             let for_person = profile
                 .tags
                 .iter()
                 .map(|rows| (apply(rows, &profile.local(rows, &self.settings)), rows.tag));
-            let Some((to, subject)) = for_person.max() else { continue };
-            let Some(row) = profile.customers.get(&reference) else { continue };
+            let Some((to, subject)) = for_person.max() else {
+                continue;
+            };
+            let Some(row) = profile.customers.get(&reference) else {
+                continue;
+            };
             let by_tags = profile
                 .tags
                 .iter()
@@ -82,11 +100,21 @@ impl Decisions {
             if (applied, last_change) != (row.applied, row.last_change) {
                 work.draft.put(
                     customer_key(&reference),
-                    &CustomerRow { applied, last_change, ..row.clone() },
+                    &CustomerRow {
+                        applied,
+                        last_change,
+                        ..row.clone()
+                    },
                 );
             }
             if from != to {
-                let event = LocalEvent::CustomerApplied { subject, reference, from, to, at: now };
+                let event = LocalEvent::CustomerApplied {
+                    subject,
+                    reference,
+                    from,
+                    to,
+                    at: now,
+                };
                 work.events.push(JournalEvent::Local(event));
             }
         }
@@ -112,16 +140,28 @@ impl Decisions {
         // A new customer's limit leaves no trace under a shared tag.
         let is_capped = |rows| {
             let local = profile.local(rows, &self.settings);
-            let ground = ApplyInputs { scope: rows.scope(), policies, local: &local };
+            let ground = ApplyInputs {
+                scope: rows.scope(),
+                policies,
+                local: &local,
+            };
             profile.is_shared(rows) && ground.apply(work.now).because == AppliedReason::Group
         };
-        let mut adjusted = profile.tags.iter().filter(|rows| work.adjusted.contains(&rows.tag));
+        let mut adjusted = profile
+            .tags
+            .iter()
+            .filter(|rows| work.adjusted.contains(&rows.tag));
         let start = if adjusted.any(|rows| before.is_some() || is_capped(rows)) {
             work.now
         } else {
-            profile.since(&self.settings, policies, work.now).unwrap_or(work.now)
+            profile
+                .since(&self.settings, policies, work.now)
+                .unwrap_or(work.now)
         };
         let at = before.map_or(start.micros(), |it| it.at.max(start.micros()));
-        Some(EffectiveRow { at, measure: to.number().into() })
+        Some(EffectiveRow {
+            at,
+            measure: to.number().into(),
+        })
     }
 }

@@ -30,23 +30,38 @@ impl DecisionDiff {
         let base = events.len();
         let now = self.horizon(old, &new);
         let number = |events: &Vec<JournalEvent>| first + (events.len() - base) as u64;
-        let journaled: Vec<&TransitionRow> =
-            old.transitions.iter().filter(|step| step.number > 0).collect();
-        let past = new.transitions.iter().filter(|step| step.at <= now.micros()).count();
+        let journaled: Vec<&TransitionRow> = old
+            .transitions
+            .iter()
+            .filter(|step| step.number > 0)
+            .collect();
+        let past = new
+            .transitions
+            .iter()
+            .filter(|step| step.at <= now.micros())
+            .count();
         let mut same = 0;
         while same < journaled.len().min(past) && journaled[same].same_as(&new.transitions[same]) {
             new.transitions[same].number = journaled[same].number;
             same += 1;
         }
         if let Some(wrong) = journaled.get(same) {
-            let last = journaled.last().map_or(Measure::None, |step| measure(step.to));
+            let last = journaled
+                .last()
+                .map_or(Measure::None, |step| measure(step.to));
             let now_is = new.announced(now);
-            let because = new.latest(now).map(|step| ids(&step.because)).unwrap_or_default();
+            let because = new
+                .latest(now)
+                .map(|step| ids(&step.because))
+                .unwrap_or_default();
             // What was journaled while the clock was ahead may still come.
             let at = wrong.at.min(now.micros());
             let decided = self.decided(own, last, now_is, at, because);
             if !mutated(Mutant::RevisionNotTold) {
-                events.push(JournalEvent::Revised { decided, corrects: wrong.number });
+                events.push(JournalEvent::Revised {
+                    decided,
+                    corrects: wrong.number,
+                });
             }
         }
         for step in &mut new.transitions[same..past] {
@@ -75,11 +90,17 @@ impl DecisionDiff {
             return self.now;
         };
         let announced = |scope: &ScopeRow| -> Vec<(i64, u32)> {
-            let steps = scope.transitions.iter().filter(|step| step.at <= settled.micros());
+            let steps = scope
+                .transitions
+                .iter()
+                .filter(|step| step.at <= settled.micros());
             steps.map(|step| (step.at, step.to)).collect()
         };
         let in_force = |scope: &ScopeRow| -> Vec<EffectiveRow> {
-            let steps = scope.effective.iter().filter(|step| step.at <= settled.micros());
+            let steps = scope
+                .effective
+                .iter()
+                .filter(|step| step.at <= settled.micros());
             steps.copied().collect()
         };
         let same = announced(old) == announced(new) && in_force(old) == in_force(new);
@@ -111,7 +132,11 @@ impl DecisionDiff {
         }
         let now_is = new.in_force(now);
         if now_is != last {
-            let since = new.effective.iter().rev().find(|step| step.at <= now.micros());
+            let since = new
+                .effective
+                .iter()
+                .rev()
+                .find(|step| step.at <= now.micros());
             let at = since.map_or(now.micros(), |step| step.at);
             self.append_effective_change(own, last, now_is, at, new, events);
         }
@@ -128,7 +153,9 @@ impl DecisionDiff {
     ) {
         let because = Time::from_micros(at).and_then(|at| new.latest(at));
         let because = because.map(|step| ids(&step.because)).unwrap_or_default();
-        events.push(JournalEvent::Effective(self.decided(own, from, to, at, because)));
+        events.push(JournalEvent::Effective(
+            self.decided(own, from, to, at, because),
+        ));
     }
 
     fn decided(
@@ -159,5 +186,8 @@ impl TransitionRow {
 }
 
 fn ids(because: &[Vec<u8>]) -> Vec<StatementId> {
-    because.iter().filter_map(|id| StatementId::from_slice(id)).collect()
+    because
+        .iter()
+        .filter_map(|id| StatementId::from_slice(id))
+        .collect()
 }

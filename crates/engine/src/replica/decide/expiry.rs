@@ -23,9 +23,10 @@ pub(super) fn end_acts(
 ) -> Option<Time> {
     let now = work.now;
     let mut last = None;
-    for (kind, slot) in
-        [(ActKind::Exemption, &mut local.exemption), (ActKind::Override, &mut local.overriding)]
-    {
+    for (kind, slot) in [
+        (ActKind::Exemption, &mut local.exemption),
+        (ActKind::Override, &mut local.overriding),
+    ] {
         let Some(act) = slot else { continue };
         // An action taken while the clock was ahead must not wait for that time to come again.
         if act.at > now.plus(MAX_SET_BACK).micros() {
@@ -33,7 +34,12 @@ pub(super) fn end_acts(
         }
         let end = act.ends_at().filter(|end| *end <= now);
         if let Some(at) = end.filter(|_| !act.ended) {
-            let expired = LocalEvent::Expired { kind, subject, measure: act.measure(), at };
+            let expired = LocalEvent::Expired {
+                kind,
+                subject,
+                measure: act.measure(),
+                at,
+            };
             work.events.push(JournalEvent::Local(expired));
             last = last.max(Some(at));
         }
@@ -49,22 +55,42 @@ pub(super) fn end_acts(
     }
     // A confirmation or refusal ends with the measure that it answers.
     let whole = local.clone();
-    let ground = ApplyInputs { scope, policies, local: &whole };
+    let ground = ApplyInputs {
+        scope,
+        policies,
+        local: &whole,
+    };
     let keep = |act: &mut ActRow, holds: &dyn Fn(&ActRow, Time) -> bool| {
         let taken_at = Time::from_micros(act.at).unwrap_or(now);
         act.ended = !holds(act, now.max(taken_at));
-        !act.ended || work.trusted.is_some_and(|trusted| holds(act, trusted.max(taken_at)))
+        !act.ended
+            || work
+                .trusted
+                .is_some_and(|trusted| holds(act, trusted.max(taken_at)))
     };
     let confirmed = |act: &ActRow, at| ground.confirmation(act.measure(), at).is_some();
     local.confirmations.retain_mut(|act| keep(act, &confirmed));
-    local.refusal.take_if(|act| !keep(act, &|act, at| ground.refusal(act.measure(), at).is_some()));
+    local
+        .refusal
+        .take_if(|act| !keep(act, &|act, at| ground.refusal(act.measure(), at).is_some()));
     last
 }
 
 /// When to decide again, if anything is kept only because the clock is unconfirmed.
 pub(super) fn next_cleanup(scope: &ScopeRow, local: &LocalRow, now: Time) -> Option<Time> {
-    let LocalRow { exemption, overriding, confirmations, refusal, braked, .. } = local;
-    let mut acts = exemption.iter().chain(overriding).chain(confirmations).chain(refusal);
+    let LocalRow {
+        exemption,
+        overriding,
+        confirmations,
+        refusal,
+        braked,
+        ..
+    } = local;
+    let mut acts = exemption
+        .iter()
+        .chain(overriding)
+        .chain(confirmations)
+        .chain(refusal);
     let is_brake_kept = braked.is_some() && scope.announced(now) < LEAST_BRAKED;
     (is_brake_kept || acts.any(|act| act.ended)).then(|| now.plus(CLEANUP_INTERVAL))
 }

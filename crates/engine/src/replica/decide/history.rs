@@ -26,10 +26,19 @@ pub(super) fn align(
         return Ok(());
     }
     let (_, history) = with_history(&work.draft, subject)?;
-    let scopes = [Some(consortium), own.as_mut(), old.consortium.as_mut(), old.own.as_mut()];
-    scopes.into_iter().flatten().try_for_each(|scope| scope.complete(&history))?;
+    let scopes = [
+        Some(consortium),
+        own.as_mut(),
+        old.consortium.as_mut(),
+        old.own.as_mut(),
+    ];
+    scopes
+        .into_iter()
+        .flatten()
+        .try_for_each(|scope| scope.complete(&history))?;
     for number in history.into_keys() {
-        work.draft.remove(Column::Decisions, history_key(subject, number));
+        work.draft
+            .remove(Column::Decisions, history_key(subject, number));
     }
     Ok(())
 }
@@ -42,10 +51,15 @@ pub(super) fn divide(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let scopes = [&decided.consortium, &decided.own].into_iter().flatten();
-    let rows = scopes.filter_map(|scope| scope.earlier.as_ref()).flat_map(|it| &it.rows);
+    let rows = scopes
+        .filter_map(|scope| scope.earlier.as_ref())
+        .flat_map(|it| &it.rows);
     let mut next = rows.max().map_or(0, |last| last + 1);
     let mut moved: Vec<(u32, Option<EarlierRow>, ScopeRow)> = Vec::new();
-    for scope in [&mut decided.consortium, &mut decided.own].into_iter().flatten() {
+    for scope in [&mut decided.consortium, &mut decided.own]
+        .into_iter()
+        .flatten()
+    {
         while let Some(changes) = scope.split_earliest(before) {
             // This member's own decision often has the same past as the consortium's.
             let same = moved.iter().find(|(_, earlier, other)| {
@@ -55,8 +69,10 @@ pub(super) fn divide(
             let number = if let Some((number, ..)) = same {
                 *number
             } else {
-                let row =
-                    DecisionRow { consortium: Some(changes.clone()), ..DecisionRow::default() };
+                let row = DecisionRow {
+                    consortium: Some(changes.clone()),
+                    ..DecisionRow::default()
+                };
                 work.draft.put(history_key(subject, next), &row);
                 moved.push((next, scope.earlier.clone(), changes));
                 next += 1;
@@ -67,7 +83,11 @@ pub(super) fn divide(
             earlier.at_least = at_least;
         }
     }
-    if moved.is_empty() { Ok(()) } else { work.draft.add_feature(Feature::DividedDecisions) }
+    if moved.is_empty() {
+        Ok(())
+    } else {
+        work.draft.add_feature(Feature::DividedDecisions)
+    }
 }
 
 impl ScopeRow {
@@ -96,10 +116,17 @@ impl ScopeRow {
 
     /// Since when which measure, or a graver one, was announced at the last of these changes.
     fn at_least_at_end(&self, earlier: Option<EarlierRow>) -> Vec<EffectiveRow> {
-        let whole = Self { transitions: self.transitions.clone(), earlier, ..Self::default() };
+        let whole = Self {
+            transitions: self.transitions.clone(),
+            earlier,
+            ..Self::default()
+        };
         let since = |measure: &Measure| {
             let since = whole.at_least_since(*measure, Time::MAX)?;
-            Some(EffectiveRow { at: since.micros(), measure: measure.number().into() })
+            Some(EffectiveRow {
+                at: since.micros(),
+                measure: measure.number().into(),
+            })
         };
         Measure::ALL.iter().filter_map(since).collect()
     }

@@ -91,7 +91,10 @@ impl Decisions {
     pub(crate) fn note_settings(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         if std::mem::take(&mut self.settings_changed) {
             let digest = self.settings.digest().0.to_vec();
-            work.draft.put(MetaKey::LocalSettings.bytes().to_vec(), &SettingsRow { digest });
+            work.draft.put(
+                MetaKey::LocalSettings.bytes().to_vec(),
+                &SettingsRow { digest },
+            );
             revisit_all(RevisitCause::Settings, work)?;
         }
         Ok(())
@@ -127,26 +130,45 @@ impl Decisions {
             local.simulated = simulated;
         }
         local.group_limit = self.settings.group_limit(&local.customers).map(number);
-        self.touched_customers.extend(local.customers.iter().map(|it| it.reference.clone()));
+        self.touched_customers
+            .extend(local.customers.iter().map(|it| it.reference.clone()));
         self.brake.answer(scope, &mut local, work);
         let ended = end_acts(subject, scope, &policies, &mut local, work);
         self.journal_disputes(subject, found.disputes, &mut local, work);
 
         let from = crate::ledger::rows::measure(old.applied);
         let at_once = work.changes_now.contains(&subject);
-        work.adjusted.extend((at_once && !local.customers.is_empty()).then_some(subject));
+        work.adjusted
+            .extend((at_once && !local.customers.is_empty()).then_some(subject));
         let mut combined = self.combined((scope, &policies), &local, now);
         let last = combined.last_change.into_iter().chain(ended).max();
         let at = last.filter(|_| !at_once).unwrap_or(now);
-        let newly = Newly { from, to: combined.applied, at, local: &local };
+        let newly = Newly {
+            from,
+            to: combined.applied,
+            at,
+            local: &local,
+        };
         if self.brake.stops(self.settings.brake, &newly, work)? {
             local.braked = Some(now.micros());
             local.while_braked = number(from.max(WHILE_BRAKED));
             combined = self.combined((scope, &policies), &local, now);
         }
-        let Combined { applied, proposal, due, .. } = combined;
-        let due = due.into_iter().chain(local.disputes.iter().filter_map(deadline));
-        let due = due.chain(local.simulated.as_ref().and_then(|scope| next_change(scope, now)));
+        let Combined {
+            applied,
+            proposal,
+            due,
+            ..
+        } = combined;
+        let due = due
+            .into_iter()
+            .chain(local.disputes.iter().filter_map(deadline));
+        let due = due.chain(
+            local
+                .simulated
+                .as_ref()
+                .and_then(|scope| next_change(scope, now)),
+        );
         let due = due.chain(next_cleanup(scope, &local, now)).min();
 
         let mut applied_since = old.applied_since;
@@ -161,7 +183,9 @@ impl Decisions {
             }));
         }
         let outcome = self.simulated_outcome(scope, &policies, &local, now);
-        let before_then = local.simulated_measure.map_or(from, crate::ledger::rows::measure);
+        let before_then = local
+            .simulated_measure
+            .map_or(from, crate::ledger::rows::measure);
         journal_simulated_measure(
             subject,
             (before_then, applied.measure),
@@ -177,7 +201,8 @@ impl Decisions {
         let waits = |local: &LocalRow| local.braked.is_some() && local.queued.is_some();
         let waited = before.as_ref().is_some_and(waits);
         let measure = proposal.map_or(applied.measure, |proposal| proposal.measure);
-        self.brake.count((subject, measure), (waited, waits(&local)), work);
+        self.brake
+            .count((subject, measure), (waited, waits(&local)), work);
         if before.as_ref() != Some(&local) {
             if local != LocalRow::default() {
                 work.draft.put(subject.0.to_vec(), &local);
@@ -185,7 +210,11 @@ impl Decisions {
                 work.draft.remove(Column::Local, subject.0.to_vec());
             }
         }
-        Ok(LocalDecision { applied: applied.measure, applied_since, due })
+        Ok(LocalDecision {
+            applied: applied.measure,
+            applied_since,
+            due,
+        })
     }
 
     /// The decision with this member's local state at `now`.
@@ -195,13 +224,18 @@ impl Decisions {
         local: &LocalRow,
         now: Time,
     ) -> Combined {
-        let ground = ApplyInputs { scope, policies, local };
+        let ground = ApplyInputs {
+            scope,
+            policies,
+            local,
+        };
         Combined {
             applied: match self.settings.mode {
                 Mode::Real => ground.apply(now),
-                Mode::Simulated => {
-                    Applied { measure: Measure::None, because: AppliedReason::Simulated }
-                }
+                Mode::Simulated => Applied {
+                    measure: Measure::None,
+                    because: AppliedReason::Simulated,
+                },
             },
             proposal: ground.proposal(now),
             due: ground.next_change(now),
@@ -220,8 +254,17 @@ impl Decisions {
     ) -> Option<(Measure, Time)> {
         let simulates = self.settings.mode == Mode::Simulated || local.simulated.is_some();
         let scope = local.simulated.as_ref().unwrap_or(scope);
-        let ground = ApplyInputs { scope, policies, local };
-        simulates.then(|| (ground.apply(now).measure, ground.last_change(now).unwrap_or(now)))
+        let ground = ApplyInputs {
+            scope,
+            policies,
+            local,
+        };
+        simulates.then(|| {
+            (
+                ground.apply(now).measure,
+                ground.last_change(now).unwrap_or(now),
+            )
+        })
     }
 
     /// Evaluates the local part of a subject: its open disputes, and the decision with simulated
@@ -238,35 +281,45 @@ impl Decisions {
         let members = charters.member_ids();
         // A dispute from a clock that is slightly ahead arrives before its own time, and no timer
         // would check for it later.
-        let latest = known.statements.last().map_or(now, |placed| placed.position.time);
+        let latest = known
+            .statements
+            .last()
+            .map_or(now, |placed| placed.position.time);
         let as_of = latest.max(now);
         let disputes = Disputes::new(charters.policies(), &known.evidence);
-        let rows = disputes.all().filter(|dispute| dispute.is_open(as_of)).map(|dispute| {
-            let index = dispute.latest_flag(&known.evidence, as_of);
-            let flag = &known.evidence.flags[index];
-            DisputeRow {
-                subject: subject.0.to_vec(),
-                issuer: flag.position.member.to_string(),
-                reason: u32::from(flag.reason.number()),
-                since: dispute.since().micros(),
-                deadline: dispute.deadline.micros(),
-                flag: known.ids.flags[index].0.to_vec(),
-                entry: Vec::new(),
-                case: match dispute.scope {
-                    DisputeScope::Identity => Vec::new(),
-                    DisputeScope::Case(case) => {
-                        Sha256::digest(case.unwrap_or_default())[..16].to_vec()
-                    }
-                },
-            }
-        });
-        let rows: Vec<DisputeRow> =
-            rows.chain(self.open_disputes_of_activities(subject, known, as_of, charters)).collect();
+        let rows = disputes
+            .all()
+            .filter(|dispute| dispute.is_open(as_of))
+            .map(|dispute| {
+                let index = dispute.latest_flag(&known.evidence, as_of);
+                let flag = &known.evidence.flags[index];
+                DisputeRow {
+                    subject: subject.0.to_vec(),
+                    issuer: flag.position.member.to_string(),
+                    reason: u32::from(flag.reason.number()),
+                    since: dispute.since().micros(),
+                    deadline: dispute.deadline.micros(),
+                    flag: known.ids.flags[index].0.to_vec(),
+                    entry: Vec::new(),
+                    case: match dispute.scope {
+                        DisputeScope::Identity => Vec::new(),
+                        DisputeScope::Case(case) => {
+                            Sha256::digest(case.unwrap_or_default())[..16].to_vec()
+                        }
+                    },
+                }
+            });
+        let rows: Vec<DisputeRow> = rows
+            .chain(self.open_disputes_of_activities(subject, known, as_of, charters))
+            .collect();
         if local.is_none() && rows.is_empty() {
             // No dispute was open, and none is.
             return Ok(LocalEvidence::default());
         }
-        let mut found = LocalEvidence { disputes: Some((as_of, rows)), ..LocalEvidence::default() };
+        let mut found = LocalEvidence {
+            disputes: Some((as_of, rows)),
+            ..LocalEvidence::default()
+        };
         let local = local.filter(|it| !it.simulated_flags.is_empty() || it.simulated.is_some());
         let Some(local) = local else { return Ok(found) };
         let mut simulated = Vec::new();
@@ -284,8 +337,11 @@ impl Decisions {
             statements.extend(simulated);
             statements.sort_by_key(|placed| placed.position);
             let (evidence, ids) = assemble(&statements);
-            let setting =
-                EvaluationContext { policies: &own, members, view: Perspective::Member(self.me) };
+            let setting = EvaluationContext {
+                policies: &own,
+                members,
+                view: Perspective::Member(self.me),
+            };
             scope_row(&timeline(&setting, &evidence), &ids, &own)
         });
         found.simulated = SimulatedDecision::Now(scope);
@@ -328,7 +384,10 @@ impl Decisions {
         work: &mut Work<'_>,
     ) {
         let (as_of, open) = found.unwrap_or_else(|| {
-            let open = local.disputes.iter().filter(|row| row.deadline > work.now.micros());
+            let open = local
+                .disputes
+                .iter()
+                .filter(|row| row.deadline > work.now.micros());
             (work.now, open.cloned().collect())
         });
         if open == local.disputes {
@@ -340,7 +399,8 @@ impl Decisions {
                 work.draft.remove(Column::Disputes, key);
             }
             if !local.disputes.iter().any(|other| same_scope(other, row)) {
-                work.events.extend(dispute_closed(subject, row, as_of, work.now));
+                work.events
+                    .extend(dispute_closed(subject, row, as_of, work.now));
             }
         }
         for row in &local.disputes {
@@ -355,9 +415,17 @@ impl Decisions {
 
     fn key_of(&self, subject: SubjectTag, row: &DisputeRow) -> Option<Vec<u8>> {
         let issuer: MemberId = row.issuer.parse().ok()?;
-        let whose = if issuer == self.me { DisputeOf::Own } else { DisputeOf::Others };
+        let whose = if issuer == self.me {
+            DisputeOf::Own
+        } else {
+            DisputeOf::Others
+        };
         let mut key = dispute_key(whose, deadline(row)?, subject, issuer, row.reason);
-        key.extend(if row.reason == 0 { &row.flag } else { &row.case });
+        key.extend(if row.reason == 0 {
+            &row.flag
+        } else {
+            &row.case
+        });
         Some(key)
     }
 }
@@ -373,7 +441,12 @@ fn journal_simulated_measure(
 ) {
     let (to, at) = outcome.unwrap_or((applied, work.now));
     if to != from && (outcome.is_some() || local.simulated_measure.is_some()) {
-        let event = LocalEvent::Simulated { subject, from, to, at };
+        let event = LocalEvent::Simulated {
+            subject,
+            from,
+            to,
+            at,
+        };
         work.events.push(JournalEvent::Local(event));
     }
     let differs = outcome.is_some() && to != applied;
@@ -392,7 +465,11 @@ fn parties(
     row: &DisputeRow,
 ) -> Option<(interlock_record::MemberId, interlock_record::Reason, Time)> {
     let reason = interlock_record::Reason::from_number(row.reason)?;
-    Some((row.issuer.parse().ok()?, reason, Time::from_micros(row.since)?))
+    Some((
+        row.issuer.parse().ok()?,
+        reason,
+        Time::from_micros(row.since)?,
+    ))
 }
 
 fn same_scope(one: &DisputeRow, other: &DisputeRow) -> bool {
@@ -403,7 +480,14 @@ fn same_scope(one: &DisputeRow, other: &DisputeRow) -> bool {
 fn dispute_opened(subject: SubjectTag, row: &DisputeRow) -> Option<JournalEvent> {
     let (issuer, reason, at) = parties(row)?;
     let (flag, deadline) = (StatementId::from_slice(&row.flag), deadline(row)?);
-    let opened = LocalEvent::DisputeOpened { subject, issuer, reason, flag, at, deadline };
+    let opened = LocalEvent::DisputeOpened {
+        subject,
+        issuer,
+        reason,
+        flag,
+        at,
+        deadline,
+    };
     Some(JournalEvent::Local(opened))
 }
 
@@ -420,5 +504,12 @@ fn dispute_closed(
     } else {
         (now, DisputeEnd::Answered)
     };
-    Some(JournalEvent::Local(LocalEvent::DisputeClosed { subject, issuer, reason, flag, at, end }))
+    Some(JournalEvent::Local(LocalEvent::DisputeClosed {
+        subject,
+        issuer,
+        reason,
+        flag,
+        at,
+        end,
+    }))
 }

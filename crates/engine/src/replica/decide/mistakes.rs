@@ -46,7 +46,15 @@ impl Mistakes {
         statements.iter().any(admits_mistake).then(|| {
             let (evidence, ids) = assemble(&statements);
             let scope = scope_row(&timeline(context, &evidence), &ids, context.policies);
-            Self { known: SubjectEvidence { statements, evidence, ids }, scope, is_erased: true }
+            Self {
+                known: SubjectEvidence {
+                    statements,
+                    evidence,
+                    ids,
+                },
+                scope,
+                is_erased: true,
+            }
         })
     }
 
@@ -60,7 +68,12 @@ impl Mistakes {
         work: &mut Work<'_>,
     ) {
         let (scope, now) = (&self.scope, work.now);
-        let judge = Judge { known: &self.known, scope, policies, now };
+        let judge = Judge {
+            known: &self.known,
+            scope,
+            policies,
+            now,
+        };
         let changes: Vec<_> = new.applied_changes().collect();
         let mut wrongful = Vec::new();
         for (index, (before, after)) in changes.iter().zip(changes.iter().skip(1)).enumerate() {
@@ -72,7 +85,9 @@ impl Mistakes {
             // A correction that arrives with its erasure is missing from the time of the entry.
             let is_new = new.applied != old.applied && index + 2 == changes.len();
             let is_hidden = self.is_erased && is_new && scope.announced(now) < from;
-            let at = falls(scope, from).rfind(|at| is_hidden && *at <= now).unwrap_or(journaled_at);
+            let at = falls(scope, from)
+                .rfind(|at| is_hidden && *at <= now)
+                .unwrap_or(journaled_at);
             if at >= now.minus(REMEDY_WINDOW)
                 && let Verdict::Wrongful(it) =
                     judge.verdict(from, enforced_since(new, from, at), at)

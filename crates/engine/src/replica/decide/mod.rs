@@ -86,7 +86,10 @@ impl Stored {
     }
 
     fn read(subject: SubjectTag, draft: &Draft<'_>) -> Result<Self, LedgerError> {
-        Ok(Self { decision: draft.row(subject.as_bytes())?, local: draft.row(subject.as_bytes())? })
+        Ok(Self {
+            decision: draft.row(subject.as_bytes())?,
+            local: draft.row(subject.as_bytes())?,
+        })
     }
 }
 
@@ -94,7 +97,11 @@ impl Evaluated {
     /// A stored decision as it is, for when the evidence has not changed.
     fn unchanged(decided: &DecisionRow) -> Self {
         Self {
-            consortium: decided.consortium.as_ref().map(without_entry_numbers).unwrap_or_default(),
+            consortium: decided
+                .consortium
+                .as_ref()
+                .map(without_entry_numbers)
+                .unwrap_or_default(),
             own: decided.own.as_ref().map(without_entry_numbers),
             local: LocalEvidence::default(),
             protection: decided.protection.clone(),
@@ -181,8 +188,16 @@ impl Decisions {
                 view: Perspective::Member(self.me),
             },
         ];
-        let settings = if own_too { &settings[..] } else { &settings[..1] };
-        let all = touched.iter().chain(grown.keys()).copied().collect::<BTreeSet<_>>();
+        let settings = if own_too {
+            &settings[..]
+        } else {
+            &settings[..1]
+        };
+        let all = touched
+            .iter()
+            .chain(grown.keys())
+            .copied()
+            .collect::<BTreeSet<_>>();
         let all: Vec<SubjectTag> = in_order(all).collect();
         Stored::prefetch(&all, &mut work.draft)?;
         for subject in all {
@@ -190,11 +205,15 @@ impl Decisions {
             let added = added.map(Vec::as_slice);
             let mut eligibility = Eligibility::new(&work.draft, charters);
             eligibility.voids = voids;
-            let known = self.checkpoints.known(subject, added, &mut eligibility, &work.draft)?;
+            let known = self
+                .checkpoints
+                .known(subject, added, &mut eligibility, &work.draft)?;
             voids = eligibility.voids;
             let stored = Stored::read(subject, &work.draft)?;
             let (decided, blank) = (stored.decision.as_ref(), ScopeRow::default());
-            let earlier = decided.and_then(|it| it.consortium.as_ref()).unwrap_or(&blank);
+            let earlier = decided
+                .and_then(|it| it.consortium.as_ref())
+                .unwrap_or(&blank);
             let earlier_own = decided.and_then(|it| it.own.as_ref()).unwrap_or(earlier);
             let consortium = known.decide(0, &settings[0], earlier);
             let own = settings.get(1).map(|own| known.decide(1, own, earlier_own));
@@ -209,7 +228,11 @@ impl Decisions {
             let own_context = &settings[settings.len() - 1];
             // A decision that continues from a checkpoint has only part of the evidence.
             let mistakes = if added.is_none() {
-                let found = (&known.evidence, own.as_ref().unwrap_or(&consortium), decided);
+                let found = (
+                    &known.evidence,
+                    own.as_ref().unwrap_or(&consortium),
+                    decided,
+                );
                 Mistakes::find(subject, found, own_context, work)
             } else {
                 None
@@ -225,9 +248,20 @@ impl Decisions {
                 // Nothing was decided before, and nothing is now.
                 continue;
             }
-            let evaluated =
-                Evaluated { consortium, own, local, protection, settled_before, mistakes };
-            self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
+            let evaluated = Evaluated {
+                consortium,
+                own,
+                local,
+                protection,
+                settled_before,
+                mistakes,
+            };
+            self.decide(
+                subject,
+                (stored, evaluated),
+                (charters, heads.digest()),
+                work,
+            )?;
         }
         work.write_decided();
         Ok(())
@@ -246,7 +280,12 @@ impl Decisions {
         let evaluated =
             Evaluated::unchanged(stored.decision.as_ref().unwrap_or(&DecisionRow::default()));
         let first = work.changes_now.insert(subject);
-        self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
+        self.decide(
+            subject,
+            (stored, evaluated),
+            (charters, heads.digest()),
+            work,
+        )?;
         work.write_decided();
         if first {
             work.changes_now.remove(&subject);
@@ -262,8 +301,14 @@ impl Decisions {
         (charters, frontier): (&Charters, Digest),
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Evaluated { mut consortium, mut own, local, protection, settled_before, mistakes } =
-            evaluated;
+        let Evaluated {
+            mut consortium,
+            mut own,
+            local,
+            protection,
+            settled_before,
+            mistakes,
+        } = evaluated;
         let key = subject.as_bytes().to_vec();
         work.note_affected([subject]);
         let known = stored.decision.is_some();
@@ -279,7 +324,12 @@ impl Decisions {
             }
         }
         let arrivals = work.counters.arrivals;
-        let diff = DecisionDiff { subject, frontier, arrivals, now: work.now };
+        let diff = DecisionDiff {
+            subject,
+            frontier,
+            arrivals,
+            now: work.now,
+        };
         let first = work.next_entry();
         let old_consortium = old.consortium.take().unwrap_or_default();
         // A member's own decision was the consortium's until the two diverged, and is again once
@@ -292,8 +342,13 @@ impl Decisions {
         let own = new_own.map(|own| diff.append(true, old_own, own, next, &mut work.events));
         let own = own.filter(|_| differs);
         let scope = own.as_ref().unwrap_or(&consortium);
-        let local =
-            self.decide_local(subject, (scope, &old), (stored.local, local), charters, work)?;
+        let local = self.decide_local(
+            subject,
+            (scope, &old),
+            (stored.local, local),
+            charters,
+            work,
+        )?;
         let due = [Some(&consortium), own.as_ref()]
             .into_iter()
             .flatten()
@@ -345,7 +400,10 @@ fn is_forgotten(
     subject: SubjectTag,
     draft: &Draft<'_>,
 ) -> Result<bool, LedgerError> {
-    Ok(decided.consortium.as_ref().is_none_or(|scope| scope.transitions.is_empty())
+    Ok(decided
+        .consortium
+        .as_ref()
+        .is_none_or(|scope| scope.transitions.is_empty())
         && draft.get(Column::Evidence, subject.as_bytes())?.is_none()
         && draft
             .row::<LocalRow>(subject.as_bytes())?
@@ -368,26 +426,45 @@ impl ScopeRow {
         policies: &Schedule,
         after: Option<Time>,
     ) {
-        self.transitions.extend(timeline.transitions.iter().map(|step| TransitionRow {
-            at: step.at.micros(),
-            from: u32::from(step.from.number()),
-            to: u32::from(step.to.number()),
-            because: step.because.iter().map(|flag| ids.flags[*flag].0.to_vec()).collect(),
-            number: 0,
-            activities: step.activities.iter().map(|it| ids.activities[*it].0.to_vec()).collect(),
-        }));
+        self.transitions
+            .extend(timeline.transitions.iter().map(|step| {
+                TransitionRow {
+                    at: step.at.micros(),
+                    from: u32::from(step.from.number()),
+                    to: u32::from(step.to.number()),
+                    because: step
+                        .because
+                        .iter()
+                        .map(|flag| ids.flags[*flag].0.to_vec())
+                        .collect(),
+                    number: 0,
+                    activities: step
+                        .activities
+                        .iter()
+                        .map(|it| ids.activities[*it].0.to_vec())
+                        .collect(),
+                }
+            }));
         // What was announced long before `after` says nothing of what is in force after it.
-        let longest = policies.all().map(|policy| policy.notice_delay).max().unwrap_or_default();
+        let longest = policies
+            .all()
+            .map(|policy| policy.notice_delay)
+            .max()
+            .unwrap_or_default();
         let from = after.map_or(i64::MIN, |after| after.minus(longest).micros());
-        let first = self.transitions.partition_point(|step| step.at <= from).saturating_sub(1);
+        let first = self
+            .transitions
+            .partition_point(|step| step.at <= from)
+            .saturating_sub(1);
         let steps = self.transitions[first..].iter();
         let steps = steps.filter_map(|step| Some((Time::from_micros(step.at)?, measure(step.to))));
         let steps: Vec<(Time, Measure)> = steps.collect();
         let changes = effective_changes(&steps, policies, after).into_iter();
-        self.effective.extend(changes.map(|(at, measure)| EffectiveRow {
-            at: at.micros(),
-            measure: u32::from(measure.number()),
-        }));
+        self.effective
+            .extend(changes.map(|(at, measure)| EffectiveRow {
+                at: at.micros(),
+                measure: u32::from(measure.number()),
+            }));
     }
 
     /// Takes the past of another decision for what was journaled: that it differs is no news.
@@ -396,12 +473,21 @@ impl ScopeRow {
         let numbers = self.transitions.iter().filter(journaled);
         let last = numbers.map(|step| step.number).max().unwrap_or(1);
         let known = std::mem::take(&mut self.transitions);
-        let past = other.transitions.iter().filter(|step| step.at <= now.micros());
+        let past = other
+            .transitions
+            .iter()
+            .filter(|step| step.at <= now.micros());
         self.transitions = past
             .map(|step| {
-                let same = known.iter().filter(journaled).find(|other| other.same_as(step));
+                let same = known
+                    .iter()
+                    .filter(journaled)
+                    .find(|other| other.same_as(step));
                 let number = same.map_or(last, |same| same.number);
-                TransitionRow { number, ..step.clone() }
+                TransitionRow {
+                    number,
+                    ..step.clone()
+                }
             })
             .collect();
     }
@@ -417,5 +503,9 @@ pub(crate) fn without_entry_numbers(scope: &ScopeRow) -> ScopeRow {
 }
 
 pub(crate) fn next_change(scope: &ScopeRow, now: Time) -> Option<Time> {
-    scope.until(now).into_iter().chain(scope.effective_until(now)).min()
+    scope
+        .until(now)
+        .into_iter()
+        .chain(scope.effective_until(now))
+        .min()
 }

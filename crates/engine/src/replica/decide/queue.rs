@@ -31,7 +31,10 @@ impl Decisions {
             return Ok(true);
         }
         let known = evidence_of(&work.draft, subject)?.unwrap_or_default();
-        Ok(known.statements.iter().any(|row| row.position.member == self.me))
+        Ok(known
+            .statements
+            .iter()
+            .any(|row| row.position.member == self.me))
     }
 }
 
@@ -43,7 +46,12 @@ pub(super) fn stranger_proposal(
     now: Time,
 ) -> Option<Proposal> {
     let stranger = local.stranger_waits.then(|| local.for_stranger())?;
-    let proposal = ApplyInputs { scope, policies, local: &stranger }.proposal(now);
+    let proposal = ApplyInputs {
+        scope,
+        policies,
+        local: &stranger,
+    }
+    .proposal(now);
     local.stranger_waits = proposal.is_some();
     proposal
 }
@@ -73,9 +81,15 @@ pub(super) fn update_queue(
     local.queued = since.map(Time::micros);
     if let Some(proposal) = proposal.filter(|proposal| queued != Some(proposal.since)) {
         let measure = proposal.measure;
-        let row = QueueRow { measure: u32::from(measure.number()) };
+        let row = QueueRow {
+            measure: u32::from(measure.number()),
+        };
         work.draft.put(timer_key(proposal.since, subject), &row);
         let at = proposal.since;
-        work.events.push(JournalEvent::Local(LocalEvent::Proposed { subject, measure, at }));
+        work.events.push(JournalEvent::Local(LocalEvent::Proposed {
+            subject,
+            measure,
+            at,
+        }));
     }
 }

@@ -35,7 +35,12 @@ impl Decisions {
                 && decided.due.take_if(|due| *due == at.micros()).is_some()
             {
                 let evaluated = Evaluated::unchanged(decided);
-                self.decide(subject, (stored, evaluated), (charters, heads.digest()), work)?;
+                self.decide(
+                    subject,
+                    (stored, evaluated),
+                    (charters, heads.digest()),
+                    work,
+                )?;
             }
         }
         work.write_decided();
@@ -51,7 +56,11 @@ impl Decisions {
         // Start after the fired timers: a range from the start would read their tombstones.
         let mut from = timer_key(self.fired_through, SubjectTag([0; 32]));
         // Few rows at first if each may be a batch.
-        let per_row = if work.draft.is_batched() { MAX_BATCHED_TIMERS } else { 1 };
+        let per_row = if work.draft.is_batched() {
+            MAX_BATCHED_TIMERS
+        } else {
+            1
+        };
         let (mut due, mut wanted) = (Vec::new(), limit.div_ceil(per_row));
         loop {
             let rows = work.draft.range(Column::Timers, &from, &to, wanted)?;

@@ -27,15 +27,21 @@ pub fn ending_of(
         JournalEvent::Announced(it) | JournalEvent::Effective(it) => {
             (it.subject, it.from, it.to, it.at)
         }
-        JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
-            (*subject, *from, *to, *at)
-        }
+        JournalEvent::Local(LocalEvent::Applied {
+            subject,
+            from,
+            to,
+            at,
+            ..
+        }) => (*subject, *from, *to, *at),
         _ => return Ok(None),
     };
     if to >= from {
         return Ok(None);
     }
-    let Some(row) = decision_of(ledger, subject)? else { return Ok(None) };
+    let Some(row) = decision_of(ledger, subject)? else {
+        return Ok(None);
+    };
     ending(ledger, charters, (subject, &row), (from, at))
 }
 
@@ -49,7 +55,9 @@ pub fn ending(
     (subject, row): (SubjectTag, &DecisionRow),
     (from, at): (Measure, Time),
 ) -> Result<Option<Ending>, LedgerError> {
-    let Some(scope) = row.own.as_ref().or(row.consortium.as_ref()) else { return Ok(None) };
+    let Some(scope) = row.own.as_ref().or(row.consortium.as_ref()) else {
+        return Ok(None);
+    };
     if fall_at(scope, at).is_none() {
         return Ok(None);
     }
@@ -58,7 +66,10 @@ pub fn ending(
 }
 
 fn fall_at(scope: &ScopeRow, at: Time) -> Option<&TransitionRow> {
-    scope.transitions.iter().find(|step| step.at == at.micros() && step.to < step.from)
+    scope
+        .transitions
+        .iter()
+        .find(|step| step.at == at.micros() && step.to < step.from)
 }
 
 /// As [`ending`], for the given evidence and decision.
@@ -70,8 +81,11 @@ pub(crate) fn ending_in(
 ) -> Option<Ending> {
     let step = fall_at(scope, at)?;
     let disputes = Disputes::new(policies, &known.evidence);
-    let because =
-        step.because.iter().chain(&step.activities).filter_map(|id| StatementId::from_slice(id));
+    let because = step
+        .because
+        .iter()
+        .chain(&step.activities)
+        .filter_map(|id| StatementId::from_slice(id));
     let causes = because.filter_map(|id| Some((known.cause(id, &disputes, at)?, id)));
     let gravest = causes.max_by_key(|(cause, _)| *cause);
     gravest.map(|(cause, flag)| Ending {
@@ -95,7 +109,11 @@ impl From<WithdrawCause> for EndCause {
 /// Since when `least` or a graver measure was in force just before `at`.
 fn in_force_since(scope: &ScopeRow, least: Measure, at: Time) -> Option<Time> {
     let mut since = None;
-    for step in scope.effective.iter().take_while(|step| step.at < at.micros()) {
+    for step in scope
+        .effective
+        .iter()
+        .take_while(|step| step.at < at.micros())
+    {
         since = (measure(step.measure) >= least).then(|| since.unwrap_or(step.at));
     }
     since.and_then(Time::from_micros)
@@ -113,7 +131,9 @@ impl SubjectEvidence {
                     None => (at <= now).then_some((at, EndCause::Unanswered)),
                 }
             });
-            by_dispute.chain(self.withdrawal(index)).min_by_key(|(at, _)| *at)
+            by_dispute
+                .chain(self.withdrawal(index))
+                .min_by_key(|(at, _)| *at)
         };
         self.evidence.flags.iter().enumerate().map(first).collect()
     }
@@ -122,13 +142,18 @@ impl SubjectEvidence {
     fn withdrawal(&self, index: usize) -> Option<(Time, EndCause)> {
         let (flag, id) = (&self.evidence.flags[index], self.ids.flags[index]);
         let at = flag.withdrawn_at?;
-        let placed = self.statements.binary_search_by_key(&flag.position, |it| it.position).ok()?;
+        let placed = self
+            .statements
+            .binary_search_by_key(&flag.position, |it| it.position)
+            .ok()?;
         let rule_version = match &self.statements[placed].statement {
             Statement::Flag(flag) => flag.rule_version.as_deref(),
             _ => None,
         };
         let start = self.statements.partition_point(|it| it.position.time < at);
-        let then = self.statements[start..].iter().take_while(|it| it.position.time == at);
+        let then = self.statements[start..]
+            .iter()
+            .take_while(|it| it.position.time == at);
         let mut by_issuer = then.filter(|it| it.position.member == flag.position.member);
         let cause = by_issuer.find_map(|placed| match &placed.statement {
             Statement::Withdraw(withdraw) if withdraw.statement == id => Some(withdraw.cause),
@@ -148,19 +173,28 @@ impl SubjectEvidence {
             .iter()
             .find(|placed| placed.id == id && matches!(placed.statement, Statement::Activity(_)))?;
         let issuer = issuer.position.member;
-        let about = self.statements.iter().filter(|it| it.statement.target() == Some(id));
+        let about = self
+            .statements
+            .iter()
+            .filter(|it| it.statement.target() == Some(id));
         let then = about.clone().filter(|it| it.position.time == at);
-        let by =
-            then.filter(|it| it.position.member == issuer).find_map(|it| match &it.statement {
+        let by = then
+            .filter(|it| it.position.member == issuer)
+            .find_map(|it| match &it.statement {
                 Statement::Withdraw(withdraw) => Some(withdraw.cause.into()),
                 Statement::Resolve(_) => Some(EndCause::Upheld),
                 _ => None,
             });
-        let mut before = about.filter(|it| it.position.time < at).map(|it| &it.statement);
+        let mut before = about
+            .filter(|it| it.position.time < at)
+            .map(|it| &it.statement);
         let is_disputed = before.clone().any(|it| matches!(it, Statement::Dispute(_)));
         let is_answered = before.any(|it| matches!(it, Statement::Resolve(_)));
-        let ran_out =
-            if is_disputed && !is_answered { EndCause::Unanswered } else { EndCause::RanOut };
+        let ran_out = if is_disputed && !is_answered {
+            EndCause::Unanswered
+        } else {
+            EndCause::RanOut
+        };
         Some(by.unwrap_or(ran_out))
     }
 
@@ -169,11 +203,17 @@ impl SubjectEvidence {
         if let Some(cause) = self.cause_of_activity(id, at) {
             return Some(cause);
         }
-        let (placed, flag) = self.statements.iter().find_map(|placed| match &placed.statement {
-            Statement::Flag(flag) if placed.id == id => Some((placed, flag)),
-            _ => None,
-        })?;
-        let then = self.statements.iter().filter(|other| other.position.time == at);
+        let (placed, flag) = self
+            .statements
+            .iter()
+            .find_map(|placed| match &placed.statement {
+                Statement::Flag(flag) if placed.id == id => Some((placed, flag)),
+                _ => None,
+            })?;
+        let then = self
+            .statements
+            .iter()
+            .filter(|other| other.position.time == at);
         let causes = then.filter_map(|other| Self::cause_by(other, (placed, flag)));
         let index = self.ids.flags.iter().position(|flag| *flag == id)?;
         let disputes = disputes.covering(&self.evidence.flags[index]);
@@ -200,7 +240,11 @@ impl SubjectEvidence {
             Statement::Cure(cure)
                 if cure.case_ref.is_none() || (own && cure.case_ref == flag.case_ref) =>
             {
-                Some(if cure.kind == CureKind::Repaid { EndCause::Repaid } else { EndCause::Cured })
+                Some(if cure.kind == CureKind::Repaid {
+                    EndCause::Repaid
+                } else {
+                    EndCause::Cured
+                })
             }
             Statement::Flag(later) if own && later.reason == flag.reason && by.id != placed.id => {
                 Some(EndCause::Replaced)

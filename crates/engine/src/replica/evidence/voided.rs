@@ -37,13 +37,20 @@ pub fn voided_records(
     {
         let record = row.verified()?;
         let mut statements = BTreeMap::new();
-        for statement in record.statements(NEWEST_RULES).filter_map(|(.., it)| it.ok()) {
+        for statement in record
+            .statements(NEWEST_RULES)
+            .filter_map(|(.., it)| it.ok())
+        {
             if !matches!(statement, Statement::Seen(_)) {
                 *statements.entry(statement.kind()).or_default() += 1;
             }
         }
         if !statements.is_empty() {
-            records.push(VoidedRecord { sequence, time: record.header().time, statements });
+            records.push(VoidedRecord {
+                sequence,
+                time: record.header().time,
+                statements,
+            });
         }
         sequence += 1;
     }

@@ -20,7 +20,10 @@ use crate::timeline::timeline;
 
 /// How many statements are searched, and about how many subjects are evaluated. Subjects that only
 /// have new flags are counted separately, so that they cannot crowd out repayments.
-const LIMITS: SearchLimits = SearchLimits { statements: 2_000_000, subjects: 30_000 };
+const LIMITS: SearchLimits = SearchLimits {
+    statements: 2_000_000,
+    subjects: 30_000,
+};
 
 /// The effect of voiding a feed's last records, without what has been put right since.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -45,14 +48,22 @@ pub fn voided_effect(
     feed: FeedId,
     last: u64,
 ) -> Result<VoidedEffect, LedgerError> {
-    let reader = EvidenceReader { member: feed.member, ..reader };
+    let reader = EvidenceReader {
+        member: feed.member,
+        ..reader
+    };
     let is_voided =
         |at: Position| (at.member, at.feed) == (feed.member, feed.number) && at.sequence > last;
     let (subjects, is_partial) = subjects_after(reader, feed, last)?;
-    let mut effect = VoidedEffect { is_partial, ..VoidedEffect::default() };
+    let mut effect = VoidedEffect {
+        is_partial,
+        ..VoidedEffect::default()
+    };
     let mut measures = BTreeMap::new();
     for tag in subjects {
-        let Some(rows) = evidence_of(reader.ledger, tag)? else { continue };
+        let Some(rows) = evidence_of(reader.ledger, tag)? else {
+            continue;
+        };
         let (mut with, mut without) = (Vec::new(), Vec::new());
         for (placed, why) in check_eligibility(reader.ledger, reader.charters, &rows.statements)? {
             match why {
@@ -73,7 +84,10 @@ pub fn voided_effect(
         };
         measures.insert(tag, (announced(&with), announced(&without)));
     }
-    Ok(VoidedEffect { rises: rises(reader, &measures)?, ..effect })
+    Ok(VoidedEffect {
+        rises: rises(reader, &measures)?,
+        ..effect
+    })
 }
 
 /// The people whose most severe measure rises if these tags' measures change.
@@ -81,10 +95,17 @@ fn rises(
     reader: EvidenceReader<'_>,
     measures: &BTreeMap<SubjectTag, (Measure, Measure)>,
 ) -> Result<MeasureMoves, LedgerError> {
-    let EvidenceReader { ledger, charters, now, .. } = reader;
+    let EvidenceReader {
+        ledger,
+        charters,
+        now,
+        ..
+    } = reader;
     let (mut rises, mut references) = (MeasureMoves::default(), BTreeSet::new());
     for (tag, &rise) in measures.iter().filter(|(_, (from, to))| to > from) {
-        let customers = row::<LocalRow>(ledger, &tag.0)?.unwrap_or_default().customers;
+        let customers = row::<LocalRow>(ledger, &tag.0)?
+            .unwrap_or_default()
+            .customers;
         if customers.is_empty() {
             rises.add(rise, tag);
         }
@@ -111,9 +132,12 @@ impl VoidedEffect {
     fn add_repayments(&mut self, with: &History<'_>, without: &History<'_>) {
         let flags =
             without.own_flags(|it| it.is_live() && is_repaid(it, with) && !is_repaid(it, without));
-        self.repaid_flags.extend(flags.iter().map(|it| it.placed.id));
+        self.repaid_flags
+            .extend(flags.iter().map(|it| it.placed.id));
         for &id in &without.tags[0].known.ids.activities {
-            if with.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::Repaid)
+            if with
+                .withdrawals(id)
+                .any(|(_, cause)| cause == WithdrawCause::Repaid)
                 && without.withdrawals(id).next().is_none()
             {
                 self.repaid_loans.push(id);
@@ -128,7 +152,9 @@ fn is_repaid(flag: &KnownFlag<'_>, history: &History<'_>) -> bool {
     history.repayment(reason, case).is_some_and(|repayment| {
         let later = history.own_flags(|it| it.placed.position > repayment.position);
         flag.placed.position < repayment.position
-            && !later.iter().any(|it| it.is_replaced_by(flag.flag) && it.is_live())
+            && !later
+                .iter()
+                .any(|it| it.is_replaced_by(flag.flag) && it.is_live())
     })
 }
 
@@ -138,8 +164,15 @@ fn history(
     statements: Vec<PositionedStatement>,
 ) -> History<'_> {
     let (evidence, ids) = assemble(&statements);
-    let known = SubjectEvidence { statements, evidence, ids };
-    History { reader, tags: vec![TagHistory::new(reader, tag, known)] }
+    let known = SubjectEvidence {
+        statements,
+        evidence,
+        ids,
+    };
+    History {
+        reader,
+        tags: vec![TagHistory::new(reader, tag, known)],
+    }
 }
 
 /// The subjects whose measures the records after `last` may lower, and whether some are left out.
@@ -148,7 +181,9 @@ fn subjects_after(
     feed: FeedId,
     last: u64,
 ) -> Result<(BTreeSet<SubjectTag>, bool), LedgerError> {
-    let EvidenceReader { ledger, charters, .. } = reader;
+    let EvidenceReader {
+        ledger, charters, ..
+    } = reader;
     let (mut subjects, mut flagged) = (BTreeSet::new(), BTreeSet::new());
     let (mut limits, mut sequence, mut is_partial) = (LIMITS, last.saturating_add(1), false);
     while let Some(row) = record_at(ledger, feed, sequence)? {

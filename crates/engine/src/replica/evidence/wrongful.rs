@@ -45,7 +45,12 @@ pub fn verdict(
         return Ok(Verdict::Undecided);
     };
     let known = subject_evidence(ledger, charters, subject)?;
-    let judge = Judge { known: &known, scope, policies: charters.policies(), now };
+    let judge = Judge {
+        known: &known,
+        scope,
+        policies: charters.policies(),
+        now,
+    };
     Ok(judge.verdict(from, enforced_since(&row, from, at), at))
 }
 
@@ -57,17 +62,24 @@ pub(crate) fn keep_statements(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let kept = work.unerased.get(&subject);
-    let is_kept = kept.zip(erased).is_some_and(|(kept, erased)| kept.contains_key(&erased));
+    let is_kept = kept
+        .zip(erased)
+        .is_some_and(|(kept, erased)| kept.contains_key(&erased));
     if is_kept || !was_restricted(work.draft.row(subject.as_bytes())?.as_ref(), work.now) {
         return Ok(());
     }
-    let mut rows = evidence_of(&work.draft, subject)?.unwrap_or_default().statements;
+    let mut rows = evidence_of(&work.draft, subject)?
+        .unwrap_or_default()
+        .statements;
     for row in &mut rows {
         row.erased &= Some(row.position) != erased;
     }
     let checked = check_eligibility(&work.draft, charters, &rows)?;
     let eligible = checked.into_iter().filter(|(_, why_not)| why_not.is_none());
-    work.unerased.entry(subject).or_default().extend(eligible.map(|(it, _)| (it.position, it)));
+    work.unerased
+        .entry(subject)
+        .or_default()
+        .extend(eligible.map(|(it, _)| (it.position, it)));
     Ok(())
 }
 
@@ -76,7 +88,9 @@ pub(crate) fn was_restricted(row: Option<&DecisionRow>, now: Time) -> bool {
     row.is_some_and(|row| {
         let start = now.minus(REMEDY_WINDOW);
         let later = row.applied_changes().filter(|it| it.at > start.micros());
-        let mut enforced = later.map(|it| measure(it.measure)).chain([row.applied_at(start)]);
+        let mut enforced = later
+            .map(|it| measure(it.measure))
+            .chain([row.applied_at(start)]);
         enforced.any(|it| it >= MILDEST_RESTRICTION)
     })
 }
@@ -97,16 +111,24 @@ impl Judge<'_> {
     /// Judges the measure `from`, which was enforced from `since` to `at`.
     pub(crate) fn verdict(&self, from: Measure, since: Option<Time>, at: Time) -> Verdict {
         let decided_at = decided_end(self.scope, from, since, at).filter(|end| *end <= self.now);
-        let Some(decided_at) = decided_at else { return Verdict::Undecided };
+        let Some(decided_at) = decided_at else {
+            return Verdict::Undecided;
+        };
         // If the two times differ, the flag that kept the measure in force may have been erased.
-        let no_mistake = if decided_at == at { Verdict::Justified } else { Verdict::Undecided };
+        let no_mistake = if decided_at == at {
+            Verdict::Justified
+        } else {
+            Verdict::Undecided
+        };
         let Some(found) = ending_in(self.known, self.policies, self.scope, (from, decided_at))
         else {
             return no_mistake;
         };
         let (corrected_at, cause) = match (found.cause, found.flag) {
             (EndCause::Disputed | EndCause::Recalled, Some(flag)) => {
-                let Some(taken_back) = self.taken_back(flag) else { return Verdict::Undecided };
+                let Some(taken_back) = self.taken_back(flag) else {
+                    return Verdict::Undecided;
+                };
                 taken_back
             }
             (cause, _) => (decided_at, cause),
@@ -115,7 +137,11 @@ impl Judge<'_> {
             return no_mistake;
         }
         let since = since.or(found.since.filter(|since| *since < at));
-        let ending = Ending { cause, since, ..found };
+        let ending = Ending {
+            cause,
+            since,
+            ..found
+        };
         Verdict::Wrongful(WrongfulMeasure {
             measure: from,
             journaled_at: at,
@@ -133,8 +159,16 @@ impl Judge<'_> {
 
 /// Since when `least` or a more severe measure had been enforced before `at`, if the row still records it.
 pub(crate) fn enforced_since(row: &DecisionRow, least: Measure, at: Time) -> Option<Time> {
-    let before = row.applied_changes().rev().skip_while(|it| it.at >= at.micros());
-    Time::from_micros(before.take_while(|it| measure(it.measure) >= least).last()?.at)
+    let before = row
+        .applied_changes()
+        .rev()
+        .skip_while(|it| it.at >= at.micros());
+    Time::from_micros(
+        before
+            .take_while(|it| measure(it.measure) >= least)
+            .last()?
+            .at,
+    )
 }
 
 /// When the decision fell below `from`, or will: later than `at` if staff lifted the measure first.

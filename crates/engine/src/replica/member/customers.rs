@@ -23,11 +23,20 @@ use crate::replica::step::work::Work;
 
 /// Reads ahead the rows that registering these customers reads.
 fn prefetch(customers: &[CustomerDraft], draft: &mut Draft<'_>) -> Result<(), LedgerError> {
-    let keys: Vec<_> = customers.iter().map(|it| customer_key(&it.reference)).collect();
+    let keys: Vec<_> = customers
+        .iter()
+        .map(|it| customer_key(&it.reference))
+        .collect();
     let identifiers = customers.iter().flat_map(|it| &it.identifiers);
-    let tags: Vec<_> = identifiers.flat_map(|it| &it.tags).map(|(_, tag)| *tag).collect();
+    let tags: Vec<_> = identifiers
+        .flat_map(|it| &it.tags)
+        .map(|(_, tag)| *tag)
+        .collect();
     draft.reserve(Column::Local, keys.len() + tags.len());
-    let local = keys.iter().map(Vec::as_slice).chain(tags.iter().map(|it| it.0.as_slice()));
+    let local = keys
+        .iter()
+        .map(Vec::as_slice)
+        .chain(tags.iter().map(|it| it.0.as_slice()));
     draft.prefetch_keys(Column::Local, local)?;
     draft.prefetch(Column::Decisions, &tags)
 }
@@ -42,23 +51,37 @@ pub(crate) fn change_customers(
     let (had_some, counts) = (decisions.has_customers(), decisions.customers.clone());
     let mut changed = CustomersChanged::default();
     match change {
-        CustomersChange::Add { customers, kind, person } => {
+        CustomersChange::Add {
+            customers,
+            kind,
+            person,
+        } => {
             work.draft.add_feature(Feature::Customers)?;
             prefetch(&customers, &mut work.draft)?;
             let mut pending = ApprovalRow::pending(&work.draft, work.now)?;
             for (index, customer) in customers.into_iter().enumerate() {
                 let row = customer.row();
-                let new = Registration { reference: &customer.reference, row: &row, kind };
+                let new = Registration {
+                    reference: &customer.reference,
+                    row: &row,
+                    kind,
+                };
                 let moves = ActionMoves::plan(&work.draft, new, &decisions.settings, work.now)?;
-                changed.warnings.extend(moves.warnings().map(|warning| (index, warning)));
+                changed
+                    .warnings
+                    .extend(moves.warnings().map(|warning| (index, warning)));
                 if kind == RegistrationKind::Correction && omits_flagged_document(new, feeds, work)?
                 {
-                    changed.warnings.push((index, RegistrationWarning::WrongDocumentFlagged));
+                    changed
+                        .warnings
+                        .push((index, RegistrationWarning::WrongDocumentFlagged));
                 }
                 audit_registration(new, &person, decisions, work)?;
                 store_moves(&moves, &person, work)?;
                 for id in drop_outdated_requests(&mut pending, new, &person, work)? {
-                    changed.warnings.push((index, RegistrationWarning::RequestDropped(id)));
+                    changed
+                        .warnings
+                        .push((index, RegistrationWarning::RequestDropped(id)));
                 }
                 add((index, customer, row), &mut changed, decisions, feeds, work)?;
                 for tag in moves.rows.keys() {
@@ -73,7 +96,8 @@ pub(crate) fn change_customers(
         }
     }
     if changed.added + changed.changed + changed.removed > 0 || decisions.customers != counts {
-        work.draft.put(MetaKey::Customers.bytes().to_vec(), &decisions.customers);
+        work.draft
+            .put(MetaKey::Customers.bytes().to_vec(), &decisions.customers);
     }
     match (had_some, decisions.has_customers()) {
         // From now on the queue is for those who have something to do with this member.
@@ -90,9 +114,17 @@ fn omits_flagged_document(
     feeds: &Feeds,
     work: &Work<'_>,
 ) -> Result<bool, LedgerError> {
-    let old = work.draft.row::<CustomerRow>(&customer_key(new.reference))?.unwrap_or_default();
+    let old = work
+        .draft
+        .row::<CustomerRow>(&customer_key(new.reference))?
+        .unwrap_or_default();
     let (charters, member) = (&feeds.charters, feeds.own.member);
-    let reader = EvidenceReader { ledger: &work.draft, charters, member, now: work.now };
+    let reader = EvidenceReader {
+        ledger: &work.draft,
+        charters,
+        member,
+        now: work.now,
+    };
     let omitted = reader.history(old.documents().filter(|tag| !new.row.has(*tag)))?;
     Ok(omitted.own_flags(|_| true).iter().any(KnownFlag::is_live))
 }
@@ -105,7 +137,9 @@ fn audit_registration(
     decisions: &Decisions,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let old = work.draft.row::<CustomerRow>(&customer_key(new.reference))?;
+    let old = work
+        .draft
+        .row::<CustomerRow>(&customer_key(new.reference))?;
     let group = &new.row.group;
     let changes_group = match &old {
         Some(old) => old.group != *group,
@@ -127,7 +161,12 @@ fn audit_registration(
         detail.text = format!("from group {:?} to {group:?}", old.group);
         detail.facts.group = Some(group.clone());
     }
-    let entry = AuditEntry { person, act, subject: new.row.preferred(), detail };
+    let entry = AuditEntry {
+        person,
+        act,
+        subject: new.row.preferred(),
+        detail,
+    };
     append_audit(&mut work.draft, work.now, entry).map(drop)
 }
 
@@ -143,23 +182,42 @@ fn store_moves(
             work.draft.put(tag.0.to_vec(), local);
         }
     }
-    for &ActionMove { fate, kind, measure, audit, subject } in &planned.moves {
+    for &ActionMove {
+        fate,
+        kind,
+        measure,
+        audit,
+        subject,
+    } in &planned.moves
+    {
         let (act, how) = match fate {
             ActionFate::Followed => ("ACTION_MOVED", "follows the customer to a new identifier"),
-            ActionFate::Kept => ("ACTION_MOVED", "stays with a customer whose identity changed"),
+            ActionFate::Kept => (
+                "ACTION_MOVED",
+                "stays with a customer whose identity changed",
+            ),
             ActionFate::LeftBehind => ("ACTION_LEFT", "no longer applies to the customer"),
             ActionFate::Released => ("ACTION_RELEASED", "no longer applies to a wrong identifier"),
             ActionFate::NotReleased => ("ACTION_LEFT", "stays on a wrong identifier"),
             ActionFate::Eases => ("ACTION_MOVED", "eases the measure on an added document"),
-            ActionFate::GivesWay => {
-                ("ACTION_LEFT", "gives way to the measure on an added document")
-            }
+            ActionFate::GivesWay => (
+                "ACTION_LEFT",
+                "gives way to the measure on an added document",
+            ),
         };
         let detail = AuditDetail {
             text: format!("{} of {measure} from entry {audit} {how}", kind.name()),
-            facts: AuditFacts { measure: Some(measure.number().into()), ..AuditFacts::default() },
+            facts: AuditFacts {
+                measure: Some(measure.number().into()),
+                ..AuditFacts::default()
+            },
         };
-        let entry = AuditEntry { person, act, subject: Some(subject), detail };
+        let entry = AuditEntry {
+            person,
+            act,
+            subject: Some(subject),
+            detail,
+        };
         append_audit(&mut work.draft, work.now, entry)?;
     }
     Ok(())
@@ -172,7 +230,12 @@ fn add(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let CustomerDraft { reference, group, epoch, .. } = customer;
+    let CustomerDraft {
+        reference,
+        group,
+        epoch,
+        ..
+    } = customer;
     let key = customer_key(&reference);
     let known = work.draft.row::<CustomerRow>(&key)?;
     let row = CustomerRow {
@@ -225,11 +288,18 @@ fn remove(
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
     let key = customer_key(reference);
-    let Some(known) = work.draft.row::<CustomerRow>(&key)? else { return Ok(false) };
+    let Some(known) = work.draft.row::<CustomerRow>(&key)? else {
+        return Ok(false);
+    };
     // Removing a customer also ends the limit of their group.
     if person.is_always_audited() || decisions.settings.groups.contains_key(&known.group) {
         let (subject, detail) = (known.preferred(), AuditDetail::default());
-        let entry = AuditEntry { person, act: "CUSTOMER_REMOVED", subject, detail };
+        let entry = AuditEntry {
+            person,
+            act: "CUSTOMER_REMOVED",
+            subject,
+            detail,
+        };
         append_audit(&mut work.draft, work.now, entry)?;
     }
     decisions.customers.remove(&known);
@@ -263,11 +333,18 @@ fn set_membership(
     let before = work.draft.row::<LocalRow>(&subject.0)?;
     let decided = work.draft.row::<DecisionRow>(&subject.0)?;
     let mut local = before.clone().unwrap_or_default();
-    let was = local.customers.iter().any(|known| known.reference == reference);
+    let was = local
+        .customers
+        .iter()
+        .any(|known| known.reference == reference);
     // A tag without rows has no measure to journal.
     if before.is_some() || decided.is_some() {
         // The group limit of the person's other accounts can change too.
-        let touched = local.customers.iter().chain(member).map(|it| it.reference.clone());
+        let touched = local
+            .customers
+            .iter()
+            .chain(member)
+            .map(|it| it.reference.clone());
         decisions.touched_customers.extend(touched);
     }
     if !was
@@ -283,7 +360,9 @@ fn set_membership(
     }
     local.customers.retain(|known| known.reference != reference);
     local.customers.extend(member.cloned());
-    local.customers.sort_by(|one, other| one.reference.cmp(&other.reference));
+    local
+        .customers
+        .sort_by(|one, other| one.reference.cmp(&other.reference));
     let limit = decisions.settings.group_limit(&local.customers);
     local.group_limit = limit.map(|limit| limit.number().into());
     if before.as_ref() == Some(&local) {
@@ -305,8 +384,13 @@ fn set_membership(
         // The entry that ended the measure names only the tag. A follower that has yet to read it
         // would no longer find the customer there, and would keep the measure.
         let (reference, measure) = (reference.to_owned(), Measure::None);
-        let event =
-            LocalEvent::Customer { subject, reference, measure, is_added: false, at: work.now };
+        let event = LocalEvent::Customer {
+            subject,
+            reference,
+            measure,
+            is_added: false,
+            at: work.now,
+        };
         work.events.push(JournalEvent::Local(event));
         work.write_events();
     }
@@ -328,7 +412,13 @@ fn journal(
     if measure != Measure::None {
         let at = work.now;
         let reference = reference.to_owned();
-        let event = LocalEvent::Customer { subject, reference, measure, is_added, at };
+        let event = LocalEvent::Customer {
+            subject,
+            reference,
+            measure,
+            is_added,
+            at,
+        };
         work.events.push(JournalEvent::Local(event));
         work.write_events();
     }

@@ -28,9 +28,10 @@ impl StoredMailbox {
             let signed = draft.signed()?;
             // After a rollback, a draft may have newer rules. That must not keep the node from starting.
             if let Ok(charter) = Charter::parse("draft", &signed.document) {
-                mailbox
-                    .drafts
-                    .push(OwnDraft { charter: Arc::new(charter), signatures: signed.signatures });
+                mailbox.drafts.push(OwnDraft {
+                    charter: Arc::new(charter),
+                    signatures: signed.signatures,
+                });
             }
         }
         let votes: Option<Vec<Vote>> = stored.votes.iter().map(read_vote).collect();
@@ -50,19 +51,32 @@ impl StoredMailbox {
         work: &mut Work<'_>,
     ) -> Result<DraftResult, LedgerError> {
         let (act, detail) = match &action {
-            DraftAction::Publish(draft) => {
-                ("DRAFT_PUBLISHED", format!("draft {} of version {}", draft.id(), draft.version))
-            }
-            DraftAction::Vote { draft, proposer, signature } => (
+            DraftAction::Publish(draft) => (
+                "DRAFT_PUBLISHED",
+                format!("draft {} of version {}", draft.id(), draft.version),
+            ),
+            DraftAction::Vote {
+                draft,
+                proposer,
+                signature,
+            } => (
                 "DRAFT_VOTED",
-                format!("draft {draft} from {proposer}, signed by {}", signature.member),
+                format!(
+                    "draft {draft} from {proposer}, signed by {}",
+                    signature.member
+                ),
             ),
             DraftAction::Withdraw(draft) => ("DRAFT_WITHDRAWN", format!("draft {draft}")),
         };
         let result =
             Arc::make_mut(&mut self.0).perform(action, feeds.own, &feeds.charters, work.now);
         if matches!(result, Ok(true)) {
-            let entry = AuditEntry { person, act, subject: None, detail: detail.into() };
+            let entry = AuditEntry {
+                person,
+                act,
+                subject: None,
+                detail: detail.into(),
+            };
             append_audit(&mut work.draft, work.now, entry)?;
             self.save(work);
             self.announce(work);
@@ -84,7 +98,10 @@ impl StoredMailbox {
     }
 
     pub(crate) fn tick(&mut self, feeds: &Feeds, work: &mut Work<'_>) {
-        if self.0.is_outdated(feeds.unreadable_charter(), work.horizon()) {
+        if self
+            .0
+            .is_outdated(feeds.unreadable_charter(), work.horizon())
+        {
             self.drop_closed(feeds, work);
         }
     }
@@ -115,8 +132,13 @@ impl StoredMailbox {
             proposer: it.proposer.to_string(),
             signature: Some((&it.signature).into()),
         });
-        work.draft
-            .put(KEY.to_vec(), &MailboxRow { drafts: drafts.collect(), votes: votes.collect() });
+        work.draft.put(
+            KEY.to_vec(),
+            &MailboxRow {
+                drafts: drafts.collect(),
+                votes: votes.collect(),
+            },
+        );
     }
 }
 

@@ -26,12 +26,18 @@ pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<
         return Ok(());
     }
     let charters = &feeds.charters;
-    let mut own = charters.newest().feeds().filter(|it| it.member == feeds.own.member);
+    let mut own = charters
+        .newest()
+        .feeds()
+        .filter(|it| it.member == feeds.own.member);
     if !charters.is_trustee_feed(feeds.own)
         && own.any(|it| feeds.heads.sequence(it) > 0)
         && Feature::Activities.is_used_by(&work.draft)?
     {
-        let outbox = OutboxRow { awaits_move: true, ..OutboxRow::read(&work.draft)? };
+        let outbox = OutboxRow {
+            awaits_move: true,
+            ..OutboxRow::read(&work.draft)?
+        };
         work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     }
     work.draft.add_feature(Feature::Counter)
@@ -53,7 +59,10 @@ impl Feeds {
             && !self.charters.is_trustee_feed(self.own)
             && statements.any(|it| matches!(it, Statement::Activity(_)))
         {
-            let outbox = OutboxRow { awaits_move: true, ..OutboxRow::read(&work.draft)? };
+            let outbox = OutboxRow {
+                awaits_move: true,
+                ..OutboxRow::read(&work.draft)?
+            };
             work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
         }
         Ok(())
@@ -61,7 +70,10 @@ impl Feeds {
 }
 
 pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let outbox = OutboxRow { awaits_move: false, ..OutboxRow::read(&work.draft)? };
+    let outbox = OutboxRow {
+        awaits_move: false,
+        ..OutboxRow::read(&work.draft)?
+    };
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(())
 }
@@ -85,7 +97,9 @@ fn barrier_of(write: &QueuedWrite) -> Option<Vec<u8>> {
 }
 
 fn barrier(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<u64>, LedgerError> {
-    Ok(ledger.get(Column::Meta, key)?.and_then(|it| number_of_key(&it)))
+    Ok(ledger
+        .get(Column::Meta, key)?
+        .and_then(|it| number_of_key(&it)))
 }
 
 /// The last queued item that a check must not overtake, given its case number and its entry's possible ids.
@@ -99,7 +113,11 @@ pub fn outbox_barrier(
 ) -> Result<Option<u64>, LedgerError> {
     let (outbox, mut last) = (OutboxRow::read(ledger)?, None);
     if outbox.sent < outbox.last {
-        for key in ids.iter().map(|id| entry_barrier(id)).chain([case_barrier(number)]) {
+        for key in ids
+            .iter()
+            .map(|id| entry_barrier(id))
+            .chain([case_barrier(number)])
+        {
             last = last.max(barrier(ledger, &key)?);
         }
     }
@@ -117,9 +135,13 @@ pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(),
         }
     }
     if let Some(key) = barrier_of(&write) {
-        work.draft.put_bytes(Column::Meta, key, number_key(outbox.last));
+        work.draft
+            .put_bytes(Column::Meta, key, number_key(outbox.last));
     }
-    work.draft.put(OutboxItem::key(outbox.last), &write.into_row(work.now.micros()));
+    work.draft.put(
+        OutboxItem::key(outbox.last),
+        &write.into_row(work.now.micros()),
+    );
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(())
 }
@@ -129,13 +151,19 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
     let (mut outbox, mut undone) = (OutboxRow::read(&work.draft)?, Vec::new());
     while outbox.sent < sent.min(outbox.last) {
         outbox.sent += 1;
-        let Some(item) = take(&OutboxItem::key(outbox.sent), work)? else { continue };
+        let Some(item) = take(&OutboxItem::key(outbox.sent), work)? else {
+            continue;
+        };
         if let Some(key) = barrier_of(&item.write)
             && barrier(&work.draft, &key)? == Some(outbox.sent)
         {
             work.draft.remove(Column::Meta, key);
         }
-        if let QueuedWrite::Undo { import, is_deferred: false } = item.write {
+        if let QueuedWrite::Undo {
+            import,
+            is_deferred: false,
+        } = item.write
+        {
             undone.push(import);
         }
     }
@@ -189,8 +217,11 @@ pub(crate) fn replace_disputes(
         else {
             continue;
         };
-        let key =
-            [&dispute_key(DisputeOf::Own, deadline, subject, member, 0)[..], &row.flag].concat();
+        let key = [
+            &dispute_key(DisputeOf::Own, deadline, subject, member, 0)[..],
+            &row.flag,
+        ]
+        .concat();
         if old.remove(&key).as_ref() != Some(&row) {
             work.draft.put(key, &row);
         }

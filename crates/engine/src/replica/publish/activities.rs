@@ -75,8 +75,12 @@ impl History<'_> {
         id: StatementId,
         scope: &mut UndoScope<'_>,
     ) -> Result<bool, LedgerError> {
-        let Some(placed) = self.own_statements().find(|it| it.id == id) else { return Ok(false) };
-        let Statement::Activity(activity) = &placed.statement else { return Ok(false) };
+        let Some(placed) = self.own_statements().find(|it| it.id == id) else {
+            return Ok(false);
+        };
+        let Statement::Activity(activity) = &placed.statement else {
+            return Ok(false);
+        };
         let (at, claims) = (placed.position, scope.claims(placed.position)?);
         // A record whose signature was lost and recovered has no claim.
         let is_written =
@@ -85,16 +89,24 @@ impl History<'_> {
             });
         if claims.is_kept
             || !(is_written || claims.is_own)
-            || self.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::Error)
+            || self
+                .withdrawals(id)
+                .any(|(_, cause)| cause == WithdrawCause::Error)
         {
             return Ok(false);
         }
         let number = own_case_number(self.reader.ledger, id)?
             .filter(|_| activity.kind == ActivityKind::Granted);
-        let loan =
-            number.map(|it| self.reader.loan_row(&it)).transpose()?.flatten().unwrap_or_default();
+        let loan = number
+            .map(|it| self.reader.loan_row(&it))
+            .transpose()?
+            .flatten()
+            .unwrap_or_default();
         let is_reported = loan.grant.is_some()
-            && loan.borrower().iter().any(|it| it.all.contains(&activity.subject));
+            && loan
+                .borrower()
+                .iter()
+                .any(|it| it.all.contains(&activity.subject));
         Ok(!is_reported && (is_written || claims.is_imported || loan.has_derived(id)))
     }
 
@@ -114,10 +126,13 @@ pub fn activities_of_case(
     (subject, case): (SubjectTag, &str),
 ) -> Vec<OwnActivity> {
     let digest = LazyCell::new(|| activity_case(member, subject, case));
-    let activities = known.statements.iter().filter_map(|placed| match &placed.statement {
-        Statement::Activity(activity) => Some((placed, activity)),
-        _ => None,
-    });
+    let activities = known
+        .statements
+        .iter()
+        .filter_map(|placed| match &placed.statement {
+            Statement::Activity(activity) => Some((placed, activity)),
+            _ => None,
+        });
     // The evidence has them in the same order.
     let with_evidence = activities.zip(&known.evidence.activities);
     let same = with_evidence.filter(|((placed, activity), _)| {
@@ -147,7 +162,12 @@ pub(crate) fn recorded(activity: &Activity, history: &History<'_>) -> Option<Sta
     let counts_alike = |on: &&TagHistory<'_>| {
         !activity.id_type.is_document()
             || on.tag == activity.subject
-            || on.known.evidence.activities.iter().any(|it| it.id_type.is_document())
+            || on
+                .known
+                .evidence
+                .activities
+                .iter()
+                .any(|it| it.id_type.is_document())
     };
     let member = history.reader.member;
     let tags = history.tags.iter().filter(counts_alike);

@@ -49,7 +49,10 @@ pub(super) fn flag_cases(record: &VerifiedRecord, cases: &SealedCases) -> Vec<Ve
     };
     let mut cases: Vec<_> = record.signed().body.iter().map(case).collect();
     while cases.pop_if(|case| case.is_none()).is_some() {}
-    cases.into_iter().map(|case| case.cloned().unwrap_or_default()).collect()
+    cases
+        .into_iter()
+        .map(|case| case.cloned().unwrap_or_default())
+        .collect()
 }
 
 /// Keeps the case numbers of the activities in a record that this node has signed and accepted.
@@ -63,12 +66,20 @@ pub(super) fn keep_cases(
         return Ok(());
     }
     let header = record.header();
-    let index = work.draft.row::<IndexRow>(&index_key(header.feed, header.sequence))?;
-    let Some(IndexRow { arrival, .. }) = index else { return Ok(()) };
+    let index = work
+        .draft
+        .row::<IndexRow>(&index_key(header.feed, header.sequence))?;
+    let Some(IndexRow { arrival, .. }) = index else {
+        return Ok(());
+    };
     for ((index, entry), id) in (0..).zip(&record.signed().body).zip(ids) {
-        let Entry::Kept { salt, statement } = entry else { continue };
+        let Entry::Kept { salt, statement } = entry else {
+            continue;
+        };
         let is_activity = Statement::is_activity_bytes(statement);
-        let Some(case) = is_activity.then(|| cases.get(salt)).flatten() else { continue };
+        let Some(case) = is_activity.then(|| cases.get(salt)).flatten() else {
+            continue;
+        };
         let key = target_key(*id, arrival, index);
         if work.draft.get(Column::Targets, &key)?.is_some() {
             work.draft.put_bytes(Column::Targets, key, case.clone());
@@ -85,16 +96,34 @@ pub(super) fn keep_known_cases(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    for SkippedStatement { index, about, outcome } in skipped {
-        if let StatementOutcome::NoEffect { why: NoEffect::Recorded, .. } = outcome
+    for SkippedStatement {
+        index,
+        about,
+        outcome,
+    } in skipped
+    {
+        if let StatementOutcome::NoEffect {
+            why: NoEffect::Recorded,
+            ..
+        } = outcome
             && let AnswerTarget::Statement(id) = about
-            && let Statement::Activity(Activity { case_ref: Some(case), subject, .. }) =
-                &drafts[*index].statement
+            && let Statement::Activity(Activity {
+                case_ref: Some(case),
+                subject,
+                ..
+            }) = &drafts[*index].statement
         {
             keep_known_case(*id, case, work)?;
-            let tags = drafts[*index].borrower.iter().flat_map(|it| &it.all).chain([subject]);
+            let tags = drafts[*index]
+                .borrower
+                .iter()
+                .flat_map(|it| &it.all)
+                .chain([subject]);
             let history = reader(feeds, work).history(tags.copied())?;
-            let position = history.own_statements().find(|it| it.id == *id).map(|it| it.position);
+            let position = history
+                .own_statements()
+                .find(|it| it.id == *id)
+                .map(|it| it.position);
             position.map_or(Ok(()), |at| note_repeated(at, work))?;
         }
     }
@@ -114,7 +143,8 @@ pub(crate) fn keep_known_case(
         if let Some(Statement::Flag(flag)) = Statement::reread(statement) {
             return keep_flag_case(&flag, &salt, case, work);
         }
-        work.draft.put_bytes(Column::Targets, known.key, sealed(&salt, case.as_bytes()));
+        work.draft
+            .put_bytes(Column::Targets, known.key, sealed(&salt, case.as_bytes()));
     }
     Ok(())
 }
@@ -133,18 +163,26 @@ pub fn own_case_number(
     ledger: &dyn Ledger,
     id: StatementId,
 ) -> Result<Option<String>, LedgerError> {
-    let Some(known) = known_statement(ledger, id)? else { return Ok(None) };
-    let Some((salt, statement)) = known.kept() else { return Ok(None) };
+    let Some(known) = known_statement(ledger, id)? else {
+        return Ok(None);
+    };
+    let Some((salt, statement)) = known.kept() else {
+        return Ok(None);
+    };
     match Statement::reread(statement) {
         Some(Statement::Activity(activity)) => Ok(activity_number(&known, &salt, &activity)),
         Some(Statement::Flag(flag)) => {
-            let Some(signed) = &flag.case_ref else { return Ok(None) };
+            let Some(signed) = &flag.case_ref else {
+                return Ok(None);
+            };
             let local = row::<LocalRow>(ledger, flag.subject.as_bytes())?.unwrap_or_default();
             let mut case = flag_case_number(&known, &local);
             if case.is_none() && may_have_number(ledger, &local, signed)? {
                 // The number may be sealed under another flag of the case, usually the last.
                 let member = known.position.member;
-                let mut rows = evidence_of(ledger, flag.subject)?.unwrap_or_default().statements;
+                let mut rows = evidence_of(ledger, flag.subject)?
+                    .unwrap_or_default()
+                    .statements;
                 rows.retain(|row| row.position.member == member && row.id != id);
                 while case.is_none()
                     && let Some(row) = rows.pop()
@@ -184,7 +222,9 @@ pub fn numbered_activities(
 ) -> Result<Vec<(Activity, String)>, LedgerError> {
     let (feed, mut found) = (record.header().feed, Vec::new());
     let index = row::<IndexRow>(ledger, &index_key(feed, record.header().sequence))?;
-    let Some(IndexRow { arrival, .. }) = index else { return Ok(found) };
+    let Some(IndexRow { arrival, .. }) = index else {
+        return Ok(found);
+    };
     for (index, entry) in (0..).zip(&record.signed().body) {
         if let Entry::Kept { salt, .. } = entry
             && let Some(Statement::Activity(activity)) =

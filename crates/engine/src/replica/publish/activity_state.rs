@@ -61,7 +61,9 @@ impl EvidenceReader<'_> {
         let mut own = Vec::new();
         for on in &history.tags {
             let same = activities_of_case(&on.known, self.member, (on.tag, &case));
-            let same = same.into_iter().filter(|it| kind.is_none_or(|kind| kind == it.kind));
+            let same = same
+                .into_iter()
+                .filter(|it| kind.is_none_or(|kind| kind == it.kind));
             own.extend(same.map(|it| (on.tag, it)));
         }
         let (state, id) = match change {
@@ -71,7 +73,10 @@ impl EvidenceReader<'_> {
                 }
                 Some(id) => (ActivityState::Open, Some(id)),
                 None => {
-                    let withdrawn = own.iter().rfind(|(_, it)| it.is_withdrawn).map(|it| it.1.id);
+                    let withdrawn = own
+                        .iter()
+                        .rfind(|(_, it)| it.is_withdrawn)
+                        .map(|it| it.1.id);
                     (
                         withdrawn.map_or(ActivityState::Unknown, |_| ActivityState::Withdrawn),
                         withdrawn,
@@ -90,13 +95,19 @@ impl EvidenceReader<'_> {
             }
         };
         let placed = history.own_statements().find(|it| Some(it.id) == id);
-        let is_history =
-            own.iter().any(|(_, it)| Some(it.id) == id && it.is_withdrawn && !it.is_retracted);
+        let is_history = own
+            .iter()
+            .any(|(_, it)| Some(it.id) == id && it.is_withdrawn && !it.is_retracted);
         let recorded_at = placed.map(|it| it.position.time);
         let is_kept = match (id, undo) {
             (Some(id), Some(scope)) => !history.is_undone(id, scope)?,
             _ => false,
         };
-        Ok(StoredActivity { state, is_history, is_kept, recorded_at })
+        Ok(StoredActivity {
+            state,
+            is_history,
+            is_kept,
+            recorded_at,
+        })
     }
 }

@@ -13,7 +13,10 @@ pub fn is_restart_blocked(
     own: MemberId,
     present: impl IntoIterator<Item = MemberId>,
 ) -> bool {
-    let answers = present.into_iter().map(|member| (member, charter.version)).collect();
+    let answers = present
+        .into_iter()
+        .map(|member| (member, charter.version))
+        .collect();
     let tally = AnswerCount::new(charter, own, &answers);
     !tally.has_quorum() && !tally.has_half()
 }
@@ -42,23 +45,34 @@ impl AnswerCount {
     pub(super) fn new(charter: &Charter, own: MemberId, answers: &Answers) -> Self {
         let mut others = charter.groups();
         others.retain(|group| Some(*group) != charter.group_of(own));
-        let heard: BTreeSet<&str> = answers.keys().filter_map(|it| charter.group_of(*it)).collect();
+        let heard: BTreeSet<&str> = answers
+            .keys()
+            .filter_map(|it| charter.group_of(*it))
+            .collect();
         let (current, silent_members): (Vec<MemberId>, Vec<MemberId>) = charter
             .active()
             .map(|(member, _)| member)
             .filter(|member| *member != own && charter.has_active_feed(*member))
             .partition(|member| answers.get(member).is_some_and(|it| *it <= charter.version));
         // One member acknowledges a record for its whole group, so all of them must answer.
-        let mut complete: BTreeSet<&str> =
-            current.iter().filter_map(|it| charter.group_of(*it)).collect();
+        let mut complete: BTreeSet<&str> = current
+            .iter()
+            .filter_map(|it| charter.group_of(*it))
+            .collect();
         for group in silent_members.iter().filter_map(|it| charter.group_of(*it)) {
             complete.remove(group);
         }
-        let short = others.len().div_ceil(2).saturating_sub(others.intersection(&complete).count());
+        let short = others
+            .len()
+            .div_ceil(2)
+            .saturating_sub(others.intersection(&complete).count());
         Self {
             answered: others.intersection(&heard).count(),
             needed: (charter.quorum.saturating_sub(1) as usize).min(others.len()),
-            silent_groups: others.difference(&heard).map(|group| (*group).to_owned()).collect(),
+            silent_groups: others
+                .difference(&heard)
+                .map(|group| (*group).to_owned())
+                .collect(),
             silent_members,
             short_of_half: (!others.is_empty()).then_some(short),
         }

@@ -36,7 +36,11 @@ impl Publisher {
         work: &Work<'_>,
     ) -> Result<(), LedgerError> {
         // A person answers for each borrower. Other callers get one entry for the call.
-        let most = if person.person.is_some() { statements.len() } else { 1 };
+        let most = if person.person.is_some() {
+            statements.len()
+        } else {
+            1
+        };
         let mut subjects = BTreeSet::new();
         for (index, SaltedDraft { statement, .. }) in (0..).zip(statements).take(most) {
             let subject = match target(statement) {
@@ -49,7 +53,14 @@ impl Publisher {
             if subjects.insert(subject) || is_restored {
                 let (act, detail) = (audit_name(statement), detail(statement));
                 let person = person.clone();
-                self.attestations.push(Attestation { number, index, person, act, subject, detail });
+                self.attestations.push(Attestation {
+                    number,
+                    index,
+                    person,
+                    act,
+                    subject,
+                    detail,
+                });
             }
         }
         Ok(())
@@ -59,7 +70,14 @@ impl Publisher {
     pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let (mut recall, mut restored) = (None, BTreeSet::new());
         for attestation in std::mem::take(&mut self.attestations) {
-            let Attestation { number, index, person, act, subject, detail } = attestation;
+            let Attestation {
+                number,
+                index,
+                person,
+                act,
+                subject,
+                detail,
+            } = attestation;
             let published = work.published.get(&number).and_then(|it| it.as_ref().ok());
             let written = published.filter(|it| it.repeated == Repeated::No);
             let Some(&id) = written.and_then(|it| it.statements.get(index as usize)) else {
@@ -77,9 +95,20 @@ impl Publisher {
                     continue;
                 }
             }
-            let facts = AuditFacts { statement: id.0.to_vec(), ..AuditFacts::default() };
-            let detail = AuditDetail { text: format!("{detail}, statement {id}"), facts };
-            let entry = AuditEntry { person: &person, act: &act, subject, detail };
+            let facts = AuditFacts {
+                statement: id.0.to_vec(),
+                ..AuditFacts::default()
+            };
+            let detail = AuditDetail {
+                text: format!("{detail}, statement {id}"),
+                facts,
+            };
+            let entry = AuditEntry {
+                person: &person,
+                act: &act,
+                subject,
+                detail,
+            };
             append_audit(&mut work.draft, work.now, entry)?;
         }
         Ok(())
@@ -89,8 +118,9 @@ impl Publisher {
     pub(super) fn take_attestations_of(&mut self, callers: &[Caller]) -> Vec<Attestation> {
         let is_of_caller = |number: u64| callers.iter().any(|caller| caller.number == number);
         let all = std::mem::take(&mut self.attestations);
-        let (theirs, others) =
-            all.into_iter().partition(|attestation| is_of_caller(attestation.number));
+        let (theirs, others) = all
+            .into_iter()
+            .partition(|attestation| is_of_caller(attestation.number));
         self.attestations = others;
         theirs
     }
@@ -123,9 +153,15 @@ fn detail(statement: &Statement) -> String {
             format!("of {}, cause {}", withdraw.statement, withdraw.cause)
         }
         Statement::Recall(recall) => {
-            let from = recall.from.map(|at| format!(" from {at}")).unwrap_or_default();
+            let from = recall
+                .from
+                .map(|at| format!(" from {at}"))
+                .unwrap_or_default();
             let to = recall.to.map(|at| format!(" to {at}")).unwrap_or_default();
-            let reason = recall.reason.map(|reason| format!(" {reason}")).unwrap_or_default();
+            let reason = recall
+                .reason
+                .map(|reason| format!(" {reason}"))
+                .unwrap_or_default();
             format!("of flags{from}{to}{reason}, cause {}", recall.cause)
         }
         Statement::Dispute(dispute) => format!("of {}", dispute.flag),

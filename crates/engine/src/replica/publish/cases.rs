@@ -35,23 +35,46 @@ pub(crate) fn seal_cases(
     for (salt, bytes) in statements {
         let mut flag = match Statement::decode(bytes, NEWEST_RULES, work.now) {
             Ok(Statement::Flag(flag)) => flag,
-            Ok(Statement::Cure(Cure { subject, kind, case_ref: Some(case) })) => {
+            Ok(Statement::Cure(Cure {
+                subject,
+                kind,
+                case_ref: Some(case),
+            })) => {
                 if !was_signed(&case, subject, feeds, work)? {
                     let case_ref = Some(case_digest(feeds.own.member, subject, &case));
-                    replace(bytes, &Statement::Cure(Cure { subject, kind, case_ref }));
+                    replace(
+                        bytes,
+                        &Statement::Cure(Cure {
+                            subject,
+                            kind,
+                            case_ref,
+                        }),
+                    );
                 }
                 continue;
             }
-            Ok(Statement::Activity(activity @ Activity { case_ref: Some(_), .. })) => {
+            Ok(Statement::Activity(
+                activity @ Activity {
+                    case_ref: Some(_), ..
+                },
+            )) => {
                 let case = activity.case_ref.as_deref().unwrap_or_default();
                 sealed_cases.insert(*salt, sealed(salt, case.as_bytes()));
                 let case_ref = Some(activity_case(feeds.own.member, activity.subject, case));
-                replace(bytes, &Statement::Activity(Activity { case_ref, ..activity }));
+                replace(
+                    bytes,
+                    &Statement::Activity(Activity {
+                        case_ref,
+                        ..activity
+                    }),
+                );
                 continue;
             }
             _ => continue,
         };
-        let Some(case) = flag.case_ref.take() else { continue };
+        let Some(case) = flag.case_ref.take() else {
+            continue;
+        };
         let digest = if are_derived && flag.expires_at.is_some() {
             history_digest(feeds.own.member, flag.subject, &case)
         } else if was_signed(&case, flag.subject, feeds, work)? {
@@ -70,7 +93,10 @@ pub(crate) fn seal_cases(
         }
         let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
         local.cases.retain(|known| known.digest != digest);
-        local.cases.push(CaseRow { digest, sealed: seal_under(&case_key(salt), &case) });
+        local.cases.push(CaseRow {
+            digest,
+            sealed: seal_under(&case_key(salt), &case),
+        });
         work.draft.put(key, &local);
     }
     Ok(sealed_cases)
@@ -88,7 +114,10 @@ pub(super) fn keep_flag_case(
     if let Some(digest) = flag.case_ref.clone().filter(|it| it != case)
         && local.cases.iter().all(|known| known.digest != digest)
     {
-        local.cases.push(CaseRow { digest, sealed: seal_under(&case_key(salt), case) });
+        local.cases.push(CaseRow {
+            digest,
+            sealed: seal_under(&case_key(salt), case),
+        });
         work.draft.put(key, &local);
     }
     Ok(())
@@ -110,7 +139,10 @@ fn was_signed(
     feeds: &Feeds,
     work: &Work<'_>,
 ) -> Result<bool, LedgerError> {
-    for row in evidence_of(&work.draft, subject)?.unwrap_or_default().statements {
+    for row in evidence_of(&work.draft, subject)?
+        .unwrap_or_default()
+        .statements
+    {
         if row.position.member == feeds.own.member
             && let Statement::Flag(known) = row.placed()?.statement
             && known.case_ref.as_deref() == Some(case)
@@ -136,9 +168,14 @@ pub fn case_number(
 /// As [`case_number`], for a flag whose record has been read.
 pub(super) fn flag_case_number(known: &KnownStatement, local: &LocalRow) -> Option<String> {
     let (salt, statement) = known.kept()?;
-    let Statement::Flag(flag) = Statement::reread(statement)? else { return None };
+    let Statement::Flag(flag) = Statement::reread(statement)? else {
+        return None;
+    };
     if known.sealed_case.is_empty() {
-        let row = local.cases.iter().find(|it| Some(&it.digest) == flag.case_ref.as_ref())?;
+        let row = local
+            .cases
+            .iter()
+            .find(|it| Some(&it.digest) == flag.case_ref.as_ref())?;
         return open_under(&case_key(&salt), &row.sealed);
     }
     let case = String::from_utf8(sealed(&salt, &known.sealed_case)).ok()?;
@@ -152,15 +189,26 @@ pub(crate) fn seal_notices(
     written: &[SaltedStatement],
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    for SaltedDraft { salt, statement, notice, .. } in drafts {
-        let (Some(notice), Statement::Flag(flag)) = (notice, statement) else { continue };
+    for SaltedDraft {
+        salt,
+        statement,
+        notice,
+        ..
+    } in drafts
+    {
+        let (Some(notice), Statement::Flag(flag)) = (notice, statement) else {
+            continue;
+        };
         if !written.iter().any(|(other, _)| other == salt) {
             continue;
         }
         let key = flag.subject.0.to_vec();
         let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
         let sealed = seal_under(&notice_key(salt), notice);
-        local.notices.push(NoticeRow { flag: digest_of(salt), sealed });
+        local.notices.push(NoticeRow {
+            flag: digest_of(salt),
+            sealed,
+        });
         work.draft.put(key, &local);
     }
     Ok(())
@@ -178,7 +226,9 @@ pub fn notice_ref(
     if local.notices.is_empty() {
         return Ok(None);
     }
-    let Some(salt) = salt_of(ledger, flag)? else { return Ok(None) };
+    let Some(salt) = salt_of(ledger, flag)? else {
+        return Ok(None);
+    };
     let digest = digest_of(&salt);
     let notice = local.notices.iter().find(|notice| notice.flag == digest);
     Ok(notice.and_then(|notice| open_under(&notice_key(&salt), &notice.sealed)))
@@ -187,7 +237,9 @@ pub fn notice_ref(
 /// Removes the case number and the notice that were sealed under a flag's salt.
 pub(crate) fn remove_sealed_under(salt: &[u8; SALT_BYTES], local: &mut LocalRow) {
     let (key, flag) = (case_key(salt), digest_of(salt));
-    local.cases.retain(|case| open_under(&key, &case.sealed).is_none());
+    local
+        .cases
+        .retain(|case| open_under(&key, &case.sealed).is_none());
     local.notices.retain(|notice| notice.flag != flag);
 }
 

@@ -49,7 +49,9 @@ impl Publisher {
             PriorRequest::Done(row) => {
                 if !is_request_voided(&row, feeds.own.member, feeds.charters.newest(), &work.draft)?
                 {
-                    return Ok(Ok(CheckedRequest::Repeated(Published::earlier(&row, work.now))));
+                    return Ok(Ok(CheckedRequest::Repeated(Published::earlier(
+                        &row, work.now,
+                    ))));
                 }
             }
             PriorRequest::KeyReused => return Ok(Err(PublishRefused::KeyReused)),
@@ -61,7 +63,9 @@ impl Publisher {
         if drafts.is_empty() && request.is_none() {
             return Ok(Err(SealError::StatementCount { got: 0 }.into()));
         }
-        let activities = drafts.iter().filter(|it| matches!(it.statement, Statement::Activity(_)));
+        let activities = drafts
+            .iter()
+            .filter(|it| matches!(it.statement, Statement::Activity(_)));
         let activities = activities.count();
         if activities > 0 && work.uses_counter {
             return Ok(Err(PublishRefused::UsesCounter));
@@ -69,7 +73,12 @@ impl Publisher {
         if activities > 0 && !feeds.has_room_for_activities(work.now, activities) {
             return Ok(Err(PublishRefused::TooManyActivities));
         }
-        let ahead = feeds.charters.newest().limits.max_clock_skew.max(MAX_SET_BACK);
+        let ahead = feeds
+            .charters
+            .newest()
+            .limits
+            .max_clock_skew
+            .max(MAX_SET_BACK);
         let mut statements = Vec::with_capacity(drafts.len());
         for (index, draft) in drafts.iter().enumerate() {
             let statement = observed_by(work.now, ahead, &draft.statement);
@@ -92,11 +101,15 @@ fn observed_by(now: Time, ahead: Span, statement: &Statement) -> Cow<'_, Stateme
         observed_at == OBSERVED_WHEN_SIGNED || (observed_at > now && observed_at <= now.plus(ahead))
     };
     match statement {
-        Statement::Flag(flag) if is_now(flag.observed_at) => {
-            Cow::Owned(Statement::Flag(Flag { observed_at: now, ..flag.clone() }))
-        }
+        Statement::Flag(flag) if is_now(flag.observed_at) => Cow::Owned(Statement::Flag(Flag {
+            observed_at: now,
+            ..flag.clone()
+        })),
         Statement::Activity(activity) if is_now(activity.observed_at) => {
-            Cow::Owned(Statement::Activity(Activity { observed_at: now, ..activity.clone() }))
+            Cow::Owned(Statement::Activity(Activity {
+                observed_at: now,
+                ..activity.clone()
+            }))
         }
         _ => Cow::Borrowed(statement),
     }
@@ -144,7 +157,10 @@ fn check_meaning(
                     );
                 }
                 Some(_) => Ok(()),
-                None => Err(PublishRefused::UnknownTarget { index, target: erase.statement }),
+                None => Err(PublishRefused::UnknownTarget {
+                    index,
+                    target: erase.statement,
+                }),
             });
         }
         Statement::Withdraw(withdraw) => (withdraw.statement, false),
@@ -154,7 +170,10 @@ fn check_meaning(
     };
     let target = target(&work.draft, target_id)?;
     let Some((target, subject)) = target.and_then(|it| it.subject.map(|tag| (it, tag))) else {
-        return Ok(Err(PublishRefused::UnknownTarget { index, target: target_id }));
+        return Ok(Err(PublishRefused::UnknownTarget {
+            index,
+            target: target_id,
+        }));
     };
     if disputed && target.kind == TargetKind::Cure {
         return not_entitled("expected a flag, this is a cure");
@@ -171,7 +190,14 @@ fn check_meaning(
         Statement::Resolve(_) if !own => {
             not_entitled("only its issuer resolves a dispute of a flag")
         }
-        _ => check_dispute(index, statement, (target_id, subject), borrower, feeds, work),
+        _ => check_dispute(
+            index,
+            statement,
+            (target_id, subject),
+            borrower,
+            feeds,
+            work,
+        ),
     }
 }
 
@@ -222,7 +248,10 @@ fn check_dispute(
             }
             _ => "no dispute of it is open: it was answered, has lapsed, or never opened",
         };
-        return Ok(Err(PublishRefused::NoSuchDispute { index, why: why.to_owned() }));
+        return Ok(Err(PublishRefused::NoSuchDispute {
+            index,
+            why: why.to_owned(),
+        }));
     }
     let Some(index_of_flag) = known.ids.flags.iter().position(|id| *id == flag) else {
         return Ok(Ok(()));
@@ -238,8 +267,13 @@ fn check_dispute(
     let refused = |why| Ok(Err(PublishRefused::NoSuchDispute { index, why }));
     let mut state = disputes.blocking(policies, disputed, at);
     // A rejection also holds for the identifier's tags under other peppers.
-    let identifier = borrower.iter().filter(|identifier| identifier.all.contains(&subject));
-    for tag in identifier.flat_map(|it| &it.all).filter(|tag| **tag != subject) {
+    let identifier = borrower
+        .iter()
+        .filter(|identifier| identifier.all.contains(&subject));
+    for tag in identifier
+        .flat_map(|it| &it.all)
+        .filter(|tag| **tag != subject)
+    {
         let other = subject_evidence(&work.draft, &feeds.charters, *tag)?.evidence;
         let there = Disputes::new(policies, &other).blocking(policies, disputed, at);
         if matches!(there, DisputeState::Resting { .. }) {
@@ -248,12 +282,12 @@ fn check_dispute(
     }
     match (statement, state) {
         _ if is_open => Ok(Ok(())),
-        (Statement::Dispute(_), DisputeState::Resting { until }) => {
-            refused(format!("a dispute of it was rejected, and further ones rest until {until}"))
-        }
-        (Statement::Dispute(_), DisputeState::Open { deadline, .. }) => {
-            refused(format!("the dispute of another case must close first, by {deadline}"))
-        }
+        (Statement::Dispute(_), DisputeState::Resting { until }) => refused(format!(
+            "a dispute of it was rejected, and further ones rest until {until}"
+        )),
+        (Statement::Dispute(_), DisputeState::Open { deadline, .. }) => refused(format!(
+            "the dispute of another case must close first, by {deadline}"
+        )),
         (Statement::Resolve(_), _) => refused(
             "no dispute of it is open: it was answered, has lapsed, or never opened".to_owned(),
         ),

@@ -63,10 +63,17 @@ impl Publisher {
         }
         while let Some((flag, dispute)) = self.disputes.pop_first() {
             self.retry_pending(feeds, work)?;
-            let Some(seed) = &mut self.seed else { return Ok(()) };
+            let Some(seed) = &mut self.seed else {
+                return Ok(());
+            };
             let copies = copies_of_dispute(&dispute, reader(feeds, work))?.into_iter();
-            let drafts: Vec<_> = copies.map(|copy| SaltedDraft::new(seed.bytes(), copy)).collect();
-            if self.sign_derived(&drafts, Vec::new(), feeds, work)?.is_err() {
+            let drafts: Vec<_> = copies
+                .map(|copy| SaltedDraft::new(seed.bytes(), copy))
+                .collect();
+            if self
+                .sign_derived(&drafts, Vec::new(), feeds, work)?
+                .is_err()
+            {
                 self.disputes.insert(flag, dispute);
                 self.disputes_failed_at = Some(work.now);
                 break;
@@ -86,7 +93,10 @@ impl Publisher {
     ) -> Result<Result<Signed, PublishRefused>, LedgerError> {
         let encoded = drafts.iter().enumerate().map(|(index, draft)| {
             let bytes = Statement::encode(&draft.statement);
-            Ok((draft.salt, bytes.map_err(|error| PublishRefused::Statement { index, error })?))
+            Ok((
+                draft.salt,
+                bytes.map_err(|error| PublishRefused::Statement { index, error })?,
+            ))
         });
         let mut statements = match encoded.collect::<Result<Vec<_>, _>>() {
             Ok(statements) if statements.is_empty() => return Ok(Ok(Vec::new())),
@@ -102,7 +112,15 @@ impl Publisher {
         let sequences =
             records.flat_map(|(sequence, body)| std::iter::repeat_n(sequence, body.len()));
         let number = self.next_number();
-        pack.push(number, WrittenPart { statements, flags: 0, skipped: Vec::new() }, None);
+        pack.push(
+            number,
+            WrittenPart {
+                statements,
+                flags: 0,
+                skipped: Vec::new(),
+            },
+            None,
+        );
         self.sign_pack(pack, feeds, work)?;
         let answer = work.take_published(number);
         Ok(answer.map(|published| published.statements.into_iter().zip(sequences).collect()))
@@ -112,9 +130,14 @@ impl Publisher {
 /// The dispute statements on each tag where this member has a dispute to answer, since that was opened.
 fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>, LedgerError> {
     let mut disputes = Vec::new();
-    for (_, value) in reader.ledger.prefix(Column::Disputes, &[DisputeOf::Own as u8])? {
+    for (_, value) in reader
+        .ledger
+        .prefix(Column::Disputes, &[DisputeOf::Own as u8])?
+    {
         let row = DisputeRow::decode(&value)?;
-        let Some(tag) = SubjectTag::from_slice(&row.subject) else { continue };
+        let Some(tag) = SubjectTag::from_slice(&row.subject) else {
+            continue;
+        };
         for placed in reader.tag(tag)?.known.statements {
             if let Statement::Dispute(dispute) = placed.statement
                 && placed.position.time.micros() >= row.since

@@ -17,10 +17,16 @@ impl<'a> EvidenceReader<'a> {
         self,
         answer: &Statement,
     ) -> Result<Vec<Statement>, LedgerError> {
-        let Statement::Resolve(Resolve { flag: id, outcome: Outcome::Upheld }) = *answer else {
+        let Statement::Resolve(Resolve {
+            flag: id,
+            outcome: Outcome::Upheld,
+        }) = *answer
+        else {
             return Ok(Vec::new());
         };
-        let Some(number) = own_case_number(self.ledger, id)? else { return Ok(Vec::new()) };
+        let Some(number) = own_case_number(self.ledger, id)? else {
+            return Ok(Vec::new());
+        };
         match self.statement(id)? {
             Some(Statement::Activity(loan)) if loan.kind == ActivityKind::Granted => {
                 let history = self.loan_history(loan.subject, &number)?;
@@ -32,9 +38,14 @@ impl<'a> EvidenceReader<'a> {
             Some(Statement::Flag(flag)) if flag.id_type.is_document() => {
                 let history = self.loan_history(flag.subject, &number)?;
                 let is_denied = |it: &KnownFlag<'_>| {
-                    it.open_dispute().is_some_and(|dispute| it.is_denied_by(&dispute))
+                    it.open_dispute()
+                        .is_some_and(|dispute| it.is_denied_by(&dispute))
                 };
-                if history.own_flags(|it| it.placed.id == id).iter().any(is_denied) {
+                if history
+                    .own_flags(|it| it.placed.id == id)
+                    .iter()
+                    .any(is_denied)
+                {
                     return Ok(withdrawals(&history, &number, Some(flag.reason)));
                 }
             }
@@ -68,8 +79,10 @@ impl<'a> EvidenceReader<'a> {
         }
         if let Write::Statements { drafts, .. } = write
             && let [draft] = &drafts[..]
-            && let Statement::Resolve(Resolve { flag: id, outcome: Outcome::Upheld }) =
-                draft.statement
+            && let Statement::Resolve(Resolve {
+                flag: id,
+                outcome: Outcome::Upheld,
+            }) = draft.statement
             && let Some(Statement::Activity(loan)) = self.statement(id)?
             && loan.kind == ActivityKind::Granted
             && let Some(number) = own_case_number(self.ledger, id)?
@@ -82,7 +95,10 @@ impl<'a> EvidenceReader<'a> {
     /// The evidence on every tag under which a loan may be held against the person with this tag.
     fn loan_history(self, tag: SubjectTag, number: &str) -> Result<History<'a>, LedgerError> {
         let mut history = self.history([tag])?;
-        let last = history.own_flags(|it| it.is_of_loan(number)).last().map(|it| it.placed.id);
+        let last = history
+            .own_flags(|it| it.is_of_loan(number))
+            .last()
+            .map(|it| it.placed.id);
         // A stranger whose document a correction has removed must not clear the real borrower.
         if let Some(flag) = last
             && self.removed_document(flag)?.is_some()
@@ -113,7 +129,9 @@ fn upheld_loan(write: &CounterWrite) -> Option<(SubjectTag, &str)> {
 /// An answer that was stored without its ground withdraws nothing, because the arrears may be true.
 fn upholds_denial(write: &CounterWrite) -> bool {
     write.upholds_until.is_some()
-        && write.upheld_ground.is_some_and(|it| denies_loan(DisputeGround::from_number(it)))
+        && write
+            .upheld_ground
+            .is_some_and(|it| denies_loan(DisputeGround::from_number(it)))
 }
 
 /// A dispute of activity says "this is not mine", unless it gives another ground.
@@ -132,7 +150,10 @@ fn withdrawals(history: &History<'_>, number: &str, answered: Option<Reason>) ->
         };
         !is_kept && Some(it.flag.reason) != answered && it.is_of_loan(number) && it.stands()
     });
-    flags.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld)).collect()
+    flags
+        .iter()
+        .map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld))
+        .collect()
 }
 
 #[cfg(test)]
@@ -144,8 +165,11 @@ mod tests {
     #[test]
     fn a_stored_answer_without_the_field_differs_from_a_dispute_without_a_ground() {
         for (upheld_ground, denies) in [(None, false), (Some(0), true)] {
-            let write =
-                CounterWrite { upholds_until: Some(1), upheld_ground, ..Default::default() };
+            let write = CounterWrite {
+                upholds_until: Some(1),
+                upheld_ground,
+                ..Default::default()
+            };
             let stored = CounterWrite::decode(&write.encode_to_vec()[..]).expect("it decodes");
             assert_eq!(upholds_denial(&stored), denies);
         }

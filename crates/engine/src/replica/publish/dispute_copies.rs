@@ -51,7 +51,10 @@ impl<'r> EvidenceReader<'r> {
             for (index, part) in group.iter().enumerate() {
                 roles.insert(
                     part.position(),
-                    DisputeRole { is_copy: is_copy(&group, index, at), is_moot },
+                    DisputeRole {
+                        is_copy: is_copy(&group, index, at),
+                        is_moot,
+                    },
                 );
             }
         }
@@ -71,11 +74,18 @@ impl<'r> EvidenceReader<'r> {
     }
 
     fn role_on(self, on: TagHistory<'r>, opened_by: Position) -> Result<DisputeRole, LedgerError> {
-        let Some(part) = self.parts(&on).into_iter().find(|it| it.position() == opened_by) else {
+        let Some(part) = self
+            .parts(&on)
+            .into_iter()
+            .find(|it| it.position() == opened_by)
+        else {
             return Ok(DisputeRole::default());
         };
         let others = self.tags_of_loan(&part.named)?;
-        let mut history = History { reader: self, tags: vec![on] };
+        let mut history = History {
+            reader: self,
+            tags: vec![on],
+        };
         history.extend(others)?;
         let role = groups(&history)?.iter().find_map(|group| {
             let index = group.iter().position(|it| it.position() == opened_by)?;
@@ -97,7 +107,10 @@ impl<'r> EvidenceReader<'r> {
         flag: StatementId,
     ) -> Result<DisputeRole, LedgerError> {
         let on = self.tag(tag)?;
-        let open = on.flags().find(|it| it.placed.id == flag).and_then(|it| it.open_dispute());
+        let open = on
+            .flags()
+            .find(|it| it.placed.id == flag)
+            .and_then(|it| it.open_dispute());
         let opened_by = open.map(|it| it.opened_by.position);
         opened_by.map_or(Ok(DisputeRole::default()), |it| self.role_on(on, it))
     }
@@ -105,8 +118,10 @@ impl<'r> EvidenceReader<'r> {
     fn parts<'a>(self, on: &'a TagHistory<'a>) -> Vec<Part<'a>> {
         let flags: Vec<_> = on.flags().collect();
         let disputes = Disputes::new(self.charters.policies(), &on.known.evidence);
-        let parts =
-            disputes.all().map(|it| Part { dispute: it.clone(), named: flags[it.opened_by.flag] });
+        let parts = disputes.all().map(|it| Part {
+            dispute: it.clone(),
+            named: flags[it.opened_by.flag],
+        });
         parts.collect()
     }
 
@@ -114,7 +129,9 @@ impl<'r> EvidenceReader<'r> {
         group.iter().all(|Part { dispute, named }| {
             let at = at.unwrap_or(named.on.at).max(dispute.since());
             let (evidence, flag) = (&named.on.known.evidence, dispute.opened_by.flag);
-            dispute.answer.is_none_or(|answer| at < answer.position.time)
+            dispute
+                .answer
+                .is_none_or(|answer| at < answer.position.time)
                 && moot_dispute(
                     &self.setting(),
                     evidence,
@@ -162,13 +179,20 @@ fn is_copy(group: &[Part<'_>], index: usize, at: Option<Time>) -> bool {
 /// The disputes on the tags of `history`. Each group has an original, followed by its copies.
 fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerError> {
     let reader = history.reader;
-    let mut parts: Vec<_> = history.tags.iter().flat_map(|on| reader.parts(on)).collect();
+    let mut parts: Vec<_> = history
+        .tags
+        .iter()
+        .flat_map(|on| reader.parts(on))
+        .collect();
     // A copy can have the same time as another member's dispute that it repeats.
     parts.sort_by_key(|it| (it.dispute.since(), it.is_by_issuer(), it.position()));
     let mut groups: Vec<Vec<Part<'a>>> = Vec::new();
     for part in parts {
-        let mut open =
-            groups.iter_mut().rev().filter(|group| part.may_repeat(&group[0])).peekable();
+        let mut open = groups
+            .iter_mut()
+            .rev()
+            .filter(|group| part.may_repeat(&group[0]))
+            .peekable();
         let number = match open.peek() {
             Some(_) if part.named.is_own() => own_case_number(reader.ledger, part.named.placed.id)?,
             _ => None,
@@ -249,6 +273,13 @@ impl Part<'_> {
 }
 
 fn says_the_same(one: &Flag, other: &Flag) -> bool {
-    let facts = |it: &Flag| (it.reason, it.severity, it.observed_at, it.id_type.is_document());
+    let facts = |it: &Flag| {
+        (
+            it.reason,
+            it.severity,
+            it.observed_at,
+            it.id_type.is_document(),
+        )
+    };
     facts(one) == facts(other)
 }

@@ -37,7 +37,10 @@ impl FanOut {
         let mut fan_out = Self::default();
         match &draft.statement {
             Statement::Flag(flag) if flag.derived_from.is_empty() => {
-                let loan = flag.case_ref.as_deref().filter(|_| flag.reason == Reason::Overdue);
+                let loan = flag
+                    .case_ref
+                    .as_deref()
+                    .filter(|_| flag.reason == Reason::Overdue);
                 let documents = reader.loan_documents(loan, draft.tags())?;
                 if draft.has_several_tags() || !documents.is_empty() {
                     let history = reader.history(draft.tags().chain(documents))?;
@@ -76,12 +79,18 @@ impl FanOut {
                         fan_out
                             .links
                             .extend(here.map(|here| [here, signed(other, case_ref.as_deref())]));
-                        let copy = Cure { subject: other.tag, kind: cure.kind, case_ref };
+                        let copy = Cure {
+                            subject: other.tag,
+                            kind: cure.kind,
+                            case_ref,
+                        };
                         fan_out.statements.push(Statement::Cure(copy));
                     }
                 }
             }
-            Statement::Withdraw(Withdraw { statement: target, .. })
+            Statement::Withdraw(Withdraw {
+                statement: target, ..
+            })
             | Statement::Dispute(Dispute { flag: target, .. })
             | Statement::Resolve(Resolve { flag: target, .. }) => {
                 fan_out.statements =
@@ -109,11 +118,18 @@ impl FanOut {
         for flag in named.own_flags(|it| it.is_covered_by(cure)) {
             let number = own_case_number(reader.ledger, flag.placed.id)?;
             let documents = reader.loan_documents(number.as_deref(), [flag.on.tag].into_iter())?;
-            let others = documents.into_iter().filter(|tag| named.tag(*tag).is_none());
+            let others = documents
+                .into_iter()
+                .filter(|tag| named.tag(*tag).is_none());
             for other in &reader.history(others)?.tags {
-                let copy = Cure { subject: other.tag, kind: cure.kind, case_ref: number.clone() };
+                let copy = Cure {
+                    subject: other.tag,
+                    kind: cure.kind,
+                    case_ref: number.clone(),
+                };
                 if other.flags().any(|it| it.is_covered_by(&copy)) {
-                    self.links.push([(cure.subject, None), signed(other, number.as_deref())]);
+                    self.links
+                        .push([(cure.subject, None), signed(other, number.as_deref())]);
                     self.statements.push(Statement::Cure(copy));
                 }
             }
@@ -128,19 +144,27 @@ impl FanOut {
             let dispute = it.open_dispute().filter(|dispute| {
                 dispute.scope == DisputeScope::Identity || it.is_of_loan(number)
             })?;
-            Some(Dispute { flag: it.placed.id, ground: dispute.opened_by.ground })
+            Some(Dispute {
+                flag: it.placed.id,
+                ground: dispute.opened_by.ground,
+            })
         });
     }
 
     /// Handles the flags on other tags that `flag`, raised on `on`, cannot replace. One that overstates the
     /// case is withdrawn. Any other stays, because it may corroborate other members' flags there.
     pub(crate) fn replace(&mut self, flag: &Flag, on: &TagHistory<'_>, earlier: &[KnownFlag<'_>]) {
-        for old in earlier.iter().filter(|it| it.on.tag != on.tag && it.is_live()) {
+        for old in earlier
+            .iter()
+            .filter(|it| it.on.tag != on.tag && it.is_live())
+        {
             if is_at_most(old.flag, flag) && flag.expires_at.is_none() {
                 let new = signed(on, flag.case_ref.as_deref());
-                self.links.push([new, (old.on.tag, old.flag.case_ref.clone())]);
+                self.links
+                    .push([new, (old.on.tag, old.flag.case_ref.clone())]);
             } else {
-                self.statements.push(withdrawal(old.placed.id, WithdrawCause::ExpiredEarly));
+                self.statements
+                    .push(withdrawal(old.placed.id, WithdrawCause::ExpiredEarly));
             }
         }
     }
@@ -159,10 +183,17 @@ impl FanOut {
     pub(crate) fn store(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         work.disputes.extend(self.dispute.clone());
         let draft = &mut work.draft;
-        let pairs = self.links.iter().flat_map(|[one, other]| [(one, other), (other, one)]);
+        let pairs = self
+            .links
+            .iter()
+            .flat_map(|[one, other]| [(one, other), (other, one)]);
         for ((tag, case), (other, other_case)) in pairs {
             let (case, other_case) = (case.clone(), other_case.clone());
-            let link = CaseLinkRow { case, other: other.0.to_vec(), other_case };
+            let link = CaseLinkRow {
+                case,
+                other: other.0.to_vec(),
+                other_case,
+            };
             let mut local = draft.row::<LocalRow>(tag.as_bytes())?.unwrap_or_default();
             if !local.case_links.contains(&link) {
                 local.case_links.push(link);
@@ -194,18 +225,28 @@ pub(super) fn copies_of_dispute(
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
     let own = target(reader.ledger, dispute.flag)?.filter(|it| it.position.member == reader.member);
-    let Some(tag) = own.and_then(|it| it.subject).filter(|_| reader.policy().own_disputes()) else {
+    let Some(tag) = own
+        .and_then(|it| it.subject)
+        .filter(|_| reader.policy().own_disputes())
+    else {
         return Ok(Vec::new());
     };
     let is_open = |it: KnownFlag<'_>| {
         it.placed.id == dispute.flag && matches!(it.dispute(), DisputeState::Open { .. })
     };
-    let copies = on_all_copies(&Statement::Dispute(dispute.clone()), dispute.flag, &[], reader)?;
-    Ok(if !copies.is_empty() && reader.tag(tag)?.flags().any(is_open) {
-        copies
-    } else {
-        Vec::new()
-    })
+    let copies = on_all_copies(
+        &Statement::Dispute(dispute.clone()),
+        dispute.flag,
+        &[],
+        reader,
+    )?;
+    Ok(
+        if !copies.is_empty() && reader.tag(tag)?.flags().any(is_open) {
+            copies
+        } else {
+            Vec::new()
+        },
+    )
 }
 
 /// Repeats a withdrawal, dispute or answer for the copies of its target, once for each.
@@ -230,7 +271,9 @@ fn on_linked_tags(
     borrower: &[IdentifierTags],
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
-    let Some(tag) = subject_of(reader.ledger, target)? else { return Ok(Vec::new()) };
+    let Some(tag) = subject_of(reader.ledger, target)? else {
+        return Ok(Vec::new());
+    };
     let local = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default();
     let mut links = local.case_links;
     // A withdrawal names one flag, but a dispute is about the loan under all its identifiers.
@@ -238,9 +281,16 @@ fn on_linked_tags(
     if !is_withdrawal && let Some(number) = own_case_number(reader.ledger, target)? {
         let case = Some(reader.tag(tag)?.signed_case(&number));
         let mut siblings = reader.siblings(target, &number)?;
-        siblings.extend(reader.history([tag])?.siblings(&number, |id| id != target)?);
+        siblings.extend(
+            reader
+                .history([tag])?
+                .siblings(&number, |id| id != target)?,
+        );
         // The case may also have been flagged separately, under any identifier known to go with this one.
-        let mut related: Vec<_> = borrower.iter().flat_map(|it| it.all.iter().copied()).collect();
+        let mut related: Vec<_> = borrower
+            .iter()
+            .flat_map(|it| it.all.iter().copied())
+            .collect();
         for customer in &local.customers {
             let customer = row::<CustomerRow>(reader.ledger, &customer_key(&customer.reference))?;
             related.extend(customer.iter().flat_map(CustomerRow::subjects));
@@ -254,9 +304,13 @@ fn on_linked_tags(
             other_case: flag.case_ref,
         }));
     }
-    let linked = links.iter().filter_map(|link| SubjectTag::from_slice(&link.other));
-    let named =
-        borrower.iter().filter(|it| it.all.contains(&tag)).flat_map(|it| it.all.iter().copied());
+    let linked = links
+        .iter()
+        .filter_map(|link| SubjectTag::from_slice(&link.other));
+    let named = borrower
+        .iter()
+        .filter(|it| it.all.contains(&tag))
+        .flat_map(|it| it.all.iter().copied());
     let others = reader.history(linked.chain(named).filter(|other| *other != tag))?;
     if others.tags.is_empty() {
         return Ok(Vec::new());
@@ -289,11 +343,17 @@ fn on_linked_tags(
                         || ((is_same_type || !(is_withdrawal || is_caseless))
                             && is_linked(&flag.case_ref, it.on.tag, &it.flag.case_ref)))
             };
-            let copies =
-                others.tags.iter().map(|on| on.flags().filter(is_copy).collect::<Vec<_>>());
-            let closed_at =
-                here.flags().find(|it| it.placed.id == target.id).and_then(|it| it.closed_at());
-            copies.flat_map(|copies| on_copies(statement, (target, closed_at), &copies)).collect()
+            let copies = others
+                .tags
+                .iter()
+                .map(|on| on.flags().filter(is_copy).collect::<Vec<_>>());
+            let closed_at = here
+                .flags()
+                .find(|it| it.placed.id == target.id)
+                .and_then(|it| it.closed_at());
+            copies
+                .flat_map(|copies| on_copies(statement, (target, closed_at), &copies))
+                .collect()
         }
         _ => Vec::new(),
     })
@@ -310,23 +370,42 @@ fn on_copies(
         Statement::Withdraw(withdraw) => {
             // The copies that were closed together with the target are as untrue as it is.
             let closed_at = closed_at.filter(|_| retracts(withdraw.cause));
-            let closed =
-                copies.iter().filter(|it| closed_at.is_some() && it.closed_at() == closed_at);
-            let replaced = live.filter(|it| it.placed.position < target.position).chain(closed);
-            replaced.map(|it| withdrawal(it.placed.id, withdraw.cause)).collect()
+            let closed = copies
+                .iter()
+                .filter(|it| closed_at.is_some() && it.closed_at() == closed_at);
+            let replaced = live
+                .filter(|it| it.placed.position < target.position)
+                .chain(closed);
+            replaced
+                .map(|it| withdrawal(it.placed.id, withdraw.cause))
+                .collect()
         }
         Statement::Dispute(dispute) => {
-            let copy = live.find(|it| it.dispute() == DisputeState::Quiet).into_iter();
-            copy.map(|it| Statement::Dispute(Dispute { flag: it.placed.id, ..*dispute })).collect()
+            let copy = live
+                .find(|it| it.dispute() == DisputeState::Quiet)
+                .into_iter();
+            copy.map(|it| {
+                Statement::Dispute(Dispute {
+                    flag: it.placed.id,
+                    ..*dispute
+                })
+            })
+            .collect()
         }
         Statement::Resolve(Resolve { outcome, .. }) => {
-            match copies.iter().rfind(|it| matches!(it.dispute(), DisputeState::Open { .. })) {
+            match copies
+                .iter()
+                .rfind(|it| matches!(it.dispute(), DisputeState::Open { .. }))
+            {
                 Some(it) => {
-                    vec![Statement::Resolve(Resolve { flag: it.placed.id, outcome: *outcome })]
+                    vec![Statement::Resolve(Resolve {
+                        flag: it.placed.id,
+                        outcome: *outcome,
+                    })]
                 }
-                None if *outcome == Outcome::Upheld => {
-                    live.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)).collect()
-                }
+                None if *outcome == Outcome::Upheld => live
+                    .map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly))
+                    .collect(),
                 None => Vec::new(),
             }
         }

@@ -50,7 +50,12 @@ pub struct UndoScope<'a> {
 impl<'a> UndoScope<'a> {
     /// The scope of this import's undo.
     pub const fn new(ledger: &'a dyn Ledger, import: &'a ImportRow) -> Self {
-        Self { ledger, import, others: BTreeMap::new(), own: None }
+        Self {
+            ledger,
+            import,
+            others: BTreeMap::new(),
+            own: None,
+        }
     }
 
     /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
@@ -99,8 +104,14 @@ impl<'a> UndoScope<'a> {
         for dated in row.history.iter().filter(|it| it.imports().any(is_own)) {
             let mut is_kept = false;
             for (place, import) in dated.imports().enumerate() {
-                is_kept |=
-                    self.keeps(import, if place == 0 { Claim::Wrote } else { Claim::Repeated })?;
+                is_kept |= self.keeps(
+                    import,
+                    if place == 0 {
+                        Claim::Wrote
+                    } else {
+                        Claim::Repeated
+                    },
+                )?;
             }
             if !is_kept {
                 removed.push(dated.state.as_of);
@@ -119,7 +130,11 @@ impl<'a> UndoScope<'a> {
                 claims.is_own |= sender == self.import.id;
                 claims.is_kept |= self.keeps(
                     sender,
-                    if bitmap.is_empty() { Claim::Wrote } else { Claim::Repeated },
+                    if bitmap.is_empty() {
+                        Claim::Wrote
+                    } else {
+                        Claim::Repeated
+                    },
                 )?;
             }
         }
@@ -139,7 +154,11 @@ fn resent_repeats(import: &ImportRow, ledger: &dyn Ledger) -> Result<Vec<ImportR
     let Some(loss) = loss.filter(|it| it.restored && import.started_at < it.found_at) else {
         return Ok(Vec::new());
     };
-    Ok(import.repeats(ledger)?.into_iter().filter(|it| it.started_at >= loss.found_at).collect())
+    Ok(import
+        .repeats(ledger)?
+        .into_iter()
+        .filter(|it| it.started_at >= loss.found_at)
+        .collect())
 }
 
 /// Whether an import has made all the changes that it had planned. A backend need not say how many.
@@ -149,13 +168,18 @@ const fn is_complete(import: &ImportRow) -> bool {
 
 /// Notes that an import has written a record of activities.
 pub(crate) fn note_written(record: &ImportedRecord, import: u64, work: &mut Work<'_>) {
-    work.draft.put_key(Column::Meta, key(record.feed, record.sequence, import));
+    work.draft
+        .put_key(Column::Meta, key(record.feed, record.sequence, import));
 }
 
 /// Notes that the current write repeats an activity.
 pub(crate) fn note_repeated(at: Position, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let (feed, sequence, (byte, bit)) = (at.feed.0, at.sequence, bit_of(at));
-    let key = key(feed, sequence, work.import.as_ref().map_or(NO_IMPORT, |it| it.id));
+    let key = key(
+        feed,
+        sequence,
+        work.import.as_ref().map_or(NO_IMPORT, |it| it.id),
+    );
     let stored = work.draft.get(Column::Meta, &key)?;
     if let (None, Some(import)) = (&stored, &mut work.import) {
         import.records.push(ImportedRecord {

@@ -27,13 +27,19 @@ impl KeyUse {
     /// Looks at the feed's head before anything is signed on top of it.
     pub(crate) fn check(&mut self, feeds: &Feeds, ledger: &dyn Ledger) -> Result<(), LedgerError> {
         let Some(own) = self.own else { return Ok(()) };
-        let head = feeds.heads.get(feeds.own).filter(|head| head.sequence > own.sequence);
+        let head = feeds
+            .heads
+            .get(feeds.own)
+            .filter(|head| head.sequence > own.sequence);
         if let Some(head) = head
             && self.other.is_none()
             // Otherwise the feed has forked, and the rules for forks decide.
             && on_line(ledger, feeds.own, own.sequence, own.id)?
         {
-            self.other = head.id.map(|id| SignedHead { sequence: head.sequence, id });
+            self.other = head.id.map(|id| SignedHead {
+                sequence: head.sequence,
+                id,
+            });
         }
         Ok(())
     }

@@ -39,21 +39,30 @@ impl<'a> EvidenceReader<'a> {
         flag: StatementId,
     ) -> Result<Option<RemovedDocument>, LedgerError> {
         let number = own_case_number(self.ledger, flag)?;
-        let loan = number.map_or(Ok(None), |number| self.loan_row(&number))?.unwrap_or_default();
+        let loan = number
+            .map_or(Ok(None), |number| self.loan_row(&number))?
+            .unwrap_or_default();
         let borrower: Vec<_> = loan.borrower().into_iter().flat_map(|it| it.all).collect();
         let tag = subject_of(self.ledger, flag)?;
         let Some(tag) = tag.filter(|it| !borrower.is_empty() && !borrower.contains(it)) else {
             return Ok(None);
         };
-        let at =
-            self.tag(tag)?.flags().find(|it| it.placed.id == flag).and_then(|it| it.retracted_at());
+        let at = self
+            .tag(tag)?
+            .flags()
+            .find(|it| it.placed.id == flag)
+            .and_then(|it| it.retracted_at());
         Ok(at.map(|at| RemovedDocument { at, borrower }))
     }
 
     /// Whether the loan of this member's flag has a new current flag that waits for the quota.
     pub(crate) fn has_waiting_successor(self, flag: StatementId) -> Result<bool, LedgerError> {
-        let Some(number) = own_case_number(self.ledger, flag)? else { return Ok(false) };
-        Ok(self.loan_row(&number)?.is_some_and(|it| it.has_waiting_flag()))
+        let Some(number) = own_case_number(self.ledger, flag)? else {
+            return Ok(false);
+        };
+        Ok(self
+            .loan_row(&number)?
+            .is_some_and(|it| it.has_waiting_flag()))
     }
 
     /// The tags of a reported loan's documents, if one of `named` is its borrower's.
@@ -62,11 +71,19 @@ impl<'a> EvidenceReader<'a> {
         number: Option<&str>,
         mut named: impl Iterator<Item = SubjectTag>,
     ) -> Result<Vec<SubjectTag>, LedgerError> {
-        let loan = number.map_or(Ok(None), |number| self.loan_row(number))?.unwrap_or_default();
+        let loan = number
+            .map_or(Ok(None), |number| self.loan_row(number))?
+            .unwrap_or_default();
         let identifiers = loan.borrower().into_iter();
-        let tags: Vec<_> =
-            identifiers.filter(IdentifierTags::is_document).flat_map(|it| it.all).collect();
-        Ok(if named.any(|tag| tags.contains(&tag)) { tags } else { Vec::new() })
+        let tags: Vec<_> = identifiers
+            .filter(IdentifierTags::is_document)
+            .flat_map(|it| it.all)
+            .collect();
+        Ok(if named.any(|tag| tags.contains(&tag)) {
+            tags
+        } else {
+            Vec::new()
+        })
     }
 
     /// The tags under which the loan of this member's flag may be flagged.
@@ -75,7 +92,11 @@ impl<'a> EvidenceReader<'a> {
     /// [`LedgerError`].
     pub fn loan_tags(self, flag: StatementId) -> Result<Vec<SubjectTag>, LedgerError> {
         let loan = self.loan_flags(flag)?;
-        Ok(loan.iter().flat_map(|it| &it.history.tags).map(|on| on.tag).collect())
+        Ok(loan
+            .iter()
+            .flat_map(|it| &it.history.tags)
+            .map(|on| on.tag)
+            .collect())
     }
 
     /// The tags that may have the activity of the loan whose flag is on `tag`.
@@ -84,14 +105,19 @@ impl<'a> EvidenceReader<'a> {
         flag: StatementId,
         tag: SubjectTag,
     ) -> Result<Vec<SubjectTag>, LedgerError> {
-        self.loan_flags(flag)?.map_or(Ok(Vec::new()), |loan| loan.activity_tags(tag))
+        self.loan_flags(flag)?
+            .map_or(Ok(Vec::new()), |loan| loan.activity_tags(tag))
     }
 
     /// `None` unless `flag` is this member's and has a case number.
     fn loan_flags(self, flag: StatementId) -> Result<Option<LoanFlags<'a>>, LedgerError> {
         let own = target(self.ledger, flag)?.filter(|it| it.position.member == self.member);
-        let Some(tag) = own.and_then(|it| it.subject) else { return Ok(None) };
-        let Some(number) = own_case_number(self.ledger, flag)? else { return Ok(None) };
+        let Some(tag) = own.and_then(|it| it.subject) else {
+            return Ok(None);
+        };
+        let Some(number) = own_case_number(self.ledger, flag)? else {
+            return Ok(None);
+        };
         self.loan_on(tag, number).map(Some)
     }
 
@@ -107,8 +133,9 @@ impl<'a> EvidenceReader<'a> {
         let mut next = 0;
         while let Some(on) = history.tags.get(next) {
             let case = Some(on.signed_case(&number));
-            let links =
-                row::<LocalRow>(self.ledger, on.tag.as_bytes())?.unwrap_or_default().case_links;
+            let links = row::<LocalRow>(self.ledger, on.tag.as_bytes())?
+                .unwrap_or_default()
+                .case_links;
             let linked = links.iter().filter(|it| it.case == case);
             history.extend(linked.filter_map(|it| SubjectTag::from_slice(&it.other)))?;
             next += 1;
@@ -123,9 +150,13 @@ pub(super) fn on_loan_copies(
     target: StatementId,
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
-    let Some(loan) = reader.loan_flags(target)? else { return Ok(Vec::new()) };
+    let Some(loan) = reader.loan_flags(target)? else {
+        return Ok(Vec::new());
+    };
     let flags = loan.history.own_flags(|it| it.placed.id == target);
-    let Some(named) = flags.first() else { return Ok(Vec::new()) };
+    let Some(named) = flags.first() else {
+        return Ok(Vec::new());
+    };
     let covered = match statement {
         Statement::Dispute(_) | Statement::Resolve(_) => loans_in_scope(named, reader)?,
         _ => Vec::new(),
@@ -142,17 +173,33 @@ pub(super) fn on_loan_copies(
     match statement {
         Statement::Withdraw(withdraw) => {
             let is_mistake = retracts(withdraw.cause);
-            let copies = copies.filter(|it| if is_mistake { it.stands() } else { it.is_live() });
+            let copies = copies.filter(|it| {
+                if is_mistake {
+                    it.stands()
+                } else {
+                    it.is_live()
+                }
+            });
             statements.extend(copies.map(|it| withdrawal(it.placed.id, withdraw.cause)));
         }
         Statement::Erase(erase) => {
             // A correction may have replaced the flag with a true one of the same date and severity.
             for copy in copies.filter(|it| it.stands() == named.stands()) {
-                let erase = Erase { statement: copy.placed.id, ..*erase };
-                let EvidenceReader { ledger, charters, member, now } = reader;
+                let erase = Erase {
+                    statement: copy.placed.id,
+                    ..*erase
+                };
+                let EvidenceReader {
+                    ledger,
+                    charters,
+                    member,
+                    now,
+                } = reader;
                 let revived = flags_revived_by(ledger, charters, &erase, member, now)?;
                 statements.extend(
-                    revived.into_iter().map(|id| withdrawal(id, WithdrawCause::ExpiredEarly)),
+                    revived
+                        .into_iter()
+                        .map(|id| withdrawal(id, WithdrawCause::ExpiredEarly)),
                 );
                 statements.push(Statement::Erase(erase));
             }
@@ -161,12 +208,19 @@ pub(super) fn on_loan_copies(
             for mut scope in other_scopes(named, &others, reader) {
                 scope.retain(KnownFlag::stands);
                 let latest = scope.iter().max_by_key(|it| {
-                    (it.is_of_loan(&loan.number), it.is_live(), it.placed.position)
+                    (
+                        it.is_of_loan(&loan.number),
+                        it.is_live(),
+                        it.placed.position,
+                    )
                 });
                 let quiet = latest.filter(|it| it.dispute() == DisputeState::Quiet);
-                statements.extend(
-                    quiet.map(|it| Statement::Dispute(Dispute { flag: it.placed.id, ..*dispute })),
-                );
+                statements.extend(quiet.map(|it| {
+                    Statement::Dispute(Dispute {
+                        flag: it.placed.id,
+                        ..*dispute
+                    })
+                }));
             }
         }
         Statement::Resolve(Resolve { outcome, .. }) => {
@@ -184,7 +238,9 @@ pub(super) fn on_loan_copies(
                 }
             }
             if *outcome == Outcome::Upheld
-                && named.open_dispute().is_some_and(|it| named.is_denied_by(&it))
+                && named
+                    .open_dispute()
+                    .is_some_and(|it| named.is_denied_by(&it))
             {
                 statements.extend(loan.end_activity(named.on.tag)?);
             }
@@ -201,22 +257,36 @@ pub(super) fn spare_real_borrower(
     target: StatementId,
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
-    let removal = if copies.is_empty() { None } else { reader.removed_document(target)? };
-    let Some(RemovedDocument { at, borrower }) = removal else { return Ok(copies) };
+    let removal = if copies.is_empty() {
+        None
+    } else {
+        reader.removed_document(target)?
+    };
+    let Some(RemovedDocument { at, borrower }) = removal else {
+        return Ok(copies);
+    };
     let (history, mut kept) = (reader.history(borrower)?, Vec::new());
     for copy in copies {
-        let Some(id) = copy.target().filter(|id| history.own_statements().any(|it| it.id == *id))
+        let Some(id) = copy
+            .target()
+            .filter(|id| history.own_statements().any(|it| it.id == *id))
         else {
             kept.push(copy);
             continue;
         };
         // A dispute that was opened after the correction is the real borrower's own.
         let flag = history.own_flags(|it| it.placed.id == id).pop();
-        let is_copy = flag.and_then(|it| it.open_dispute()).is_some_and(|it| it.since() <= at);
+        let is_copy = flag
+            .and_then(|it| it.open_dispute())
+            .is_some_and(|it| it.since() <= at);
         if let Statement::Resolve(Resolve { flag, outcome }) = copy
             && is_copy
         {
-            let outcome = if outcome == Outcome::Upheld { Outcome::Corrected } else { outcome };
+            let outcome = if outcome == Outcome::Upheld {
+                Outcome::Corrected
+            } else {
+                outcome
+            };
             kept.push(Statement::Resolve(Resolve { flag, outcome }));
         }
     }
@@ -226,16 +296,24 @@ pub(super) fn spare_real_borrower(
 impl LoanFlags<'_> {
     /// The loan's OVERDUE flags under documents.
     fn flags(&self) -> Vec<KnownFlag<'_>> {
-        self.history.own_flags(|it| it.is_document_arrears() && it.is_of_loan(&self.number))
+        self.history
+            .own_flags(|it| it.is_document_arrears() && it.is_of_loan(&self.number))
     }
 
     /// The tags that may have the loan's activity: its own, and those of the customer with this tag.
     pub(super) fn activity_tags(&self, tag: SubjectTag) -> Result<Vec<SubjectTag>, LedgerError> {
         let (ledger, mut tags) = (
             self.history.reader.ledger,
-            self.history.tags.iter().map(|on| on.tag).collect::<Vec<_>>(),
+            self.history
+                .tags
+                .iter()
+                .map(|on| on.tag)
+                .collect::<Vec<_>>(),
         );
-        for customer in row::<LocalRow>(ledger, tag.as_bytes())?.unwrap_or_default().customers {
+        for customer in row::<LocalRow>(ledger, tag.as_bytes())?
+            .unwrap_or_default()
+            .customers
+        {
             let customer = row::<CustomerRow>(ledger, &customer_key(&customer.reference))?;
             tags.extend(customer.iter().flat_map(CustomerRow::subjects));
         }
@@ -251,7 +329,9 @@ impl LoanFlags<'_> {
             .iter()
             .flat_map(|on| activities_of_case(&on.known, reader.member, (on.tag, &self.number)));
         let running = own.filter(|it| history.withdrawals(it.id).next().is_none());
-        Ok(running.map(|it| withdrawal(it.id, WithdrawCause::DisputeUpheld)).collect())
+        Ok(running
+            .map(|it| withdrawal(it.id, WithdrawCause::DisputeUpheld))
+            .collect())
     }
 }
 
@@ -262,13 +342,18 @@ fn loans_in_scope<'a>(
 ) -> Result<Vec<LoanFlags<'a>>, LedgerError> {
     let is_wide = named
         .open_dispute()
-        .map_or(!reader.policy().has_case_disputes(), |it| it.scope == DisputeScope::Identity);
+        .map_or(!reader.policy().has_case_disputes(), |it| {
+            it.scope == DisputeScope::Identity
+        });
     let others = named
         .on
         .flags()
         .filter(|it| is_wide && it.is_own() && it.flag.case_ref != named.flag.case_ref);
     let by_case: BTreeMap<_, _> = others.map(|it| (&it.flag.case_ref, it.placed.id)).collect();
-    by_case.into_values().filter_map(|id| reader.loan_flags(id).transpose()).collect()
+    by_case
+        .into_values()
+        .filter_map(|id| reader.loan_flags(id).transpose())
+        .collect()
 }
 
 /// Groups the flags that a dispute of `named` does not cover by the dispute that would.
@@ -280,7 +365,9 @@ fn other_scopes<'a>(
     let scope = |it: &KnownFlag<'a>| {
         let by_case = it
             .open_dispute()
-            .map_or(reader.policy().has_case_disputes(), |it| it.scope != DisputeScope::Identity);
+            .map_or(reader.policy().has_case_disputes(), |it| {
+                it.scope != DisputeScope::Identity
+            });
         (it.on.tag, it.flag.case_ref.as_deref().filter(|_| by_case))
     };
     let mut scopes: BTreeMap<_, Vec<_>> = BTreeMap::new();

@@ -120,10 +120,17 @@ impl Publisher {
         // Never the node's own key: a second record with this sequence number would prove a fork.
         static KEY: LazyLock<Arc<SigningKey>> =
             LazyLock::new(|| Arc::new(SigningKey::from_seed([0; 32])));
-        let start = SigningPrecondition::Forced { reason: String::new(), last_signed: None };
+        let start = SigningPrecondition::Forced {
+            reason: String::new(),
+            last_signed: None,
+        };
         let gate = SigningGate::new(feeds.charters.newest(), feeds, start, &work.draft)?;
         let seed = self.seed.as_ref().map(|_| Seed::new([0; 32]));
-        Ok(Self { seed, disputes_restored: true, ..Self::new(KEY.clone(), gate) })
+        Ok(Self {
+            seed,
+            disputes_restored: true,
+            ..Self::new(KEY.clone(), gate)
+        })
     }
 
     /// Numbers a request to publish. Requests share records, so each finds its result by its number.
@@ -149,10 +156,16 @@ impl Publisher {
         let named = feeds.charters.feed(feeds.own);
         if named.is_none_or(|feed| feed.last.is_some()) {
             let charter_version = feeds.charters.newest().version;
-            return Some(NotSigning::FeedRetired { feed: feeds.own, charter_version });
+            return Some(NotSigning::FeedRetired {
+                feed: feeds.own,
+                charter_version,
+            });
         }
         if let Some(from) = feeds.forks.void_from(feeds.own) {
-            return Some(NotSigning::FeedForked { feed: feeds.own, sequence: from });
+            return Some(NotSigning::FeedForked {
+                feed: feeds.own,
+                sequence: from,
+            });
         }
         if let Some(head) = self.key_use.other() {
             return Some(NotSigning::KeyInUse(head));
@@ -160,9 +173,17 @@ impl Publisher {
         let own = feeds.heads.sequence(feeds.own);
         let awaited = self.gate.awaited().map(|awaited| awaited.problem(own));
         let claimed = || {
-            let UnprovenClaim { peer, sequence, lapses_at } =
-                feeds.gossip.claimed_own_head(own, now)?;
-            Some(NotSigning::OwnRecordsClaimed { peer, sequence, stored: own, until: lapses_at })
+            let UnprovenClaim {
+                peer,
+                sequence,
+                lapses_at,
+            } = feeds.gossip.claimed_own_head(own, now)?;
+            Some(NotSigning::OwnRecordsClaimed {
+                peer,
+                sequence,
+                stored: own,
+                until: lapses_at,
+            })
         };
         awaited
             .or_else(claimed)
@@ -184,10 +205,18 @@ impl Publisher {
         let mut pack = Pack::default();
         // The window of a quota may be long: it is looked at once.
         let mut quota_left = None;
-        for PublishRequest { number, mut drafts, request } in requests {
+        for PublishRequest {
+            number,
+            mut drafts,
+            request,
+        } in requests
+        {
             // A retry may follow its first attempt in the same step: write that one first, so that
             // the retry finds its result.
-            if request.as_ref().is_some_and(|request| pack.has_key_of(request)) {
+            if request
+                .as_ref()
+                .is_some_and(|request| pack.has_key_of(request))
+            {
                 self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
             }
             // The same application may come twice at once.
@@ -202,7 +231,10 @@ impl Publisher {
             match self.check(&drafts, request.as_ref(), feeds, work)? {
                 Ok(CheckedRequest::Sign(statements)) => {
                     let left = quota_left.get_or_insert_with(|| feeds.quota_left(work.now));
-                    let room = QuotaRoom { left: *left, pending: pack.flag_count };
+                    let room = QuotaRoom {
+                        left: *left,
+                        pending: pack.flag_count,
+                    };
                     let mut part = match WrittenPart::of(&drafts, statements, room, feeds, work)? {
                         Ok(part) => part,
                         Err(refused) => {
@@ -226,7 +258,10 @@ impl Publisher {
                         self.sign_pack(std::mem::take(&mut pack), feeds, work)?;
                     }
                     let own = (feeds.own, work.now);
-                    match feeds.own_flags.check(&drafts, &mut pack.flags, own, &work.draft)? {
+                    match feeds
+                        .own_flags
+                        .check(&drafts, &mut pack.flags, own, &work.draft)?
+                    {
                         Ok(()) => {
                             *left = left.saturating_sub(part.flags);
                             pack.is_held |= is_held;
@@ -280,5 +315,10 @@ fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<(), Ledg
 /// Reads evidence as of this step.
 pub(crate) fn reader<'a>(feeds: &'a Feeds, work: &'a Work<'_>) -> EvidenceReader<'a> {
     let (charters, member) = (&feeds.charters, feeds.own.member);
-    EvidenceReader { ledger: &work.draft, charters, member, now: work.now }
+    EvidenceReader {
+        ledger: &work.draft,
+        charters,
+        member,
+        now: work.now,
+    }
 }

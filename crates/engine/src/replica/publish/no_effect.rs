@@ -74,7 +74,11 @@ pub(crate) fn without_effect(
                             same.insert(index);
                         }
                         known.map(|known| {
-                            (AnswerTarget::Statement(known), NoEffect::Recorded, Some(known))
+                            (
+                                AnswerTarget::Statement(known),
+                                NoEffect::Recorded,
+                                Some(known),
+                            )
                         })
                     }
                 }
@@ -101,8 +105,12 @@ fn outdated_restore(
     recalls: &[&Recall],
     reader: EvidenceReader<'_>,
 ) -> Result<InVain, LedgerError> {
-    let recall = recalls.iter().find(|it| it.reason.is_none_or(|it| it == flag.reason));
-    let Some(recall) = recall else { return Ok(None) };
+    let recall = recalls
+        .iter()
+        .find(|it| it.reason.is_none_or(|it| it == flag.reason));
+    let Some(recall) = recall else {
+        return Ok(None);
+    };
     if restores(recall, flag, draft.tags(), reader)? {
         return Ok(None);
     }
@@ -132,17 +140,29 @@ fn flag_in_vain(
     let (mut history, is_new) = (reader.history(draft.tags())?, draft.terms.is_new);
     let case = flag.case_ref.as_deref();
     let replaced = history.own_flags(|it| it.is_replaced_by(flag) && it.is_live());
-    if let Some(live) = replaced.iter().rfind(|it| !recalls.iter().any(|by| it.is_recalled_by(by)))
+    if let Some(live) = replaced
+        .iter()
+        .rfind(|it| !recalls.iter().any(|by| it.is_recalled_by(by)))
     {
-        let is_over =
-            has_expired || reader.policy().outlived(flag.reason, flag.observed_at, reader.now);
+        let is_over = has_expired
+            || reader
+                .policy()
+                .outlived(flag.reason, flag.observed_at, reader.now);
         // Without a case number, a more severe observation may be about another loan.
         let is_older = !is_new
             && flag.observed_at < live.flag.observed_at
             && ((case.is_some() && live.has_case(case)) || is_at_most(flag, live.flag));
         if (is_over || is_older) && !reader.is_late_and_recalled(live.placed.id, recalls)? {
-            let why = if is_over { NoEffect::Expired } else { NoEffect::Older };
-            return Ok(Some((AnswerTarget::Statement(live.placed.id), why, Some(live.placed.id))));
+            let why = if is_over {
+                NoEffect::Expired
+            } else {
+                NoEffect::Older
+            };
+            return Ok(Some((
+                AnswerTarget::Statement(live.placed.id),
+                why,
+                Some(live.placed.id),
+            )));
         }
     }
     // The consortium's rules settle an upheld dispute: whoever says that it is new gives a later time.
@@ -161,15 +181,24 @@ fn flag_in_vain(
 }
 
 fn upheld_later(flag: &Flag, history: &History<'_>) -> InVain {
-    let closed = history.tags.iter().flat_map(|on| on.disputes_binding(flag).1);
-    let upheld = closed.filter(|it| it.outcome == Some(Outcome::Upheld)).map(|it| it.at);
+    let closed = history
+        .tags
+        .iter()
+        .flat_map(|on| on.disputes_binding(flag).1);
+    let upheld = closed
+        .filter(|it| it.outcome == Some(Outcome::Upheld))
+        .map(|it| it.at);
     let at = upheld.max().filter(|at| *at >= flag.observed_at)?;
-    history.own_statements().find_map(|placed| match &placed.statement {
-        Statement::Resolve(it) if placed.position.time == at => {
-            Some((AnswerTarget::Statement(it.flag), NoEffect::Upheld, Some(placed.id)))
-        }
-        _ => None,
-    })
+    history
+        .own_statements()
+        .find_map(|placed| match &placed.statement {
+            Statement::Resolve(it) if placed.position.time == at => Some((
+                AnswerTarget::Statement(it.flag),
+                NoEffect::Upheld,
+                Some(placed.id),
+            )),
+            _ => None,
+        })
 }
 
 fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerError> {
@@ -198,7 +227,11 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerErro
         it.flag.reason == flag.reason && it.has_case(case) && it.placed.position < repaid.position
     });
     let about = earlier.last().map_or(repaid.id, |it| it.placed.id);
-    Ok(Some((AnswerTarget::Statement(about), NoEffect::Repaid, Some(repaid.id))))
+    Ok(Some((
+        AnswerTarget::Statement(about),
+        NoEffect::Repaid,
+        Some(repaid.id),
+    )))
 }
 
 /// A withdrawal of what has ended permanently. A replaced or repaid flag is still history, until it
@@ -208,9 +241,13 @@ fn withdrawn_in_vain(
     reader: EvidenceReader<'_>,
 ) -> Result<InVain, LedgerError> {
     let id = withdraw.statement;
-    let Some(subject) = subject_of(reader.ledger, id)? else { return Ok(None) };
+    let Some(subject) = subject_of(reader.ledger, id)? else {
+        return Ok(None);
+    };
     let on = reader.tag(subject)?;
-    let Some(flag) = on.flags().find(|it| it.placed.id == id) else { return Ok(None) };
+    let Some(flag) = on.flags().find(|it| it.placed.id == id) else {
+        return Ok(None);
+    };
     let why = match flag.account().standing {
         FlagStatus::Replaced if !retracts(withdraw.cause) => NoEffect::Replaced,
         FlagStatus::TakenBack if retracts(withdraw.cause) && flag.closed_at().is_some() => {
@@ -221,5 +258,9 @@ fn withdrawn_in_vain(
         FlagStatus::TakenBack | FlagStatus::Settled => NoEffect::TakenBack,
         _ => return Ok(None),
     };
-    Ok(Some((AnswerTarget::Statement(id), why, reader.successor(&flag)?)))
+    Ok(Some((
+        AnswerTarget::Statement(id),
+        why,
+        reader.successor(&flag)?,
+    )))
 }

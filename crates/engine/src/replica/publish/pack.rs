@@ -68,10 +68,17 @@ pub(super) fn concerned_tags(
             Statement::Flag(flag) => flag.observed_at,
             _ => OBSERVED_WHEN_SIGNED,
         };
-        let target = draft.statement.target().map_or(Ok(None), |id| subject_of(ledger, id))?;
+        let target = draft
+            .statement
+            .target()
+            .map_or(Ok(None), |id| subject_of(ledger, id))?;
         let depends_on_all = target.is_some() || draft.has_several_tags();
         let tags = draft.tags().chain(target);
-        concerned.extend(tags.map(|tag| ConcernedTag { tag, observed_at, depends_on_all }));
+        concerned.extend(tags.map(|tag| ConcernedTag {
+            tag,
+            observed_at,
+            depends_on_all,
+        }));
     }
     Ok(concerned)
 }
@@ -80,7 +87,9 @@ impl Pack {
     /// Whether the packed statements can change where or whether a request is written.
     pub(super) fn affects(&self, tags: &[ConcernedTag]) -> bool {
         tags.iter().any(|it| {
-            self.observed.get(&it.tag).is_some_and(|at| it.depends_on_all || *at > it.observed_at)
+            self.observed
+                .get(&it.tag)
+                .is_some_and(|at| it.depends_on_all || *at > it.observed_at)
         })
     }
 
@@ -93,7 +102,9 @@ impl Pack {
 
     pub(super) fn has_key_of(&self, request: &IdempotencyKey) -> bool {
         let same = |other: &IdempotencyKey| other.key == request.key;
-        self.callers.iter().any(|caller| caller.request.as_ref().is_some_and(same))
+        self.callers
+            .iter()
+            .any(|caller| caller.request.as_ref().is_some_and(same))
     }
 
     /// Whether these statements still fit. A pack is one record, so that no caller's statements are
@@ -108,10 +119,19 @@ impl Pack {
     pub(super) fn push(
         &mut self,
         number: u64,
-        WrittenPart { statements, skipped, flags }: WrittenPart,
+        WrittenPart {
+            statements,
+            skipped,
+            flags,
+        }: WrittenPart,
         request: Option<IdempotencyKey>,
     ) {
-        self.callers.push(Caller { number, statements: statements.len(), request, skipped });
+        self.callers.push(Caller {
+            number,
+            statements: statements.len(),
+            request,
+            skipped,
+        });
         self.bytes += statements.iter().map(size).sum::<usize>();
         self.statements.extend(statements);
         self.flag_count += flags;
@@ -132,7 +152,9 @@ pub(crate) fn split_into_bodies(
     let mut bodies: Vec<Vec<SaltedStatement>> = Vec::new();
     let (mut bytes, mut atomic) = (0, atomic.iter().peekable());
     for (index, statement) in statements.into_iter().enumerate() {
-        let end = atomic.next_if(|it| it.start == index).map_or(index + 1, |it| it.end);
+        let end = atomic
+            .next_if(|it| it.start == index)
+            .map_or(index + 1, |it| it.end);
         let (more, together) = (sizes[index], &sizes[index..end]);
         match bodies.last_mut() {
             Some(body)

@@ -19,10 +19,16 @@ use crate::replica::publish::own_case_number;
 use crate::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
 
 /// How much one call looks at.
-const LIMITS: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
+const LIMITS: SearchLimits = SearchLimits {
+    statements: 4_096,
+    subjects: 256,
+};
 
 /// How far [`recall_statements`] searches for a victim marker before it assumes one: a recall may be urgent.
-const MARKER_SEARCH: SearchLimits = SearchLimits { statements: 200_000, subjects: 1 };
+const MARKER_SEARCH: SearchLimits = SearchLimits {
+    statements: 200_000,
+    subjects: 1,
+};
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 
@@ -58,20 +64,37 @@ pub fn preview_recall(
     let at = Position::last(member, now);
     let mut limits = LIMITS;
     // The search reads the records first, and then the reports whose flags had to wait.
-    let (RecalledSubjects { mut subjects, mut next }, from) = if from.starts_with(DELAYS) {
+    let (
+        RecalledSubjects {
+            mut subjects,
+            mut next,
+        },
+        from,
+    ) = if from.starts_with(DELAYS) {
         (RecalledSubjects::default(), from)
     } else {
-        (recalled_subjects((recall, at), from, &mut limits, charters, ledger)?, DELAYS)
+        (
+            recalled_subjects((recall, at), from, &mut limits, charters, ledger)?,
+            DELAYS,
+        )
     };
     if next.is_none() {
-        let reader = EvidenceReader { ledger, charters, member, now };
+        let reader = EvidenceReader {
+            ledger,
+            charters,
+            member,
+            now,
+        };
         let (delays, rest) = reader.recalled_delays(recall, from)?;
         for id in delays.iter().filter_map(DelayedReport::id) {
             subjects.extend(subject_of(ledger, id)?);
         }
         next = rest;
     }
-    let mut preview = RecallPreview { next, ..RecallPreview::default() };
+    let mut preview = RecallPreview {
+        next,
+        ..RecallPreview::default()
+    };
     for subject in subjects.into_iter().filter(|subject| seen.insert(*subject)) {
         preview.add(ledger, charters, (recall, at), subject)?;
     }
@@ -90,7 +113,10 @@ pub fn recall_statements(
     now: Time,
 ) -> Result<Vec<Statement>, LedgerError> {
     if recall.reason.is_none() && charters.rules_at(now) >= VICTIM.since_rules() {
-        let markers = Recall { reason: Some(VICTIM), ..recall.clone() };
+        let markers = Recall {
+            reason: Some(VICTIM),
+            ..recall.clone()
+        };
         // Records can be dated slightly ahead of the clock.
         let (end, mut limits) = (Position::last(member, Time::MAX), MARKER_SEARCH);
         let found = recalled_subjects((&markers, end), &[], &mut limits, charters, ledger)?;
@@ -108,14 +134,25 @@ pub(super) fn restores(
     tags: impl Iterator<Item = SubjectTag>,
     reader: EvidenceReader<'_>,
 ) -> Result<bool, LedgerError> {
-    let EvidenceReader { ledger, charters, member, now } = reader;
+    let EvidenceReader {
+        ledger,
+        charters,
+        member,
+        now,
+    } = reader;
     let mut preview = RecallPreview::default();
     for tag in tags.collect::<BTreeSet<_>>() {
         preview.add(ledger, charters, (recall, Position::last(member, now)), tag)?;
     }
     for (id, old) in preview.replaced {
         let case_ref = own_case_number(ledger, id)?.or_else(|| old.case_ref.clone());
-        if (Flag { subject: flag.subject, id_type: flag.id_type, case_ref, ..old }) == *flag {
+        if (Flag {
+            subject: flag.subject,
+            id_type: flag.id_type,
+            case_ref,
+            ..old
+        }) == *flag
+        {
             return Ok(true);
         }
     }
@@ -126,7 +163,10 @@ pub(super) fn restores(
 fn by_reason(recall: &Recall) -> impl Iterator<Item = Recall> {
     let is_meant = |it: &Reason| recall.reason.map_or(*it != VICTIM, |named| named == *it);
     let reasons = Reason::ALL.iter().copied().filter(is_meant);
-    reasons.map(|reason| Recall { reason: Some(reason), ..recall.clone() })
+    reasons.map(|reason| Recall {
+        reason: Some(reason),
+        ..recall.clone()
+    })
 }
 
 impl RecallPreview {
@@ -141,7 +181,12 @@ impl RecallPreview {
         let policies = charters.policies();
         let setting = EvaluationContext::consortium(charters);
         let parts: Vec<_> = by_reason(recall).collect();
-        let reader = EvidenceReader { ledger, charters, member: at.member, now: at.time };
+        let reader = EvidenceReader {
+            ledger,
+            charters,
+            member: at.member,
+            now: at.time,
+        };
         let mut added: Vec<_> = parts.iter().cloned().map(Statement::Recall).collect();
         let standings = explain(&setting, &known.evidence, at.time).flags;
         let history: BTreeSet<_> = scored_arrears(&setting, &known.evidence, at.time)
@@ -150,27 +195,39 @@ impl RecallPreview {
             .collect();
         // This member's flags, by reason and case, with what the recall does to each.
         let mut own: BTreeMap<_, Vec<(StatementId, bool)>> = BTreeMap::new();
-        let flags = known.statements.iter().filter_map(|placed| match &placed.statement {
-            Statement::Flag(flag) => Some((placed, flag)),
-            _ => None,
-        });
+        let flags = known
+            .statements
+            .iter()
+            .filter_map(|placed| match &placed.statement {
+                Statement::Flag(flag) => Some((placed, flag)),
+                _ => None,
+            });
         for ((placed, flag), account) in flags.zip(&standings) {
             if placed.position.member != at.member {
                 continue;
             }
             let (time, version) = (placed.position.time, flag.rule_version.as_deref());
             let is_late = recall.to.is_some_and(|to| to <= time)
-                && reader.delay(placed.id)?.is_some_and(|it| it.matches(recall));
+                && reader
+                    .delay(placed.id)?
+                    .is_some_and(|it| it.matches(recall));
             added.extend(is_late.then_some(late_withdrawal(placed.id, recall)));
-            let recalled =
-                is_late || parts.iter().any(|it| recalls(it, time, flag.reason, version));
+            let recalled = is_late
+                || parts
+                    .iter()
+                    .any(|it| recalls(it, time, flag.reason, version));
             // A flag and its renewals count once.
             let is_renewed = account.standing == FlagStatus::Replaced
                 && flag.expires_at != Some(flag.observed_at);
             let is_history = history.contains(&placed.position) && !is_renewed;
             self.flags += u64::from(recalled && (!account.standing.has_ended() || is_history));
-            let case = flag.case_ref.as_deref().filter(|_| policies.at(at.time).has_cases());
-            own.entry((flag.reason, case)).or_default().push((placed.id, recalled));
+            let case = flag
+                .case_ref
+                .as_deref()
+                .filter(|_| policies.at(at.time).has_cases());
+            own.entry((flag.reason, case))
+                .or_default()
+                .push((placed.id, recalled));
         }
         let mut is_affected = false;
         for flags in own.values() {
@@ -205,7 +262,9 @@ impl RecallPreview {
         subject: SubjectTag,
         flags: &[(StatementId, bool)],
     ) -> Result<bool, LedgerError> {
-        let Some(place) = flags.iter().rposition(|it| !it.1) else { return Ok(true) };
+        let Some(place) = flags.iter().rposition(|it| !it.1) else {
+            return Ok(true);
+        };
         let (id, later) = (flags[place].0, &flags[place + 1..]);
         let easings = reader.easings(id)?;
         if later.is_empty() {
@@ -235,20 +294,29 @@ fn still_true(
     let history = reader.history([subject])?;
     let find = |id: StatementId| history.own_flags(|it| it.placed.id == id).pop();
     let Some(old) = find(id) else { return Ok(None) };
-    let replaced_at = later.first().and_then(|it| find(it.0)).map(|it| it.placed.position.time);
+    let replaced_at = later
+        .first()
+        .and_then(|it| find(it.0))
+        .map(|it| it.placed.position.time);
     let ended_at = replaced_at.into_iter().chain(old.closed_at()).min();
     let known = &old.on.known;
     let place = known.ids.flags.iter().position(|it| *it == id);
     let stood = place.zip(ended_at).is_some_and(|(place, end)| {
         let account = &explain(&reader.setting(), &known.evidence, end.just_before()).flags[place];
-        matches!(account.standing, FlagStatus::Counts | FlagStatus::NotPropagated)
+        matches!(
+            account.standing,
+            FlagStatus::Counts | FlagStatus::NotPropagated
+        )
     });
     let is_only_eased = history.withdrawals(id).count() == 1 && !reader.easings(id)?.is_empty();
     let is_intact = old.stands() && (old.closed_at().is_none() || is_only_eased);
 
     // The withdrawals for a recalled easing, and for the recall itself, do not close the case.
     let last = later.last().map_or(id, |it| it.0);
-    let is_eased = reader.easings(last)?.last().is_some_and(|it| it.matches(recall));
+    let is_eased = reader
+        .easings(last)?
+        .last()
+        .is_some_and(|it| it.matches(recall));
     let is_open = history
         .withdrawals(last)
         .skip(usize::from(is_eased))
@@ -274,7 +342,12 @@ fn has_milder_report(
     old: &Flag,
 ) -> Result<bool, LedgerError> {
     let row = reader.packed_loan_row(number)?.unwrap_or_default();
-    let Some(DatedState { state, waiting: Some(waiting), .. }) = row.dated_payment() else {
+    let Some(DatedState {
+        state,
+        waiting: Some(waiting),
+        ..
+    }) = row.dated_payment()
+    else {
         return Ok(false);
     };
     let delay = DelayedReport {
@@ -282,7 +355,10 @@ fn has_milder_report(
         rule_version: state.rule_version.clone(),
         ..DelayedReport::default()
     };
-    let facts = (state.severity(reader.policy()), measure(state.applied_measure));
+    let facts = (
+        state.severity(reader.policy()),
+        measure(state.applied_measure),
+    );
     Ok(facts < (Some(old.severity), old.applied_measure)
         && !delay.matches(recall)
         && !reader.has_recalled(&delay)?)
@@ -299,16 +375,23 @@ fn with_true_easing(
     let Some(easing) = easings.iter().rfind(|it| !it.matches(recall)) else {
         return Ok(Some(flag));
     };
-    let is_overwritten =
-        easings.iter().rfind(|it| it.eased_as_of == easing.eased_as_of) != Some(easing);
+    let is_overwritten = easings
+        .iter()
+        .rfind(|it| it.eased_as_of == easing.eased_as_of)
+        != Some(easing);
     if is_overwritten || reader.has_recalled(easing)? {
         return Ok(None);
     }
-    let Some(number) = own_case_number(reader.ledger, id)? else { return Ok(None) };
+    let Some(number) = own_case_number(reader.ledger, id)? else {
+        return Ok(None);
+    };
     Ok(reader.loan_row(&number)?.and_then(|row| {
-        let dated = row.state_at(easing.eased_as_of?).filter(|DatedState { state, .. }| {
-            DelayedReport::facts(state) == easing.facts && state.rule_version == easing.rule_version
-        })?;
+        let dated = row
+            .state_at(easing.eased_as_of?)
+            .filter(|DatedState { state, .. }| {
+                DelayedReport::facts(state) == easing.facts
+                    && state.rule_version == easing.rule_version
+            })?;
         let severity = dated.state.severity(reader.policy())?;
         Some(Flag {
             severity,

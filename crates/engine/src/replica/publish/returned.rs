@@ -68,7 +68,10 @@ impl Returned {
 
 impl ReturnedRecords {
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
-        Ok(Self { range: row(ledger, MetaKey::Returned.bytes())?, statements: None })
+        Ok(Self {
+            range: row(ledger, MetaKey::Returned.bytes())?,
+            statements: None,
+        })
     }
 
     /// Notes that other members have sent this node's own records after `before`.
@@ -77,10 +80,17 @@ impl ReturnedRecords {
         if now <= before {
             return;
         }
-        let first = self.range.map_or(before + 1, |range| range.first.min(before + 1));
+        let first = self
+            .range
+            .map_or(before + 1, |range| range.first.min(before + 1));
         let continued = self.range.filter(|it| (it.feed, it.last) == (feed, before));
         let latest_from = continued.map_or(before + 1, |it| it.latest_from);
-        let range = ReturnedRow { first, last: now, feed, latest_from };
+        let range = ReturnedRow {
+            first,
+            last: now,
+            feed,
+            latest_from,
+        };
         work.draft.put(MetaKey::Returned.bytes().to_vec(), &range);
         (self.range, self.statements) = (Some(range), None);
     }
@@ -92,7 +102,9 @@ impl ReturnedRecords {
         feeds: &Feeds,
         work: &mut Work<'_>,
     ) -> Result<Vec<PublishRequest>, LedgerError> {
-        let Some(range) = self.range else { return Ok(requests) };
+        let Some(range) = self.range else {
+            return Ok(requests);
+        };
         let mut others = Vec::with_capacity(requests.len());
         for asked in requests {
             let is_new = matches!(
@@ -122,7 +134,10 @@ impl ReturnedRecords {
     fn find(&self, asked: &PublishRequest, member: MemberId) -> Option<Published> {
         let known = self.statements.as_ref()?;
         let found = asked.drafts.iter().map(|draft| {
-            known.get(&mark(&draft.salt))?.iter().find(|returned| returned.is(draft, member))
+            known
+                .get(&mark(&draft.salt))?
+                .iter()
+                .find(|returned| returned.is(draft, member))
         });
         let found: Vec<&Returned> = found.collect::<Option<_>>()?;
         let last = found.iter().max_by_key(|returned| returned.sequence)?;
@@ -149,14 +164,25 @@ fn read_statements(
 ) -> Result<BTreeMap<Mark, Vec<Returned>>, LedgerError> {
     let (mut statements, mut count) = (BTreeMap::<Mark, Vec<Returned>>::new(), 0);
     for sequence in (range.first..=range.last).rev() {
-        let Some(row) = record_at(&work.draft, feeds.own, sequence)? else { continue };
+        let Some(row) = record_at(&work.draft, feeds.own, sequence)? else {
+            continue;
+        };
         let record = row.verified()?;
         let time = record.header().time;
         for (index, entry) in (0..).zip(&record.signed().body) {
-            let Entry::Kept { salt, statement } = entry else { continue };
-            let Ok(statement) = Statement::decode(statement, NEWEST_RULES, time) else { continue };
+            let Entry::Kept { salt, statement } = entry else {
+                continue;
+            };
+            let Ok(statement) = Statement::decode(statement, NEWEST_RULES, time) else {
+                continue;
+            };
             let id = statement_id(&record.id(), index);
-            let returned = Returned { id, statement, time, sequence };
+            let returned = Returned {
+                id,
+                statement,
+                time,
+                sequence,
+            };
             statements.entry(mark(salt)).or_default().push(returned);
             count += 1;
         }

@@ -20,12 +20,19 @@ pub(super) fn route(
     drafts: &mut [SaltedDraft],
     reader: EvidenceReader<'_>,
 ) -> Result<(), LedgerError> {
-    drafts.iter_mut().try_for_each(|draft| route_one(draft, reader))
+    drafts
+        .iter_mut()
+        .try_for_each(|draft| route_one(draft, reader))
 }
 
 fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<(), LedgerError> {
-    let identifier = draft.statement.subject().and_then(|tag| draft.identifier_of(tag));
-    let Some(identifier) = identifier.filter(|it| it.all.len() > 1).cloned() else { return Ok(()) };
+    let identifier = draft
+        .statement
+        .subject()
+        .and_then(|tag| draft.identifier_of(tag));
+    let Some(identifier) = identifier.filter(|it| it.all.len() > 1).cloned() else {
+        return Ok(());
+    };
     let history = reader.history(identifier.all.iter().copied())?;
     match &mut draft.statement {
         Statement::Flag(flag) => flag.subject = history.tag_for_flag(&identifier, flag),
@@ -33,13 +40,17 @@ fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<(), 
             activity.subject = history.tag_for_activity(&identifier, activity.kind);
         }
         Statement::Cure(cure) => {
-            let flagged =
-                history.oldest(&identifier, |on| on.flags().any(|it| it.is_covered_by(cure)));
+            let flagged = history.oldest(&identifier, |on| {
+                on.flags().any(|it| it.is_covered_by(cure))
+            });
             cure.subject = flagged.unwrap_or(identifier.current);
         }
         Statement::Receipt(receipt) => {
             let is_cause = |id| receipt.caused_by.contains(id);
-            let caused = history.tags.iter().find(|on| on.known.ids.flags.iter().any(is_cause));
+            let caused = history
+                .tags
+                .iter()
+                .find(|on| on.known.ids.flags.iter().any(is_cause));
             receipt.subject = caused.map_or_else(|| history.tag_in_use(&identifier), |on| on.tag);
         }
         _ => {}
@@ -66,14 +77,23 @@ impl History<'_> {
         identifier: &IdentifierTags,
         kind: ActivityKind,
     ) -> SubjectTag {
-        let rules = self.reader.policy().activities.iter().filter(|rule| rule.kind == kind);
-        let within = rules.map(|rule| rule.within).max().filter(|_| self.follows_evidence());
+        let rules = self
+            .reader
+            .policy()
+            .activities
+            .iter()
+            .filter(|rule| rule.kind == kind);
+        let within = rules
+            .map(|rule| rule.within)
+            .max()
+            .filter(|_| self.follows_evidence());
         // Ended loans count too: a bounced payment reopens them.
         let is_recent = |on: &TagHistory<'_>| {
             let mut activities = on.known.evidence.activities.iter();
             activities.any(|it| it.kind == kind && Some(on.at.since(it.observed_at)) < within)
         };
-        self.oldest(identifier, is_recent).unwrap_or(identifier.current)
+        self.oldest(identifier, is_recent)
+            .unwrap_or(identifier.current)
     }
 
     fn tag_in_use(&self, identifier: &IdentifierTags) -> SubjectTag {
@@ -82,7 +102,8 @@ impl History<'_> {
                 && (on.flags().any(|it| it.is_live())
                     || on.flags().any(|it| it.dispute() != DisputeState::Quiet))
         };
-        self.oldest(identifier, in_use).unwrap_or(identifier.current)
+        self.oldest(identifier, in_use)
+            .unwrap_or(identifier.current)
     }
 
     fn oldest(
@@ -90,7 +111,11 @@ impl History<'_> {
         identifier: &IdentifierTags,
         matches: impl Fn(&TagHistory<'_>) -> bool,
     ) -> Option<SubjectTag> {
-        identifier.all.iter().copied().find(|tag| self.tag(*tag).is_some_and(&matches))
+        identifier
+            .all
+            .iter()
+            .copied()
+            .find(|tag| self.tag(*tag).is_some_and(&matches))
     }
 
     fn follows_evidence(&self) -> bool {

@@ -24,8 +24,9 @@ impl EvidenceReader<'_> {
         if cure.case_ref.is_some() {
             return Ok(shared);
         }
-        let (personal, others): (Vec<_>, Vec<_>) =
-            borrower.iter().partition(|it| it.is_document() || it.all.contains(&cure.subject));
+        let (personal, others): (Vec<_>, Vec<_>) = borrower
+            .iter()
+            .partition(|it| it.is_document() || it.all.contains(&cure.subject));
         let accounts = self.customers_with(&personal)?;
         for identifier in others {
             if !self.customers_with(&[identifier])?.is_subset(&accounts)
@@ -65,7 +66,11 @@ impl EvidenceReader<'_> {
         let (mut cases, mut is_found) = (BTreeSet::new(), false);
         let flags = history.tags.iter().flat_map(TagHistory::flags);
         for it in flags.filter(|it| !it.flag.id_type.is_document() && is_lowered_now(it)) {
-            let case = if it.is_own() { own_case_number(self.ledger, it.placed.id)? } else { None };
+            let case = if it.is_own() {
+                own_case_number(self.ledger, it.placed.id)?
+            } else {
+                None
+            };
             if case.is_none() || !on_documents.iter().any(|own| own.has_case(case.as_deref())) {
                 is_found = true;
                 cases.extend(case);
@@ -124,7 +129,10 @@ impl History<'_> {
             return Ok(cases);
         }
         let personal = self.own_flags(|it| !shared.contains(&it.on.tag) && it.is_live());
-        for it in on.flags().filter(|it| it.is_own() && it.is_covered_by(cure)) {
+        for it in on
+            .flags()
+            .filter(|it| it.is_own() && it.is_covered_by(cure))
+        {
             let case = own_case_number(self.reader.ledger, it.placed.id)?;
             cases.extend(case.filter(|case| personal.iter().any(|it| it.has_case(Some(case)))));
         }

@@ -57,9 +57,13 @@ impl EvidenceReader<'_> {
                 if let Some(successor) = self.successor(&flag)? {
                     return Ok(Some(WriteWarning::StillFlagged(successor)));
                 }
-                let Some(open) = flag.open_dispute() else { return Ok(None) };
+                let Some(open) = flag.open_dispute() else {
+                    return Ok(None);
+                };
                 let role = self.dispute_role(tag, open.opened_by.position)?;
-                Ok(role.is_moot.then_some(WriteWarning::MootDispute(open.deadline)))
+                Ok(role
+                    .is_moot
+                    .then_some(WriteWarning::MootDispute(open.deadline)))
             }
             _ => Ok(None),
         }
@@ -74,7 +78,9 @@ impl EvidenceReader<'_> {
         statement: &Statement,
         borrower: &[IdentifierTags],
     ) -> Result<Option<WriteWarning>, LedgerError> {
-        let Statement::Cure(cure) = statement else { return Ok(None) };
+        let Statement::Cure(cure) = statement else {
+            return Ok(None);
+        };
         let shared = self.history(self.shared_tags(cure, borrower)?)?;
         if !shared
             .tags
@@ -106,7 +112,11 @@ impl EvidenceReader<'_> {
         };
         let mut found = find(old.on, &old.flag.case_ref);
         let local = row::<LocalRow>(self.ledger, old.on.tag.as_bytes())?.unwrap_or_default();
-        for link in local.case_links.iter().filter(|link| link.case == old.flag.case_ref) {
+        for link in local
+            .case_links
+            .iter()
+            .filter(|link| link.case == old.flag.case_ref)
+        {
             if let (None, Some(other)) = (found, SubjectTag::from_slice(&link.other)) {
                 found = find(&self.tag(other)?, &link.other_case);
             }
@@ -127,10 +137,17 @@ impl EvidenceReader<'_> {
             return Ok(Some(WriteWarning::NoCureRule));
         }
         let history = self.history(tags.iter().copied())?;
-        if history.tags.iter().flat_map(TagHistory::flags).any(|it| it.is_covered_by(cure)) {
+        if history
+            .tags
+            .iter()
+            .flat_map(TagHistory::flags)
+            .any(|it| it.is_covered_by(cure))
+        {
             return Ok(None);
         }
-        Ok(Some(WriteWarning::NothingMatched(history.open_cases(cure.kind)?)))
+        Ok(Some(WriteWarning::NothingMatched(
+            history.open_cases(cure.kind)?,
+        )))
     }
 }
 
@@ -138,12 +155,19 @@ impl History<'_> {
     /// The numbers of this member's latest cases that a cure of this kind would lower.
     pub(crate) fn open_cases(&self, kind: CureKind) -> Result<Vec<String>, LedgerError> {
         let open = self.own_flags(|it| {
-            it.is_covered_by(&Cure { subject: it.on.tag, kind, case_ref: None }) && !it.is_cured()
+            it.is_covered_by(&Cure {
+                subject: it.on.tag,
+                kind,
+                case_ref: None,
+            }) && !it.is_cured()
         });
         let mut cases = Vec::new();
         for it in open.iter().rev().take(MAX_OPEN_CASES) {
             let case = own_case_number(self.reader.ledger, it.placed.id)?;
-            cases.push(case.or_else(|| it.flag.case_ref.clone()).unwrap_or_default());
+            cases.push(
+                case.or_else(|| it.flag.case_ref.clone())
+                    .unwrap_or_default(),
+            );
         }
         cases.sort();
         cases.dedup();

@@ -59,7 +59,11 @@ pub(crate) struct PendingSignature {
 impl PendingSignature {
     /// Whether the batch still extends the feed that ends in `head`.
     fn follows(&self, head: Option<&FeedHead>) -> bool {
-        let first = self.batch.sealed.first().map_or(self.record.header(), |it| it.header());
+        let first = self
+            .batch
+            .sealed
+            .first()
+            .map_or(self.record.header(), |it| it.header());
         first.previous == head.and_then(|head| head.id)
     }
 }
@@ -76,7 +80,11 @@ impl Publisher {
             return Ok(());
         }
         if let Some(pending) = &self.pending {
-            refuse_callers(&pack.callers, &PublishRefused::SignerFailed(pending.why.clone()), work);
+            refuse_callers(
+                &pack.callers,
+                &PublishRefused::SignerFailed(pending.why.clone()),
+                work,
+            );
             return Ok(());
         }
         let batch = SigningBatch {
@@ -104,7 +112,13 @@ impl Publisher {
         let Some(pending) = self.pending.take().filter(|pending| pending.follows(head)) else {
             return Ok(());
         };
-        let PendingSignature { record, batch, attestations, context, .. } = pending;
+        let PendingSignature {
+            record,
+            batch,
+            attestations,
+            context,
+            ..
+        } = pending;
         // The batch is audited on its own, because it is no part of the write that resumes it.
         let current = std::mem::replace(&mut self.attestations, attestations);
         let context = std::mem::replace(&mut work.draft.audit_context, context);
@@ -125,8 +139,10 @@ impl Publisher {
     ) -> Result<(), LedgerError> {
         let mut may_be_signed = pending.is_some();
         loop {
-            let next =
-                pending.take().map(Ok).or_else(|| next_unsigned(&mut batch, feeds, work.now));
+            let next = pending
+                .take()
+                .map(Ok)
+                .or_else(|| next_unsigned(&mut batch, feeds, work.now));
             let record = match next {
                 None => {
                     accept_signed(batch, feeds, work)?;
@@ -149,7 +165,10 @@ impl Publisher {
                 Ok(record) => {
                     // The signer has recorded this one: the next must follow it.
                     may_be_signed = true;
-                    batch.head = batch.head.next(&record).expect("it was made for this very head");
+                    batch.head = batch
+                        .head
+                        .next(&record)
+                        .expect("it was made for this very head");
                     batch.sealed.push(record);
                 }
                 Err(NotSigned { record, why }) => {
@@ -162,8 +181,13 @@ impl Publisher {
                     if may_be_signed && !matches!(why, SigningFailed::Refused(_)) {
                         let attestations = self.take_attestations_of(&batch.callers);
                         let (record, context) = (*record, work.draft.audit_context.clone());
-                        self.pending =
-                            Some(PendingSignature { record, why, batch, attestations, context });
+                        self.pending = Some(PendingSignature {
+                            record,
+                            why,
+                            batch,
+                            attestations,
+                            context,
+                        });
                     } else if let Some(request) = self.signer.pending_request() {
                         // The batch is abandoned: clear the signer's file, so that it is not
                         // resumed after a restart. If the disk refuses this write, the next commit
@@ -187,7 +211,10 @@ impl Publisher {
         if let Some(request) = self.signer.pending_request()
             && let Err(why) = request.save(&batch.write(&record, &self.attestations, context))
         {
-            return Err(NotSigned { record: Box::new(record), why });
+            return Err(NotSigned {
+                record: Box::new(record),
+                why,
+            });
         }
         record.sign(&*self.signer)
     }
@@ -201,7 +228,9 @@ fn next_unsigned(
 ) -> Option<Result<UnsignedRecord, SealError>> {
     let body = batch.rest.pop_front()?;
     let head = &batch.head;
-    let after_last = head.time.and_then(|last| Time::from_micros(last.micros() + 1));
+    let after_last = head
+        .time
+        .and_then(|last| Time::from_micros(last.micros() + 1));
     let context = SealContext {
         consortium: feeds.charters.consortium(),
         feed: feeds.own,
@@ -231,12 +260,18 @@ fn accept_signed(
             .collect();
         keep_cases(record, &ids, &batch.cases, work)?;
         let sequence = record.header().sequence;
-        work.signed = Some(SignedHead { sequence, id: record.id() });
+        work.signed = Some(SignedHead {
+            sequence,
+            id: record.id(),
+        });
         let limits = feeds.charters.limits_at(record.header().time);
         for (index, id) in (0..).zip(ids) {
             let is_activity = Statement::is_activity_bytes(content(record, index));
-            let a_day =
-                if is_activity { limits.activities_a_day() } else { limits.statements_a_day };
+            let a_day = if is_activity {
+                limits.activities_a_day()
+            } else {
+                limits.statements_a_day
+            };
             let outcome = if day_before + u64::from(index) >= a_day {
                 StatementOutcome::OverDailyLimit
             } else if held && Statement::is_flag_bytes(content(record, index)) {
@@ -246,19 +281,31 @@ fn accept_signed(
             };
             places.push(((id, outcome), record.header()));
         }
-        work.effects.push(Effect::Push(Arc::new(record.signed().encode())));
+        work.effects
+            .push(Effect::Push(Arc::new(record.signed().encode())));
     }
     let mut places = places.into_iter();
     for caller in batch.callers {
         let own: Vec<_> = places.by_ref().take(caller.statements).collect();
-        let Some((_, last)) = own.last() else { continue };
+        let Some((_, last)) = own.last() else {
+            continue;
+        };
         let (time, sequence) = (last.time, last.sequence);
         let written = own.into_iter().map(|(written, _)| written).collect();
         let (statements, outcomes) = merged(written, &caller.skipped);
         let unknown = IdempotencyKey::unknown(caller.request.as_ref());
         let repeated = Repeated::No;
-        let published = Published { statements, outcomes, unknown, time, sequence, repeated };
-        let request = caller.request.filter(|_| !mutated(Mutant::RequestForgotten));
+        let published = Published {
+            statements,
+            outcomes,
+            unknown,
+            time,
+            sequence,
+            repeated,
+        };
+        let request = caller
+            .request
+            .filter(|_| !mutated(Mutant::RequestForgotten));
         remember(request, &published, &mut work.draft);
         work.published.insert(caller.number, Ok(published));
     }
@@ -267,7 +314,12 @@ fn accept_signed(
 
 /// The bytes of a statement that this node has just signed.
 fn content(record: &VerifiedRecord, index: u32) -> &[u8] {
-    record.signed().body.get(index as usize).and_then(Entry::statement).unwrap_or_default()
+    record
+        .signed()
+        .body
+        .get(index as usize)
+        .and_then(Entry::statement)
+        .unwrap_or_default()
 }
 
 /// Answers callers that nothing was written. For callers of a resumed batch this has no effect:

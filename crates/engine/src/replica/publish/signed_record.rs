@@ -36,7 +36,11 @@ enum Place {
 
 impl Awaited {
     pub(super) const fn new(head: SignedHead, shown_by: Option<MemberId>) -> Self {
-        Self { head, shown_by, place: Place::Missing }
+        Self {
+            head,
+            shown_by,
+            place: Place::Missing,
+        }
     }
 
     /// Looks for the record in the ledger, and ends the wait if that explains it.
@@ -58,7 +62,11 @@ impl Awaited {
 
     /// The same for callers, where the ledger ends at this sequence number.
     pub(crate) const fn missing(self, ledger_ends: u64) -> MissingHead {
-        MissingHead { head: self.head, shown_by: self.shown_by, ledger_ends }
+        MissingHead {
+            head: self.head,
+            shown_by: self.shown_by,
+            ledger_ends,
+        }
     }
 
     /// Why not to sign on top of record `own`.
@@ -73,18 +81,33 @@ impl Awaited {
 fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Place, LedgerError> {
     let SignedHead { sequence, id } = head;
     let own = feeds.heads.sequence(feeds.own);
-    let forked = feeds.forks.lowest_fork(feeds.own).is_some_and(|fork| fork <= sequence);
+    let forked = feeds
+        .forks
+        .lowest_fork(feeds.own)
+        .is_some_and(|fork| fork <= sequence);
     if sequence <= own {
         let explained = forked || on_line(ledger, feeds.own, sequence, id)?;
-        return Ok(if explained { Place::Explained } else { Place::Replaced });
+        return Ok(if explained {
+            Place::Explained
+        } else {
+            Place::Replaced
+        });
     }
     // This node may have left the branch on which it signed the record.
     let left_branch = forked
-        && match feeds.forks.links.lineage(ledger, feeds.own, (sequence, id))? {
+        && match feeds
+            .forks
+            .links
+            .lineage(ledger, feeds.own, (sequence, id))?
+        {
             Lineage::Known(steps) => steps.last().is_some_and(|(start, _)| *start <= own),
             Lineage::Missing(_) => false,
         };
-    Ok(if left_branch { Place::Explained } else { Place::Missing })
+    Ok(if left_branch {
+        Place::Explained
+    } else {
+        Place::Missing
+    })
 }
 
 /// The member that has shown this record, as stored in the ledger.
@@ -96,7 +119,9 @@ pub(super) fn shown_by(
     let same = |shown: &ShownHeadRow| {
         shown.sequence == head.sequence && RecordId::from_slice(&shown.id) == Some(head.id)
     };
-    Ok(shown.filter(same).and_then(|shown| shown.member.parse().ok()))
+    Ok(shown
+        .filter(same)
+        .and_then(|shown| shown.member.parse().ok()))
 }
 
 impl Publisher {
@@ -110,7 +135,10 @@ impl Publisher {
         work.signed = replaced.or(work.signed);
         self.gate.try_confirm_head(feeds, work.now);
         let awaited = self.gate.awaited().filter(|awaited| !awaited.is_replaced());
-        feeds.set_awaited(awaited.map(|awaited| (awaited.head.sequence, awaited.head.id)), work)
+        feeds.set_awaited(
+            awaited.map(|awaited| (awaited.head.sequence, awaited.head.id)),
+            work,
+        )
     }
 
     /// A member has shown headers of this node's own feed, or records with them. While the ledger
@@ -124,7 +152,10 @@ impl Publisher {
     ) -> Result<(), LedgerError> {
         let own = feeds.own;
         for header in headers.iter().filter(|header| header.header().feed == own) {
-            let head = SignedHead { sequence: header.header().sequence, id: header.id() };
+            let head = SignedHead {
+                sequence: header.header().sequence,
+                id: header.id(),
+            };
             match place_of(head, feeds, &work.draft)? {
                 Place::Explained => {}
                 Place::Replaced => feeds.compare_header(header, work)?,
@@ -132,7 +163,11 @@ impl Publisher {
                     if self.gate.await_shown(head, from) {
                         let SignedHead { sequence, id } = head;
                         let (id, member) = (id.0.to_vec(), from.to_string());
-                        let row = ShownHeadRow { sequence, id, member };
+                        let row = ShownHeadRow {
+                            sequence,
+                            id,
+                            member,
+                        };
                         work.draft.put(MetaKey::ShownHead.bytes().to_vec(), &row);
                         work.signed = Some(head);
                     }

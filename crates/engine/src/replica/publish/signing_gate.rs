@@ -104,10 +104,14 @@ impl SigningGate {
         let (last_signed, forced) = match start {
             SigningPrecondition::Unconfirmed { head } => (Some(head), None),
             SigningPrecondition::Careful { last_signed }
-            | SigningPrecondition::Resumed { last_signed } => {
-                (last_signed.filter(|_| !mutated(Mutant::LastSignedForgotten)), None)
-            }
-            SigningPrecondition::Forced { reason, last_signed } => (last_signed, Some(reason)),
+            | SigningPrecondition::Resumed { last_signed } => (
+                last_signed.filter(|_| !mutated(Mutant::LastSignedForgotten)),
+                None,
+            ),
+            SigningPrecondition::Forced {
+                reason,
+                last_signed,
+            } => (last_signed, Some(reason)),
         };
         let mut awaited = match last_signed {
             Some(head) => Some(Awaited::new(head, shown_by(head, ledger)?)),
@@ -130,7 +134,12 @@ impl SigningGate {
             return Ok(gate);
         }
         let given_up = awaited.map(|awaited| awaited.missing(feeds.heads.sequence(feeds.own)));
-        Ok(Self { last_signed: None, given_up, needs_quorum: false, ..gate })
+        Ok(Self {
+            last_signed: None,
+            given_up,
+            needs_quorum: false,
+            ..gate
+        })
     }
 
     /// Counts time by the monotonic clock, so that setting the clock cannot shorten a wait.
@@ -169,21 +178,31 @@ impl SigningGate {
         feeds: &Feeds,
         ledger: &dyn Ledger,
     ) -> Result<Option<SignedHead>, LedgerError> {
-        let was_replaced = self.last_signed.is_some_and(|awaited| awaited.is_replaced());
+        let was_replaced = self
+            .last_signed
+            .is_some_and(|awaited| awaited.is_replaced());
         Awaited::check(&mut self.last_signed, feeds, ledger)?;
         Awaited::check(&mut self.shown, feeds, ledger)?;
         // A record that was shown later may have taken its place outside the ledger.
-        let replaced = self.last_signed.filter(|awaited| awaited.is_replaced() && !was_replaced);
+        let replaced = self
+            .last_signed
+            .filter(|awaited| awaited.is_replaced() && !was_replaced);
         Ok(replaced.map(|awaited| awaited.head))
     }
 
     /// A member has shown that this node's key has signed a record that the ledger lacks. Returns
     /// whether that is news.
     pub(crate) fn await_shown(&mut self, head: SignedHead, by: MemberId) -> bool {
-        if self.given_up.is_some_and(|given_up| head.sequence <= given_up.head.sequence) {
+        if self
+            .given_up
+            .is_some_and(|given_up| head.sequence <= given_up.head.sequence)
+        {
             return false;
         }
-        for awaited in [&mut self.last_signed, &mut self.shown].into_iter().flatten() {
+        for awaited in [&mut self.last_signed, &mut self.shown]
+            .into_iter()
+            .flatten()
+        {
             if awaited.head == head && awaited.shown_by.is_none() {
                 awaited.shown_by = Some(by);
                 return true;
@@ -203,7 +222,9 @@ impl SigningGate {
     /// The journal event for a forced start, returned once.
     pub(crate) fn take_forced_start(&mut self) -> Option<JournalEvent> {
         let given_up = self.given_up;
-        self.forced.take().map(|reason| JournalEvent::SigningForced { reason, given_up })
+        self.forced
+            .take()
+            .map(|reason| JournalEvent::SigningForced { reason, given_up })
     }
 
     /// The record that the operator has given up.
@@ -235,7 +256,10 @@ impl SigningGate {
         if self.is_unconfirmed
             && self.awaited().is_none()
             && (self.tally.silent_members.is_empty() || has_timed_out)
-            && feeds.gossip.claimed_own_head(feeds.heads.sequence(self.feed), now).is_none()
+            && feeds
+                .gossip
+                .claimed_own_head(feeds.heads.sequence(self.feed), now)
+                .is_none()
         {
             self.is_unconfirmed = false;
         }
@@ -270,7 +294,9 @@ impl SigningGate {
         if self.awaits_all_members(feeds) {
             silent.collect()
         } else if self.awaits_quorum() {
-            silent.filter(|member| charter.group_of(*member) != own_group).collect()
+            silent
+                .filter(|member| charter.group_of(*member) != own_group)
+                .collect()
         } else {
             Vec::new()
         }
@@ -278,20 +304,38 @@ impl SigningGate {
 
     /// Who has not answered, while the replica waits for answers.
     pub(super) fn missing_answers(&self, feeds: &Feeds) -> Option<NotSigning> {
-        let AnswerCount { answered, needed, short_of_half, .. } = self.tally;
-        let wait = if self.has_lost_head(feeds) { ALL_MEMBERS_WAIT } else { QUORUM_WAIT };
+        let AnswerCount {
+            answered,
+            needed,
+            short_of_half,
+            ..
+        } = self.tally;
+        let wait = if self.has_lost_head(feeds) {
+            ALL_MEMBERS_WAIT
+        } else {
+            QUORUM_WAIT
+        };
         let left_micros = u64::try_from(wait.micros() - self.waited_micros).unwrap_or(0);
         let wait_seconds = left_micros.div_ceil(1_000_000);
-        let fallback = short_of_half.map(|more_groups| RemainingWait { more_groups, wait_seconds });
+        let fallback = short_of_half.map(|more_groups| RemainingWait {
+            more_groups,
+            wait_seconds,
+        });
         if self.awaits_quorum() {
             let groups = self.tally.silent_groups.clone();
             // It is worth mentioning only if it needs fewer answers than the quorum does.
             let fallback = fallback.filter(|it| answered + it.more_groups < needed);
-            return Some(NotSigning::AwaitingPeers { answered, needed, groups, fallback });
+            return Some(NotSigning::AwaitingPeers {
+                answered,
+                needed,
+                groups,
+                fallback,
+            });
         }
-        self.awaits_all_members(feeds).then(|| NotSigning::AwaitingAllMembers {
-            members: self.tally.silent_members.clone(),
-            fallback,
-        })
+        self.awaits_all_members(feeds)
+            .then(|| NotSigning::AwaitingAllMembers {
+                members: self.tally.silent_members.clone(),
+                fallback,
+            })
     }
 }

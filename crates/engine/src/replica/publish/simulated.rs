@@ -30,7 +30,12 @@ impl Publisher {
         work: &mut Work<'_>,
     ) -> Result<Vec<PublishRequest>, LedgerError> {
         let mut to_publish = Vec::with_capacity(requests.len());
-        for PublishRequest { number, mut drafts, request } in requests {
+        for PublishRequest {
+            number,
+            mut drafts,
+            request,
+        } in requests
+        {
             if let Some(flag) = withdrawn_flag(&drafts, work)? {
                 let result = withdraw_simulated(flag, &drafts[0], request, work)?;
                 work.published.insert(number, result);
@@ -50,7 +55,11 @@ impl Publisher {
                     let result = Err(PublishRefused::SimulatedApart { index });
                     work.published.insert(number, result);
                 }
-                _ => to_publish.push(PublishRequest { number, drafts, request }),
+                _ => to_publish.push(PublishRequest {
+                    number,
+                    drafts,
+                    request,
+                }),
             }
         }
         Ok(to_publish)
@@ -70,13 +79,19 @@ impl Publisher {
         };
         let mut ids = Vec::with_capacity(drafts.len());
         for (draft, (salt, bytes)) in drafts.iter().zip(salted) {
-            let Statement::Flag(flag) = &draft.statement else { continue };
+            let Statement::Flag(flag) = &draft.statement else {
+                continue;
+            };
             let id = simulated_id(&salt, &bytes);
             let key = flag.subject.0.to_vec();
             let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
             let kept = &mut local.simulated_flags;
-            let last = kept.last().map(|last| StatementRow::from_bytes(Column::Local, last));
-            let index = last.transpose()?.map_or(0, |last| last.position.index.wrapping_add(1));
+            let last = kept
+                .last()
+                .map(|last| StatementRow::from_bytes(Column::Local, last));
+            let index = last
+                .transpose()?
+                .map_or(0, |last| last.position.index.wrapping_add(1));
             let position = Position {
                 time: work.now,
                 member: feeds.own.member,
@@ -90,10 +105,15 @@ impl Publisher {
                 kept.remove(0);
             }
             work.draft.put(key, &local);
-            work.draft.put_subject(Column::Simulated, id.0.to_vec(), flag.subject);
+            work.draft
+                .put_subject(Column::Simulated, id.0.to_vec(), flag.subject);
             work.touched.insert(flag.subject);
             let subject = flag.subject;
-            work.events.push(JournalEvent::Local(LocalEvent::SimulatedFlag { id, subject }));
+            work.events
+                .push(JournalEvent::Local(LocalEvent::SimulatedFlag {
+                    id,
+                    subject,
+                }));
             ids.push(id);
         }
         Ok(Ok(local_answer(ids, request, work)))
@@ -135,7 +155,9 @@ fn drop_simulated(
     matches: impl Fn(&PositionedStatement) -> bool,
 ) -> Result<(), LedgerError> {
     let key = subject.0.to_vec();
-    let Some(mut local) = work.draft.row::<LocalRow>(&key)? else { return Ok(()) };
+    let Some(mut local) = work.draft.row::<LocalRow>(&key)? else {
+        return Ok(());
+    };
     for row in std::mem::take(&mut local.simulated_flags) {
         if !matches(&StatementRow::from_bytes(Column::Local, &row)?.placed()?) {
             local.simulated_flags.push(row);
@@ -169,10 +191,18 @@ fn withdrawn_flag(
     drafts: &[SaltedDraft],
     work: &Work<'_>,
 ) -> Result<Option<(StatementId, SubjectTag)>, LedgerError> {
-    let [SaltedDraft { statement: Statement::Withdraw(withdraw), .. }] = drafts else {
+    let [
+        SaltedDraft {
+            statement: Statement::Withdraw(withdraw),
+            ..
+        },
+    ] = drafts
+    else {
         return Ok(None);
     };
-    let subject = work.draft.get(Column::Simulated, withdraw.statement.as_bytes())?;
+    let subject = work
+        .draft
+        .get(Column::Simulated, withdraw.statement.as_bytes())?;
     let subject = subject.and_then(|subject| SubjectTag::from_slice(&subject));
     Ok(subject.map(|subject| (withdraw.statement, subject)))
 }

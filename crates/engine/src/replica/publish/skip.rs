@@ -54,9 +54,13 @@ impl WrittenPart {
         let is_flag = |index: usize| matches!(drafts[index].statement, Statement::Flag(_));
         if drafts.iter().any(|draft| draft.terms.within_quota) {
             let is_written = |index: &usize| skipped.iter().all(|it| it.index != *index);
-            let flags = (0..drafts.len()).filter(|index| is_flag(*index)).filter(is_written);
+            let flags = (0..drafts.len())
+                .filter(|index| is_flag(*index))
+                .filter(is_written);
             let mut fitting: Vec<usize> = flags.collect();
-            let fits = usize::try_from(room.left).unwrap_or(usize::MAX).min(fitting.len());
+            let fits = usize::try_from(room.left)
+                .unwrap_or(usize::MAX)
+                .min(fitting.len());
             let over = fitting.split_off(fits);
             let pending = room.pending + fits as u64;
             let room_for = |flags: u64| feeds.room_at(work.now, (pending, flags));
@@ -68,12 +72,18 @@ impl WrittenPart {
             skipped.extend((1..).zip(over).map(|(flags, index)| SkippedStatement {
                 index,
                 about: AnswerTarget::Nothing,
-                outcome: StatementOutcome::OverQuota { room_at: room_for(flags) },
+                outcome: StatementOutcome::OverQuota {
+                    room_at: room_for(flags),
+                },
             }));
             skipped.sort_by_key(|it| it.index);
         }
         let mut places = skipped.iter().map(|it| it.index).peekable();
-        let mut part = Self { statements: Vec::new(), flags: 0, skipped: Vec::new() };
+        let mut part = Self {
+            statements: Vec::new(),
+            flags: 0,
+            skipped: Vec::new(),
+        };
         for (index, statement) in statements.into_iter().enumerate() {
             if places.next_if_eq(&index).is_none() {
                 part.flags += u64::from(is_flag(index));
@@ -92,12 +102,19 @@ impl WrittenPart {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         for (index, draft) in drafts.iter().enumerate() {
-            let is_written = self.skipped.binary_search_by_key(&index, |it| it.index).is_err();
-            let Some(mut seed) = draft.seed.clone().filter(|_| is_written) else { continue };
+            let is_written = self
+                .skipped
+                .binary_search_by_key(&index, |it| it.index)
+                .is_err();
+            let Some(mut seed) = draft.seed.clone().filter(|_| is_written) else {
+                continue;
+            };
             let fan_out = FanOut::of(draft, reader(feeds, work))?;
             fan_out.store(work)?;
             for statement in fan_out.statements {
-                let bytes = statement.encode().expect("it has no text but the checked draft's");
+                let bytes = statement
+                    .encode()
+                    .expect("it has no text but the checked draft's");
                 self.statements.push((seed.bytes(), bytes));
             }
         }
@@ -115,7 +132,10 @@ pub(crate) fn answer(
     let (mut time, mut sequence) = (work.now, 0);
     for (id, outcome) in statements.iter().zip(&outcomes) {
         let id = match outcome {
-            StatementOutcome::NoEffect { stands: Some(stands), .. } => stands,
+            StatementOutcome::NoEffect {
+                stands: Some(stands),
+                ..
+            } => stands,
             _ => id,
         };
         if let Some(target) = target(&work.draft, *id)?
@@ -126,7 +146,14 @@ pub(crate) fn answer(
     }
     let unknown = IdempotencyKey::unknown(request.as_ref());
     let repeated = Repeated::No;
-    let published = Published { statements, outcomes, unknown, time, sequence, repeated };
+    let published = Published {
+        statements,
+        outcomes,
+        unknown,
+        time,
+        sequence,
+        repeated,
+    };
     remember(request, &published, &mut work.draft);
     Ok(published)
 }
@@ -144,11 +171,15 @@ pub(crate) fn merged(
     let mut outcomes = Vec::with_capacity(count);
     for index in 0..count {
         let (id, outcome) = match places.next_if(|it| it.index == index) {
-            Some(SkippedStatement { about: AnswerTarget::Statement(id), outcome, .. }) => {
-                (*id, *outcome)
-            }
+            Some(SkippedStatement {
+                about: AnswerTarget::Statement(id),
+                outcome,
+                ..
+            }) => (*id, *outcome),
             Some(SkippedStatement { outcome, .. }) => (NOTHING, *outcome),
-            None => written.next().unwrap_or((NOTHING, StatementOutcome::InEffect)),
+            None => written
+                .next()
+                .unwrap_or((NOTHING, StatementOutcome::InEffect)),
         };
         statements.push(id);
         outcomes.push(outcome);

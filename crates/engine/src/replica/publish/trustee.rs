@@ -13,9 +13,16 @@ use crate::replica::step::interface::{PublishRefused, SaltedDraft, Seed};
 impl EvidenceReader<'_> {
     /// Whether a trustee signs for this member. The charter then allows it no ordinary feed.
     pub(crate) fn is_trustee(self) -> bool {
-        self.charters.newest().members.get(&self.member).is_some_and(|member| {
-            member.feeds.values().any(|feed| feed.trustee.is_some() && feed.last.is_none())
-        })
+        self.charters
+            .newest()
+            .members
+            .get(&self.member)
+            .is_some_and(|member| {
+                member
+                    .feeds
+                    .values()
+                    .any(|feed| feed.trustee.is_some() && feed.last.is_none())
+            })
     }
 }
 
@@ -23,9 +30,13 @@ impl Feeds {
     /// The refusal for a trustee that lacks some of its member's records, which may flag a repaid loan.
     pub(crate) fn trustee_refusal(&self) -> Option<PublishRefused> {
         self.charters.feed(self.own)?.trustee?;
-        let (feed, last) = self.charters.newest().retired_feeds().find(|(feed, last)| {
-            feed.member == self.own.member && self.heads.sequence(*feed) < *last
-        })?;
+        let (feed, last) = self
+            .charters
+            .newest()
+            .retired_feeds()
+            .find(|(feed, last)| {
+                feed.member == self.own.member && self.heads.sequence(*feed) < *last
+            })?;
         Some(PublishRefused::NotSigning(format!(
             "a trustee takes loan reports once it has received {feed} up to record {last}"
         )))
@@ -40,8 +51,12 @@ impl History<'_> {
             let mut cures = statements.iter().filter_map(as_repayment);
             cures.any(|cure| cure.subject == flag.on.tag && flag.is_covered_by(cure))
         });
-        let repaid = repaid.iter().map(|flag| withdrawal(flag.placed.id, WithdrawCause::Repaid));
-        let others = statements.iter().filter(|it| matches!(it, Statement::Withdraw(_)));
+        let repaid = repaid
+            .iter()
+            .map(|flag| withdrawal(flag.placed.id, WithdrawCause::Repaid));
+        let others = statements
+            .iter()
+            .filter(|it| matches!(it, Statement::Withdraw(_)));
         repaid.chain(others.cloned()).collect()
     }
 }
@@ -56,17 +71,24 @@ pub(super) fn replace_repayments(
         return Ok(());
     }
     let mut further = Vec::new();
-    for draft in drafts.iter_mut().filter(|it| as_repayment(&it.statement).is_some()) {
+    for draft in drafts
+        .iter_mut()
+        .filter(|it| as_repayment(&it.statement).is_some())
+    {
         let cures = with_copies(from_ref(&*draft), reader)?;
         let history = reader.history(cures.iter().filter_map(Statement::subject))?;
         let mut withdrawals = history.trustee_withdrawals(&cures).into_iter();
-        let Some(first) = withdrawals.next() else { continue };
+        let Some(first) = withdrawals.next() else {
+            continue;
+        };
         draft.statement = first;
         // The copies are made here, and a draft without a seed gets no more.
         let mut seed = draft.seed.take();
         for statement in withdrawals {
-            further
-                .push(SaltedDraft::new(seed.as_mut().map_or(draft.salt, Seed::bytes), statement));
+            further.push(SaltedDraft::new(
+                seed.as_mut().map_or(draft.salt, Seed::bytes),
+                statement,
+            ));
         }
     }
     drafts.append(&mut further);

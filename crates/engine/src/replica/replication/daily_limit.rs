@@ -45,14 +45,17 @@ impl FlagsToday {
         ledger: &dyn Ledger,
     ) -> Result<Result<(), PublishRefused>, LedgerError> {
         // A recall must not fail because the flags that it recalls have used up the limit.
-        let is_restore =
-            drafts.first().is_some_and(|it| matches!(it.statement, Statement::Recall(_)));
+        let is_restore = drafts
+            .first()
+            .is_some_and(|it| matches!(it.statement, Statement::Recall(_)));
         if self.is_unlimited || is_restore {
             return Ok(Ok(()));
         }
         let mut requested = PendingFlags::new();
         for (index, draft) in drafts.iter().enumerate() {
-            let Statement::Flag(flag) = &draft.statement else { continue };
+            let Statement::Flag(flag) = &draft.statement else {
+                continue;
+            };
             let subject = flag.subject;
             let more = requested.entry(subject).or_default();
             let before = self.count(subject, (feed, now), ledger)? + *more;

@@ -28,8 +28,10 @@ impl Loss {
             let due_at = work.now.plus(DISPUTE_TIMEOUT).micros();
             for row in PendingChangeRow::pending(&work.draft, work.now)? {
                 if row.is_dispute && row.granted.is_none() {
-                    work.draft
-                        .put(PendingChangeRow::key(row.id), &PendingChangeRow { due_at, ..row });
+                    work.draft.put(
+                        PendingChangeRow::key(row.id),
+                        &PendingChangeRow { due_at, ..row },
+                    );
                 }
             }
         }
@@ -38,7 +40,9 @@ impl Loss {
 
     /// Journals the loss, unless the journal has it already.
     pub(crate) fn journal(&mut self, work: &mut Work<'_>) {
-        let Some(loss) = self.0.as_mut().filter(|loss| !loss.journaled) else { return };
+        let Some(loss) = self.0.as_mut().filter(|loss| !loss.journaled) else {
+            return;
+        };
         work.events.push(JournalEvent::CommitsLost {
             entries: loss.entries,
             records: loss.records,
@@ -51,7 +55,10 @@ impl Loss {
     /// Peers have returned this node's first records, so an earlier store was lost without a trace.
     pub(crate) fn note_reinstallation(&mut self, work: &mut Work<'_>) {
         let found_at = work.now.micros();
-        let loss = self.0.get_or_insert(LossRow { found_at, ..LossRow::default() });
+        let loss = self.0.get_or_insert(LossRow {
+            found_at,
+            ..LossRow::default()
+        });
         if !loss.degrades {
             (loss.degrades, loss.is_store_intact, loss.journaled) = (true, false, false);
         }
@@ -66,13 +73,22 @@ impl Loss {
         heads: &Heads,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        for (feed, last) in next.retired_since(previous).filter(|(feed, _)| feed.member == member) {
+        for (feed, last) in next
+            .retired_since(previous)
+            .filter(|(feed, _)| feed.member == member)
+        {
             let records = voided_records(&work.draft, feed, last)?;
-            let Some(first) = records.first() else { continue };
+            let Some(first) = records.first() else {
+                continue;
+            };
             let since = Some(first.time.micros());
             let until = heads.get(feed).and_then(|head| head.time).map(Time::micros);
-            let intact =
-                LossRow { since, committed_at: until, is_store_intact: true, ..LossRow::default() };
+            let intact = LossRow {
+                since,
+                committed_at: until,
+                is_store_intact: true,
+                ..LossRow::default()
+            };
             let loss = self.0.get_or_insert(intact);
             // An earlier loss's unknown start or end stays unknown.
             loss.since = loss.since.min(since);
@@ -90,7 +106,8 @@ impl Loss {
         if self.0.take().is_some() {
             work.events.push(JournalEvent::LossAcknowledged { reason });
             work.counters.loss_acknowledged_at = Some(work.now.micros());
-            work.draft.remove(Column::Meta, MetaKey::Loss.bytes().to_vec());
+            work.draft
+                .remove(Column::Meta, MetaKey::Loss.bytes().to_vec());
         }
     }
 }

@@ -20,7 +20,10 @@ use crate::replica::replication::erasure::update_erased;
 use crate::replica::step::work::Work;
 
 /// The most that one step reads and finds for recalls, but for the last record.
-const A_STEP: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
+const A_STEP: SearchLimits = SearchLimits {
+    statements: 4_096,
+    subjects: 256,
+};
 
 /// Begins to carry out the recall at this position, or begins anew: it has become void or valid again.
 pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), LedgerError> {
@@ -28,9 +31,15 @@ pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), Ledg
     work.draft.put(key, &RecallTaskRow::default());
     work.revisits = true;
     if work.member == Some(at.member)
-        && !work.draft.range(Column::Meta, DELAYS, &end_of_prefix(DELAYS), 1)?.is_empty()
+        && !work
+            .draft
+            .range(Column::Meta, DELAYS, &end_of_prefix(DELAYS), 1)?
+            .is_empty()
     {
-        work.draft.put_key(Column::Meta, [LATE_RECALLS, recall_key(at).as_slice()].concat());
+        work.draft.put_key(
+            Column::Meta,
+            [LATE_RECALLS, recall_key(at).as_slice()].concat(),
+        );
     }
     // An older program would drop the task.
     work.draft.add_feature(Feature::UnfinishedRecall)
@@ -43,7 +52,10 @@ pub(crate) fn continue_recalls(
 ) -> Result<bool, LedgerError> {
     let mut limits = A_STEP;
     loop {
-        let first = work.draft.range_from(Column::Revisits, RECALL_TASKS, 1)?.pop();
+        let first = work
+            .draft
+            .range_from(Column::Revisits, RECALL_TASKS, 1)?
+            .pop();
         let Some((key, value)) = first else {
             work.draft.remove_feature(Feature::UnfinishedRecall)?;
             return Ok(false);
@@ -61,7 +73,9 @@ pub(crate) fn continue_recalls(
 
 /// Whether a ledger has recalls that are not carried out completely.
 pub(crate) fn has_unfinished_recalls(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
-    Ok(!ledger.range_from(Column::Revisits, RECALL_TASKS, 1)?.is_empty())
+    Ok(!ledger
+        .range_from(Column::Revisits, RECALL_TASKS, 1)?
+        .is_empty())
 }
 
 /// Carries out the recall of one task as far as `limits` allow, and returns where to resume.
@@ -77,12 +91,17 @@ pub(crate) fn run_recall(
         return Ok(None);
     };
     let row = StatementRow::from_bytes(Column::Recalls, &bytes)?;
-    let Statement::Recall(recall) = row.placed()?.statement else { return Ok(None) };
+    let Statement::Recall(recall) = row.placed()?.statement else {
+        return Ok(None);
+    };
     let found = recalled_subjects((&recall, row.position), from, limits, charters, &work.draft)?;
     for subject in found.subjects {
         add_evidence(subject, &row, work)?;
         work.touched.insert(subject);
-        for flag in evidence_of(&work.draft, subject)?.unwrap_or_default().statements {
+        for flag in evidence_of(&work.draft, subject)?
+            .unwrap_or_default()
+            .statements
+        {
             let is_own = flag.position.member == row.position.member;
             if is_own && work.draft.row::<ErasureRow>(flag.id.as_bytes())?.is_some() {
                 // What was wrong may be erased at once.

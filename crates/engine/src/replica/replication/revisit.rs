@@ -84,7 +84,12 @@ pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<(), Le
 }
 
 fn mark_waiting(work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let some = work.draft.range(Column::Revisits, &[], RECALL_TASKS, work.limits.step_revisits)?;
+    let some = work.draft.range(
+        Column::Revisits,
+        &[],
+        RECALL_TASKS,
+        work.limits.step_revisits,
+    )?;
     let room = work.limits.step_revisits - some.len();
     for (key, _) in some {
         work.touched.extend(SubjectTag::from_slice(&key));
@@ -153,7 +158,10 @@ fn next_subjects_in(
             Some((subject, [_, ..])) => end_of_prefix(subject),
             _ => [last.as_slice(), &[0]].concat(),
         };
-        subjects.extend(rows.iter().filter_map(|(key, _)| SubjectTag::from_slice(key)));
+        subjects.extend(
+            rows.iter()
+                .filter_map(|(key, _)| SubjectTag::from_slice(key)),
+        );
     }
     Ok(subjects)
 }
@@ -177,7 +185,9 @@ pub(crate) fn revisit_feed(
     }
     let head = heads.sequence(feed);
     for sequence in first.max(1)..=last.min(head) {
-        let Some(row) = record_at(&work.draft, feed, sequence)? else { break };
+        let Some(row) = record_at(&work.draft, feed, sequence)? else {
+            break;
+        };
         let record = row.verified()?;
         let rules = charters.rules_at(record.header().time);
         for (index, _, decoded) in record.statements(rules) {
@@ -199,9 +209,9 @@ fn revisit_statement(
         Statement::Cure(cure) => vec![cure.subject],
         Statement::Receipt(receipt) => vec![receipt.subject],
         Statement::Activity(activity) => vec![activity.subject],
-        Statement::Withdraw(withdraw) => {
-            subject_of(&work.draft, withdraw.statement)?.into_iter().collect()
-        }
+        Statement::Withdraw(withdraw) => subject_of(&work.draft, withdraw.statement)?
+            .into_iter()
+            .collect(),
         Statement::Resolve(resolve) => subject_of(&work.draft, resolve.flag)?.into_iter().collect(),
         Statement::Dispute(dispute) => {
             // The daily limit of disputes may now leave room for later ones.

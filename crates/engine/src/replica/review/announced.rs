@@ -79,7 +79,13 @@ pub(super) struct ScheduleEvaluator {
 impl AnnouncedComparison {
     /// Compares the charters' policies with `proposed`.
     pub fn of_policies(charters: &Arc<Charters>, proposed: Schedule, at: Time) -> Self {
-        Self::new([(charters, charters.policies().clone()), (charters, proposed)], at)
+        Self::new(
+            [
+                (charters, charters.policies().clone()),
+                (charters, proposed),
+            ],
+            at,
+        )
     }
 
     pub(super) fn new(sides: [(&Arc<Charters>, Schedule); 2], at: Time) -> Self {
@@ -87,7 +93,13 @@ impl AnnouncedComparison {
             ScheduleEvaluator::new(charters.clone(), policies, Perspective::Consortium)
         });
         let borrowers = AnnouncedMoves::default();
-        Self { evaluators, at, next: Some(Vec::new()), subjects: 0, borrowers }
+        Self {
+            evaluators,
+            at,
+            next: Some(Vec::new()),
+            subjects: 0,
+            borrowers,
+        }
     }
 
     /// Evaluates the next tags, and returns those with a measure; `None` at the end. `changed` is the
@@ -100,28 +112,46 @@ impl AnnouncedComparison {
         ledger: &dyn Ledger,
         changed: Option<&dyn Ledger>,
     ) -> Result<Option<Vec<ComparedTag>>, LedgerError> {
-        let Some(from) = self.next.take() else { return Ok(None) };
+        let Some(from) = self.next.take() else {
+            return Ok(None);
+        };
         let mut rows = ledger.range_from(Column::Evidence, &from, ROWS_PER_PAGE + 1)?;
         if let Some(changed) = changed {
             rows.extend(changed.range_from(Column::Evidence, &from, ROWS_PER_PAGE + 1)?);
         }
         let (checks, next_checked) = self.last_checks(ledger, &from)?;
-        let keys = rows.into_iter().map(|(key, _)| key).chain(checks.keys().cloned());
+        let keys = rows
+            .into_iter()
+            .map(|(key, _)| key)
+            .chain(checks.keys().cloned());
         let mut keys: BTreeSet<Vec<u8>> = keys.collect();
-        self.next = keys.iter().nth(ROWS_PER_PAGE).cloned().into_iter().chain(next_checked).min();
+        self.next = keys
+            .iter()
+            .nth(ROWS_PER_PAGE)
+            .cloned()
+            .into_iter()
+            .chain(next_checked)
+            .min();
         keys.retain(|key| self.next.as_ref().is_none_or(|next| key < next));
         let ([without, with], mut page) = (&self.evaluators, Vec::new());
-        let backdated = [without, with]
-            .map(|side| side.policies.map(|_| Policy::clone(side.policies.at(self.at))));
+        let backdated = [without, with].map(|side| {
+            side.policies
+                .map(|_| Policy::clone(side.policies.at(self.at)))
+        });
         let replays = backdated[0].at(self.at) != backdated[1].at(self.at)
             && !Feature::Counter.is_used_by(ledger)?;
         // Longer keys are further rows of the same subject.
         for tag in keys.iter().filter_map(|key| SubjectTag::from_slice(key)) {
             self.subjects += 1;
             let old = without.evidence(ledger, tag)?;
-            let new = changed.map(|changed| with.evidence(changed, tag)).transpose()?;
+            let new = changed
+                .map(|changed| with.evidence(changed, tag))
+                .transpose()?;
             let new = new.as_ref().unwrap_or(&old);
-            let mut pair = [without.announced(&old, self.at), with.announced(new, self.at)];
+            let mut pair = [
+                without.announced(&old, self.at),
+                with.announced(new, self.at),
+            ];
             if replays && !old.activities.is_empty() {
                 for at in recent_checks(ledger, tag, self.at)? {
                     let before = without.activity_measure(&backdated[0], &old, at);
@@ -170,8 +200,10 @@ impl AnnouncedComparison {
         for (announced, side) in pair.iter_mut().zip(&self.evaluators) {
             let [mildest, most_severe] =
                 possible_measures(check, side.policies.at(self.at), self.at);
-            *announced =
-                announced.combined(AnnouncedMeasure { measure: mildest, entered: mildest });
+            *announced = announced.combined(AnnouncedMeasure {
+                measure: mildest,
+                entered: mildest,
+            });
             if announced.measure < most_severe {
                 return None;
             }
@@ -208,14 +240,25 @@ impl AnnouncedMeasure {
     /// The measure of someone who has both tags.
     #[must_use]
     pub fn combined(self, other: Self) -> Self {
-        Self { measure: self.measure.max(other.measure), entered: self.entered.max(other.entered) }
+        Self {
+            measure: self.measure.max(other.measure),
+            entered: self.entered.max(other.entered),
+        }
     }
 }
 
 impl ScheduleEvaluator {
     pub(super) fn new(charters: Arc<Charters>, policies: Schedule, view: Perspective) -> Self {
-        let without_hysteresis = policies.map(|it| Policy { exit_percent: 100, ..it.clone() });
-        Self { charters, policies, without_hysteresis, view }
+        let without_hysteresis = policies.map(|it| Policy {
+            exit_percent: 100,
+            ..it.clone()
+        });
+        Self {
+            charters,
+            policies,
+            without_hysteresis,
+            view,
+        }
     }
 
     pub(super) fn evidence(
@@ -233,7 +276,11 @@ impl ScheduleEvaluator {
 
     fn announced(&self, evidence: &Evidence, at: Time) -> AnnouncedMeasure {
         let measure = self.measure_under(&self.policies, evidence, at);
-        let entered = if measure == Measure::None { measure } else { self.entered(evidence, at) };
+        let entered = if measure == Measure::None {
+            measure
+        } else {
+            self.entered(evidence, at)
+        };
         AnnouncedMeasure { measure, entered }
     }
 
@@ -244,14 +291,29 @@ impl ScheduleEvaluator {
         evidence: &Evidence,
         at: Time,
     ) -> Option<Measure> {
-        let setting =
-            EvaluationContext { policies, members: self.charters.member_ids(), view: self.view };
+        let setting = EvaluationContext {
+            policies,
+            members: self.charters.member_ids(),
+            view: self.view,
+        };
         let accounts = activity_accounts(&setting, evidence, at);
-        accounts.iter().filter(|it| it.until.is_some()).map(|it| it.rule.measure).max()
+        accounts
+            .iter()
+            .filter(|it| it.until.is_some())
+            .map(|it| it.rule.measure)
+            .max()
     }
 
     fn measure_under(&self, policies: &Schedule, evidence: &Evidence, at: Time) -> Measure {
         let members = self.charters.member_ids();
-        timeline(&EvaluationContext { policies, members, view: self.view }, evidence).announced(at)
+        timeline(
+            &EvaluationContext {
+                policies,
+                members,
+                view: self.view,
+            },
+            evidence,
+        )
+        .announced(at)
     }
 }

@@ -10,8 +10,10 @@ use crate::policy::{ActivityRule, Policy};
 pub(super) fn possible_measures(check: &CheckRow, policy: &Policy, at: Time) -> [Measure; 2] {
     let [mut mildest, mut most_severe] = [Measure::None; 2];
     let id_type = IdType::from_number(check.id_type);
-    for rule in
-        policy.activities.iter().filter(|it| id_type.is_some_and(|of| it.covers(of, policy)))
+    for rule in policy
+        .activities
+        .iter()
+        .filter(|it| id_type.is_some_and(|of| it.covers(of, policy)))
     {
         match is_met(rule, check, at) {
             Some(true) => mildest = mildest.max(rule.measure),
@@ -26,14 +28,20 @@ pub(super) fn possible_measures(check: &CheckRow, policy: &Policy, at: Time) -> 
 /// `None` if the check's counts do not tell.
 fn is_met(rule: &ActivityRule, check: &CheckRow, at: Time) -> Option<bool> {
     let within = rule.within.micros();
-    let ranges =
-        || check.lender_ranges.iter().filter(|it| it.kind == u32::from(rule.kind.number()));
+    let ranges = || {
+        check
+            .lender_ranges
+            .iter()
+            .filter(|it| it.kind == u32::from(rule.kind.number()))
+    };
     let is_too_old = at.micros().saturating_sub(check.summary.at) >= within;
     let has_too_few = ranges().any(|it| it.within >= within && it.most < rule.lenders);
     if is_too_old || (has_too_few && !check.summary.is_partial) {
         return Some(false);
     }
-    ranges().any(|it| it.within <= within && it.least >= rule.lenders).then_some(true)
+    ranges()
+        .any(|it| it.within <= within && it.least >= rule.lenders)
+        .then_some(true)
 }
 
 #[cfg(test)]
@@ -65,13 +73,24 @@ mod tests {
             (14, 5, 0, None),
             (3, 4, 0, None),
         ] {
-            let rule =
-                ActivityRule { kind, within: days(within), lenders, measure: Measure::Review };
+            let rule = ActivityRule {
+                kind,
+                within: days(within),
+                lenders,
+                measure: Measure::Review,
+            };
             let at = Time::from_micros(days(age).micros()).expect("it is in range");
-            assert_eq!(is_met(&rule, &check, at), expected, "{rule:?} after {age} days");
+            assert_eq!(
+                is_met(&rule, &check, at),
+                expected,
+                "{rule:?} after {age} days"
+            );
             let mut partial = check.clone();
             partial.summary.is_partial = true;
-            assert_eq!(is_met(&rule, &partial, at), expected.filter(|met| *met || age >= within));
+            assert_eq!(
+                is_met(&rule, &partial, at),
+                expected.filter(|met| *met || age >= within)
+            );
         }
     }
 }

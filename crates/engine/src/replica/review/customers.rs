@@ -56,8 +56,15 @@ impl<'a> CustomerComparison<'a> {
         let (mut from, end) = (CUSTOMERS.to_vec(), end_of_prefix(CUSTOMERS));
         let mut references = Vec::new();
         loop {
-            let rows = forecasts[0].ledger.range(Column::Local, &from, &end, ROWS_PER_PAGE)?;
-            let Some((last, _)) = rows.last() else { return Ok(Self { forecasts, references }) };
+            let rows = forecasts[0]
+                .ledger
+                .range(Column::Local, &from, &end, ROWS_PER_PAGE)?;
+            let Some((last, _)) = rows.last() else {
+                return Ok(Self {
+                    forecasts,
+                    references,
+                });
+            };
             from = [last.as_slice(), &[0]].concat();
             let customers = rows.iter().map(|(_, value)| CustomerRow::decode(value));
             let customers = customers.collect::<Result<Vec<_>, _>>()?;
@@ -106,16 +113,25 @@ impl<'a> CustomerComparison<'a> {
 impl CustomerEffect {
     fn add(&mut self, account: &Account<'_>, without: &AccountMeasures, with: &AccountMeasures) {
         if without.applied != with.applied {
-            self.moves.add_holder((without.applied, with.applied), account);
+            self.moves
+                .add_holder((without.applied, with.applied), account);
         }
         for (moves, holds, [old, new]) in [
-            (&mut self.braked, with.released > with.applied, [without.released, with.released]),
+            (
+                &mut self.braked,
+                with.released > with.applied,
+                [without.released, with.released],
+            ),
             (
                 &mut self.unconfirmed,
                 with.proposed > with.released,
                 [without.proposed, with.proposed],
             ),
-            (&mut self.kept, with.entered < with.applied, [without.entered, with.entered]),
+            (
+                &mut self.kept,
+                with.entered < with.applied,
+                [without.entered, with.entered],
+            ),
         ] {
             if holds && (without.applied, old) != (with.applied, new) {
                 moves.add_holder((with.applied, new), account);
@@ -128,13 +144,25 @@ fn read_account<'r>(
     forecast: &ForecastReplica<'_>,
     reference: &'r str,
 ) -> Result<(Account<'r>, AccountMeasures), LedgerError> {
-    let ForecastReplica { ledger, evaluator, .. } = forecast;
+    let ForecastReplica {
+        ledger, evaluator, ..
+    } = forecast;
     let (at, settings, policies) = (forecast.now, forecast.settings(), &evaluator.policies);
     let account = Account::read(ledger, reference, evaluator.charters.at(at).pepper_epoch)?;
     let [mut applied, mut released, mut proposed, mut entered] = [Measure::None; 4];
-    for rows in account.profile.tags.iter().filter(|_| settings.mode == Mode::Real) {
+    for rows in account
+        .profile
+        .tags
+        .iter()
+        .filter(|_| settings.mode == Mode::Real)
+    {
         let (scope, mut local) = (rows.scope(), account.profile.local(rows, settings));
-        let of_tag = ApplyInputs { scope, policies, local: &local }.apply(at);
+        let of_tag = ApplyInputs {
+            scope,
+            policies,
+            local: &local,
+        }
+        .apply(at);
         applied = applied.max(of_tag.measure);
         if of_tag.because == AppliedReason::Overridden {
             entered = entered.max(of_tag.measure);
@@ -146,9 +174,21 @@ fn read_account<'r>(
         if local.braked.is_some() && local.refusal.as_ref().is_none_or(|it| it.ended) {
             local.to_mut().braked = None;
         }
-        let unbraked = ApplyInputs { scope, policies, local: &local };
+        let unbraked = ApplyInputs {
+            scope,
+            policies,
+            local: &local,
+        };
         released = released.max(unbraked.apply(at).measure);
         proposed = proposed.max(unbraked.proposal(at).map_or(Measure::None, |it| it.measure));
     }
-    Ok((account, AccountMeasures { applied, released, proposed, entered }))
+    Ok((
+        account,
+        AccountMeasures {
+            applied,
+            released,
+            proposed,
+            entered,
+        },
+    ))
 }

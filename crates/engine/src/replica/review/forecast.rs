@@ -32,7 +32,9 @@ impl<'a> ForecastReplica<'a> {
     ) -> Result<Self, ReviewError> {
         let mut replica = Replica::reader(node.ledger, node.charters.clone(), node.feed)?
             .with_encoding(Encoding::Compact);
-        replica.decisions.set_settings(node.ledger, node.settings.clone())?;
+        replica
+            .decisions
+            .set_settings(node.ledger, node.settings.clone())?;
         let charters = changed.as_ref().unwrap_or(node.charters);
         let evaluator = ScheduleEvaluator::new(
             charters.clone().into(),
@@ -40,7 +42,12 @@ impl<'a> ForecastReplica<'a> {
             Perspective::Member(node.feed.member),
         );
         let ledger = ForecastLedger::new(node.ledger);
-        let mut forecast = Self { replica, ledger, now: node.now, evaluator };
+        let mut forecast = Self {
+            replica,
+            ledger,
+            now: node.now,
+            evaluator,
+        };
         forecast.step(budget, |replica, work| {
             replica.decisions.note_settings(work)?;
             if let Some(charters) = changed {
@@ -87,10 +94,16 @@ impl<'a> ForecastReplica<'a> {
         budget: &mut ReviewBudget<'_>,
     ) -> Result<bool, ReviewError> {
         let mut was_braked = self.replica.brake().waiting > 0;
-        while let Some(due) = self.replica.next_due(&self.ledger)?.filter(|due| *due <= end) {
+        while let Some(due) = self
+            .replica
+            .next_due(&self.ledger)?
+            .filter(|due| *due <= end)
+        {
             self.now = self.now.max(due);
             self.step(budget, |replica, work| {
-                replica.decisions.fire_timers(&replica.feeds.charters, &replica.feeds.heads, work)
+                replica
+                    .decisions
+                    .fire_timers(&replica.feeds.charters, &replica.feeds.heads, work)
             })?;
             was_braked |= self.replica.brake().waiting > 0;
         }
@@ -111,18 +124,26 @@ impl<'a> ForecastReplica<'a> {
         let (changes, ..) = self.replica.finish(counts, work);
         let available = budget.bytes.saturating_add(self.ledger.bytes());
         self.ledger.commit(&changes)?;
-        budget.bytes = available.checked_sub(self.ledger.bytes()).ok_or(ReviewError::TooLarge)?;
+        budget.bytes = available
+            .checked_sub(self.ledger.bytes())
+            .ok_or(ReviewError::TooLarge)?;
         budget.end_batch()
     }
 }
 
 /// Decides on the customers among the next subjects that wait to be re-evaluated.
 fn revisit_customers(replica: &mut Replica, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let Replica { feeds, decisions, .. } = replica;
+    let Replica {
+        feeds, decisions, ..
+    } = replica;
     revisit(&feeds.charters, work)?;
     let grown = std::mem::take(&mut work.grown).into_keys();
     for tag in std::mem::take(&mut work.touched).into_iter().chain(grown) {
-        if work.draft.row::<LocalRow>(&tag.0)?.is_some_and(|it| !it.customers.is_empty()) {
+        if work
+            .draft
+            .row::<LocalRow>(&tag.0)?
+            .is_some_and(|it| !it.customers.is_empty())
+        {
             work.touched.insert(tag);
         }
     }

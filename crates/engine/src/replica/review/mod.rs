@@ -120,17 +120,24 @@ impl ReviewedNode<'_> {
         budget: &mut ReviewBudget<'_>,
     ) -> Result<CharterReview, ReviewError> {
         let changed = self.charters.with_draft(draft.clone())?;
-        let effective_at = draft.effective_from.map_or(self.now, |from| from.max(self.now));
+        let effective_at = draft
+            .effective_from
+            .map_or(self.now, |from| from.max(self.now));
         let if_effective_today = self.policy_today(&changed, effective_at, budget)?;
         let without = ForecastReplica::start(self, None, budget)?;
         let with = ForecastReplica::start(self, Some(changed), budget)?;
         let (accounts, mut caveats) = (with.replica.customers().total(), self.caveats(&with)?);
         let borrowers = compare_borrowers([&without, &with], effective_at, budget)?;
-        let today = if_effective_today.as_ref().map_or(0, |it| it.borrowers.unjudged);
+        let today = if_effective_today
+            .as_ref()
+            .map_or(0, |it| it.borrowers.unjudged);
         let unjudged = borrowers.unjudged.max(today);
         caveats.extend((unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)));
         caveats.extend(
-            if_effective_today.as_ref().map_or(&borrowers, |it| &it.borrowers).changed_checks(),
+            if_effective_today
+                .as_ref()
+                .map_or(&borrowers, |it| &it.borrowers)
+                .changed_checks(),
         );
         let mut customers = CustomerComparison::new([without, with], budget)?;
         Ok(CharterReview {
@@ -167,12 +174,25 @@ impl ReviewedNode<'_> {
             .effect_at(self.now.plus(policy.notice_delay), budget)?;
         // Both forecasts have been dropped.
         budget.bytes = bytes;
-        Ok(Some(PolicyToday { customers, borrowers }))
+        Ok(Some(PolicyToday {
+            customers,
+            borrowers,
+        }))
     }
 
     fn voided(&self, draft: &Charter) -> Result<Vec<VoidedFeed>, LedgerError> {
-        let Self { ledger, charters, now, .. } = *self;
-        let reader = EvidenceReader { ledger, charters, member: self.feed.member, now };
+        let Self {
+            ledger,
+            charters,
+            now,
+            ..
+        } = *self;
+        let reader = EvidenceReader {
+            ledger,
+            charters,
+            member: self.feed.member,
+            now,
+        };
         let mut voided = Vec::new();
         for (feed, last) in draft.retired_since(charters.newest()) {
             let records = voided_records(ledger, feed, last)?.len();
@@ -204,14 +224,26 @@ impl ReviewedNode<'_> {
             || Feature::Counter.is_used_by(self.ledger)?;
         let names_counter = draft.counter.is_some() && draft.counter != previous.counter;
         let caveats = [
-            (ReviewCaveat::NoCustomers, !with.replica.decisions.has_customers()),
-            (ReviewCaveat::Simulated, self.settings.mode == Mode::Simulated),
-            (ReviewCaveat::NewPepper, draft.pepper_epoch != previous.pepper_epoch),
+            (
+                ReviewCaveat::NoCustomers,
+                !with.replica.decisions.has_customers(),
+            ),
+            (
+                ReviewCaveat::Simulated,
+                self.settings.mode == Mode::Simulated,
+            ),
+            (
+                ReviewCaveat::NewPepper,
+                draft.pepper_epoch != previous.pepper_epoch,
+            ),
             (ReviewCaveat::Counter, uses_counter),
             (ReviewCaveat::NewCounter, names_counter && !uses_counter),
             (ReviewCaveat::RecordsMissing, lacks_records),
         ];
-        Ok(caveats.into_iter().filter_map(|(caveat, holds)| holds.then_some(caveat)).collect())
+        Ok(caveats
+            .into_iter()
+            .filter_map(|(caveat, holds)| holds.then_some(caveat))
+            .collect())
     }
 }
 
@@ -224,15 +256,26 @@ fn compare_borrowers(
     let charters = [without.replica.charters(), with.replica.charters()];
     let mut announced =
         AnnouncedComparison::new(charters.map(|it| (it, it.policies().clone())), at);
-    while announced.read_page(&without.ledger, Some(&with.ledger))?.is_some() {
+    while announced
+        .read_page(&without.ledger, Some(&with.ledger))?
+        .is_some()
+    {
         budget.end_batch()?;
     }
-    announced.borrowers.moves.groups.retain(|(from, to), _| from != to);
+    announced
+        .borrowers
+        .moves
+        .groups
+        .retain(|(from, to), _| from != to);
     Ok(announced.borrowers)
 }
 
 impl ReviewBudget<'_> {
     fn end_batch(&mut self) -> Result<(), ReviewError> {
-        if (self.may_continue)() { Ok(()) } else { Err(ReviewError::Cancelled) }
+        if (self.may_continue)() {
+            Ok(())
+        } else {
+            Err(ReviewError::Cancelled)
+        }
     }
 }

@@ -70,7 +70,13 @@ impl Replica {
     /// # Errors
     /// [`OpenError`]; nothing has changed.
     pub fn open(ledger: &dyn Ledger, opening: ReplicaConfig) -> Result<Self, OpenError> {
-        let ReplicaConfig { first, later, feed, signer, start } = opening;
+        let ReplicaConfig {
+            first,
+            later,
+            feed,
+            signer,
+            start,
+        } = opening;
         let mut charters = with_stored_charters(Charters::first(first), ledger)?;
         let stored = charters.newest().clone();
         let mut unsaved: Vec<SignedCharter> = Vec::new();
@@ -82,13 +88,26 @@ impl Replica {
             }
         }
         charters = charters.with_all("charter", &unsaved)?;
-        if charters.feed(feed).is_none_or(|named| named.key != signer.public()) {
+        if charters
+            .feed(feed)
+            .is_none_or(|named| named.key != signer.public())
+        {
             return Err(OpenError::NotInCharter { feed });
         }
         let is_resumed = matches!(start, SigningPrecondition::Resumed { .. });
-        let signing = Signing { feed, signer, start };
+        let signing = Signing {
+            feed,
+            signer,
+            start,
+        };
         let mut replica = Self::resume(ledger, charters, unsaved, signing)?;
-        let Feeds { charters, heads, forks, clock, .. } = &mut replica.feeds;
+        let Feeds {
+            charters,
+            heads,
+            forks,
+            clock,
+            ..
+        } = &mut replica.feeds;
         clock.is_resumed = is_resumed;
         let unnamed = unnamed_feeds(ledger, charters, heads, feed.member)?;
         if is_resumed {
@@ -109,8 +128,11 @@ impl Replica {
         feed: FeedId,
     ) -> Result<Self, LedgerError> {
         let signer = Arc::new(SigningKey::from_seed([0; 32]));
-        let signing =
-            Signing { feed, signer, start: SigningPrecondition::Careful { last_signed: None } };
+        let signing = Signing {
+            feed,
+            signer,
+            start: SigningPrecondition::Careful { last_signed: None },
+        };
         let replica = Self::resume(ledger, charters, Vec::new(), signing)?;
         Ok(replica.without_clock_check())
     }
@@ -121,7 +143,11 @@ impl Replica {
         unsaved: Vec<SignedCharter>,
         signing: Signing,
     ) -> Result<Self, LedgerError> {
-        let Signing { feed, signer, start } = signing;
+        let Signing {
+            feed,
+            signer,
+            start,
+        } = signing;
         let mut counters: CountersRow = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
         if mutated(Mutant::JournalNumberForgotten) {
             counters.journal = counters.journal.saturating_sub(1);

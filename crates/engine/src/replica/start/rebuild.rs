@@ -78,7 +78,9 @@ impl Replica {
             return Ok(true);
         }
         let from = number_key(restore.rebuilt + 1);
-        let rows = work.draft.range_from(Column::Log, &from, work.limits.step_rebuilt_records)?;
+        let rows = work
+            .draft
+            .range_from(Column::Log, &from, work.limits.step_rebuilt_records)?;
         self.feeds.forks.resolution = ForkResolution::Off;
         for (key, value) in &rows {
             let row = LogRow::decode(value)?;
@@ -89,14 +91,20 @@ impl Replica {
                 column: Column::Log.name(),
                 what: "a key is not a valid arrival number".to_owned(),
             })?;
-            let index = work.draft.row::<IndexRow>(&index_key(header.feed, header.sequence))?;
+            let index = work
+                .draft
+                .row::<IndexRow>(&index_key(header.feed, header.sequence))?;
             // Skips records of other branches, and older copies of a record that is in the log
             // twice.
             if index.is_some_and(|index| index.arrival == arrival) {
                 let all: Vec<u32> = (0..header.statements).collect();
                 self.feeds.note_holes(arrival, &record, work);
                 self.feeds.apply_statements(
-                    &LoggedRecord { arrival, row: &row, record: &record },
+                    &LoggedRecord {
+                        arrival,
+                        row: &row,
+                        record: &record,
+                    },
                     &all,
                     work,
                 )?;
@@ -143,7 +151,8 @@ impl Replica {
             revisit_all(RevisitCause::Restored, work)?;
         }
         revisit(&self.feeds.charters, work)?;
-        self.decisions.decide_touched(&self.feeds.charters, &self.feeds.heads, work)?;
+        self.decisions
+            .decide_touched(&self.feeds.charters, &self.feeds.heads, work)?;
         is_revisited_for(RevisitCause::Restored, &work.draft)
     }
 }

@@ -26,7 +26,10 @@ pub(crate) struct Heads {
 impl Heads {
     /// Reads every head from a ledger, and from where on feeds are void.
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<(Self, Voids), LedgerError> {
-        let corrupt = |what: String| LedgerError::Corrupt { column: Column::Heads.name(), what };
+        let corrupt = |what: String| LedgerError::Corrupt {
+            column: Column::Heads.name(),
+            what,
+        };
         let (mut feeds, mut voids) = (BTreeMap::new(), Voids::new());
         for (key, value) in ledger.all(Column::Heads)? {
             let feed =
@@ -39,7 +42,13 @@ impl Heads {
                 voids.insert(feed, from);
             }
         }
-        Ok((Self { feeds, digest: OnceLock::new() }, voids))
+        Ok((
+            Self {
+                feeds,
+                digest: OnceLock::new(),
+            },
+            voids,
+        ))
     }
 
     pub(crate) const fn all(&self) -> &BTreeMap<FeedId, FeedHead> {
@@ -70,13 +79,20 @@ impl Heads {
         feeds
             .filter_map(|feed| {
                 let head = self.get(feed)?;
-                Some(HeadClaim { feed, sequence: head.sequence, id: head.id? })
+                Some(HeadClaim {
+                    feed,
+                    sequence: head.sequence,
+                    id: head.id?,
+                })
             })
             .collect()
     }
 
     pub(crate) fn digest(&self) -> Digest {
-        let heads = self.feeds.iter().map(|(feed, head)| (*feed, head.sequence, head.id));
+        let heads = self
+            .feeds
+            .iter()
+            .map(|(feed, head)| (*feed, head.sequence, head.id));
         *self.digest.get_or_init(|| frontier_digest(heads))
     }
 }
@@ -126,5 +142,10 @@ pub(crate) fn on_line(
 pub fn head_of(ledger: &dyn Ledger, feed: FeedId) -> Result<Option<SignedHead>, LedgerError> {
     let (heads, _) = Heads::read(ledger)?;
     let head = heads.get(feed);
-    Ok(head.and_then(|head| Some(SignedHead { sequence: head.sequence, id: head.id? })))
+    Ok(head.and_then(|head| {
+        Some(SignedHead {
+            sequence: head.sequence,
+            id: head.id?,
+        })
+    }))
 }

@@ -6,7 +6,10 @@ use crate::ledger::{Draft, LedgerError};
 use crate::replica::step::interface::{IdempotencyKey, Published};
 
 /// What was executed before under a request's idempotency key.
-#[expect(clippy::large_enum_variant, reason = "it is matched at once, and never stored")]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "it is matched at once, and never stored"
+)]
 pub(crate) enum PriorRequest {
     /// The key is new.
     None,
@@ -22,7 +25,9 @@ impl PriorRequest {
         request: Option<&IdempotencyKey>,
         draft: &Draft<'_>,
     ) -> Result<Self, LedgerError> {
-        let Some(request) = request else { return Ok(Self::None) };
+        let Some(request) = request else {
+            return Ok(Self::None);
+        };
         // Released programs stored the key itself.
         for key in request.key_digests.iter().chain([&request.key]) {
             match draft.row::<RequestRow>(key.as_bytes())? {
@@ -36,7 +41,9 @@ impl PriorRequest {
 }
 
 fn digest_of(row: &RequestRow) -> &[u8] {
-    row.unapproved.as_ref().map_or(&row.digest, |unapproved| &unapproved.digest)
+    row.unapproved
+        .as_ref()
+        .map_or(&row.digest, |unapproved| &unapproved.digest)
 }
 
 /// Stores the result of a request under its key.
@@ -49,10 +56,16 @@ pub(crate) fn remember(
         let outcomes = published.outcomes.iter().enumerate();
         let row = RequestRow {
             digest: request.digest.0.to_vec(),
-            statements: published.statements.iter().map(|id| id.0.to_vec()).collect(),
+            statements: published
+                .statements
+                .iter()
+                .map(|id| id.0.to_vec())
+                .collect(),
             time: published.time.micros(),
             sequence: published.sequence,
-            outcomes: outcomes.filter_map(|(index, outcome)| outcome.row(index)).collect(),
+            outcomes: outcomes
+                .filter_map(|(index, outcome)| outcome.row(index))
+                .collect(),
             has_outcomes: !published.outcomes.is_empty(),
             unknown: published.unknown.clone(),
             unapproved: None,

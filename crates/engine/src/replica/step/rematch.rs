@@ -42,7 +42,10 @@ impl ChangedTags {
 }
 
 fn prefixes(loan: &LoanRow) -> impl Iterator<Item = u32> {
-    loan.identifiers.iter().flat_map(|it| &it.tags).map(|tag| prefix(tag))
+    loan.identifiers
+        .iter()
+        .flat_map(|it| &it.tags)
+        .map(|tag| prefix(tag))
 }
 
 fn prefix(tag: &[u8]) -> u32 {

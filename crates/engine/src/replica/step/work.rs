@@ -22,7 +22,10 @@ pub(crate) struct ErasedStatement {
 }
 
 /// What one step accumulates.
-#[expect(clippy::struct_excessive_bools, reason = "independent facts about a step")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about a step"
+)]
 pub(crate) struct Work<'a> {
     pub draft: Draft<'a>,
     pub now: Time,
@@ -159,12 +162,15 @@ impl<'a> Work<'a> {
 
     /// Collects the result of a request to publish.
     pub(crate) fn take_published(&mut self, number: u64) -> Result<Published, PublishRefused> {
-        self.published.remove(&number).expect("every request to publish gets a result")
+        self.published
+            .remove(&number)
+            .expect("every request to publish gets a result")
     }
 
     /// Only data that had expired by this time may be destroyed.
     pub(crate) fn horizon(&self) -> Time {
-        self.trusted.map_or(self.now, |trusted| trusted.min(self.now))
+        self.trusted
+            .map_or(self.now, |trusted| trusted.min(self.now))
     }
 
     /// The number that the next journal entry gets.
@@ -182,7 +188,12 @@ impl<'a> Work<'a> {
     pub(crate) fn write_events(&mut self) {
         let simulated = self.mode == Mode::Simulated;
         let (events, last) = (self.events.drain(..), &mut self.counters.journal);
-        journal::append(&mut self.draft, (events, &mut self.wrongful), last, (self.now, simulated));
+        journal::append(
+            &mut self.draft,
+            (events, &mut self.wrongful),
+            last,
+            (self.now, simulated),
+        );
     }
 
     /// Writes the journal entries and timers of the subjects that were just decided, which may share rows.

@@ -11,7 +11,10 @@ fn reopen(directory: &Path, receiver: &str) -> Stored {
 }
 
 fn entry(stored: &Stored, reference: &str) -> Option<(Measure, Status)> {
-    stored.customers.get(reference).map(|entry| (entry.measure, entry.status))
+    stored
+        .customers
+        .get(reference)
+        .map(|entry| (entry.measure, entry.status))
 }
 
 /// A log in which `locked` is delivered, `removed` is gone, and a lift of `lifting` is unacknowledged.
@@ -20,7 +23,9 @@ fn history() -> Result<tempfile::TempDir> {
     let (mut state, _) = StateFile::open(directory.path(), "a")?;
     let locks = ["locked", "lifting", "removed"].map(|it| change(it, Measure::Lock));
     state.record_pending(&locks, 3)?;
-    locks.iter().try_for_each(|change| state.record_delivered(change))?;
+    locks
+        .iter()
+        .try_for_each(|change| state.record_delivered(change))?;
     state.save_cursor("c.3")?;
     let removal = Change::removal("removed".to_owned());
     state.record_pending(&[change("lifting", Measure::None), removal.clone()], 5)?;
@@ -33,10 +38,19 @@ fn an_unacknowledged_change_stays_uncertain_across_restarts() -> Result<()> {
     let directory = history()?;
     for _ in 0..2 {
         let stored = reopen(directory.path(), "a");
-        assert_eq!(entry(&stored, "locked"), Some((Measure::Lock, Status::Stored)));
-        assert_eq!(entry(&stored, "lifting"), Some((Measure::Lock, Status::Uncertain)));
+        assert_eq!(
+            entry(&stored, "locked"),
+            Some((Measure::Lock, Status::Stored))
+        );
+        assert_eq!(
+            entry(&stored, "lifting"),
+            Some((Measure::Lock, Status::Uncertain))
+        );
         assert_eq!(entry(&stored, "removed"), None);
-        assert_eq!((stored.cursor.as_deref(), stored.sequence), (Some("c.3"), 5));
+        assert_eq!(
+            (stored.cursor.as_deref(), stored.sequence),
+            (Some("c.3"), 5)
+        );
     }
     Ok(())
 }
@@ -49,7 +63,10 @@ fn a_file_cut_at_any_byte_opens_and_has_a_cursor_only_with_all_that_precedes_it(
     for length in 0..bytes.len() {
         fs::write(&path, &bytes[..length])?;
         let contents = Contents::read(File::open(&path)?)?;
-        assert!(contents.cursor.is_none() || contents.customers.len() == 3, "{length}");
+        assert!(
+            contents.cursor.is_none() || contents.customers.len() == 3,
+            "{length}"
+        );
     }
     Ok(())
 }
@@ -58,10 +75,15 @@ fn a_file_cut_at_any_byte_opens_and_has_a_cursor_only_with_all_that_precedes_it(
 fn damage_or_another_receiver_sends_everything_again() -> Result<()> {
     for (receiver, appended) in [("b", ""), ("a", "garbage\n")] {
         let directory = history()?;
-        let mut file = File::options().append(true).open(directory.path().join(FILE))?;
+        let mut file = File::options()
+            .append(true)
+            .open(directory.path().join(FILE))?;
         file.write_all(appended.as_bytes())?;
         let stored = reopen(directory.path(), receiver);
-        assert_eq!(entry(&stored, "locked"), Some((Measure::Lock, Status::Uncertain)));
+        assert_eq!(
+            entry(&stored, "locked"),
+            Some((Measure::Lock, Status::Uncertain))
+        );
         assert_eq!(stored.cursor, None);
     }
     Ok(())
@@ -85,7 +107,12 @@ fn the_file_does_not_grow_with_the_history() -> Result<()> {
     let (mut state, _) = StateFile::open(directory.path(), "a")?;
     (0..MAX_EXTRA_LINES + 10).try_for_each(|number| state.save_cursor(&format!("c.{number}")))?;
     drop(state);
-    assert!(fs::read_to_string(directory.path().join(FILE))?.lines().count() < 20);
+    assert!(
+        fs::read_to_string(directory.path().join(FILE))?
+            .lines()
+            .count()
+            < 20
+    );
     assert_eq!(reopen(directory.path(), "a").customers.len(), 2);
     Ok(())
 }

@@ -25,7 +25,10 @@ impl Column {
             // Remarks may be long, and have several lines.
             None | Some(Field::Remark) => Ok(clean(raw).into_owned()),
             Some(field) => {
-                let label = self.label.as_ref().filter(|_| self.is_sum() || field.is_days());
+                let label = self
+                    .label
+                    .as_ref()
+                    .filter(|_| self.is_sum() || field.is_days());
                 label
                     .and_then(|it| it.notation.without_exponent(raw))
                     .map_or_else(|| row.text_at(index).map(Option::unwrap_or_default), Ok)
@@ -37,7 +40,10 @@ impl Column {
                 self.value_of(BLANK.to_owned())
             }
             Ok(_) => CurrentCell::default(),
-            Err(cause) => CurrentCell { damage: Some(Box::new(cause)), ..CurrentCell::default() },
+            Err(cause) => CurrentCell {
+                damage: Some(Box::new(cause)),
+                ..CurrentCell::default()
+            },
         };
     }
 
@@ -50,27 +56,43 @@ impl Column {
             && (!code.is_some_and(|it| self.seen[it].is_in_map)
                 || reading.meaning == self.default_meaning(&text));
         if says_nothing {
-            CurrentCell { code, ..CurrentCell::default() }
+            CurrentCell {
+                code,
+                ..CurrentCell::default()
+            }
         } else {
-            CurrentCell { text, reading, damage: None, code }
+            CurrentCell {
+                text,
+                reading,
+                damage: None,
+                code,
+            }
         }
     }
 
     /// The current cell, once for each field that it has.
     pub(crate) fn cells(&self) -> impl Iterator<Item = Cell<'_>> {
         let CurrentCell { text, reading, .. } = &self.value;
-        let of_value =
-            reading.field.and_then(|field| self.possible.iter().find(|it| it.field == field));
+        let of_value = reading
+            .field
+            .and_then(|field| self.possible.iter().find(|it| it.field == field));
         let labels = self.label.iter().chain(&self.implied).chain(of_value);
         labels
             .filter(|it| {
                 !text.is_empty() || matches!(it.field, Field::Unexplained | Field::Instalment)
             })
-            .map(|label| Cell { text, reading, label })
+            .map(|label| Cell {
+                text,
+                reading,
+                label,
+            })
     }
 
     fn is_empty(&self, text: &str) -> bool {
-        let Some(field) = self.field().filter(|_| !text.is_empty() && is_placeholder(text)) else {
+        let Some(field) = self
+            .field()
+            .filter(|_| !text.is_empty() && is_placeholder(text))
+        else {
             return text.is_empty();
         };
         // A word such as `none` can be a measure, or the name of a group.
@@ -79,10 +101,12 @@ impl Column {
                 !text.eq_ignore_ascii_case("null")
                     && text.bytes().all(|it| it.is_ascii_alphanumeric())
             }
-            Field::Status | Field::Role => {
-                !["null", "\\n"].iter().any(|it| text.eq_ignore_ascii_case(it))
-            }
-            Field::Measure => values::of_recognised(field, &self.hints, text).measure.is_some(),
+            Field::Status | Field::Role => !["null", "\\n"]
+                .iter()
+                .any(|it| text.eq_ignore_ascii_case(it)),
+            Field::Measure => values::of_recognised(field, &self.hints, text)
+                .measure
+                .is_some(),
             // A question mark does not mean no, or zero.
             Field::Loan
             | Field::CaseRef
@@ -101,7 +125,9 @@ impl Column {
         let is_figure = || {
             text.len() > 1
                 && text.starts_with(|it: char| it.is_ascii_digit())
-                && text.bytes().all(|it| it.is_ascii_digit() || b",.".contains(&it))
+                && text
+                    .bytes()
+                    .all(|it| it.is_ascii_digit() || b",.".contains(&it))
         };
         let field = self.field().filter(|_| self.possible.is_empty());
         let text = match field {
@@ -130,8 +156,10 @@ impl Column {
     }
 
     fn remark(&self, text: &str) -> CellReading {
-        let has_words =
-            self.label.as_ref().is_some_and(|it| it.qualifiers.has(Qualifier::UsualWords));
+        let has_words = self
+            .label
+            .as_ref()
+            .is_some_and(|it| it.qualifiers.has(Qualifier::UsualWords));
         match look_up_phrases(&self.codes, text) {
             Some(reading) => reading,
             None if has_words => values::of_remark(text),
@@ -142,8 +170,11 @@ impl Column {
     fn look_up(&mut self, field: Field, text: &str) -> (CellReading, Option<usize>) {
         let stated = look_up(&self.codes, text);
         if stated.is_none() && !self.is_code(text) {
-            let reading =
-                if self.is_confirmed { CellReading::default() } else { self.guess(field, text) };
+            let reading = if self.is_confirmed {
+                CellReading::default()
+            } else {
+                self.guess(field, text)
+            };
             return (reading, None);
         }
         let guess = self.guess(field, text);
@@ -151,7 +182,9 @@ impl Column {
         let answer = stated.filter(|_| self.is_confirmed || stated != guess.in_map(field));
         let (mut reading, is_in_map) = (answer.map_or(guess, CellReading::of), stated.is_some());
         // A buyer's cell that means yes is a name, not a mark.
-        reading.mark.take_if(|it| *it && field == Field::Buyer && answer.is_some());
+        reading
+            .mark
+            .take_if(|it| *it && field == Field::Buyer && answer.is_some());
         let may_be_code =
             || text.chars().count() <= MAX_CODE_CHARS && find_identifier(text).is_none();
         let has_room = self.seen.len() < self.codes.len() + MAX_NEW_CODES;
@@ -192,7 +225,12 @@ impl Column {
 
     /// Whether a value needs a meaning. Some fields take numbers or dates as well as codes.
     fn is_code(&self, text: &str) -> bool {
-        let Some(Label { field, qualifiers, .. }) = self.label else { return false };
+        let Some(Label {
+            field, qualifiers, ..
+        }) = self.label
+        else {
+            return false;
+        };
         let has_digit = text.contains(|it: char| it.is_ascii_digit());
         let is_mark = qualifiers.has(Qualifier::Mark) || qualifiers.has(Qualifier::Overdue);
         let is_date = || {

@@ -94,14 +94,21 @@ pub(super) struct ColumnContext<'a> {
 
 impl Column {
     pub(super) fn new(place: FileColumn, context: &ColumnContext<'_>) -> Self {
-        let ColumnContext { kind, map, titles, index, .. } = *context;
+        let ColumnContext {
+            kind,
+            map,
+            titles,
+            index,
+            ..
+        } = *context;
         let (is_confirmed, hints) = (map.is_confirmed(), Hints::new(titles, index));
         // With a confirmed map, the vocabulary gets no title.
         let title = if is_confirmed { "" } else { titles[index] };
         let unit = context.unit.or_else(|| hints::unit(title));
         let entry = place.named_by.as_ref().and_then(|it| map.columns.get(it));
-        let stated: Option<Qualifiers> =
-            entry.filter(|it| is_confirmed || it.contains(',')).and_then(|it| it.parse().ok());
+        let stated: Option<Qualifiers> = entry
+            .filter(|it| is_confirmed || it.contains(','))
+            .and_then(|it| it.parse().ok());
         let label = |field| Label {
             field,
             qualifiers: stated.unwrap_or_else(|| hints::qualifiers(field, title, titles)),
@@ -111,8 +118,11 @@ impl Column {
             title: Title(place.title.as_str().into()),
             phone_beside: Title(hints.phone.as_deref().unwrap_or_default().into()),
         };
-        let field =
-            if let ColumnUsage::Read(name) = place.usage { Field::named(name) } else { None };
+        let field = if let ColumnUsage::Read(name) = place.usage {
+            Field::named(name)
+        } else {
+            None
+        };
         let field = field.map(|it| hints::in_context(it, title, titles));
         let (mut implied, mut possible) = (Vec::new(), Vec::new());
         // A column that is merely titled "application" may hold anything, such as the applicant's role.
@@ -165,14 +175,18 @@ impl Column {
 
     /// The name of its field or identifier.
     pub(crate) fn read_as(&self) -> Option<&'static str> {
-        let ColumnUsage::Read(name) = self.place.usage else { return None };
+        let ColumnUsage::Read(name) = self.place.usage else {
+            return None;
+        };
         Some(self.field().map_or(name, Field::name))
     }
 
     /// Whether it is neither read nor ignored, and has a title or a value.
     pub(crate) fn is_unread(&self) -> bool {
-        matches!(self.place.usage, ColumnUsage::Unread | ColumnUsage::Unlisted)
-            && (self.is_filled || !self.place.title.is_empty())
+        matches!(
+            self.place.usage,
+            ColumnUsage::Unread | ColumnUsage::Unlisted
+        ) && (self.is_filled || !self.place.title.is_empty())
     }
 
     /// Whether the days overdue may be counted from its dates. A guessed column is only a check.
@@ -182,7 +196,9 @@ impl Column {
     }
 
     pub(crate) fn is_sum(&self) -> bool {
-        self.label.as_ref().is_some_and(|it| it.field.is_sum(it.qualifiers))
+        self.label
+            .as_ref()
+            .is_some_and(|it| it.field.is_sum(it.qualifiers))
     }
 
     /// The codes in its rows of data. Long numbers may be identifiers, so they count only if there are few, and
@@ -197,7 +213,9 @@ impl Column {
                 && (it.rows > 1
                     || it.text.bytes().filter(u8::is_ascii_digit).count() < PHONE_DIGITS)
         };
-        self.seen.iter().filter(move |it| it.rows > 0 && (!is_long(it) || may_be_code(it)))
+        self.seen
+            .iter()
+            .filter(move |it| it.rows > 0 && (!is_long(it) || may_be_code(it)))
     }
 
     /// What a code means in a file that needs no map: an empty cell says nothing, and a name is the buyer's.
@@ -212,7 +230,8 @@ impl Column {
     }
 
     pub(crate) fn has_own_title(&self) -> bool {
-        self.read_as().is_some_and(|it| folded(it) == folded(&self.place.name))
+        self.read_as()
+            .is_some_and(|it| folded(it) == folded(&self.place.name))
     }
 
     /// Whether a status or a role has no meaning, so that its rows are refused.

@@ -27,7 +27,9 @@ impl Ledger for Rows {
         most: usize,
     ) -> Result<Vec<LedgerRow>, LedgerError> {
         let rows = self.0.range(from.to_vec()..to.to_vec()).take(most);
-        Ok(rows.map(|(key, value)| (key.clone(), value.clone())).collect())
+        Ok(rows
+            .map(|(key, value)| (key.clone(), value.clone()))
+            .collect())
     }
 }
 
@@ -67,13 +69,24 @@ fn application(at: i64) -> Entry {
 }
 
 fn copy(entry: &Entry) -> Copies {
-    let copy = EntryCopy { subject: vec![7; 32], entry: entry.encode_to_vec(), proof: Vec::new() };
-    Copies { entries: vec![copy], ..Copies::default() }
+    let copy = EntryCopy {
+        subject: vec![7; 32],
+        entry: entry.encode_to_vec(),
+        proof: Vec::new(),
+    };
+    Copies {
+        entries: vec![copy],
+        ..Copies::default()
+    }
 }
 
 fn tombstone(at: i64) -> Copies {
     Copies {
-        tombstones: vec![Tombstone { id: vec![1; 32], at, ..Tombstone::default() }],
+        tombstones: vec![Tombstone {
+            id: vec![1; 32],
+            at,
+            ..Tombstone::default()
+        }],
         ..Copies::default()
     }
 }
@@ -81,9 +94,20 @@ fn tombstone(at: i64) -> Copies {
 #[test]
 fn diverged_copies_stay_until_one_covers_both() {
     let (mut rows, first) = (Rows::default(), application(1));
-    let changed = Entry { senders: vec![0], changed_at: 2, ..first.clone() };
-    let dispute = Some(EntryDispute { since: 3, deadline: DAY, ..Default::default() });
-    let disputed = Entry { dispute, ..first.clone() };
+    let changed = Entry {
+        senders: vec![0],
+        changed_at: 2,
+        ..first.clone()
+    };
+    let dispute = Some(EntryDispute {
+        since: 3,
+        deadline: DAY,
+        ..Default::default()
+    });
+    let disputed = Entry {
+        dispute,
+        ..first.clone()
+    };
     for entry in [&first, &changed, &disputed, &first] {
         rows.add(&copy(entry));
     }
@@ -93,7 +117,11 @@ fn diverged_copies_stay_until_one_covers_both() {
     rows.add(&latest);
     assert_eq!(rows.add(&latest), CopyChanges::default());
     latest.entries[0].proof = vec![1];
-    assert_eq!(rows.add(&latest).rows.len(), 1, "a new proof replaces the old one");
+    assert_eq!(
+        rows.add(&latest).rows.len(),
+        1,
+        "a new proof replaces the old one"
+    );
     assert_eq!(rows.entries(), [merged]);
 }
 
@@ -104,7 +132,10 @@ fn a_tombstone_deletes_late_copies_but_not_a_case_that_is_recorded_again() {
     assert_eq!(rows.add(&tombstone(3)).purged.len(), 2);
     rows.add(&tombstone(1));
     rows.add(&copy(&application(2)));
-    assert_eq!(rows.0.keys().collect::<Vec<_>>(), [&CopyKey::Tombstone.of(&[1; 32])]);
+    assert_eq!(
+        rows.0.keys().collect::<Vec<_>>(),
+        [&CopyKey::Tombstone.of(&[1; 32])]
+    );
     rows.add(&copy(&application(4)));
     assert_eq!(rows.entries(), [application(4)]);
 }
@@ -114,7 +145,11 @@ fn only_the_removal_of_a_document_purges_a_replaced_copy() {
     let mut rows = Rows::default();
     for (changed_at, count, purged) in [(1, 1, 0), (2, 2, 0), (3, 1, 1)] {
         let documents = (0..count).map(|it: u8| vec![it; 32]).collect();
-        let entry = Entry { changed_at, documents, ..application(1) };
+        let entry = Entry {
+            changed_at,
+            documents,
+            ..application(1)
+        };
         assert_eq!(rows.add(&copy(&entry)).purged.len(), purged);
     }
 }
@@ -122,7 +157,11 @@ fn only_the_removal_of_a_document_purges_a_replaced_copy() {
 #[test]
 fn copies_and_tombstones_expire_as_at_the_counter() {
     let mut rows = Rows::default();
-    for copies in [tombstone(0), copy(&application(1)), copy(&application(100 * DAY))] {
+    for copies in [
+        tombstone(0),
+        copy(&application(1)),
+        copy(&application(100 * DAY)),
+    ] {
         rows.add(&copies);
     }
     assert_eq!(rows.entries(), [application(100 * DAY)]);
@@ -136,9 +175,16 @@ fn copies_and_tombstones_expire_as_at_the_counter() {
 
 #[test]
 fn an_application_that_a_link_keeps_is_not_replaced_by_its_repeat() {
-    let link =
-        Entry { id: vec![2; 32], kind: 0, applications: vec![vec![1; 32]], ..application(1) };
-    let (mut rows, entries) = (Rows::default(), [application(1), link, application(100 * DAY)]);
+    let link = Entry {
+        id: vec![2; 32],
+        kind: 0,
+        applications: vec![vec![1; 32]],
+        ..application(1)
+    };
+    let (mut rows, entries) = (
+        Rows::default(),
+        [application(1), link, application(100 * DAY)],
+    );
     for entry in &entries {
         rows.add(&copy(entry));
     }
@@ -148,7 +194,11 @@ fn an_application_that_a_link_keeps_is_not_replaced_by_its_repeat() {
 #[test]
 fn a_reused_number_replaces_no_mark_and_a_call_takes_only_so_many() {
     let mut rows = Rows::default();
-    let mark = |number, token| Mark { number, token, ..Mark::default() };
+    let mark = |number, token| Mark {
+        number,
+        token,
+        ..Mark::default()
+    };
     for token in [1, 2] {
         rows.change(|it| it.add_marks(vec![mark(1, token); 2]));
     }
@@ -163,15 +213,23 @@ fn a_reused_number_replaces_no_mark_and_a_call_takes_only_so_many() {
 fn large_rows_are_resent_in_several_pages() {
     let mut rows = Rows::default();
     for subject in [1, 2] {
-        let mut large = copy(&Entry { id: vec![subject; 32], ..application(1) });
+        let mut large = copy(&Entry {
+            id: vec![subject; 32],
+            ..application(1)
+        });
         large.entries[0].subject = vec![subject; 32];
         large.entries[0].proof = vec![0; MAX_COPIES_BYTES];
         rows.add(&large);
     }
     let mut after = Vec::new();
     for expected in [1, 1, 0] {
-        let (page, last) = CopyDraft::new(&rows).resend_page(CopyKey::Entries, &after).unwrap();
-        assert_eq!((page.entries.len(), last.is_empty()), (expected, expected == 0));
+        let (page, last) = CopyDraft::new(&rows)
+            .resend_page(CopyKey::Entries, &after)
+            .unwrap();
+        assert_eq!(
+            (page.entries.len(), last.is_empty()),
+            (expected, expected == 0)
+        );
         after = last;
     }
 }

@@ -42,19 +42,32 @@ pub(crate) struct Planner<'a> {
 impl Planner<'_> {
     /// The entries that the counter has now.
     pub(crate) fn found(&self, ids: &[Vec<u8>]) -> Vec<Entry> {
-        ids.iter().filter_map(|id| self.entries.get(id)).cloned().collect()
+        ids.iter()
+            .filter_map(|id| self.entries.get(id))
+            .cloned()
+            .collect()
     }
 
     /// The entries that the counter would have after the case's deferred writes.
     pub(crate) fn after_deferred(&self, case: &CaseIds) -> Vec<Entry> {
         let found = self.found(&case.ids);
-        let loan = self.running_loan(case).or_else(|| self.unshared_loan(case, &found));
+        let loan = self
+            .running_loan(case)
+            .or_else(|| self.unshared_loan(case, &found));
         let mut operations = Vec::new();
-        for deferred in case.ids.iter().filter_map(|id| self.replay.deferred.get(id)) {
+        for deferred in case
+            .ids
+            .iter()
+            .filter_map(|id| self.replay.deferred.get(id))
+        {
             operations.extend_from_slice(&deferred.released);
         }
         operations.extend(loan.map(put_loan));
-        if operations.is_empty() { found } else { self.run(&found, operations) }
+        if operations.is_empty() {
+            found
+        } else {
+            self.run(&found, operations)
+        }
     }
 
     /// The entries that deferred writes may add to those `found`. The rest of the replay can still delete
@@ -67,16 +80,34 @@ impl Planner<'_> {
             let reported_at = loan.version.unwrap_or_default().reported_at;
             for entry in self.dry_run.run(&[], vec![put_loan(loan)], reported_at) {
                 // Its close then names the borrower, whom a later correction may replace.
-                added.push(Entry { is_reported: false, ..entry });
+                added.push(Entry {
+                    is_reported: false,
+                    ..entry
+                });
             }
         }
-        for id in case.ids.iter().filter(|id| found.iter().all(|it| it.id != **id)) {
-            let Some(deferred) = self.replay.deferred.get(id) else { continue };
-            let recording = deferred.requested.iter().find(|it| matches!(it, Action::Record(_)));
+        for id in case
+            .ids
+            .iter()
+            .filter(|id| found.iter().all(|it| it.id != **id))
+        {
+            let Some(deferred) = self.replay.deferred.get(id) else {
+                continue;
+            };
+            let recording = deferred
+                .requested
+                .iter()
+                .find(|it| matches!(it, Action::Record(_)));
             if let Some(Action::Record(draft)) = recording {
-                let record = Action::Record(Draft { ids: vec![id.clone()], ..draft.clone() });
+                let record = Action::Record(Draft {
+                    ids: vec![id.clone()],
+                    ..draft.clone()
+                });
                 let at = draft.observed_at.min(self.now.micros());
-                added.extend(self.dry_run.run(&[], vec![put(update(Vec::new(), record))], at));
+                added.extend(
+                    self.dry_run
+                        .run(&[], vec![put(update(Vec::new(), record))], at),
+                );
             }
         }
         added
@@ -97,7 +128,10 @@ impl Planner<'_> {
     pub(crate) fn follow_deferred_move(&self, ids: &mut Vec<Vec<u8>>) {
         let named = ids.len();
         self.follow_move(ids);
-        if !ids[named..].iter().any(|id| self.replay.deferred.contains_key(id)) {
+        if !ids[named..]
+            .iter()
+            .any(|id| self.replay.deferred.contains_key(id))
+        {
             ids.truncate(named);
         }
     }
@@ -122,9 +156,20 @@ impl Planner<'_> {
         if self.key.loan_draft(self.member, row, &loan).is_some() {
             return None;
         }
-        let ids = found.iter().filter(|it| it.is_reported).map(|it| it.id.clone()).collect();
-        let draft = Draft { ids, ..Draft::default() };
-        Some(Loan { draft: Some(draft), overrules: true, ..state_of(&loan) })
+        let ids = found
+            .iter()
+            .filter(|it| it.is_reported)
+            .map(|it| it.id.clone())
+            .collect();
+        let draft = Draft {
+            ids,
+            ..Draft::default()
+        };
+        Some(Loan {
+            draft: Some(draft),
+            overrules: true,
+            ..state_of(&loan)
+        })
     }
 
     /// Runs the counter's own code on some entries.
@@ -140,7 +185,10 @@ impl Planner<'_> {
 }
 
 fn put(update: Update) -> Operation {
-    Operation::Put(Put { updates: vec![update], ..Put::default() })
+    Operation::Put(Put {
+        updates: vec![update],
+        ..Put::default()
+    })
 }
 
 fn put_loan(loan: Loan) -> Operation {

@@ -52,13 +52,18 @@ impl ReplayState {
         let is_old = |it: &ImportRow| replay.lost.is_some_and(|lost| it.started_at < lost.until);
         let old = imports.iter().filter(|it| is_old(it) && it.can_undo());
         let old: BTreeSet<_> = old.map(|it| &it.file.items_digest).collect();
-        let repeats =
-            imports.iter().filter(|it| !is_old(it) && old.contains(&it.file.items_digest));
+        let repeats = imports
+            .iter()
+            .filter(|it| !is_old(it) && old.contains(&it.file.items_digest));
         replay.repeats = repeats.map(sender_of).collect();
 
         for id in cases.iter().flat_map(|it| &it.ids).collect::<BTreeSet<_>>() {
             for item in deferred_updates(ledger, id)? {
-                replay.deferred.entry(id.clone()).or_default().add(item, &imports, ledger)?;
+                replay
+                    .deferred
+                    .entry(id.clone())
+                    .or_default()
+                    .add(item, &imports, ledger)?;
             }
         }
         for CaseIds { number, .. } in cases {
@@ -81,9 +86,13 @@ impl ReplayState {
     /// The imports that have sent an entry, and that this node has lost.
     pub(super) fn lost_senders(&self, entry: &Entry) -> Vec<u64> {
         // A counter of 0.3.0 dates no changes, and would ignore `Draft::update_only`.
-        let is_changed = self.lost.is_some_and(|it| entry.changed_at >= it.since.max(1));
+        let is_changed = self
+            .lost
+            .is_some_and(|it| entry.changed_at >= it.since.max(1));
         let senders = entry.senders.iter().copied();
-        senders.filter(|it| is_changed && *it != 0 && !self.imports.contains(it)).collect()
+        senders
+            .filter(|it| is_changed && *it != 0 && !self.imports.contains(it))
+            .collect()
     }
 }
 
@@ -94,13 +103,19 @@ impl DeferredWrites {
         imports: &[ImportRow],
         ledger: &dyn Ledger,
     ) -> Result<(), LedgerError> {
-        let QueuedWrite::Update(queued) = &item.write else { return Ok(()) };
+        let QueuedWrite::Update(queued) = &item.write else {
+            return Ok(());
+        };
         // The outbox reports an unreadable update when it is released.
-        let Ok(requested) = decode_update(queued) else { return Ok(()) };
+        let Ok(requested) = decode_update(queued) else {
+            return Ok(());
+        };
         if let Some(QueuedWrite::Update(released)) = item.released(imports, ledger)? {
-            self.released.extend(update_to_send(&released, 0, ledger)?.map(put));
+            self.released
+                .extend(update_to_send(&released, 0, ledger)?.map(put));
             if let Some(undone) = imports.iter().find(|it| Some(it.id) == released.import) {
-                self.released.push(Operation::Undo(undo_of(undone, ledger)?));
+                self.released
+                    .push(Operation::Undo(undo_of(undone, ledger)?));
                 return Ok(());
             }
         }

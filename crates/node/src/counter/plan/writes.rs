@@ -24,7 +24,9 @@ impl Planner<'_> {
         self.follow_move(&mut draft.ids);
         let found = self.found(&draft.ids);
         let known = found.iter().find(|it| it.stands_for(draft.id_type()));
-        draft.lost_senders = known.map(|it| self.replay.lost_senders(it)).unwrap_or_default();
+        draft.lost_senders = known
+            .map(|it| self.replay.lost_senders(it))
+            .unwrap_or_default();
         let id = known.map_or(&draft.ids[0], |it| &it.id).clone();
         let is_news =
             known.is_none_or(|it| !it.senders.contains(&0) && !it.senders.contains(&draft.sender));
@@ -57,12 +59,23 @@ impl Planner<'_> {
                 // No later report of the loan may cancel it.
                 item.loan = None;
             }
-            CounterWriteItem { is_deferred, is_repeat: !entry.is_closed_by(cause.into()), ..item }
+            CounterWriteItem {
+                is_deferred,
+                is_repeat: !entry.is_closed_by(cause.into()),
+                ..item
+            }
         };
-        let sent = found.iter().map(|it| close(it, !is_final && self.replay.is_undecided(it)));
+        let sent = found
+            .iter()
+            .map(|it| close(it, !is_final && self.replay.is_undecided(it)));
         // Deleting an application that the counter lacks only cancels its recording.
         let waits = |it: &Entry| it.kind() == v1::ActivityKind::Granted || !is_mistake(cause);
-        sent.chain(self.may_be_added(case, found).iter().map(|it| close(it, waits(it)))).collect()
+        sent.chain(
+            self.may_be_added(case, found)
+                .iter()
+                .map(|it| close(it, waits(it))),
+        )
+        .collect()
     }
 
     /// Applies an action to one entry.
@@ -77,7 +90,9 @@ impl Planner<'_> {
             cancels_deferred: deletes,
             is_reported: entry.is_reported,
             leaves_tombstone: is_error
-                && self.run(std::slice::from_ref(entry), vec![put(update)]).is_empty(),
+                && self
+                    .run(std::slice::from_ref(entry), vec![put(update)])
+                    .is_empty(),
             ..CounterWriteItem::default()
         };
         if let Some(unsealed) = self.key.open(self.member, entry) {
@@ -106,16 +121,27 @@ impl Planner<'_> {
         let is_reported = is_loan && replay.loans.contains_key(number);
         let is_lost = |at| replay.lost.is_some_and(|it| it.contains(at));
         let has_ended = draft.ids.iter().any(|id| self.deleted.contains_key(id))
-            || draft.ids.iter().filter_map(|id| self.entries.get(id)?.closed_at).any(is_lost);
+            || draft
+                .ids
+                .iter()
+                .filter_map(|id| self.entries.get(id)?.closed_at)
+                .any(is_lost);
         let updates = replay.deferred.get(&item.id).map(|it| &it.requested);
         // Whether the entry exists at this point of the replay.
         if updates.is_some() || !draft.lost_senders.is_empty() {
-            let expected =
-                self.after_deferred(&CaseIds { number: number.to_owned(), ids: draft.ids.clone() });
-            item.is_repeat =
-                expected.iter().filter(|it| it.stands_for(draft.id_type())).any(|entry| {
+            let expected = self.after_deferred(&CaseIds {
+                number: number.to_owned(),
+                ids: draft.ids.clone(),
+            });
+            item.is_repeat = expected
+                .iter()
+                .filter(|it| it.stands_for(draft.id_type()))
+                .any(|entry| {
                     (is_reported && entry.is_reported)
-                        || entry.senders.iter().any(|it| !draft.lost_senders.contains(it))
+                        || entry
+                            .senders
+                            .iter()
+                            .any(|it| !draft.lost_senders.contains(it))
                 });
         } else {
             item.is_repeat |= has_ended && replay.repeats.contains(&draft.sender);
@@ -129,7 +155,10 @@ impl Planner<'_> {
                 let deletion = Action::Close(v1::WithdrawCause::Error.into());
                 let keeps_dispute = entry.dispute.is_some() && updates.last() == Some(&deletion);
                 // These closes were meant for the entry that the report has deleted.
-                let are_void = replay.loans.get(number).is_some_and(|it| it.identifiers.is_empty())
+                let are_void = replay
+                    .loans
+                    .get(number)
+                    .is_some_and(|it| it.identifiers.is_empty())
                     && updates.iter().all(|it| matches!(it, Action::Close(_)));
                 keeps_dispute || are_void
             });

@@ -35,8 +35,16 @@ fn a_problem_is_logged_once_and_not_during_an_outage() {
     let mut is_logged =
         |why: Option<&str>| counter.is_new_problem(why.map(Status::internal), &mut last);
     assert!(!is_logged(Some("full")));
-    counter.health.send_modify(|it| *it = Ok(counter::Usage::default()));
-    let results = [Some("full"), Some("full"), None, Some("full"), Some("damaged")];
+    counter
+        .health
+        .send_modify(|it| *it = Ok(counter::Usage::default()));
+    let results = [
+        Some("full"),
+        Some("full"),
+        None,
+        Some("full"),
+        Some("damaged"),
+    ];
     assert_eq!(results.map(is_logged), [true, false, false, true, true]);
 }
 
@@ -51,7 +59,14 @@ fn a_leader_waits_for_its_standbys_after_each_loss() {
         (false, false, false),
     ] {
         now += POLL_EVERY;
-        awaited.follow(&Synced { is_lost, is_awaited, ..Synced::default() }, now);
+        awaited.follow(
+            &Synced {
+                is_lost,
+                is_awaited,
+                ..Synced::default()
+            },
+            now,
+        );
         assert_eq!(awaited.have_standbys_forwarded(now), expected);
     }
 }
@@ -73,7 +88,9 @@ async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
         let has_read = has_read.clone();
         Box::pin(copies.update(move |draft| {
             has_read.store(true, Relaxed);
-            let mut cursor = draft.get::<Mark>(CopyKey::Cursor.prefix())?.unwrap_or_default();
+            let mut cursor = draft
+                .get::<Mark>(CopyKey::Cursor.prefix())?
+                .unwrap_or_default();
             cursor.number += 1;
             draft.put(CopyKey::Cursor.prefix(), &cursor);
             Ok(cursor.number)
@@ -83,11 +100,15 @@ async fn an_update_sees_the_commit_of_one_that_was_interrupted() {
     let patience = Duration::from_millis(1);
     let mut first = increment();
     while !has_read.load(Relaxed) {
-        timeout(patience, &mut first).await.expect_err("the writer has not started");
+        timeout(patience, &mut first)
+            .await
+            .expect_err("the writer has not started");
     }
     drop(first);
     let mut second = increment();
-    timeout(patience, &mut second).await.expect_err("the writer has not started");
+    timeout(patience, &mut second)
+        .await
+        .expect_err("the writer has not started");
     tokio::time::resume();
     stopped.write();
     assert_eq!(second.await.expect("it is committed"), 2);
@@ -107,18 +128,32 @@ async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
     Arc::make_mut(&mut state.settings).mode = interlock_engine::local::Mode::Simulated;
     let node = CounterContext::from(state);
     stopped.write();
-    let copies = CopyWriter { counter: &counter, node: &node, writer: &handles.writer };
+    let copies = CopyWriter {
+        counter: &counter,
+        node: &node,
+        writer: &handles.writer,
+    };
     for term in 1..=2 {
         // This is all that a leader of 0.3.0 stores about an erasure.
         let id = StatementId::of_counter([term; 32]).0;
         let detail = format!("of {}, ground LAW", hex(&id)).into();
-        let audit = Input::Audit { person: Actor::node(), act: "ERASE", subject: None, detail };
+        let audit = Input::Audit {
+            person: Actor::node(),
+            act: "ERASE",
+            subject: None,
+            detail,
+        };
         assert!(handles.writer.commit(audit).await.is_ok());
         // A term begins with the task's first poll.
         let task = Box::pin(keep_in_step(node.clone(), handles.writer.clone()));
         let _ = timeout(Duration::ZERO, task).await;
-        Box::pin(copies.bar_erased_loans(Vec::new())).await.expect("it searches");
-        assert!(erased_at(&store, &id).expect("it is readable").is_some(), "term {term}");
+        Box::pin(copies.bar_erased_loans(Vec::new()))
+            .await
+            .expect("it searches");
+        assert!(
+            erased_at(&store, &id).expect("it is readable").is_some(),
+            "term {term}"
+        );
     }
     handles.writer.shutdown().await;
 }

@@ -14,7 +14,10 @@ fn key() -> SigningKey {
 }
 
 fn feed(number: u32) -> FeedId {
-    FeedId { member: "acme".parse().expect("valid"), number: FeedNumber(number) }
+    FeedId {
+        member: "acme".parse().expect("valid"),
+        number: FeedNumber(number),
+    }
 }
 
 struct Desk {
@@ -37,11 +40,17 @@ impl Desk {
     }
 
     fn ask(&mut self, domain: Domain, payload: &[u8]) -> Result<Signature, String> {
-        let question = SignerRequest::Sign { domain, payload: payload.to_vec() };
+        let question = SignerRequest::Sign {
+            domain,
+            payload: payload.to_vec(),
+        };
         match self.guard.answer(&question.to_string()) {
             SignerResponse::Ok(bytes) => {
                 let signature = Signature::from_slice(&bytes).expect("64 bytes");
-                key().public().verify(domain, payload, &signature).expect("it is the key's");
+                key()
+                    .public()
+                    .verify(domain, payload, &signature)
+                    .expect("it is the key's");
                 Ok(signature)
             }
             SignerResponse::Refused { code, .. } | SignerResponse::Failed { code, .. } => Err(code),
@@ -63,7 +72,11 @@ fn at(micros: i64) -> Time {
 }
 
 fn record(head: &FeedHead, micros: i64, change: impl Fn(&mut SealContext)) -> VerifiedRecord {
-    let cure = Cure { subject: SubjectTag([1; 32]), kind: CureKind::Repaid, case_ref: None };
+    let cure = Cure {
+        subject: SubjectTag([1; 32]),
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
     let statement = Statement::Cure(cure).encode().expect("in range");
     let mut context = SealContext {
         consortium: CONSORTIUM,
@@ -98,9 +111,17 @@ fn records_are_signed_in_order_and_the_last_again() {
     let (mut desk, (_, records)) = (Desk::new(), chain());
     for record in &records {
         assert_eq!(desk.header(record), Ok(()));
-        assert_eq!(desk.header(record), Ok(()), "the same again, as after a lost answer");
+        assert_eq!(
+            desk.header(record),
+            Ok(()),
+            "the same again, as after a lost answer"
+        );
         desk.reopen(None);
-        assert_eq!(desk.header(record), Ok(()), "the same again, after a restart");
+        assert_eq!(
+            desk.header(record),
+            Ok(()),
+            "the same again, after a restart"
+        );
     }
     assert_eq!(desk.header(&records[0]), refused("OLDER"));
     assert_eq!(desk.header(&records[2]), refused("OLDER"));
@@ -129,7 +150,11 @@ fn an_operator_may_have_one_signed_again_once() {
     }
     let (other, third) = (record(&heads[1], 77, |_| {}), record(&heads[1], 88, |_| {}));
     desk.reopen(Some(1));
-    assert_eq!(desk.header(&other), refused("ALREADY_SIGNED"), "that was another record");
+    assert_eq!(
+        desk.header(&other),
+        refused("ALREADY_SIGNED"),
+        "that was another record"
+    );
     desk.reopen(Some(2));
     assert_eq!(desk.header(&other), Ok(()));
     assert_eq!(desk.header(&third), refused("ALREADY_SIGNED"));
@@ -140,7 +165,9 @@ fn an_operator_may_have_one_signed_again_once() {
 fn only_its_feed_and_consortium_and_only_headers() {
     let mut desk = Desk::new();
     let empty = FeedHead::empty();
-    let elsewhere = record(&empty, 1, |context| context.consortium = ConsortiumId([1; 32]));
+    let elsewhere = record(&empty, 1, |context| {
+        context.consortium = ConsortiumId([1; 32])
+    });
     assert_eq!(desk.header(&elsewhere), refused("WRONG_CONSORTIUM"));
     let other_feed = record(&empty, 1, |context| context.feed = feed(2));
     assert_eq!(desk.header(&other_feed), refused("WRONG_FEED"));
@@ -157,7 +184,10 @@ fn only_its_feed_and_consortium_and_only_headers() {
     }
     assert_eq!(desk.guard.last.head(), None, "nothing was signed");
     let public = desk.guard.answer(&SignerRequest::Public.to_string());
-    assert_eq!(public, SignerResponse::Ok(key().public().as_bytes().to_vec()));
+    assert_eq!(
+        public,
+        SignerResponse::Ok(key().public().as_bytes().to_vec())
+    );
     let code =
         |answer| matches!(answer, SignerResponse::Refused { code, .. } if code == "NOT_UNDERSTOOD");
     assert!(code(desk.guard.answer("give me the key")));
@@ -177,10 +207,17 @@ fn a_transport_key_is_bound_for_so_long_and_no_longer() {
         (binding(CONSORTIUM, 1, MAX_BINDING), Ok(())),
         (binding(CONSORTIUM, 1, longer), refused("BINDING_TOO_LONG")),
         (binding(CONSORTIUM, 2, MAX_BINDING), refused("WRONG_FEED")),
-        (binding(ConsortiumId([1; 32]), 1, MAX_BINDING), refused("WRONG_CONSORTIUM")),
+        (
+            binding(ConsortiumId([1; 32]), 1, MAX_BINDING),
+            refused("WRONG_CONSORTIUM"),
+        ),
     ] {
         let message = binding.message(Digest([8; 32]));
-        assert_eq!(desk.ask(Domain::Transport, &message).map(drop), expected, "{binding:?}");
+        assert_eq!(
+            desk.ask(Domain::Transport, &message).map(drop),
+            expected,
+            "{binding:?}"
+        );
     }
     assert_eq!(desk.guard.last.head(), None, "that is no record");
 }
@@ -189,7 +226,10 @@ fn a_transport_key_is_bound_for_so_long_and_no_longer() {
 fn what_cannot_be_remembered_is_not_signed() {
     let (mut desk, (_, records)) = (Desk::new(), chain());
     let full = std::path::Path::new("/dev/full");
-    let head = SignedHead { sequence: 1, id: RecordId([1; 32]) };
+    let head = SignedHead {
+        sequence: 1,
+        id: RecordId([1; 32]),
+    };
     desk.guard.last = LastSigned::broken(full, feed(1));
     assert_eq!(desk.header(&records[0]), refused("DISK_FAILED"));
     assert!(desk.guard.last.remember(head).is_err());

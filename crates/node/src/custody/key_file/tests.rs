@@ -3,8 +3,11 @@
 use super::*;
 
 /// The least that is allowed, so that tests are fast.
-const CHEAP: KdfCost =
-    KdfCost { memory_kib: KDF_MEMORY_KIB.0, passes: KDF_PASSES.0, lanes: KDF_LANES.0 };
+const CHEAP: KdfCost = KdfCost {
+    memory_kib: KDF_MEMORY_KIB.0,
+    passes: KDF_PASSES.0,
+    lanes: KDF_LANES.0,
+};
 
 fn sealed() -> (Seed, EncryptedKey) {
     let seed = Zeroizing::new([0xab; 32]);
@@ -21,7 +24,11 @@ fn what_is_written_is_read_and_opens_with_its_passphrase_only() {
     assert_eq!(read, key);
     assert_eq!(read.open("correct horse"), Ok(seed));
     for wrong in ["", "correct horse ", "Correct horse"] {
-        assert_eq!(read.open(wrong), Err(KeyFileError::WrongPassphrase), "{wrong:?}");
+        assert_eq!(
+            read.open(wrong),
+            Err(KeyFileError::WrongPassphrase),
+            "{wrong:?}"
+        );
     }
 }
 
@@ -33,7 +40,10 @@ fn the_frozen_file_opens() {
         panic!("it is encrypted")
     };
     assert_eq!(key.cost(), CHEAP);
-    assert_eq!(key.open("a frozen passphrase"), Ok(Zeroizing::new([0x5a; 32])));
+    assert_eq!(
+        key.open("a frozen passphrase"),
+        Ok(Zeroizing::new([0x5a; 32]))
+    );
 }
 
 #[test]
@@ -50,9 +60,15 @@ fn no_changed_byte_goes_unnoticed() {
         assert!(KeyFile::parse(&text[..cut]).is_err(), "cut at {cut}");
     }
     for more in ["\n", " ", "check = x\n"] {
-        assert!(KeyFile::parse(&format!("{text}{more}")).is_err(), "{more:?} after it");
+        assert!(
+            KeyFile::parse(&format!("{text}{more}")).is_err(),
+            "{more:?} after it"
+        );
     }
-    assert_eq!(EncryptedKey::parse(&text.replace('\n', "\r\n")), Err(KeyFileError::Damaged));
+    assert_eq!(
+        EncryptedKey::parse(&text.replace('\n', "\r\n")),
+        Err(KeyFileError::Damaged)
+    );
 }
 
 #[test]
@@ -69,7 +85,10 @@ fn who_changes_parameters_and_the_checksum_too_is_found_out_by_the_seal() {
         let mut changed = key.clone();
         change(&mut changed);
         let read = EncryptedKey::parse(&changed.to_text()).expect("well written");
-        assert_eq!(read.open("correct horse"), Err(KeyFileError::WrongPassphrase));
+        assert_eq!(
+            read.open("correct horse"),
+            Err(KeyFileError::WrongPassphrase)
+        );
     }
 }
 
@@ -89,23 +108,45 @@ fn a_file_cannot_ask_for_more_than_the_limits() {
             let (_, mut key) = sealed();
             key.cost = with(outside);
             let refused = EncryptedKey::parse(&key.to_text());
-            assert!(matches!(refused, Err(KeyFileError::Cost { .. })), "{outside}: {refused:?}");
+            assert!(
+                matches!(refused, Err(KeyFileError::Cost { .. })),
+                "{outside}: {refused:?}"
+            );
             let refused = EncryptedKey::seal(&Zeroizing::new([1; 32]), "p", with(outside), [0; 40]);
-            assert!(matches!(refused, Err(KeyFileError::Cost { .. })), "{outside}: {refused:?}");
+            assert!(
+                matches!(refused, Err(KeyFileError::Cost { .. })),
+                "{outside}: {refused:?}"
+            );
         }
     }
 }
 
 #[test]
 fn what_is_no_key_file_is_told_apart() {
-    assert!(matches!(KeyFile::parse(&"ab".repeat(32)), Ok(KeyFile::Plain(_))));
-    assert!(matches!(KeyFile::parse(&format!("{}\n", "ab".repeat(32))), Ok(KeyFile::Plain(_))));
-    for text in ["", "no key", &"ab".repeat(31), "interlock key, encrypted, version 2\n"] {
-        assert!(matches!(KeyFile::parse(text), Err(KeyFileError::NoKey)), "{text}");
+    assert!(matches!(
+        KeyFile::parse(&"ab".repeat(32)),
+        Ok(KeyFile::Plain(_))
+    ));
+    assert!(matches!(
+        KeyFile::parse(&format!("{}\n", "ab".repeat(32))),
+        Ok(KeyFile::Plain(_))
+    ));
+    for text in [
+        "",
+        "no key",
+        &"ab".repeat(31),
+        "interlock key, encrypted, version 2\n",
+    ] {
+        assert!(
+            matches!(KeyFile::parse(text), Err(KeyFileError::NoKey)),
+            "{text}"
+        );
     }
     let (_, key) = sealed();
     let text = key.to_text().replace("passes = 1", "passes = one");
-    let error = EncryptedKey::parse(&text).expect_err("not a number").to_string();
+    let error = EncryptedKey::parse(&text)
+        .expect_err("not a number")
+        .to_string();
     assert_eq!(error, "line 3: expected argon2id.passes = NUMBER");
 }
 

@@ -28,8 +28,13 @@ impl Peppers {
         let versions = charters.scheduled().iter().chain(rivals).map(AsRef::as_ref);
         RequiredPeppers {
             current,
-            earlier: versions.filter(|it: &&Charter| is_earlier(it)).map(id_of).collect(),
-            has_rival: rivals.iter().any(|it| it.pepper_epoch == current.epoch || is_earlier(it)),
+            earlier: versions
+                .filter(|it: &&Charter| is_earlier(it))
+                .map(id_of)
+                .collect(),
+            has_rival: rivals
+                .iter()
+                .any(|it| it.pepper_epoch == current.epoch || is_earlier(it)),
         }
     }
 }
@@ -57,7 +62,11 @@ impl RequiredPeppers {
                 }
             }
             // After a rollback, a cohort may count customers who have left it.
-            if self.has_all(epoch, &[]) { others.min(outdated) } else { others }
+            if self.has_all(epoch, &[]) {
+                others.min(outdated)
+            } else {
+                others
+            }
         };
         counts.by_epoch.iter().map(of_epoch).sum()
     }
@@ -69,8 +78,11 @@ impl RequiredPeppers {
 
     fn has_all(&self, epoch: u32, peppers: &[PepperId]) -> bool {
         let has = |id: &PepperId| peppers.iter().any(|it| it.check == id.check);
-        let has_earlier =
-            if peppers.is_empty() { !self.has_rival } else { self.earlier.iter().all(has) };
+        let has_earlier = if peppers.is_empty() {
+            !self.has_rival
+        } else {
+            self.earlier.iter().all(has)
+        };
         has_earlier && self.has_current(epoch, peppers)
     }
 }
@@ -82,18 +94,34 @@ mod tests {
 
     use super::*;
 
-    const FIRST: PepperId = PepperId { epoch: 1, check: 10 };
-    const DISPLACED: PepperId = PepperId { epoch: 2, check: 20 };
-    const CURRENT: PepperId = PepperId { epoch: 2, check: 21 };
+    const FIRST: PepperId = PepperId {
+        epoch: 1,
+        check: 10,
+    };
+    const DISPLACED: PepperId = PepperId {
+        epoch: 2,
+        check: 20,
+    };
+    const CURRENT: PepperId = PepperId {
+        epoch: 2,
+        check: 21,
+    };
 
     fn customer(epoch: u32, peppers: &[PepperId]) -> CustomerRow {
-        CustomerRow { epoch, peppers: peppers.to_vec(), ..CustomerRow::default() }
+        CustomerRow {
+            epoch,
+            peppers: peppers.to_vec(),
+            ..CustomerRow::default()
+        }
     }
 
     #[test]
     fn a_customer_needs_every_used_pepper_and_the_counts_agree() {
-        let required =
-            RequiredPeppers { current: CURRENT, earlier: vec![FIRST, DISPLACED], has_rival: true };
+        let required = RequiredPeppers {
+            current: CURRENT,
+            earlier: vec![FIRST, DISPLACED],
+            has_rival: true,
+        };
         let (mut counts, mut outdated) = (CustomerCountsRow::default(), 0);
         for (row, expected) in [
             (customer(2, &[FIRST, DISPLACED, CURRENT]), (false, false)),
@@ -122,21 +150,35 @@ mod tests {
         let times = [1, 2, 3].map(|secs| Time::from_micros(secs * 1_000_000).expect("in range"));
         let charters = Charters::first(Charter::clone(&consortium.charter));
         let rivals = consortium.rival_rotations([times[1], times[2]]);
-        let charters = charters.with_all("test", &rivals).expect("a quorum has signed them");
+        let charters = charters
+            .with_all("test", &rivals)
+            .expect("a quorum has signed them");
         for (second, expected) in [(8, [false, true, true]), (9, [false, false, true])] {
             let held =
                 [(1, 7), (2, second)].map(|(epoch, it)| (epoch, Pepper::from_bytes([it; 32])));
             let peppers = Peppers::new(held.into());
             let required = times.map(|at| peppers.required(&charters, at));
-            assert_eq!(required.each_ref().map(|it| it.is_outdated(&customer(2, &[]))), expected);
+            assert_eq!(
+                required
+                    .each_ref()
+                    .map(|it| it.is_outdated(&customer(2, &[]))),
+                expected
+            );
             assert!(!required[2].is_outdated(&customer(2, &peppers.ids(charters.newest()))));
         }
     }
 
     #[test]
     fn without_a_rival_pepper_rows_of_older_releases_are_judged_by_their_epoch() {
-        let required = RequiredPeppers { current: CURRENT, earlier: vec![FIRST], has_rival: false };
-        assert_eq!([1, 2].map(|epoch| required.is_outdated(&customer(epoch, &[]))), [true, false]);
+        let required = RequiredPeppers {
+            current: CURRENT,
+            earlier: vec![FIRST],
+            has_rival: false,
+        };
+        assert_eq!(
+            [1, 2].map(|epoch| required.is_outdated(&customer(epoch, &[]))),
+            [true, false]
+        );
 
         let mut counts = CustomerCountsRow::default();
         counts.add(&customer(2, &[CURRENT]));

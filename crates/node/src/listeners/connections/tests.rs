@@ -33,10 +33,22 @@ fn listener(
     let (trigger, shutdown) = Shutdown::channel();
     let (_, health) = tonic_health::server::health_reporter();
     let routes = Routes::new(health);
-    let gate = Gate { access, clock: Clock::system(), cluster: None, at_socket: false };
+    let gate = Gate {
+        access,
+        clock: Clock::system(),
+        cluster: None,
+        at_socket: false,
+    };
     let verdict = Arc::new(crate::readiness::Verdict::default);
-    let listener =
-        ApiListener { name: "test", gate, routes, verdict, most, links: Arc::default(), shutdown };
+    let listener = ApiListener {
+        name: "test",
+        gate,
+        routes,
+        verdict,
+        most,
+        links: Arc::default(),
+        shutdown,
+    };
     tokio::spawn(listener.serve(incoming));
     trigger
 }
@@ -49,7 +61,11 @@ impl TestListener {
     fn guarded_by(access: Access, most: usize) -> Self {
         let (connect, incoming) = mpsc::channel(16);
         let running = listener(access.clone(), most, ReceiverStream::new(incoming));
-        Self { access, connect, _running: running }
+        Self {
+            access,
+            connect,
+            _running: running,
+        }
     }
 
     async fn open(&self) -> DuplexStream {
@@ -65,7 +81,12 @@ impl TestListener {
             std::future::ready(ours.take().ok_or_else(gone))
         });
         let endpoint = Endpoint::from_static("http://node.invalid:1");
-        HealthClient::new(endpoint.connect_with_connector(connector).await.expect("it is let in"))
+        HealthClient::new(
+            endpoint
+                .connect_with_connector(connector)
+                .await
+                .expect("it is let in"),
+        )
     }
 }
 
@@ -75,9 +96,16 @@ async fn call(client: &mut HealthClient<Channel>) -> Result<(), Status> {
 
 /// A call that runs until it is dropped.
 async fn watch(client: &mut HealthClient<Channel>) -> Streaming<HealthCheckResponse> {
-    let watched = client.watch(HealthCheckRequest::default()).await.expect("it is served");
+    let watched = client
+        .watch(HealthCheckRequest::default())
+        .await
+        .expect("it is served");
     let mut watched = watched.into_inner();
-    watched.message().await.expect("the stream goes on").expect("how it is at first");
+    watched
+        .message()
+        .await
+        .expect("the stream goes on")
+        .expect("how it is at first");
     watched
 }
 
@@ -96,7 +124,9 @@ async fn an_idle_connection_makes_room_and_one_in_use_does_not() {
     call(&mut idle).await.expect_err("it was closed");
     call(&mut watching).await.expect("it is in use");
     assert!(
-        tokio::time::timeout(IDLE_AFTER, watched.message()).await.is_err(),
+        tokio::time::timeout(IDLE_AFTER, watched.message())
+            .await
+            .is_err(),
         "the watch goes on"
     );
 }
@@ -113,7 +143,9 @@ async fn who_needs_no_token_keeps_nobody_out() {
     let mut guest = listener.client().await;
     let _watched = watch(&mut guest).await;
     sleep(2 * IDLE_AFTER).await;
-    call(&mut listener.client().await).await.expect("the guest has made room");
+    call(&mut listener.client().await)
+        .await
+        .expect("the guest has made room");
 }
 
 #[tokio::test(start_paused = true)]
@@ -122,14 +154,23 @@ async fn calls_are_counted_by_how_they_end() {
     let mut client = listener.client().await;
     call(&mut client).await.expect("it is served");
     drop(watch(&mut client).await);
-    let unknown = HealthCheckRequest { service: "nobody".to_owned() };
-    client.check(unknown).await.expect_err("there is no such service");
+    let unknown = HealthCheckRequest {
+        service: "nobody".to_owned(),
+    };
+    client
+        .check(unknown)
+        .await
+        .expect_err("there is no such service");
     // The stream that the client has left ends a moment later.
     sleep(Duration::from_secs(1)).await;
     let ended = |method, code| ((method, String::new(), code), 1);
     assert_eq!(
         listener.access.counts().all(),
-        [ended("Check", "NOT_FOUND"), ended("Check", "OK"), ended("Watch", "CANCELLED")]
+        [
+            ended("Check", "NOT_FOUND"),
+            ended("Check", "OK"),
+            ended("Watch", "CANCELLED")
+        ]
     );
 }
 
@@ -139,17 +180,29 @@ async fn a_connection_without_room_is_told_why() {
     let mut client = listener.client().await;
     let watched = watch(&mut client).await;
     sleep(2 * IDLE_AFTER).await;
-    let refused = call(&mut listener.client().await).await.expect_err("there is no room");
+    let refused = call(&mut listener.client().await)
+        .await
+        .expect_err("there is no room");
     assert_eq!(refused.code(), Code::ResourceExhausted);
-    let reason = refused.get_error_details().error_info().map(|info| info.reason.clone());
+    let reason = refused
+        .get_error_details()
+        .error_info()
+        .map(|info| info.reason.clone());
     assert_eq!(reason.as_deref(), Some("TOO_MANY_CONNECTIONS"));
-    assert!(refused.message().contains("api.max_connections"), "{refused:?}");
-    call(&mut client).await.expect("those that are open are served");
+    assert!(
+        refused.message().contains("api.max_connections"),
+        "{refused:?}"
+    );
+    call(&mut client)
+        .await
+        .expect("those that are open are served");
 
     // Once the call has ended there is room again, after a while.
     drop((watched, client));
     sleep(2 * IDLE_AFTER).await;
-    call(&mut listener.client().await).await.expect("there is room");
+    call(&mut listener.client().await)
+        .await
+        .expect("there is room");
 }
 
 #[tokio::test(start_paused = true)]
@@ -168,7 +221,10 @@ async fn heard(listener: &TestListener, said: &str) -> (String, u64) {
     let mut client = listener.open().await;
     client.write_all(said.as_bytes()).await.expect("it is open");
     let mut heard = String::new();
-    client.read_to_string(&mut heard).await.expect("it is closed");
+    client
+        .read_to_string(&mut heard)
+        .await
+        .expect("it is closed");
     (heard, begun.elapsed().as_secs())
 }
 
@@ -181,21 +237,32 @@ async fn a_client_of_http_1_has_so_long_for_a_request_and_between_two() {
 
     let with_body = format!("{head}content-type: application/json\r\ncontent-length: 2\r\n\r\n");
     let (answer, after) = heard(&listener, &with_body).await;
-    assert!(answer.starts_with("HTTP/1.1 504") && answer.contains("BODY_TOO_SLOW"), "{answer}");
+    assert!(
+        answer.starts_with("HTTP/1.1 504") && answer.contains("BODY_TOO_SLOW"),
+        "{answer}"
+    );
     assert_eq!(after, 30, "no body");
 
     let (answer, after) = heard(&listener, &format!("{with_body}{{}}")).await;
-    assert!(answer.starts_with("HTTP/1.1 200") && answer.contains("SERVING"), "{answer}");
+    assert!(
+        answer.starts_with("HTTP/1.1 200") && answer.contains("SERVING"),
+        "{answer}"
+    );
     assert_eq!(after, 620, "no second request");
     // None of them is in the way any more.
-    call(&mut listener.client().await).await.expect("there is room");
+    call(&mut listener.client().await)
+        .await
+        .expect("there is room");
 }
 
 /// The next answer on a connection of HTTP/1.1.
 async fn answer(client: &mut DuplexStream) -> String {
     let mut heard = Vec::new();
     while !heard.ends_with(b"}") {
-        assert!(client.read_buf(&mut heard).await.expect("it is open") > 0, "{heard:?}");
+        assert!(
+            client.read_buf(&mut heard).await.expect("it is open") > 0,
+            "{heard:?}"
+        );
     }
     String::from_utf8(heard).expect("text")
 }
@@ -209,7 +276,10 @@ async fn who_is_refused_before_the_body_has_come_hears_why() {
             "POST /grpc.health.v1.Health/Check HTTP/1.1\r\nhost: node\r\ncontent-type: {content_type}\r\ncontent-length: 2\r\n\r\n"
         )
     };
-    client.write_all(request("text/plain").as_bytes()).await.expect("it is open");
+    client
+        .write_all(request("text/plain").as_bytes())
+        .await
+        .expect("it is open");
     let refused = answer(&mut client).await;
     assert!(refused.starts_with("HTTP/1.1 415"), "{refused}");
     let rest = format!("{{}}{}{{}}", request("application/json"));
@@ -250,7 +320,10 @@ async fn post(header: &str, length: usize, body: &[u8]) -> String {
     let head = format!(
         "POST /grpc.health.v1.Health/Check HTTP/1.1\r\nhost: node\r\ncontent-type: application/json\r\n{header}\r\ncontent-length: {length}\r\n\r\n"
     );
-    client.write_all(&[head.as_bytes(), body].concat()).await.expect("connection is open");
+    client
+        .write_all(&[head.as_bytes(), body].concat())
+        .await
+        .expect("connection is open");
     answer(&mut client).await
 }
 
@@ -258,7 +331,10 @@ async fn post(header: &str, length: usize, body: &[u8]) -> String {
 async fn an_expired_grpc_timeout_is_an_error_in_json() {
     let start = Instant::now();
     let answer = post("grpc-timeout: 2000m", 2, b"").await;
-    assert!(answer.starts_with("HTTP/1.1 504") && answer.contains("deadline_exceeded"), "{answer}");
+    assert!(
+        answer.starts_with("HTTP/1.1 504") && answer.contains("deadline_exceeded"),
+        "{answer}"
+    );
     assert_eq!(start.elapsed().as_secs(), 2);
 }
 

@@ -43,12 +43,20 @@ pub(super) async fn json_answer(mut answers: Streaming<Vec<u8>>) -> Result<Respo
 /// One line for each answer of a stream. If it fails, the last line says why.
 pub(super) fn json_lines(answers: Streaming<Vec<u8>>, deadline: Option<Instant>) -> Response<Body> {
     let deadline = deadline.map(|deadline| Box::pin(sleep_until(deadline)));
-    let mut response =
-        response(JSON_LINES, Body::new(JsonLines { answers: Some(answers), deadline }));
+    let mut response = response(
+        JSON_LINES,
+        Body::new(JsonLines {
+            answers: Some(answers),
+            deadline,
+        }),
+    );
     // Proxies otherwise hold lines back until a buffer is full, or to compress them.
     let headers = response.headers_mut();
     headers.insert("x-accel-buffering", HeaderValue::from_static("no"));
-    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store, no-transform"));
+    headers.insert(
+        CACHE_CONTROL,
+        HeaderValue::from_static("no-store, no-transform"),
+    );
     response
 }
 
@@ -66,7 +74,9 @@ impl HttpBody for JsonLines {
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
-        let Some(answers) = &mut self.answers else { return Poll::Ready(None) };
+        let Some(answers) = &mut self.answers else {
+            return Poll::Ready(None);
+        };
         let mut answer = Pin::new(answers).poll_next(cx);
         if answer.is_pending()
             && let Some(deadline) = &mut self.deadline

@@ -14,7 +14,8 @@ pub(super) static DESCRIPTORS: LazyLock<DescriptorPool> = LazyLock::new(|| {
         tonic_health::pb::FILE_DESCRIPTOR_SET,
         tonic_types::pb::FILE_DESCRIPTOR_SET,
     ] {
-        pool.decode_file_descriptor_set(files).expect("the build has checked them");
+        pool.decode_file_descriptor_set(files)
+            .expect("the build has checked them");
     }
     pool
 });

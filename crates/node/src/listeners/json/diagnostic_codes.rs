@@ -63,7 +63,9 @@ fn replace_in_value(field: &FieldDescriptor, value: &mut Value) {
     match value {
         Value::Message(message) => replace_in_message(message),
         Value::List(items) => items.iter_mut().for_each(|it| replace_in_value(field, it)),
-        Value::Map(entries) => entries.values_mut().for_each(|it| replace_in_value(field, it)),
+        Value::Map(entries) => entries
+            .values_mut()
+            .for_each(|it| replace_in_value(field, it)),
         Value::EnumNumber(number)
             if !is_sent_in_json(*number)
                 && field.kind().as_enum().is_some_and(is_diagnostic_code) =>

@@ -26,7 +26,10 @@ pub(super) struct HttpError {
 
 impl From<Status> for HttpError {
     fn from(status: Status) -> Self {
-        Self { http: http_status(status.code()), status }
+        Self {
+            http: http_status(status.code()),
+            status,
+        }
     }
 }
 
@@ -39,7 +42,10 @@ impl HttpError {
 
     /// The request is none for an API of this kind.
     pub(super) fn unacceptable(http: StatusCode, why: String) -> Self {
-        Self { http, status: refusal(ErrorReason::BadHttpRequest, why) }
+        Self {
+            http,
+            status: refusal(ErrorReason::BadHttpRequest, why),
+        }
     }
 
     pub(super) fn into_response(self) -> Response<Body> {
@@ -57,7 +63,10 @@ impl HttpError {
         }
         if let Some(delay) = retry_delay(&self.status) {
             let seconds = delay.as_millis().div_ceil(1_000);
-            headers.insert(RETRY_AFTER, u64::try_from(seconds).unwrap_or(u64::MAX).into());
+            headers.insert(
+                RETRY_AFTER,
+                u64::try_from(seconds).unwrap_or(u64::MAX).into(),
+            );
         }
         response
     }
@@ -70,7 +79,9 @@ pub(super) fn timed_out() -> Status {
 
 /// The last line of a stream that fails. No message of a stream has a field of this name.
 pub(super) fn error_line(status: &Status) -> Vec<u8> {
-    text(&ErrorLine { error: ErrorBody::new(status) })
+    text(&ErrorLine {
+        error: ErrorBody::new(status),
+    })
 }
 
 #[derive(Serialize)]
@@ -100,18 +111,32 @@ struct Detail {
 
 impl<'a> ErrorBody<'a> {
     fn new(status: &'a Status) -> Self {
-        let details = tonic_types::pb::Status::decode(status.details()).unwrap_or_default().details;
+        let details = tonic_types::pb::Status::decode(status.details())
+            .unwrap_or_default()
+            .details;
         let detail = |mut detail: prost_types::Any| {
             diagnostic_codes::replace_in_error_detail(&mut detail);
-            let name = detail.type_url.rsplit('/').next().unwrap_or_default().to_owned();
+            let name = detail
+                .type_url
+                .rsplit('/')
+                .next()
+                .unwrap_or_default()
+                .to_owned();
             let debug = DESCRIPTORS
                 .get_message_by_name(&name)
                 .and_then(|message| DynamicMessage::decode(message, &*detail.value).ok());
-            Detail { name, value: BASE64_STANDARD_NO_PAD.encode(detail.value), debug }
+            Detail {
+                name,
+                value: BASE64_STANDARD_NO_PAD.encode(detail.value),
+                debug,
+            }
         };
         Self {
             code: code_name(status.code()),
-            reason: status.get_details_error_info().map(|info| info.reason).unwrap_or_default(),
+            reason: status
+                .get_details_error_info()
+                .map(|info| info.reason)
+                .unwrap_or_default(),
             message: status.message(),
             details: details.into_iter().map(detail).collect(),
         }

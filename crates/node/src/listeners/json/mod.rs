@@ -42,7 +42,11 @@ pub(super) struct JsonGateway {
 
 impl JsonGateway {
     pub(super) const fn new(calls: CountedCalls, is_open: bool, verdict: VerdictSource) -> Self {
-        Self { calls, is_open, verdict }
+        Self {
+            calls,
+            is_open,
+            verdict,
+        }
     }
 
     async fn answer(mut self, request: Request<Body>) -> Result<Response<Body>, HttpError> {
@@ -81,9 +85,9 @@ impl JsonGateway {
         };
         let answered = match deadline {
             None => answered.await,
-            Some(deadline) => {
-                timeout_at(deadline, answered).await.unwrap_or_else(|_| Err(timed_out()))
-            }
+            Some(deadline) => timeout_at(deadline, answered)
+                .await
+                .unwrap_or_else(|_| Err(timed_out())),
         };
         let mut response =
             answered.unwrap_or_else(|status| HttpError::from(status).into_response());
@@ -107,9 +111,12 @@ impl Service<Request<Body>> for JsonGateway {
             return self.calls.call(request);
         }
         let this = self.clone();
-        Box::pin(
-            async move { Ok(this.answer(request).await.unwrap_or_else(HttpError::into_response)) },
-        )
+        Box::pin(async move {
+            Ok(this
+                .answer(request)
+                .await
+                .unwrap_or_else(HttpError::into_response))
+        })
     }
 }
 

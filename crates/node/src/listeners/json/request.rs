@@ -32,7 +32,11 @@ pub(in crate::listeners) fn is_grpc(request: &Request<Body>) -> bool {
 
 /// The `grpc-timeout` header: up to eight digits and a unit. A malformed one sets no deadline.
 pub(in crate::listeners) fn grpc_timeout(headers: &HeaderMap) -> Option<Duration> {
-    let text = headers.get("grpc-timeout")?.to_str().ok().filter(|text| text.len() <= 9)?;
+    let text = headers
+        .get("grpc-timeout")?
+        .to_str()
+        .ok()
+        .filter(|text| text.len() <= 9)?;
     let (count, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
     let unit = match unit {
         "H" => Duration::from_secs(3_600),
@@ -79,7 +83,10 @@ impl Asked {
             return Err(Status::unimplemented(why).into());
         }
         let grpc_deadline = grpc_timeout(&head.headers).map(|limit| Instant::now() + limit);
-        let deadline = deadline(&head.headers)?.into_iter().chain(grpc_deadline).min();
+        let deadline = deadline(&head.headers)?
+            .into_iter()
+            .chain(grpc_deadline)
+            .min();
         Ok(Self { method, deadline })
     }
 }
@@ -89,12 +96,21 @@ fn check_content(headers: &HeaderMap) -> Result<(), HttpError> {
     let content_type = text(headers, &CONTENT_TYPE);
     let media_type = content_type.split(';').next().unwrap_or_default().trim();
     if !media_type.eq_ignore_ascii_case("application/json") {
-        let hint =
-            if content_type.starts_with("application/grpc") { " (gRPC needs HTTP/2)" } else { "" };
+        let hint = if content_type.starts_with("application/grpc") {
+            " (gRPC needs HTTP/2)"
+        } else {
+            ""
+        };
         let why = format!("expected `content-type: application/json`, got {content_type:?}{hint}");
-        return Err(HttpError::unacceptable(StatusCode::UNSUPPORTED_MEDIA_TYPE, why));
+        return Err(HttpError::unacceptable(
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            why,
+        ));
     }
-    match text(headers, &CONTENT_ENCODING).to_ascii_lowercase().as_str() {
+    match text(headers, &CONTENT_ENCODING)
+        .to_ascii_lowercase()
+        .as_str()
+    {
         "" | "identity" | "gzip" => Ok(()),
         other => {
             let why = format!("expected the body in the encoding identity or gzip, got {other:?}");
@@ -105,11 +121,16 @@ fn check_content(headers: &HeaderMap) -> Result<(), HttpError> {
 
 /// A header's value; empty if there is none, or none that is text.
 fn text<'a>(headers: &'a HeaderMap, name: &HeaderName) -> &'a str {
-    headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
+    headers
+        .get(name)
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or_default()
 }
 
 fn deadline(headers: &HeaderMap) -> Result<Option<Instant>, HttpError> {
-    let Some(value) = headers.get(CONNECT_TIMEOUT) else { return Ok(None) };
+    let Some(value) = headers.get(CONNECT_TIMEOUT) else {
+        return Ok(None);
+    };
     let digits = value.to_str().ok().filter(|text| {
         (1..=10).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
     });
@@ -128,7 +149,8 @@ pub(super) fn grpc_request(
 ) -> Request<Body> {
     head.version = Version::HTTP_2;
     head.headers.remove(CONTENT_LENGTH);
-    head.headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
+    head.headers
+        .insert(CONTENT_TYPE, HeaderValue::from_static("application/grpc"));
     // Nothing is read before the call is let in.
     let frame = once(body).then(move |body| grpc_frame(body, message.clone()));
     Request::from_parts(head, Body::new(StreamBody::new(frame)))

@@ -43,7 +43,12 @@ impl RequestBody {
         let comes_anyway = is_http_1 && !head.headers.contains_key(EXPECT);
         let encoding = head.headers.get(CONTENT_ENCODING);
         let is_gzip = encoding.is_some_and(|it| it.as_bytes().eq_ignore_ascii_case(b"gzip"));
-        Self { body, comes_anyway, is_http_1, is_gzip }
+        Self {
+            body,
+            comes_anyway,
+            is_http_1,
+            is_gzip,
+        }
     }
 
     /// Reads all of it, and gives it to `parser` decompressed.
@@ -67,7 +72,9 @@ impl RequestBody {
             drop(permit);
             result
         });
-        parsed.await.map_err(|error| Status::internal(error.to_string()))?
+        parsed
+            .await
+            .map_err(|error| Status::internal(error.to_string()))?
     }
 
     async fn read(mut self) -> Result<Bytes, Status> {
@@ -89,10 +96,20 @@ impl RequestBody {
 
 fn decompress(body: &[u8]) -> Result<Bytes, Status> {
     let mut plain = Vec::new();
-    MultiGzDecoder::new(body).take(MAX_BYTES as u64 + 1).read_to_end(&mut plain).map_err(
-        |error| refusal(ErrorReason::BadRequest, format!("body: invalid gzip data: {error}")),
-    )?;
-    if plain.len() > MAX_BYTES { Err(too_large()) } else { Ok(plain.into()) }
+    MultiGzDecoder::new(body)
+        .take(MAX_BYTES as u64 + 1)
+        .read_to_end(&mut plain)
+        .map_err(|error| {
+            refusal(
+                ErrorReason::BadRequest,
+                format!("body: invalid gzip data: {error}"),
+            )
+        })?;
+    if plain.len() > MAX_BYTES {
+        Err(too_large())
+    } else {
+        Ok(plain.into())
+    }
 }
 
 fn too_large() -> Status {
@@ -106,9 +123,8 @@ impl Drop for RequestBody {
             return;
         }
         let mut rest = take(&mut self.body);
-        tokio::spawn(timeout(
-            TIMEOUT,
-            async move { while let Some(Ok(_)) = rest.frame().await {} },
-        ));
+        tokio::spawn(timeout(TIMEOUT, async move {
+            while let Some(Ok(_)) = rest.frame().await {}
+        }));
     }
 }

@@ -19,17 +19,29 @@ const END_HEADERS: u8 = 4;
 const CALL: &[u8] = b"\x83\x86\x84\x0f\x10\x10application/grpc";
 
 fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
-    let length = u32::try_from(payload.len()).expect("payload is short").to_be_bytes();
+    let length = u32::try_from(payload.len())
+        .expect("payload is short")
+        .to_be_bytes();
     [&length[1..], &[kind, flags], &stream.to_be_bytes(), payload].concat()
 }
 
 async fn expect_frame(client: &mut DuplexStream, kind: u8) {
     loop {
         let mut head = [0; 9];
-        client.read_exact(&mut head).await.expect("connection is open");
+        client
+            .read_exact(&mut head)
+            .await
+            .expect("connection is open");
         let mut payload = vec![0; usize::from(u16::from_be_bytes([head[1], head[2]]))];
-        client.read_exact(&mut payload).await.expect("connection is open");
-        assert!(![RESET, GO_AWAY].contains(&head[3]), "{}", payload.escape_ascii());
+        client
+            .read_exact(&mut payload)
+            .await
+            .expect("connection is open");
+        assert!(
+            ![RESET, GO_AWAY].contains(&head[3]),
+            "{}",
+            payload.escape_ascii()
+        );
         if head[3] == kind {
             return;
         }
@@ -61,8 +73,12 @@ async fn a_full_window_of_unread_small_messages_keeps_the_connection_open() {
     let empty_message = [0; 5];
     let messages =
         frame(DATA, 0, 1, &empty_message).repeat(API_STREAM_WINDOW as usize / empty_message.len());
-    let mut client =
-        send(&[frame(HEADERS, END_HEADERS, 1, CALL), messages, frame(PING, 0, 0, &[0; 8])]).await;
+    let mut client = send(&[
+        frame(HEADERS, END_HEADERS, 1, CALL),
+        messages,
+        frame(PING, 0, 0, &[0; 8]),
+    ])
+    .await;
     expect_frame(&mut client, PING).await;
 }
 

@@ -20,7 +20,10 @@ use crate::system::clock::now;
 /// The part of a scrape that a standby lacks.
 fn leader() -> LeaderScrape {
     let member: MemberId = "mallory".parse().expect("a member id");
-    let feed = interlock_record::FeedId { member, number: interlock_record::FeedNumber(1) };
+    let feed = interlock_record::FeedId {
+        member,
+        number: interlock_record::FeedNumber(1),
+    };
     let peer = PeerView {
         charter_version: None,
         known_charters: None,
@@ -50,7 +53,10 @@ fn leader() -> LeaderScrape {
         refused: vec![("BAD_SIGNATURE", 21)],
     };
     LeaderScrape {
-        absence: Absence { blocks_votes: true, ..Absence::default() },
+        absence: Absence {
+            blocks_votes: true,
+            ..Absence::default()
+        },
         open_drafts: 0,
         unavailable_statements: 0,
         report: Arc::new(Report {
@@ -58,7 +64,11 @@ fn leader() -> LeaderScrape {
             horizon: now(),
             heads: Vec::new(),
             peers: vec![peer],
-            counters: CountersRow { arrivals: 5, statements: 9, ..CountersRow::default() },
+            counters: CountersRow {
+                arrivals: 5,
+                statements: 9,
+                ..CountersRow::default()
+            },
             subjects: vec![0, 4],
             not_signing: None,
             has_own_records: true,
@@ -67,7 +77,11 @@ fn leader() -> LeaderScrape {
             awaited_members: Vec::new(),
             withholding: vec![withholding],
             late_feeds: vec![feed],
-            quota: Some(QuotaUse { flags: 500, window: Span::from_secs(3_600), used: 12 }),
+            quota: Some(QuotaUse {
+                flags: 500,
+                window: Span::from_secs(3_600),
+                used: 12,
+            }),
             customers: CustomerCountsRow {
                 by_epoch: BTreeMap::from([(1, 3)]),
                 cohorts: Vec::new(),
@@ -77,8 +91,17 @@ fn leader() -> LeaderScrape {
             unreadable_charter: None,
             missing_statements: 0,
             pending_erasures: 0,
-            clock: ClockStatus { ahead: Some(-1_500_000), ..ClockStatus::default() },
-            clocks: vec![(member, ClockSample { ahead: 2_000, round_trip: Span::ZERO })],
+            clock: ClockStatus {
+                ahead: Some(-1_500_000),
+                ..ClockStatus::default()
+            },
+            clocks: vec![(
+                member,
+                ClockSample {
+                    ahead: 2_000,
+                    round_trip: Span::ZERO,
+                },
+            )],
         }),
         charters: charters(),
         accounts: vec![(member, account)],
@@ -103,12 +126,22 @@ fn leader() -> LeaderScrape {
 }
 
 fn charters() -> Arc<Charters> {
-    Arc::new(Charters::first(Charter::clone(&Consortium::new(&Shape::default()).charter)))
+    Arc::new(Charters::first(Charter::clone(
+        &Consortium::new(&Shape::default()).charter,
+    )))
 }
 
 fn reporting() -> ReportingStatus {
-    let silent = SilentMember { member: "mallory".to_owned(), last_flag_at: None, unpaid_flags: 9 };
-    ReportingStatus { stale_loans: 4, silent_members: vec![silent], ..Default::default() }
+    let silent = SilentMember {
+        member: "mallory".to_owned(),
+        last_flag_at: None,
+        unpaid_flags: 9,
+    };
+    ReportingStatus {
+        stale_loans: 4,
+        silent_members: vec![silent],
+        ..Default::default()
+    }
 }
 
 fn cluster() -> ClusterStatus {
@@ -124,7 +157,10 @@ fn cluster() -> ClusterStatus {
         is_leader: true,
         leader: "a".to_owned(),
         term: 3,
-        lag: Some(prost_types::Duration { seconds: 1, nanos: 500_000_000 }),
+        lag: Some(prost_types::Duration {
+            seconds: 1,
+            nanos: 500_000_000,
+        }),
         synchronous_replication: Some(false),
         nodes: vec![
             node("a", true, 0),
@@ -146,10 +182,20 @@ fn scrape(leading: Option<LeaderScrape>, cluster: Option<ClusterStatus>) -> Stri
         report: leader().report,
         verdict: Verdict::default(),
         calls: vec![(("Lookup", "loans".to_owned(), "OK"), 34)],
-        lookup_log: LookupLogState { waiting: 3, missing: 8 },
-        checks: crate::checks::CheckCounts { stored: 9, dropped: 2 },
+        lookup_log: LookupLogState {
+            waiting: 3,
+            missing: 8,
+        },
+        checks: crate::checks::CheckCounts {
+            stored: 9,
+            dropped: 2,
+        },
         store_bytes: 1_000,
-        disk: DiskSpace { free: 10_000, total: 20_000, state: DiskState::Enough },
+        disk: DiskSpace {
+            free: 10_000,
+            total: 20_000,
+            state: DiskState::Enough,
+        },
         certificate_ends: Time::from_micros(2_000_000_000_000_000),
         last_backup: None,
         leader: leading,
@@ -178,33 +224,49 @@ The `interlock_counter_` metrics need `[counter]`. The counter itself has [its o
 
 /// Renders the reference page from a scrape.
 fn reference_page(scrape: &str) -> String {
-    let (standby, single) =
-        (self::scrape(None, Some(cluster())), self::scrape(Some(leader()), None));
+    let (standby, single) = (
+        self::scrape(None, Some(cluster())),
+        self::scrape(Some(leader()), None),
+    );
     let metadata = |prefix: &str| -> BTreeMap<&str, &str> {
-        scrape.lines().filter_map(|line| line.strip_prefix(prefix)?.split_once(' ')).collect()
+        scrape
+            .lines()
+            .filter_map(|line| line.strip_prefix(prefix)?.split_once(' '))
+            .collect()
     };
     let help = metadata("# HELP ");
     let mut page = PAGE_HEADER.to_owned();
     for (name, kind) in metadata("# TYPE ") {
-        let sample = scrape.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix('{'));
+        let sample = scrape
+            .lines()
+            .find_map(|line| line.strip_prefix(name)?.strip_prefix('{'));
         let pairs = sample.into_iter().flat_map(|sample| sample.split(','));
-        let labels: Vec<_> =
-            pairs.filter_map(|pair| Some(format!("`{}`", pair.split_once('=')?.0))).collect();
+        let labels: Vec<_> = pairs
+            .filter_map(|pair| Some(format!("`{}`", pair.split_once('=')?.0)))
+            .collect();
         let is_in = |scrape: &str| scrape.contains(&format!("# TYPE {name} "));
         let nodes = match (is_in(&standby), is_in(&single)) {
             (true, true) => "all",
             (true, false) => "cluster",
             (false, _) => "leader",
         };
-        writeln!(page, "| `{name}` | {kind} | {} | {nodes} | {} |", labels.join(", "), help[name])
-            .expect("writing to a string cannot fail");
+        writeln!(
+            page,
+            "| `{name}` | {kind} | {} | {nodes} | {} |",
+            labels.join(", "),
+            help[name]
+        )
+        .expect("writing to a string cannot fail");
     }
     page
 }
 
 #[test]
 fn every_metric_is_in_the_manual() {
-    const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/metrics.md");
+    const PAGE: &str = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../docs/reference/metrics.md"
+    );
     let generated = reference_page(&full());
     if std::env::var_os("INTERLOCK_WRITE_DOCS").is_some() {
         std::fs::write(PAGE, &generated).expect("the page is writable");
@@ -251,15 +313,24 @@ fn values_and_labels_are_as_they_should_be() {
     ] {
         assert!(lines.contains(line), "no {line} in\n{text}");
     }
-    let labels = text.lines().filter_map(|line| line.split_once('{')).flat_map(|(_, rest)| {
-        let labels = rest.split_once('}').map_or("", |(labels, _)| labels);
-        labels.split(',').filter_map(|label| label.split_once('=')).map(|(name, _)| name)
-    });
+    let labels = text
+        .lines()
+        .filter_map(|line| line.split_once('{'))
+        .flat_map(|(_, rest)| {
+            let labels = rest.split_once('}').map_or("", |(labels, _)| labels);
+            labels
+                .split(',')
+                .filter_map(|label| label.split_once('='))
+                .map(|(name, _)| name)
+        });
     let known = [
         "cluster", "code", "kind", "le", "measure", "method", "node", "peer", "reason", "sign",
         "standing", "token",
     ];
-    assert!(labels.into_iter().all(|label| known.contains(&label)), "{text}");
+    assert!(
+        labels.into_iter().all(|label| known.contains(&label)),
+        "{text}"
+    );
 }
 
 const ALERTS: &str = include_str!("../../../../../node-config/alerts.yml");
@@ -269,12 +340,16 @@ const DASHBOARD: &str = include_str!("../../../../../node-config/dashboard.json"
 /// The names of metrics in a text.
 fn named(text: &str) -> BTreeSet<&str> {
     let is_part = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
-    text.split(|letter| !is_part(letter)).filter(|word| word.starts_with("interlock_")).collect()
+    text.split(|letter| !is_part(letter))
+        .filter(|word| word.starts_with("interlock_"))
+        .collect()
 }
 
 /// The values of a key in a file of YAML, one on each line.
 fn values<'a>(yaml: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
-    yaml.lines().filter_map(move |line| line.trim_start().strip_prefix(key)).map(str::trim)
+    yaml.lines()
+        .filter_map(move |line| line.trim_start().strip_prefix(key))
+        .map(str::trim)
 }
 
 #[test]
@@ -282,13 +357,21 @@ fn alerts_and_dashboard_use_metrics_that_a_node_has() {
     let text = full();
     // A histogram has three series, and its name is that of none.
     let samples = text.lines().filter(|line| !line.starts_with('#'));
-    let samples: BTreeSet<&str> =
-        samples.filter_map(|line| line.split(['{', ' ']).next()).collect();
-    for (file, text) in [("alerts", ALERTS), ("cases", ALERT_CASES), ("dashboard", DASHBOARD)] {
+    let samples: BTreeSet<&str> = samples
+        .filter_map(|line| line.split(['{', ' ']).next())
+        .collect();
+    for (file, text) in [
+        ("alerts", ALERTS),
+        ("cases", ALERT_CASES),
+        ("dashboard", DASHBOARD),
+    ] {
         let names = named(text);
         assert!(names.len() > 10, "{file}: {names:?}");
         let unknown: Vec<_> = names.difference(&samples).collect();
-        assert!(unknown.is_empty(), "{file} names what no node exports: {unknown:?}");
+        assert!(
+            unknown.is_empty(),
+            "{file} names what no node exports: {unknown:?}"
+        );
     }
 }
 
@@ -297,8 +380,14 @@ fn every_alert_has_a_description_and_cases() {
     let alerts: Vec<&str> = values(ALERTS, "- alert:").collect();
     assert_eq!(values(ALERTS, "description:").count(), alerts.len());
     for alert in alerts {
-        for case in [format!("alertname: {alert},"), format!("alertname=\"{alert}\"")] {
-            assert!(ALERT_CASES.contains(&case), "{alert} has no case with {case}");
+        for case in [
+            format!("alertname: {alert},"),
+            format!("alertname=\"{alert}\""),
+        ] {
+            assert!(
+                ALERT_CASES.contains(&case),
+                "{alert} has no case with {case}"
+            );
         }
     }
 }
@@ -313,8 +402,15 @@ fn every_runbook_is_a_heading_of_the_manual() {
         let page = std::fs::read_to_string(root.join(page)).expect("the page is there");
         let headings = page.lines().filter(|line| line.starts_with('#'));
         let mut anchors = headings.map(|line| {
-            let words = line.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
-            words.replace(|letter: char| !letter.is_alphanumeric() && letter != '-', "")
+            let words = line
+                .trim_start_matches('#')
+                .trim()
+                .to_lowercase()
+                .replace(' ', "-");
+            words.replace(
+                |letter: char| !letter.is_alphanumeric() && letter != '-',
+                "",
+            )
         });
         assert!(anchors.any(|it| it == anchor), "no heading {runbook}");
     }

@@ -14,7 +14,10 @@ fn paused(budget: &Budget, now: Duration) -> bool {
 #[test]
 fn refusals_are_borne_up_to_the_burst() {
     let mut budget = Budget::new(START);
-    assert_eq!(budget.charge_harm(ViolationKind::Refusals, REFUSALS_BURST - 1, START), None);
+    assert_eq!(
+        budget.charge_harm(ViolationKind::Refusals, REFUSALS_BURST - 1, START),
+        None
+    );
     assert_eq!(budget.charge_harm(ViolationKind::Refusals, 1, START), None);
     assert_eq!(budget.state(START), AccountState::Open);
     let first = budget.charge_harm(ViolationKind::Refusals, 1, START);
@@ -25,14 +28,24 @@ fn refusals_are_borne_up_to_the_burst() {
     let mut budget = Budget::new(START);
     budget.charge_harm(ViolationKind::Refusals, REFUSALS_BURST, START);
     let later = START + Duration::from_secs(10);
-    assert_eq!(budget.charge_harm(ViolationKind::Refusals, 10 * REFUSALS_A_SECOND, later), None);
-    assert!(budget.charge_harm(ViolationKind::Refusals, 1, later).is_some());
+    assert_eq!(
+        budget.charge_harm(ViolationKind::Refusals, 10 * REFUSALS_A_SECOND, later),
+        None
+    );
+    assert!(
+        budget
+            .charge_harm(ViolationKind::Refusals, 1, later)
+            .is_some()
+    );
 }
 
 #[test]
 fn stale_records_are_borne_up_to_the_burst_and_new_ones_pay_for_them() {
     let mut budget = Budget::new(START);
-    assert_eq!(budget.charge_harm(ViolationKind::Stale, STALE_BURST, START), None);
+    assert_eq!(
+        budget.charge_harm(ViolationKind::Stale, STALE_BURST, START),
+        None
+    );
     budget.credit_new(7, START);
     assert_eq!(budget.charge_harm(ViolationKind::Stale, 7, START), None);
     let one = budget.charge_harm(ViolationKind::Stale, 1, START);
@@ -41,7 +54,11 @@ fn stale_records_are_borne_up_to_the_burst_and_new_ones_pay_for_them() {
     // New records cannot fill the bucket beyond its burst.
     let mut budget = Budget::new(START);
     budget.credit_new(u64::MAX, START);
-    assert!(budget.charge_harm(ViolationKind::Stale, STALE_BURST + 1, START).is_some());
+    assert!(
+        budget
+            .charge_harm(ViolationKind::Stale, STALE_BURST + 1, START)
+            .is_some()
+    );
 }
 
 #[test]
@@ -53,7 +70,10 @@ fn volume_is_paced_and_never_punished() {
     assert_eq!(budget.next_frame_delay(START), Some(MICRO));
     budget.charge_volume(0, RECORDS_A_SECOND, START);
     assert_eq!(budget.next_frame_delay(START), Some(Duration::from_secs(1)));
-    assert_eq!(budget.next_frame_delay(START + Duration::from_secs(1)), Some(Duration::ZERO));
+    assert_eq!(
+        budget.next_frame_delay(START + Duration::from_secs(1)),
+        Some(Duration::ZERO)
+    );
     budget.charge_volume(BYTES_A_SECOND * 3 - 1, 0, START);
     assert_eq!(budget.next_frame_delay(START), Some(Duration::from_secs(3)));
     // However much there is, the debt ends.
@@ -66,10 +86,14 @@ fn volume_is_paced_and_never_punished() {
 #[test]
 fn pulls_are_granted_up_to_the_burst() {
     let mut budget = Budget::new(START);
-    let granted = (0..PULLS_BURST + 5).filter(|_| budget.start_pull(START)).count();
+    let granted = (0..PULLS_BURST + 5)
+        .filter(|_| budget.start_pull(START))
+        .count();
     assert_eq!(u64::try_from(granted), Ok(PULLS_BURST));
     let second = START + Duration::from_secs(1);
-    let granted = (0..PULLS_BURST).filter(|_| budget.start_pull(second)).count();
+    let granted = (0..PULLS_BURST)
+        .filter(|_| budget.start_pull(second))
+        .count();
     assert_eq!(u64::try_from(granted), Ok(PULLS_A_SECOND));
     assert_eq!(budget.state(second), AccountState::Open);
 }
@@ -104,10 +128,21 @@ fn pauses_double_up_to_the_longest_and_then_the_member_is_shut_out() {
     assert_eq!(pauses, [500, 1_000, 2_000, 4_000, 4_000, 4_000]);
     assert_eq!(u32::try_from(pauses.len()), Ok(MAX_PAUSES));
     assert_eq!(budget.next_frame_delay(now), None);
-    assert_eq!(budget.state(now), AccountState::Shut { until: now + SHUT_OUT });
-    assert_eq!(budget.next_frame_delay((now + SHUT_OUT).saturating_sub(MICRO)), None);
+    assert_eq!(
+        budget.state(now),
+        AccountState::Shut {
+            until: now + SHUT_OUT
+        }
+    );
+    assert_eq!(
+        budget.next_frame_delay((now + SHUT_OUT).saturating_sub(MICRO)),
+        None
+    );
     assert_eq!(budget.state(now + SHUT_OUT), AccountState::Open);
-    assert_eq!((budget.pauses(), budget.shut_outs()), (u64::from(MAX_PAUSES), 1));
+    assert_eq!(
+        (budget.pauses(), budget.shut_outs()),
+        (u64::from(MAX_PAUSES), 1)
+    );
     // It begins anew, with what five minutes have filled.
     let now = now + SHUT_OUT;
     let again = budget.charge_harm(ViolationKind::Stale, STALE_BURST + 1, now);
@@ -246,10 +281,19 @@ proptest! {
 
 #[test]
 fn what_is_forged_costs_much_and_what_is_not_understood_nothing() {
-    for code in ["BAD_SIGNATURE", "UNDECODABLE", "FRAME_TOO_LARGE", "OVERSIZED_BODY", "NEW"] {
+    for code in [
+        "BAD_SIGNATURE",
+        "UNDECODABLE",
+        "FRAME_TOO_LARGE",
+        "OVERSIZED_BODY",
+        "NEW",
+    ] {
         assert_eq!(refusal_cost(code), Cost::Refused(FORGED_COST), "{code}");
     }
-    assert_eq!(refusal_cost("WRONG_PREVIOUS"), Cost::Refused(MIS_SEQUENCED_COST));
+    assert_eq!(
+        refusal_cost("WRONG_PREVIOUS"),
+        Cost::Refused(MIS_SEQUENCED_COST)
+    );
     assert_eq!(refusal_cost("GAP"), Cost::Stale(1));
     assert_eq!(refusal_cost("UNKNOWN_CHARTER"), Cost::Nothing);
 }

@@ -55,7 +55,9 @@ async fn connected(peer: SilentPeer) -> Channel {
     let incoming = tokio_stream::once(Ok::<DuplexStream, std::io::Error>(theirs));
     let incoming = tokio_stream::StreamExt::chain(incoming, tokio_stream::pending());
     tokio::spawn(
-        Server::builder().add_service(GossipServer::new(peer)).serve_with_incoming(incoming),
+        Server::builder()
+            .add_service(GossipServer::new(peer))
+            .serve_with_incoming(incoming),
     );
     let mut ours = Some(TokioIo::new(ours));
     let connector = tower::service_fn(move |_| {
@@ -63,7 +65,10 @@ async fn connected(peer: SilentPeer) -> Channel {
         std::future::ready(ours.take().ok_or_else(gone))
     });
     let endpoint = Endpoint::from_static("http://member.invalid:1");
-    endpoint.connect_with_connector(connector).await.expect("it lets us in")
+    endpoint
+        .connect_with_connector(connector)
+        .await
+        .expect("it lets us in")
 }
 
 #[tokio::test(start_paused = true)]
@@ -80,6 +85,12 @@ async fn a_peer_that_does_not_answer_the_hello_is_given_up() {
 
 #[test]
 fn an_error_without_a_reason_begins_with_its_code() {
-    assert_eq!(describe(&Status::unavailable("starting")).to_string(), "Unavailable: starting");
-    assert_eq!(describe(&Status::deadline_exceeded("slow")).to_string(), "DeadlineExceeded: slow");
+    assert_eq!(
+        describe(&Status::unavailable("starting")).to_string(),
+        "Unavailable: starting"
+    );
+    assert_eq!(
+        describe(&Status::deadline_exceeded("slow")).to_string(),
+        "DeadlineExceeded: slow"
+    );
 }

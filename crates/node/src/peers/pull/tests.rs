@@ -7,7 +7,10 @@ use interlock_record::{
 use super::*;
 
 fn feed(number: u32) -> FeedId {
-    FeedId { member: "acme".parse().expect("a member id"), number: FeedNumber(number) }
+    FeedId {
+        member: "acme".parse().expect("a member id"),
+        number: FeedNumber(number),
+    }
 }
 
 /// The first records of a feed.
@@ -34,16 +37,31 @@ fn records(number: u32, count: i64) -> Vec<VerifiedRecord> {
 fn only_what_was_asked_for_is_taken_and_once() {
     let (one, two) = (records(1, 5), records(2, 5));
     let ranges = [
-        PullRange { feed: feed(1), first: 2, last: 4, head: None },
-        PullRange { feed: feed(2), first: 1, last: 2, head: None },
+        PullRange {
+            feed: feed(1),
+            first: 2,
+            last: 4,
+            head: None,
+        },
+        PullRange {
+            feed: feed(2),
+            first: 1,
+            last: 2,
+            head: None,
+        },
     ];
     let check = |chunks: &[&[VerifiedRecord]]| {
         let mut expected = ExpectedRecords::new(&ranges);
-        chunks.iter().try_for_each(|chunk| expected.check(chunk.to_vec()).map(drop))
+        chunks
+            .iter()
+            .try_for_each(|chunk| expected.check(chunk.to_vec()).map(drop))
     };
     let refused = |chunks: &[&[VerifiedRecord]]| check(chunks).expect_err("not asked for").code;
     assert_eq!(check(&[&one[1..4], &two[..2]]), Ok(()));
-    assert_eq!(check(&[&one[1..2], &one[2..3], &two[..1], &two[1..2]]), Ok(()));
+    assert_eq!(
+        check(&[&one[1..2], &one[2..3], &two[..1], &two[1..2]]),
+        Ok(())
+    );
     // The peer may have fewer than it said.
     assert_eq!(check(&[&one[1..2], &two[1..2]]), Ok(()));
     assert_eq!(check(&[&two[..1]]), Ok(()));

@@ -65,11 +65,15 @@ impl Application {
         }
         if is_nobody
             && applicant.entries.iter().all(|entry| entry.tag.is_some())
-            && let Some(problem) =
-                applicant.entries.first().and_then(|entry| entry.problem.as_ref())
+            && let Some(problem) = applicant
+                .entries
+                .first()
+                .and_then(|entry| entry.problem.as_ref())
         {
-            violations
-                .add("applicant.identifiers", format!("expected a real identifier: {problem}"));
+            violations.add(
+                "applicant.identifiers",
+                format!("expected a real identifier: {problem}"),
+            );
         }
         let recorded = recorded_under(&applicant, request.id_type(), &mut violations);
         let observed_at = observed_at(
@@ -80,9 +84,10 @@ impl Application {
             &mut violations,
         );
         let (field, if_missing) = match kind {
-            ActivityKind::Applied => {
-                ("case_ref", "required: with it, an application that is tried again is one")
-            }
+            ActivityKind::Applied => (
+                "case_ref",
+                "required: with it, an application that is tried again is one",
+            ),
             ActivityKind::Granted => ("loan", "required, but not given"),
         };
         resolver.check_reference(
@@ -97,10 +102,24 @@ impl Application {
         }
         let journey = journey("journey".into(), &request.journey, &mut violations);
         resolver.check_foreign("journey", &request.journey, None, &mut violations);
-        let read = recorded.first().and_then(|it| Some((it.current, it.id_type?))).zip(observed_at);
+        let read = recorded
+            .first()
+            .and_then(|it| Some((it.current, it.id_type?)))
+            .zip(observed_at);
         let activity = read.and_then(|((subject, id_type), observed_at)| {
-            let activity = Activity { subject, id_type, kind, observed_at, case_ref, journey };
-            check_encoding(|it| it.replace("case_ref", field), &activity, &mut violations)?;
+            let activity = Activity {
+                subject,
+                id_type,
+                kind,
+                observed_at,
+                case_ref,
+                journey,
+            };
+            check_encoding(
+                |it| it.replace("case_ref", field),
+                &activity,
+                &mut violations,
+            )?;
             Some(activity)
         });
         violations.finish(activity.map(|activity| Self {
@@ -122,11 +141,15 @@ fn recorded_under(
     violations: &mut Violations,
 ) -> Vec<IdentifierTags> {
     let mut identifiers = applicant.borrower.identifiers.clone();
-    let first =
-        applicant.entries.iter().find(|entry| entry.problem.is_none()).and_then(|entry| entry.tag);
+    let first = applicant
+        .entries
+        .iter()
+        .find(|entry| entry.problem.is_none())
+        .and_then(|entry| entry.tag);
     if !identifiers.iter().any(IdentifierTags::is_document)
-        && let Some(index) =
-            identifiers.iter().position(|it| it.id_type.is_none() && Some(it.current) == first)
+        && let Some(index) = identifiers
+            .iter()
+            .position(|it| it.id_type.is_none() && Some(it.current) == first)
     {
         identifiers[index].id_type = violations.check("id_type", id_type.try_into());
         identifiers[..=index].rotate_right(1);
@@ -141,20 +164,30 @@ impl ActivitiesService {
         kind: ActivityKind,
         origin: &Origin,
     ) -> Result<v1::CheckApplicationResponse, Status> {
-        let resolver = self.resolver(Names::default().applicants(&request.applicant)).await?;
+        let resolver = self
+            .resolver(Names::default().applicants(&request.applicant))
+            .await?;
         let mut application =
             Application::read(&resolver, &mut request, kind, self.latest_observation())?;
-        let (borrower, observed_at) =
-            (&application.applicant.borrower, application.activity.observed_at);
+        let (borrower, observed_at) = (
+            &application.applicant.borrower,
+            application.activity.observed_at,
+        );
         if let Some(tag) = backdated_tag(self, &resolver, borrower, observed_at) {
-            (application.activity.subject, application.recorded[0].current) = (tag, tag);
+            (
+                application.activity.subject,
+                application.recorded[0].current,
+            ) = (tag, tag);
         }
         resolver.check_audited(origin, &[])?;
         let tags: Vec<SubjectTag> = application.applicant.borrower.tags().collect();
         self.sandbox.disturb(&tags).await?;
         let texts = (request.purpose, request.consent);
-        let logged =
-            self.log_lookup(&resolver, texts, std::slice::from_ref(&application.applicant))?;
+        let logged = self.log_lookup(
+            &resolver,
+            texts,
+            std::slice::from_ref(&application.applicant),
+        )?;
         let response = self.write.sharing()?.check(origin, application).await?;
         // A shared identifier's REVIEW is about this applicant, so their document's entry shows it too.
         let reviewed = response.shared_identifiers.iter().filter(|it| it.review);
@@ -164,7 +197,10 @@ impl ActivitiesService {
             .max();
         logged.answered(
             self.now(),
-            response.identifiers.iter().map(|it| it.apply().max(least.unwrap_or_default()).into()),
+            response
+                .identifiers
+                .iter()
+                .map(|it| it.apply().max(least.unwrap_or_default()).into()),
         );
         Ok(response)
     }
@@ -178,21 +214,37 @@ pub(super) async fn read_applicant(
     + Send
     + 'static,
 ) -> Result<(ApplicantRows, FeedFindings), Status> {
-    let (borrower, wants_attributes) =
-        (application.applicant.borrower.clone(), application.wants_attributes);
+    let (borrower, wants_attributes) = (
+        application.applicant.borrower.clone(),
+        application.wants_attributes,
+    );
     node.read_memory_first(1, move |node, source| {
-        let freshness = v1::Freshness { as_of: Some(timestamp(at)), ..node.freshness().1 };
+        let freshness = v1::Freshness {
+            as_of: Some(timestamp(at)),
+            ..node.freshness().1
+        };
         let ledger: &dyn Ledger = match source {
             Source::Memory => &Cached(&node.store),
             Source::Disk => &node.store,
         };
         let profile = node.profile_in(ledger, &borrower)?;
-        let attributes =
-            if wants_attributes { node.attributes(ledger, &profile, at)? } else { None };
+        let attributes = if wants_attributes {
+            node.attributes(ledger, &profile, at)?
+        } else {
+            None
+        };
         let evidence = node.evidence_in(ledger, &profile)?;
         let counts = count(node, &evidence, &profile);
         let found = feed_findings(node, &evidence, &profile, at)?;
-        Ok((ApplicantRows { profile, attributes, counts, freshness }, found))
+        Ok((
+            ApplicantRows {
+                profile,
+                attributes,
+                counts,
+                freshness,
+            },
+            found,
+        ))
     })
     .await
 }
@@ -204,13 +256,19 @@ pub(super) fn decide_application(
     mut rows: ApplicantRows,
     at: Time,
 ) -> v1::CheckApplicationResponse {
-    let v1::ApplicantDecision { apply, decided_by, identifiers, complete, verify_identity, .. } =
-        node.answer_applicant(
-            &application.applicant,
-            &mut rows.profile,
-            (Timing::Announced, Detail::Full),
-            at,
-        );
+    let v1::ApplicantDecision {
+        apply,
+        decided_by,
+        identifiers,
+        complete,
+        verify_identity,
+        ..
+    } = node.answer_applicant(
+        &application.applicant,
+        &mut rows.profile,
+        (Timing::Announced, Detail::Full),
+        at,
+    );
     let (freshness, recorded) = (Some(rows.freshness), Some(false));
     v1::CheckApplicationResponse {
         apply,

@@ -28,8 +28,18 @@ pub(super) fn statements(
     if count == 0 || count > MAX_ACTIVITIES {
         let message = format!("expected 1 to {MAX_ACTIVITIES} applications or loans, got {count}");
         violations.add("activities", message);
-        wipe_identifiers(request.activities.iter_mut().filter_map(|draft| draft.subject.as_mut()));
-        wipe_borrowers(request.activities.iter_mut().filter_map(|draft| draft.borrower.as_mut()));
+        wipe_identifiers(
+            request
+                .activities
+                .iter_mut()
+                .filter_map(|draft| draft.subject.as_mut()),
+        );
+        wipe_borrowers(
+            request
+                .activities
+                .iter_mut()
+                .filter_map(|draft| draft.borrower.as_mut()),
+        );
         return violations.finish(None);
     }
     let (mut statements, mut malformed) = (Vec::with_capacity(count), Vec::new());
@@ -47,7 +57,12 @@ pub(super) fn statements(
     }
     match first {
         Some(status) if !request.partial || statements.is_empty() => {
-            wipe_identifiers(request.activities.iter_mut().filter_map(|it| it.subject.as_mut()));
+            wipe_identifiers(
+                request
+                    .activities
+                    .iter_mut()
+                    .filter_map(|it| it.subject.as_mut()),
+            );
             Err(status)
         }
         _ => violations.finish(Some((statements, malformed))),
@@ -64,14 +79,22 @@ pub(super) fn activity(
     let at = |name: &str| format!("activities[{index}].{name}");
     let fields = (draft.subject.as_mut(), draft.borrower.as_mut());
     let borrower = resolver.either(&at(""), fields, Usage::Record, violations);
-    let id_type = match borrower.as_ref().map(|borrower| borrower.preferred().id_type) {
+    let id_type = match borrower
+        .as_ref()
+        .map(|borrower| borrower.preferred().id_type)
+    {
         Some(Some(of_identifier)) => Some(of_identifier),
         Some(None) => violations.check(at("id_type"), IdType::try_from(draft.id_type())),
         None => None,
     };
     let kind = violations.check(at("kind"), draft.kind().try_into());
-    let given =
-        observed_at(resolver, at("observed_at"), draft.observed_at.as_ref(), latest, violations);
+    let given = observed_at(
+        resolver,
+        at("observed_at"),
+        draft.observed_at.as_ref(),
+        latest,
+        violations,
+    );
     if let (Some(kind), Some(given)) = (kind, given)
         && given != OBSERVED_WHEN_SIGNED
         && given.plus(activity_kept(kind)) < latest
@@ -81,7 +104,12 @@ pub(super) fn activity(
             "expected a later time: so old, it counts for nothing any more",
         );
     }
-    resolver.check_reference(at("case_ref"), &draft.case_ref, borrower.as_ref(), violations);
+    resolver.check_reference(
+        at("case_ref"),
+        &draft.case_ref,
+        borrower.as_ref(),
+        violations,
+    );
     let case_ref = non_empty(&draft.case_ref);
     let journey = journey(at("journey"), &draft.journey, violations);
     resolver.check_foreign(at("journey"), &draft.journey, borrower.as_ref(), violations);
@@ -89,9 +117,20 @@ pub(super) fn activity(
     identifiers[0].id_type = id_type;
     let subject = identifiers[0].current;
     let (kind, observed_at, id_type) = (kind?, given?, id_type?);
-    let activity = Activity { subject, id_type, kind, observed_at, case_ref, journey };
+    let activity = Activity {
+        subject,
+        id_type,
+        kind,
+        observed_at,
+        case_ref,
+        journey,
+    };
     check_encoding(at, &activity, violations)?;
-    Some(Draft::new(index, Statement::Activity(activity), identifiers))
+    Some(Draft::new(
+        index,
+        Statement::Activity(activity),
+        identifiers,
+    ))
 }
 
 /// Checks a journey. It is shared with other members, so it may contain nobody's ID number.

@@ -48,9 +48,14 @@ pub(super) fn reported_borrower(
     tags: &[SubjectTag],
 ) -> Result<Vec<IdentifierTags>, LedgerError> {
     let charters = node.charters.now();
-    let loan = node.evidence_reader(&charters).loan(number)?.filter(|it| it.is_running);
+    let loan = node
+        .evidence_reader(&charters)
+        .loan(number)?
+        .filter(|it| it.is_running);
     let identifiers = loan.map(|it| it.identifiers()).unwrap_or_default();
-    let is_borrower = personal_tags(&identifiers).iter().any(|it| tags.contains(it));
+    let is_borrower = personal_tags(&identifiers)
+        .iter()
+        .any(|it| tags.contains(it));
     Ok(if is_borrower { identifiers } else { Vec::new() })
 }
 
@@ -71,7 +76,11 @@ pub(super) async fn require_loan_in_feeds(
         }
         Ok(!reported_borrower(&node, &number, &tags)?.is_empty())
     });
-    if is_running.await? { Ok(()) } else { Err(no_running_loan()) }
+    if is_running.await? {
+        Ok(())
+    } else {
+        Err(no_running_loan())
+    }
 }
 
 fn runs_under(node: &ReadContext, tag: SubjectTag, number: &str) -> Result<bool, LedgerError> {

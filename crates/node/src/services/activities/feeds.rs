@@ -85,7 +85,12 @@ impl Sharing for FeedSharing<'_> {
         };
         let findings = v1::LastCheck {
             at: Some(timestamp(at)),
-            measure: found.met_rules.iter().map(|it| it.measure).max().unwrap_or_default(),
+            measure: found
+                .met_rules
+                .iter()
+                .map(|it| it.measure)
+                .max()
+                .unwrap_or_default(),
             counts: response.counts,
             activities: std::mem::take(&mut found.met_rules),
             shared_identifiers: Vec::new(),
@@ -138,7 +143,10 @@ impl Sharing for FeedSharing<'_> {
         if let Some(request) = &mut request {
             request.unknown.clone_from(&unknown);
         }
-        let published = self.0.publish_some(origin, request, withdrawn, None).await?;
+        let published = self
+            .0
+            .publish_some(origin, request, withdrawn, None)
+            .await?;
         self.0.forget_checks(mistaken).await?;
         let closed = published.as_ref().map_or(0, in_effect);
         let repeated = published.filter(|published| published.repeated == Repeated::Yes);
@@ -157,16 +165,29 @@ impl Sharing for FeedSharing<'_> {
     ) -> Result<v1::DisputeActivityResponse, Status> {
         let node = self.0.clone();
         let published = node
-            .publish_some(origin, request, disputes_in_feeds(&node, dispute).await?, Some(person))
+            .publish_some(
+                origin,
+                request,
+                disputes_in_feeds(&node, dispute).await?,
+                Some(person),
+            )
             .await?;
         let Some(published) = published.filter(|published| in_effect(published) > 0) else {
             return Ok(v1::DisputeActivityResponse::default());
         };
-        let deadline =
-            published.time.plus(node.charters.now().policy_at(published.time).dispute_deadline);
+        let deadline = published.time.plus(
+            node.charters
+                .now()
+                .policy_at(published.time)
+                .dispute_deadline,
+        );
         let disputed = in_effect(&published);
         let opened = read_store(move || {
-            published.statements.iter().map(|id| dispute_counts(&node, *id).map(u32::from)).sum()
+            published
+                .statements
+                .iter()
+                .map(|id| dispute_counts(&node, *id).map(u32::from))
+                .sum()
         });
         Ok(v1::DisputeActivityResponse {
             disputed,
@@ -194,14 +215,26 @@ pub(in crate::services) async fn disputes_in_feeds(
     node: &ReadContext,
     dispute: ActivityDispute,
 ) -> Result<Vec<Draft>, Status> {
-    let (ActivityDispute { borrower, kind, ground, shared }, node, at) =
-        (dispute, node.clone(), node.now());
+    let (
+        ActivityDispute {
+            borrower,
+            kind,
+            ground,
+            shared,
+        },
+        node,
+        at,
+    ) = (dispute, node.clone(), node.now());
     read_store(move || {
         let mut disputes = Vec::new();
         for tag in borrower.tags().filter(|_| shared.is_empty()) {
             for flag in undisputed(&node, tag, kind, at)? {
                 let statement = Statement::Dispute(Dispute { flag, ground });
-                disputes.push(Draft::new(disputes.len(), statement, borrower.identifiers.clone()));
+                disputes.push(Draft::new(
+                    disputes.len(),
+                    statement,
+                    borrower.identifiers.clone(),
+                ));
             }
         }
         Ok(disputes)

@@ -31,16 +31,24 @@ pub(super) fn feed_findings(
 ) -> Result<FeedFindings, LedgerError> {
     let (charters, own_view) = (node.charters.now(), node.own_view());
     let setting = EvaluationContext::member(node.me, &own_view.policies, &charters);
-    let mut found = FeedFindings { own_measure: Some(Measure::None), ..FeedFindings::default() };
+    let mut found = FeedFindings {
+        own_measure: Some(Measure::None),
+        ..FeedFindings::default()
+    };
     for rows in &profile.tags {
         let known = &evidence[&rows.tag];
         if !known.evidence.activities.is_empty() {
             let accounts = activity_accounts(&setting, &known.evidence, at);
             found.met_rules.extend(
-                accounts.iter().filter(|it| it.until.is_some()).map(v1::ActivityAccount::from),
+                accounts
+                    .iter()
+                    .filter(|it| it.until.is_some())
+                    .map(v1::ActivityAccount::from),
             );
         }
-        found.applications.extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
+        found
+            .applications
+            .extend(known.ids.activities.iter().map(|id| (*id, rows.tag)));
         let simulated = &rows.stored_local().simulated_flags;
         let own = if simulated.is_empty() {
             known.evidence.alone(node.me)
@@ -57,7 +65,9 @@ pub(super) fn feed_findings(
         } else {
             timeline(&setting, &own).announced(at)
         };
-        let measure = profile.local(rows, &node.settings).adjusted(flagged, setting.policies, at);
+        let measure = profile
+            .local(rows, &node.settings)
+            .adjusted(flagged, setting.policies, at);
         found.own_measure = found.own_measure.max(Some(measure));
     }
     Ok(found)
@@ -76,11 +86,21 @@ pub(super) fn keep_check(
     let id = StatementId::from_slice(&response.activity)
         .unwrap_or_else(|| CheckRow::unrecorded_id(&row.case_ref));
     let recorded = found.applications.iter().find(|(known, _)| *known == id);
-    row.subject = recorded.map_or(activity.subject, |(_, tag)| *tag).0.to_vec();
-    let others = application.applicant.borrower.tags().filter(|it| row.subject != it.0);
+    row.subject = recorded
+        .map_or(activity.subject, |(_, tag)| *tag)
+        .0
+        .to_vec();
+    let others = application
+        .applicant
+        .borrower
+        .tags()
+        .filter(|it| row.subject != it.0);
     row.other_tags = others.map(|it| CheckRow::tag_prefix(&it.0)).collect();
     row.application = id.0.to_vec();
-    row.attributes = response.attributes.as_ref().map(v1::Attributes::encode_to_vec);
+    row.attributes = response
+        .attributes
+        .as_ref()
+        .map(v1::Attributes::encode_to_vec);
     row.answered_at = Some(now.micros());
     row.summary.measure = Some(response.apply.unsigned_abs());
     row.summary.own_measure = found.own_measure.map(|it| it.number().into());

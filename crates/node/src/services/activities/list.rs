@@ -15,7 +15,11 @@ pub(super) async fn list_own_activity(
     page_token: &str,
 ) -> Result<v1::ListActivityResponse, Status> {
     let mut violations = Violations::default();
-    let after = if page_token.is_empty() { Ok(0) } else { page_token.parse::<u64>() };
+    let after = if page_token.is_empty() {
+        Ok(0)
+    } else {
+        page_token.parse::<u64>()
+    };
     let after = after.map_err(|_| "expected a token from the previous page");
     let after = violations.check("page_token", after);
     let after = violations.finish(after)?;
@@ -23,7 +27,9 @@ pub(super) async fn list_own_activity(
     read_store(move || {
         let (mut page, mut read) = (v1::ListActivityResponse::default(), 0);
         for sequence in after.saturating_add(1)..u64::MAX {
-            let Some(row) = record_at(&node.store, node.feed, sequence)? else { break };
+            let Some(row) = record_at(&node.store, node.feed, sequence)? else {
+                break;
+            };
             let record = row.verified()?;
             for (activity, case_ref) in numbered_activities(&node.store, &record)? {
                 let by = v1::subject::By::Tag(activity.subject.0.to_vec());

@@ -56,7 +56,11 @@ impl OwnCase {
         if case.case_ref.is_empty() {
             violations.add(at(".case_ref"), "required, but not given");
         }
-        Some(Self { borrower: borrower?, kind: kind?, case_ref: case.case_ref.clone() })
+        Some(Self {
+            borrower: borrower?,
+            kind: kind?,
+            case_ref: case.case_ref.clone(),
+        })
     }
 }
 
@@ -68,11 +72,16 @@ pub(super) fn add_loan_identifiers(
     number: &str,
 ) -> Result<(), LedgerError> {
     let charters = node.charters.now();
-    let Some(loan) = node.evidence_reader(&charters).loan(number)? else { return Ok(()) };
+    let Some(loan) = node.evidence_reader(&charters).loan(number)? else {
+        return Ok(());
+    };
     let reported = loan.identifiers();
     let mut person = node.expand(borrower.clone())?;
     IdentifierTags::retain_personal(&mut person.identifiers);
-    if !person.tags().any(|tag| reported.iter().any(|it| it.all.contains(&tag))) {
+    if !person
+        .tags()
+        .any(|tag| reported.iter().any(|it| it.all.contains(&tag)))
+    {
         return Ok(());
     }
     let tags: Vec<_> = borrower.tags().collect();
@@ -97,7 +106,10 @@ pub(super) fn with_loan_identifiers(
             && let Some(number) = &activity.case_ref
         {
             let identifiers = std::mem::take(&mut draft.borrower);
-            let mut borrower = Borrower { identifiers, ..Borrower::default() };
+            let mut borrower = Borrower {
+                identifiers,
+                ..Borrower::default()
+            };
             add_loan_identifiers(node, &mut borrower, number)?;
             draft.borrower = borrower.identifiers;
         }
@@ -162,8 +174,15 @@ pub(super) fn add_withdrawals(
         let open =
             own.filter(|it| it.is_closed_by(cause) && case.kind.is_none_or(|kind| kind == it.kind));
         for it in open {
-            let statement = Statement::Withdraw(Withdraw { statement: it.id, cause });
-            drafts.push(Draft::new(drafts.len(), statement, borrower.identifiers.clone()));
+            let statement = Statement::Withdraw(Withdraw {
+                statement: it.id,
+                cause,
+            });
+            drafts.push(Draft::new(
+                drafts.len(),
+                statement,
+                borrower.identifiers.clone(),
+            ));
         }
     }
     Ok(())

@@ -29,19 +29,30 @@ impl ActivitiesService {
         request: v1::PreviewActivityRequest,
     ) -> Result<v1::PreviewActivityResponse, Status> {
         let measures_hidden = !Caller::require()?.may_look_up();
-        let v1::PreviewActivityRequest { mut record, mut close, undo_import, causes } = request;
+        let v1::PreviewActivityRequest {
+            mut record,
+            mut close,
+            undo_import,
+            causes,
+        } = request;
         let count = record.len() + close.len();
         if !(1..=MAX_ACTIVITIES).contains(&count) {
-            let recorded = record.iter_mut().map(|it| (&mut it.subject, &mut it.borrower));
-            for (subject, borrower) in
-                recorded.chain(close.iter_mut().map(|it| (&mut it.subject, &mut it.borrower)))
-            {
+            let recorded = record
+                .iter_mut()
+                .map(|it| (&mut it.subject, &mut it.borrower));
+            for (subject, borrower) in recorded.chain(
+                close
+                    .iter_mut()
+                    .map(|it| (&mut it.subject, &mut it.borrower)),
+            ) {
                 wipe_identifiers(subject);
                 wipe_borrowers(borrower);
             }
             let mut violations = Violations::default();
-            violations
-                .add("record", format!("expected 1 to {MAX_ACTIVITIES} changes, got {count}"));
+            violations.add(
+                "record",
+                format!("expected 1 to {MAX_ACTIVITIES} changes, got {count}"),
+            );
             return violations.finish(None);
         }
         let names = Names::default()
@@ -55,21 +66,34 @@ impl ActivitiesService {
             let mut violations = Violations::default();
             let change =
                 activity(&resolver, index, draft, latest, &mut violations).and_then(|it| {
-                    let Statement::Activity(activity) = it.statement else { return None };
-                    let borrower = Borrower { identifiers: it.borrower, ..Borrower::default() };
+                    let Statement::Activity(activity) = it.statement else {
+                        return None;
+                    };
+                    let borrower = Borrower {
+                        identifiers: it.borrower,
+                        ..Borrower::default()
+                    };
                     Some((borrower, ActivityChange::Record(activity)))
                 });
             changes.push(violations.finish(change));
         }
-        let mut causes =
-            causes.into_iter().map(|it| v1::WithdrawCause::try_from(it).unwrap_or_default());
+        let mut causes = causes
+            .into_iter()
+            .map(|it| v1::WithdrawCause::try_from(it).unwrap_or_default());
         for (index, case) in (0..).zip(&mut close) {
             let mut violations = Violations::default();
-            let cause = causes.next().map_or(Ok(WithdrawCause::Repaid), TryInto::try_into);
+            let cause = causes
+                .next()
+                .map_or(Ok(WithdrawCause::Repaid), TryInto::try_into);
             let cause = violations.check("causes", cause);
-            let change = OwnCase::read(&resolver, index, case, &mut violations).zip(cause).map(
-                |(it, cause)| (it.borrower, ActivityChange::Close(it.kind, it.case_ref, cause)),
-            );
+            let change = OwnCase::read(&resolver, index, case, &mut violations)
+                .zip(cause)
+                .map(|(it, cause)| {
+                    (
+                        it.borrower,
+                        ActivityChange::Close(it.kind, it.case_ref, cause),
+                    )
+                });
             changes.push(violations.finish(change));
         }
         need_rules(resolver.rules)?;
@@ -94,16 +118,27 @@ impl ActivitiesService {
         })
         .await?;
         let mut response = self.write.sharing()?.preview(valid, undo).await?;
-        for (index, status) in
-            changes.into_iter().enumerate().filter_map(|(index, it)| Some((index, it.err()?)))
+        for (index, status) in changes
+            .into_iter()
+            .enumerate()
+            .filter_map(|(index, it)| Some((index, it.err()?)))
         {
             let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
-            response
-                .previews
-                .insert(index, v1::ActivityPreview { why, why_diagnostic, ..Default::default() });
+            response.previews.insert(
+                index,
+                v1::ActivityPreview {
+                    why,
+                    why_diagnostic,
+                    ..Default::default()
+                },
+            );
         }
         response.measures_hidden |= measures_hidden;
-        for preview in response.previews.iter_mut().filter(|_| response.measures_hidden) {
+        for preview in response
+            .previews
+            .iter_mut()
+            .filter(|_| response.measures_hidden)
+        {
             (preview.before, preview.after) = Default::default();
         }
         Ok(response)
@@ -127,8 +162,13 @@ impl WriteContext {
         let (node, hidden) = (self.clone(), !Caller::require()?.may_look_up());
         let (items, drafts) =
             read_store(move || activity_drafts(&node, changes, undo.as_ref())).await?;
-        let WritePreview { result, effect, state } =
-            self.preview(self.statements(None, &drafts)?, WriteMode::Preview).await?;
+        let WritePreview {
+            result,
+            effect,
+            state,
+        } = self
+            .preview(self.statements(None, &drafts)?, WriteMode::Preview)
+            .await?;
         let mut effect = self.effect(&effect, hidden);
         effect.no_effect |= drafts.is_empty();
         // The states are of use even while the node would refuse the write.
@@ -146,8 +186,15 @@ impl WriteContext {
         );
         let previews = read_store(move || {
             let mut changed = BTreeSet::new();
-            let preview = |PreviewedActivity { stored, tags, is_change }| {
-                let (old, new) = (announced(&before, &tags, at)?, announced(&after, &tags, at)?);
+            let preview = |PreviewedActivity {
+                               stored,
+                               tags,
+                               is_change,
+                           }| {
+                let (old, new) = (
+                    announced(&before, &tags, at)?,
+                    announced(&after, &tags, at)?,
+                );
                 let measures = if is_change {
                     changed.extend(tags);
                     (old, new)
@@ -173,8 +220,10 @@ fn activity_drafts(
     changes: Vec<(Borrower, ActivityChange)>,
     undo: Option<&ImportRow>,
 ) -> Result<(Vec<PreviewedActivity>, Vec<Draft>), LedgerError> {
-    let (charters, mut undo) =
-        (node.charters.now(), undo.map(|it| UndoScope::new(&node.store, it)));
+    let (charters, mut undo) = (
+        node.charters.now(),
+        undo.map(|it| UndoScope::new(&node.store, it)),
+    );
     let (reader, mut items, mut drafts) = (node.evidence_reader(&charters), Vec::new(), Vec::new());
     for (borrower, change) in changes {
         let tags: Vec<_> = node.expand(borrower.clone())?.tags().collect();
@@ -187,25 +236,43 @@ fn activity_drafts(
                     Statement::Activity(activity),
                     borrower.identifiers,
                 ));
-                matches!(stored.state, ActivityState::Unknown | ActivityState::Withdrawn)
+                matches!(
+                    stored.state,
+                    ActivityState::Unknown | ActivityState::Withdrawn
+                )
             }
             ActivityChange::Close(kind, case_ref, cause) => {
                 let earlier = drafts.len();
-                add_withdrawals(node, OwnCase { borrower, kind, case_ref }, cause, &mut drafts)?;
+                add_withdrawals(
+                    node,
+                    OwnCase {
+                        borrower,
+                        kind,
+                        case_ref,
+                    },
+                    cause,
+                    &mut drafts,
+                )?;
                 drafts.len() > earlier
             }
         };
-        items.push(PreviewedActivity { stored, tags, is_change });
+        items.push(PreviewedActivity {
+            stored,
+            tags,
+            is_change,
+        });
     }
     Ok((items, drafts))
 }
 
 /// The consortium's most severe measure on these tags.
 fn announced(node: &ReadContext, tags: &[SubjectTag], at: Time) -> Result<Measure, LedgerError> {
-    tags.iter().filter(|tag| !node.store.lacks_tag(**tag)).try_fold(Measure::None, |most, tag| {
-        let scope = node.row::<DecisionRow>(*tag)?.and_then(|it| it.consortium);
-        Ok(scope.map_or(most, |it| it.announced(at).max(most)))
-    })
+    tags.iter()
+        .filter(|tag| !node.store.lacks_tag(**tag))
+        .try_fold(Measure::None, |most, tag| {
+            let scope = node.row::<DecisionRow>(*tag)?.and_then(|it| it.consortium);
+            Ok(scope.map_or(most, |it| it.announced(at).max(most)))
+        })
 }
 
 fn to_wire(stored: StoredActivity, (before, after): (Measure, Measure)) -> v1::ActivityPreview {

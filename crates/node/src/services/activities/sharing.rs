@@ -71,7 +71,10 @@ pub(super) trait Sharing: Send + Sync {
 impl WriteContext {
     pub(super) fn sharing(&self) -> Result<Box<dyn Sharing + '_>, Status> {
         Ok(match self.counter()? {
-            Some(counter) => Box::new(CounterSharing { node: self, counter }),
+            Some(counter) => Box::new(CounterSharing {
+                node: self,
+                counter,
+            }),
             None => Box::new(FeedSharing(self)),
         })
     }

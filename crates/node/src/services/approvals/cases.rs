@@ -27,7 +27,9 @@ impl ReadContext {
         let mut ids = BTreeSet::new();
         for id in pending_statements(row).iter().filter_map(Statement::target) {
             for known in all.values() {
-                let Some(index) = known.ids.flags.iter().position(|it| *it == id) else { continue };
+                let Some(index) = known.ids.flags.iter().position(|it| *it == id) else {
+                    continue;
+                };
                 ids.extend(flags_of_case(known, index));
                 for other in all.values() {
                     if let Some(copy) = copy_of_flag(self, known, index, other)? {
@@ -50,12 +52,17 @@ pub(in crate::services) fn approvals_of(
     let (mut rows, mut approvals) = (requests(context)?, Vec::new());
     // A refusal of everything that the brake holds names nobody.
     let mut of_brake: Vec<_> = rows
-        .extract_if(.., |it| matches!(it, Request::Change(row) if row.change.keeps_braked))
+        .extract_if(
+            ..,
+            |it| matches!(it, Request::Change(row) if row.change.keeps_braked),
+        )
         .collect();
     retain_person(context, &mut rows, borrower)?;
     for tag in evidence.keys() {
         if !of_brake.is_empty()
-            && context.queue_item_of(*tag, context.now())?.is_some_and(|it| it.braked)
+            && context
+                .queue_item_of(*tag, context.now())?
+                .is_some_and(|it| it.braked)
         {
             rows.append(&mut of_brake);
         }
@@ -64,7 +71,11 @@ pub(in crate::services) fn approvals_of(
         // The items of a change may be about other people.
         let mut approval = context.request(row, caller, 0)?;
         if !approval.own && !caller.has_any(&[Role::Review]) {
-            if !approval.change.as_ref().is_some_and(|it| could_repeat(caller, it)) {
+            if !approval
+                .change
+                .as_ref()
+                .is_some_and(|it| could_repeat(caller, it))
+            {
                 continue;
             }
             approval.why.clear();
@@ -101,7 +112,9 @@ fn copy_of_flag(
         let [one, another] = both.map(|it| (it.position.member, it.observed_at, it.severity));
         if one == another
             && named.id_type != flag.id_type
-            && both.iter().all(|it| it.reason == Reason::Overdue && it.id_type.is_document())
+            && both
+                .iter()
+                .all(|it| it.reason == Reason::Overdue && it.id_type.is_document())
             && context.own_case(known, index)? == context.own_case(other, place)?
         {
             copies.push(place);
@@ -119,13 +132,19 @@ pub(in crate::services) fn add_pending_answers(
     let charters = context.charters.now();
     for row in PendingChangeRow::pending(&context.store, at)? {
         for id in answered_by(&row) {
-            let Some(open) = context.dispute_row_of(id, at)? else { continue };
+            let Some(open) = context.dispute_row_of(id, at)? else {
+                continue;
+            };
             // One answer closes the disputes under all of a loan's documents.
             let number = own_case_number(&context.store, id)?.unwrap_or_default();
             let loan = context.evidence_reader(&charters).loan(&number)?;
             let documents = loan.map(|it| it.identifiers()).unwrap_or_default();
-            let has_loan =
-                |tag: &[u8]| documents.iter().flat_map(|it| &it.all).any(|it| it.0 == tag);
+            let has_loan = |tag: &[u8]| {
+                documents
+                    .iter()
+                    .flat_map(|it| &it.all)
+                    .any(|it| it.0 == tag)
+            };
             for dispute in disputes.iter_mut().filter(|it| it.own) {
                 let is_same_loan = dispute.case_ref == number
                     && i64::from(dispute.reason) == i64::from(open.reason)
@@ -152,15 +171,26 @@ fn could_repeat(caller: &Caller, change: &v1::PendingChange) -> bool {
 /// The flags, activities and entries at the counter whose disputes a request answers.
 fn answered_by(row: &PendingChangeRow) -> Vec<StatementId> {
     let statements = pending_statements(row);
-    let answers = statements.iter().filter(|it| matches!(it, Statement::Resolve(_)));
-    let entries = row.change.counter.iter().filter(|it| it.act == RESOLVE).flat_map(|it| &it.items);
+    let answers = statements
+        .iter()
+        .filter(|it| matches!(it, Statement::Resolve(_)));
+    let entries = row
+        .change
+        .counter
+        .iter()
+        .filter(|it| it.act == RESOLVE)
+        .flat_map(|it| &it.items);
     let entries = entries.filter_map(|it| StatementId::from_slice(&it.id));
-    answers.filter_map(Statement::target).chain(entries).collect()
+    answers
+        .filter_map(Statement::target)
+        .chain(entries)
+        .collect()
 }
 
 fn flags_of_case(known: &SubjectEvidence, index: usize) -> impl Iterator<Item = StatementId> {
     let named = &known.evidence.flags[index];
     let case = (named.position.member, named.reason, &named.case);
     let all = known.ids.flags.iter().zip(&known.evidence.flags);
-    all.filter(move |(_, it)| (it.position.member, it.reason, &it.case) == case).map(|(id, _)| *id)
+    all.filter(move |(_, it)| (it.position.member, it.reason, &it.case) == case)
+        .map(|(id, _)| *id)
 }

@@ -41,8 +41,11 @@ pub(super) fn pending_change(
     let count = write.as_ref().map_or(0, Write::items)
         + stored.counter.as_ref().map_or(0, |it| it.items.len())
         + usize::from(stored.answer.is_some() || stored.confirmation.is_some());
-    let import =
-        stored.import.or(stored.undo).map(|id| ImportRow::find(&context.store, id)).transpose()?;
+    let import = stored
+        .import
+        .or(stored.undo)
+        .map(|id| ImportRow::find(&context.store, id))
+        .transpose()?;
     let mut items = Vec::new();
     for (mut item, identifiers) in pending_items(context, row, limit)? {
         if let Some(borrower) = borrower(identifiers) {
@@ -66,7 +69,10 @@ pub(super) fn pending_change(
     Ok(v1::Approval {
         change: Some(change),
         expires_at: Time::from_micros(row.due_at).map(timestamp),
-        ..borrower.map(|it| approval_for(context, it)).transpose()?.unwrap_or_default()
+        ..borrower
+            .map(|it| approval_for(context, it))
+            .transpose()?
+            .unwrap_or_default()
     })
 }
 
@@ -80,17 +86,25 @@ pub(super) async fn pending_recall(
     let Some(Write::Statements { mut drafts, .. }) = row.as_ref().and_then(change_of) else {
         return Ok(None);
     };
-    let Statement::Recall(recall) = drafts.swap_remove(0).statement else { return Ok(None) };
+    let Statement::Recall(recall) = drafts.swap_remove(0).statement else {
+        return Ok(None);
+    };
     let parts = preview_recall::preview(context, &Caller::require()?, recall);
     let mut summary = pin!(parts.filter_map(|part| part.map(|it| it.summary).transpose()));
-    timeout(MAX_COUNTING, summary.next()).await.ok().flatten().transpose()
+    timeout(MAX_COUNTING, summary.next())
+        .await
+        .ok()
+        .flatten()
+        .transpose()
 }
 
 pub(super) fn first_borrower(
     context: &ReadContext,
     row: &PendingChangeRow,
 ) -> Result<Option<Borrower>, LedgerError> {
-    Ok(pending_items(context, row, 1)?.pop().and_then(|(_, identifiers)| borrower(identifiers)))
+    Ok(pending_items(context, row, 1)?
+        .pop()
+        .and_then(|(_, identifiers)| borrower(identifiers)))
 }
 
 fn pending_items(
@@ -99,16 +113,20 @@ fn pending_items(
     limit: usize,
 ) -> Result<Vec<Item>, LedgerError> {
     match change_of(row) {
-        Some(Write::Statements { drafts, .. }) => {
-            drafts.into_iter().take(limit).map(|it| pending_statement(context, it)).collect()
-        }
+        Some(Write::Statements { drafts, .. }) => drafts
+            .into_iter()
+            .take(limit)
+            .map(|it| pending_statement(context, it))
+            .collect(),
         Some(Write::Loans(batch)) => batch
             .reports
             .into_iter()
             .take(limit)
             .map(|it| pending_report(context, it, batch.is_backfill))
             .collect(),
-        Some(Write::Customers(CustomersChange::Add { customers, kind, .. })) => customers
+        Some(Write::Customers(CustomersChange::Add {
+            customers, kind, ..
+        })) => customers
             .into_iter()
             .take(limit)
             .map(|it| pending_customer(context, it, kind))
@@ -117,7 +135,10 @@ fn pending_items(
             let removal = |reference: String| {
                 let identifiers = registered_identifiers(context, &reference)?;
                 Ok((
-                    v1::PendingItem { customers: vec![reference], ..Default::default() },
+                    v1::PendingItem {
+                        customers: vec![reference],
+                        ..Default::default()
+                    },
                     identifiers,
                 ))
             };
@@ -140,7 +161,10 @@ fn pending_items(
             });
             Ok(items.collect())
         }
-        Some(Write::Action { action: Action::Take { target, act, .. }, .. }) if limit > 0 => {
+        Some(Write::Action {
+            action: Action::Take { target, act, .. },
+            ..
+        }) if limit > 0 => {
             let mut item = v1::PendingItem::default();
             match act {
                 ManualAction::Refuse { measure, .. } | ManualAction::Confirm { measure, .. } => {
@@ -157,7 +181,12 @@ fn pending_items(
 
 fn pending_statement(
     context: &ReadContext,
-    SaltedDraft { statement, mut borrower, terms, .. }: SaltedDraft,
+    SaltedDraft {
+        statement,
+        mut borrower,
+        terms,
+        ..
+    }: SaltedDraft,
 ) -> Result<Item, LedgerError> {
     let mut item = v1::PendingItem::default();
     let (mut subject, mut id_type) = (statement.subject(), None);
@@ -184,7 +213,12 @@ fn pending_statement(
                 confidence: flag.confidence.into(),
                 from: Some(timestamp(flag.observed_at)),
                 until: flag.expires_at.map(timestamp),
-                term: if flag.derived_from.is_empty() { "" } else { "ECHO" }.to_owned(),
+                term: if flag.derived_from.is_empty() {
+                    ""
+                } else {
+                    "ECHO"
+                }
+                .to_owned(),
                 ..of_flag(&flag)
             };
         }
@@ -221,7 +255,9 @@ fn pending_report(
     report: LoanReport,
     is_backfill: bool,
 ) -> Result<Item, LedgerError> {
-    let stored = context.evidence_reader(&context.charters.now()).loan(&report.loan)?;
+    let stored = context
+        .evidence_reader(&context.charters.now())
+        .loan(&report.loan)?;
     let stored = stored.map(|it| it.identifiers()).unwrap_or_default();
     let term = if report.correction {
         CORRECTION
@@ -231,7 +267,11 @@ fn pending_report(
         ""
     };
     let applied = measure_number(measure(report.state.applied_measure));
-    let borrower = if report.borrower.is_empty() { stored.clone() } else { report.borrower };
+    let borrower = if report.borrower.is_empty() {
+        stored.clone()
+    } else {
+        report.borrower
+    };
     let item = v1::PendingItem {
         reference: report.loan,
         term: term.to_owned(),
@@ -239,7 +279,11 @@ fn pending_report(
         loan: Some(loan_state(&report.state)),
         // A report need not repeat every identifier, unless it is a correction.
         former_subject: omitted(
-            if report.correction { &stored } else { &stored[..stored.len().min(1)] },
+            if report.correction {
+                &stored
+            } else {
+                &stored[..stored.len().min(1)]
+            },
             &borrower,
         ),
         added_identifiers: added(&stored, &borrower),
@@ -261,7 +305,12 @@ fn pending_customer(
         added_identifiers: added(&stored, &identifiers),
         customers: vec![customer.reference],
         group: Some(customer.group),
-        term: if kind == RegistrationKind::Correction { CORRECTION } else { "" }.to_owned(),
+        term: if kind == RegistrationKind::Correction {
+            CORRECTION
+        } else {
+            ""
+        }
+        .to_owned(),
         ..Default::default()
     };
     Ok((item, identifiers))
@@ -271,7 +320,10 @@ fn registered_identifiers(
     context: &ReadContext,
     reference: &str,
 ) -> Result<Vec<IdentifierTags>, LedgerError> {
-    Ok(context.customer(reference)?.unwrap_or_default().identifier_tags(context.epoch()))
+    Ok(context
+        .customer(reference)?
+        .unwrap_or_default()
+        .identifier_tags(context.epoch()))
 }
 
 /// The statements that a request would sign.
@@ -286,23 +338,32 @@ pub(in crate::services) fn pending_statements(row: &PendingChangeRow) -> Vec<Sta
 
 /// The change, only to read it: its salts are not random.
 fn change_of(row: &PendingChangeRow) -> Option<Write> {
-    let mut write = row.change.change(row.id, Actor::node(), Seed::new([0; 32]))?;
+    let mut write = row
+        .change
+        .change(row.id, Actor::node(), Seed::new([0; 32]))?;
     // To spare victim markers, a recall without a reason is stored as one recall for each other reason.
     if let Write::Statements { drafts, .. } = &mut write {
-        drafts.dedup_by(|next, first| match (&mut first.statement, &next.statement) {
-            (Statement::Recall(recall), Statement::Recall(_)) => {
-                recall.reason = None;
-                true
-            }
-            _ => false,
-        });
+        drafts.dedup_by(
+            |next, first| match (&mut first.statement, &next.statement) {
+                (Statement::Recall(recall), Statement::Recall(_)) => {
+                    recall.reason = None;
+                    true
+                }
+                _ => false,
+            },
+        );
     }
     Some(write)
 }
 
 fn borrower(identifiers: Vec<IdentifierTags>) -> Option<Borrower> {
     let by_tag = identifiers.iter().all(|it| it.id_type.is_none());
-    (!identifiers.is_empty()).then_some(Borrower { identifiers, customer: None, gap: None, by_tag })
+    (!identifiers.is_empty()).then_some(Borrower {
+        identifiers,
+        customer: None,
+        gap: None,
+        by_tag,
+    })
 }
 
 fn of_flag(flag: &Flag) -> v1::PendingItem {
@@ -316,15 +377,23 @@ fn of_flag(flag: &Flag) -> v1::PendingItem {
 
 /// The tag of the first old identifier that is not among the new ones.
 fn omitted(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<u8> {
-    old.iter().find(|it| !is_among(it, new)).map(|it| it.current.0.to_vec()).unwrap_or_default()
+    old.iter()
+        .find(|it| !is_among(it, new))
+        .map(|it| it.current.0.to_vec())
+        .unwrap_or_default()
 }
 
 /// The types of the new identifiers that are not among the old ones.
 fn added(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<i32> {
     let added = new.iter().filter(|it| !is_among(it, old));
-    added.map(|it| it.id_type.map(v1::IdType::from).unwrap_or_default().into()).collect()
+    added
+        .map(|it| it.id_type.map(v1::IdType::from).unwrap_or_default().into())
+        .collect()
 }
 
 fn is_among(identifier: &IdentifierTags, others: &[IdentifierTags]) -> bool {
-    others.iter().flat_map(|it| &it.all).any(|tag| identifier.all.contains(tag))
+    others
+        .iter()
+        .flat_map(|it| &it.all)
+        .any(|tag| identifier.all.contains(tag))
 }

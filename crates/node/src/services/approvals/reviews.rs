@@ -24,7 +24,10 @@ impl PendingReviews {
             if row.change.keeps_braked {
                 reviews.of_brake = Some(row.id);
             } else if row.change.answer.is_some() || row.change.confirmation.is_some() {
-                let items = pending_change(node, &row, 1)?.change.unwrap_or_default().items;
+                let items = pending_change(node, &row, 1)?
+                    .change
+                    .unwrap_or_default()
+                    .items;
                 // A request to end an earlier answer names no measure.
                 let answers = items.into_iter().filter(|it| it.measure.is_some());
                 reviews.of_borrowers.extend(answers.map(|it| (row.id, it)));
@@ -49,7 +52,10 @@ impl PendingReviews {
         let local = node.row::<LocalRow>(subject)?.unwrap_or_default();
         let named = self.of_borrowers.iter().find(|(_, item)| {
             item.subject == subject.0
-                || local.customers.iter().any(|it| item.customers.contains(&it.reference))
+                || local
+                    .customers
+                    .iter()
+                    .any(|it| item.customers.contains(&it.reference))
         });
         let braked = self.of_brake.filter(|_| local.braked.is_some());
         Ok(named.map(|(id, _)| *id).or(braked).unwrap_or(0))

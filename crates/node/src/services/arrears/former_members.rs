@@ -29,15 +29,25 @@ impl FlagsWithoutTrustee {
         if members.is_empty() {
             return None;
         }
-        Some(Self { context: context.clone(), charters, members, counts: BTreeMap::new() })
+        Some(Self {
+            context: context.clone(),
+            charters,
+            members,
+            counts: BTreeMap::new(),
+        })
     }
 
     /// Adds the subject of an evidence row. Blocks.
     pub(super) fn add(&mut self, (key, value): &Row) -> Result<(), LedgerError> {
-        let Some(subject) = SubjectTag::from_slice(key) else { return Ok(()) };
+        let Some(subject) = SubjectTag::from_slice(key) else {
+            return Ok(());
+        };
         // Evidence that is divided into several rows does not decode here.
         if let Ok(row) = EvidenceRow::from_bytes(subject, value)
-            && !row.statements.iter().any(|it| self.members.contains(&it.position.member))
+            && !row
+                .statements
+                .iter()
+                .any(|it| self.members.contains(&it.position.member))
         {
             return Ok(());
         }
@@ -46,7 +56,10 @@ impl FlagsWithoutTrustee {
         let scores = explain(&setting, &known.evidence, self.context.now()).flags;
         for (flag, score) in known.evidence.flags.iter().zip(scores) {
             if score.points > 0 && self.members.contains(&flag.position.member) {
-                *self.counts.entry(flag.position.member.to_string()).or_default() += 1;
+                *self
+                    .counts
+                    .entry(flag.position.member.to_string())
+                    .or_default() += 1;
             }
         }
         Ok(())

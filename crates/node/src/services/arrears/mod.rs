@@ -42,7 +42,12 @@ impl ArrearsReader {
     pub(super) fn new(context: &ReadContext) -> Option<Self> {
         let (charters, now) = (context.charters.now(), context.now());
         let thresholds = FlagAgeThresholds::of(charters.policy_at(now))?;
-        Some(Self { context: context.clone(), charters, now, thresholds })
+        Some(Self {
+            context: context.clone(),
+            charters,
+            now,
+            thresholds,
+        })
     }
 
     /// The rows that the other methods read.
@@ -54,7 +59,9 @@ impl ArrearsReader {
     pub(super) fn stale_loans(&self, rows: &[Row]) -> Result<Vec<v1::StaleLoan>, LedgerError> {
         let mut loans = Vec::new();
         for row in rows {
-            let Some(known) = self.flagged_evidence(row)? else { continue };
+            let Some(known) = self.flagged_evidence(row)? else {
+                continue;
+            };
             for (id, flag) in self.old_unpaid_flags(&known) {
                 loans.extend(self.stale_loan(id, flag)?);
             }
@@ -64,7 +71,9 @@ impl ArrearsReader {
 
     /// The evidence on a row's subject, unless the row shows that it has no flags.
     fn flagged_evidence(&self, (key, value): &Row) -> Result<Option<SubjectEvidence>, LedgerError> {
-        let Some(subject) = SubjectTag::from_slice(key) else { return Ok(None) };
+        let Some(subject) = SubjectTag::from_slice(key) else {
+            return Ok(None);
+        };
         let is_flag = |it: &StatementRow| {
             matches!(Statement::reread(&it.statement), Some(Statement::Flag(_)))
         };
@@ -86,8 +95,10 @@ impl ArrearsReader {
             return Vec::new();
         }
         let setting = EvaluationContext::consortium(&self.charters);
-        let (scores, mut latest) =
-            (explain(&setting, &known.evidence, self.now).flags, BTreeMap::new());
+        let (scores, mut latest) = (
+            explain(&setting, &known.evidence, self.now).flags,
+            BTreeMap::new(),
+        );
         // A held flag does not replace the one that counts.
         for standing in [FlagStatus::Held, FlagStatus::Counts] {
             for (index, flag) in arrears_flags(known) {
@@ -97,14 +108,23 @@ impl ArrearsReader {
             }
         }
         let unpaid = latest.into_values().filter(|(_, flag)| is_old(flag));
-        unpaid.map(|(index, flag)| (known.ids.flags[index], flag)).collect()
+        unpaid
+            .map(|(index, flag)| (known.ids.flags[index], flag))
+            .collect()
     }
 
     /// Whether a member can still report. The trustee of a member that has left cannot.
     fn is_active(&self, member: MemberId) -> bool {
-        self.charters.newest().members.get(&member).is_some_and(|member| {
-            member.feeds.values().any(|feed| feed.last.is_none() && feed.trustee.is_none())
-        })
+        self.charters
+            .newest()
+            .members
+            .get(&member)
+            .is_some_and(|member| {
+                member
+                    .feeds
+                    .values()
+                    .any(|feed| feed.last.is_none() && feed.trustee.is_none())
+            })
     }
 
     /// The loan of an old, unpaid flag, if this member should report it now.
@@ -118,15 +138,22 @@ impl ArrearsReader {
         if flag.position.member != self.context.me || !is_due(flag.position.time) {
             return Ok(None);
         }
-        let Some(loan) = own_case_number(&self.context.store, id)? else { return Ok(None) };
+        let Some(loan) = own_case_number(&self.context.store, id)? else {
+            return Ok(None);
+        };
         // A flag from `RaiseFlags`, or one that peers returned after a restore, has no stored report.
         let stored = self.context.evidence_reader(&self.charters).loan(&loan)?;
         let mut as_of = flag.observed_at;
-        if let Some(row) = stored.map(|it| it.row).filter(|row| row.latest.as_of >= as_of.micros())
+        if let Some(row) = stored
+            .map(|it| it.row)
+            .filter(|row| row.latest.as_of >= as_of.micros())
         {
             // Under `renew_every`, a monthly lender's last report may have signed nothing. A lender
             // that has reported twice since the flag is not a monthly one, and is warned sooner.
-            let is_frequent = row.previous.as_ref().is_some_and(|it| it.as_of > as_of.micros());
+            let is_frequent = row
+                .previous
+                .as_ref()
+                .is_some_and(|it| it.as_of > as_of.micros());
             as_of = Time::from_micros(row.latest.as_of).unwrap_or(as_of);
             let is_late = is_frequent || Time::from_micros(row.reported_at).is_none_or(is_due);
             if !row.latest.status().is_in_arrears()

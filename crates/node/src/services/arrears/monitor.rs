@@ -82,7 +82,10 @@ impl ArrearsMonitor {
         if let Ok(Ok(Err(failure))) = tokio::time::timeout(MAX_WAIT, refresh).await {
             return Err(failure);
         }
-        Ok(self.last_scan().filter(|it| it.is_current(context.now())).map(|it| it.status))
+        Ok(self
+            .last_scan()
+            .filter(|it| it.is_current(context.now()))
+            .map(|it| it.status))
     }
 
     fn last_scan(&self) -> Option<FinishedScan> {
@@ -99,7 +102,11 @@ impl ArrearsMonitor {
             status = scan_store(&context) => status?,
             () = context.shutdown.begun() => return Ok(()),
         };
-        let scan = FinishedScan { status, finished_at: context.now(), took: started.elapsed() };
+        let scan = FinishedScan {
+            status,
+            finished_at: context.now(),
+            took: started.elapsed(),
+        };
         self.last.send_replace(Some(scan));
         Ok(())
     }
@@ -109,8 +116,9 @@ async fn scan_store(context: &ReadContext) -> Result<v1::ReportingStatus, Status
     let mut status = scan_arrears(context).await?;
     if let Some(flags) = FlagsWithoutTrustee::new(context) {
         let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
-        status.flags_without_trustee =
-            add_rows(scan, flags, FlagsWithoutTrustee::add).await?.counts;
+        status.flags_without_trustee = add_rows(scan, flags, FlagsWithoutTrustee::add)
+            .await?
+            .counts;
     }
     Ok(status)
 }
@@ -118,7 +126,10 @@ async fn scan_store(context: &ReadContext) -> Result<v1::ReportingStatus, Status
 async fn scan_arrears(context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
     let Some(reader) = ArrearsReader::new(context) else {
         let checked_at = Some(timestamp(context.now()));
-        return Ok(v1::ReportingStatus { checked_at, ..Default::default() });
+        return Ok(v1::ReportingStatus {
+            checked_at,
+            ..Default::default()
+        });
     };
     let loans = reader.loan_scan();
     let mut summary = add_rows(reader.scan(), Summary::new(reader), Summary::add).await?;
@@ -138,7 +149,9 @@ async fn add_rows<T: Send + 'static>(
     while has_more {
         (scan, summary, has_more) = read_for_stream(move || {
             let rows = scan.next()?;
-            rows.iter().flatten().try_for_each(|row| add(&mut summary, row))?;
+            rows.iter()
+                .flatten()
+                .try_for_each(|row| add(&mut summary, row))?;
             Ok((scan, summary, rows.is_some()))
         })
         .await?;

@@ -20,15 +20,25 @@ impl ArrearsReader {
         let scores = explain(&setting, &known.evidence, self.now).flags;
         for (flag, score) in flags.iter().zip(scores) {
             if score.standing == FlagStatus::Held && score.factors.cured > 0 {
-                *totals.held_flags.entry(flag.position.member.to_string()).or_default() += 1;
+                *totals
+                    .held_flags
+                    .entry(flag.position.member.to_string())
+                    .or_default() += 1;
             }
         }
     }
 
     /// The rows for [`Self::count_loan`], if the node uses a counter.
     pub(super) fn loan_scan(&self) -> Option<SubjectScan> {
-        let Ok(Some(_)) = self.context.counter() else { return None };
-        Some(SubjectScan::prefixed(&self.context.store, Column::Retention, LOANS, ROWS_PER_STEP))
+        let Ok(Some(_)) = self.context.counter() else {
+            return None;
+        };
+        Some(SubjectScan::prefixed(
+            &self.context.store,
+            Column::Retention,
+            LOANS,
+            ROWS_PER_STEP,
+        ))
     }
 
     /// Adds a loan, if it is running. Blocks.

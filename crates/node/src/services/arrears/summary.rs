@@ -59,7 +59,9 @@ impl Summary {
 
     /// Adds the subject of an evidence row. Blocks.
     pub(super) fn add(&mut self, row: &Row) -> Result<(), LedgerError> {
-        let Some(known) = self.reader.flagged_evidence(row)? else { return Ok(()) };
+        let Some(known) = self.reader.flagged_evidence(row)? else {
+            return Ok(());
+        };
         self.reader.count_held(&known, &mut self.sharing);
         for flag in &known.evidence.flags {
             if let Some(bucket) = self.bucket_of(flag) {
@@ -68,7 +70,10 @@ impl Summary {
         }
         let mut previous = BTreeMap::new();
         for (_, flag) in arrears_flags(&known) {
-            let last = self.last_flag.entry(flag.position.member).or_insert(Time::MIN);
+            let last = self
+                .last_flag
+                .entry(flag.position.member)
+                .or_insert(Time::MIN);
             *last = flag.position.time.max(*last);
             let earlier = previous.insert((flag.position.member, &flag.case), flag);
             if earlier.is_some_and(|earlier| self.is_repeat(earlier, flag))
@@ -78,7 +83,10 @@ impl Summary {
             }
         }
         for (id, flag) in self.reader.old_unpaid_flags(&known) {
-            let (count, last) = self.unpaid.entry(flag.position.member).or_insert((0, Time::MIN));
+            let (count, last) = self
+                .unpaid
+                .entry(flag.position.member)
+                .or_insert((0, Time::MIN));
             (*count, *last) = (*count + 1, flag.position.time.max(*last));
             if self.stale.len() < MAX_STALE_COUNTED
                 && let Some(stale) = self.reader.stale_loan(id, flag)?
@@ -97,28 +105,42 @@ impl Summary {
 
     /// The result, once all rows have been added. Blocks.
     pub(super) fn finish(self) -> Result<v1::ReportingStatus, LedgerError> {
-        let ArrearsReader { context, now, thresholds, .. } = &self.reader;
-        let silent = self.unpaid.iter().filter_map(|(member, &(unpaid_flags, signed_at))| {
-            let last = self.last_flag[member];
-            let is_silent = *now >= thresholds.silent_at(last)
-                && !FlagAgeThresholds::was_dropped(signed_at, last);
-            is_silent.then(|| v1::SilentMember {
-                member: member.to_string(),
-                last_flag_at: Some(timestamp(last)),
-                unpaid_flags,
-            })
-        });
+        let ArrearsReader {
+            context,
+            now,
+            thresholds,
+            ..
+        } = &self.reader;
+        let silent = self
+            .unpaid
+            .iter()
+            .filter_map(|(member, &(unpaid_flags, signed_at))| {
+                let last = self.last_flag[member];
+                let is_silent = *now >= thresholds.silent_at(last)
+                    && !FlagAgeThresholds::was_dropped(signed_at, last);
+                is_silent.then(|| v1::SilentMember {
+                    member: member.to_string(),
+                    last_flag_at: Some(timestamp(last)),
+                    unpaid_flags,
+                })
+            });
         let (mut own, silent_members): (Vec<_>, Vec<_>) =
             silent.partition(|it| it.member == context.me.as_str());
         // `renew_every` does nothing for a member that only raises flags itself.
-        let loans = context.store.range(Column::Retention, LOANS, &end_of_prefix(LOANS), 1)?;
+        let loans = context
+            .store
+            .range(Column::Retention, LOANS, &end_of_prefix(LOANS), 1)?;
         Ok(v1::ReportingStatus {
             checked_at: Some(timestamp(*now)),
             stale_loans: self.stale.len() as u64,
             first_decay_at: self.oldest.map(|at| timestamp(at.plus(thresholds.decay))),
             silent_members,
             own_silence: own.pop(),
-            repeated_flags: if loans.is_empty() { 0 } else { self.most_repeats() },
+            repeated_flags: if loans.is_empty() {
+                0
+            } else {
+                self.most_repeats()
+            },
             sharing: Some(self.sharing),
             ..Default::default()
         })
@@ -145,7 +167,11 @@ impl Summary {
         let Some(quota) = self.quota else { return 0 };
         let used_up = quota.flags.saturating_mul(USED_UP_PERCENT) / 100;
         let repeats = self.buckets.keys().filter_map(|&start| {
-            let window = || self.buckets.range(start..start + BUCKETS_PER_WINDOW).map(|(_, it)| it);
+            let window = || {
+                self.buckets
+                    .range(start..start + BUCKETS_PER_WINDOW)
+                    .map(|(_, it)| it)
+            };
             let flags: u64 = window().map(|it| it.flags).sum();
             (flags >= used_up).then(|| window().map(|it| it.repeats).sum::<u64>())
         });

@@ -24,14 +24,23 @@ pub(super) struct FlagAgeThresholds {
 impl FlagAgeThresholds {
     /// `None` if the policy does not support loan reports.
     pub(super) fn of(policy: &Policy) -> Option<Self> {
-        let overdue = policy.reasons.get(&Reason::Overdue).filter(|_| policy.has_cases())?;
+        let overdue = policy
+            .reasons
+            .get(&Reason::Overdue)
+            .filter(|_| policy.has_cases())?;
         let (decay, max_life) = (overdue.first_decay(), overdue.max_life);
-        Some(Self { decay, max_life, max_renewal: LoanSettings::max_renewal(policy) })
+        Some(Self {
+            decay,
+            max_life,
+            max_renewal: LoanSettings::max_renewal(policy),
+        })
     }
 
     /// Whether a flag has not expired, and is old enough for either warning.
     pub(super) fn is_old(self, observed_at: Time, now: Time) -> bool {
-        let from = self.before_decay(observed_at, MAX_NOTICE).min(self.silent_at(observed_at));
+        let from = self
+            .before_decay(observed_at, MAX_NOTICE)
+            .min(self.silent_at(observed_at));
         (from..observed_at.plus(self.max_life)).contains(&now)
     }
 
@@ -60,7 +69,9 @@ impl FlagAgeThresholds {
 
     /// Shortens the notice under a policy whose flags decay quickly.
     fn before_decay(self, observed_at: Time, notice: Span) -> Time {
-        observed_at.plus(self.decay).minus(notice.min(fraction(self.decay, 6)))
+        observed_at
+            .plus(self.decay)
+            .minus(notice.min(fraction(self.decay, 6)))
     }
 }
 

@@ -36,7 +36,11 @@ pub(in crate::services) struct Entry {
 
 impl Entry {
     const fn usable(tag: SubjectTag) -> Self {
-        Self { tag: Some(tag), problem: None, below: "" }
+        Self {
+            tag: Some(tag),
+            problem: None,
+            below: "",
+        }
     }
 }
 
@@ -48,7 +52,12 @@ impl Applicant {
         violations: &mut Violations,
     ) {
         for (index, entry) in self.entries.iter().enumerate() {
-            if let Entry { tag: None, problem: Some(problem), below } = entry {
+            if let Entry {
+                tag: None,
+                problem: Some(problem),
+                below,
+            } = entry
+            {
                 violations.add_coded(field(index) + *below, problem);
             }
         }
@@ -72,10 +81,23 @@ impl Resolver {
             return self.applicant_with(&mut given.identifiers);
         }
         let borrower = self
-            .customer(format!("{field}.customer"), &given.customer, usage, violations)
+            .customer(
+                format!("{field}.customer"),
+                &given.customer,
+                usage,
+                violations,
+            )
             .unwrap_or_default();
-        let entries = borrower.identifiers.iter().map(|it| Entry::usable(it.current)).collect();
-        Applicant { borrower, entries, has_unreadable_document: false }
+        let entries = borrower
+            .identifiers
+            .iter()
+            .map(|it| Entry::usable(it.current))
+            .collect();
+        Applicant {
+            borrower,
+            entries,
+            has_unreadable_document: false,
+        }
     }
 
     /// The entry of a partial look-up for a customer reference that is not registered.
@@ -83,31 +105,53 @@ impl Resolver {
         let is_unknown = given.identifiers.is_empty()
             && !given.customer.is_empty()
             && !self.customers.contains_key(&given.customer);
-        let entry = Entry { tag: None, problem: Some(SubjectError::UnknownCustomer), below: "" };
-        is_unknown.then(|| Applicant { entries: vec![entry], ..Applicant::default() })
+        let entry = Entry {
+            tag: None,
+            problem: Some(SubjectError::UnknownCustomer),
+            below: "",
+        };
+        is_unknown.then(|| Applicant {
+            entries: vec![entry],
+            ..Applicant::default()
+        })
     }
 
     /// The applicant who has these identifiers.
     pub(in crate::services) fn applicant_with(&self, subjects: &mut [v1::Subject]) -> Applicant {
         let mut usable = Vec::with_capacity(subjects.len());
-        let entries = subjects.iter_mut().map(|subject| match self.read_subject(subject) {
-            Ok(Identifier { tags, placeholder: Some(error), .. }) => {
-                Entry { problem: Some(error.into()), ..Entry::usable(tags.current) }
-            }
-            Ok(identifier) => {
-                let entry = Entry::usable(identifier.tags.current);
-                usable.push(identifier);
-                entry
-            }
-            Err((below, problem)) => Entry { tag: None, problem: Some(problem), below },
-        });
+        let entries = subjects
+            .iter_mut()
+            .map(|subject| match self.read_subject(subject) {
+                Ok(Identifier {
+                    tags,
+                    placeholder: Some(error),
+                    ..
+                }) => Entry {
+                    problem: Some(error.into()),
+                    ..Entry::usable(tags.current)
+                },
+                Ok(identifier) => {
+                    let entry = Entry::usable(identifier.tags.current);
+                    usable.push(identifier);
+                    entry
+                }
+                Err((below, problem)) => Entry {
+                    tag: None,
+                    problem: Some(problem),
+                    below,
+                },
+            });
         let entries: Vec<Entry> = entries.collect();
         // Readable identifiers have been replaced by their tags.
         let has_unreadable_document = subjects.iter().any(|subject| {
             matches!(&subject.by, Some(v1::subject::By::Identifier(raw))
                 if IdType::try_from(raw.id_type()).is_ok_and(IdType::is_document))
         });
-        Applicant { entries, borrower: self.of_identifiers(usable), has_unreadable_document }
+        Applicant {
+            entries,
+            borrower: self.of_identifiers(usable),
+            has_unreadable_document,
+        }
     }
 }
 
@@ -121,7 +165,9 @@ pub(in crate::services) fn decide_applicant(
 ) -> (v1::ApplicantDecision, Vec<SubjectTag>) {
     let decision = context.decide_as((timing, detail), &applicant.borrower, profile, at);
     let answers = applicant.entries.iter().map(|Entry { tag, problem, .. }| {
-        let found = tag.filter(|_| problem.is_none()).and_then(|tag| decision.of_identifier(tag));
+        let found = tag
+            .filter(|_| problem.is_none())
+            .and_then(|tag| decision.of_identifier(tag));
         let mut answer = found.unwrap_or_else(|| {
             responses::nobody(&context.own_view(), *tag, problem.as_ref(), detail, at)
         });
@@ -131,9 +177,14 @@ pub(in crate::services) fn decide_applicant(
             && answer.apply() == v1::Measure::None
         {
             answer.problem.clone_from(&answer.warning);
-            answer.problem_diagnostic.clone_from(&answer.warning_diagnostic);
+            answer
+                .problem_diagnostic
+                .clone_from(&answer.warning_diagnostic);
         }
         answer
     });
-    (responses::applicant_decision(answers.collect()), decision.unqueued())
+    (
+        responses::applicant_decision(answers.collect()),
+        decision.unqueued(),
+    )
 }

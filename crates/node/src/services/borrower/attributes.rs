@@ -31,7 +31,10 @@ impl FirstRecord {
         let mut first = None;
         for feed in charters.newest().feeds() {
             if let Some(row) = record_at(ledger, feed, 1)? {
-                first = first.into_iter().chain([row.verified()?.header().time]).min();
+                first = first
+                    .into_iter()
+                    .chain([row.verified()?.header().time])
+                    .min();
             }
         }
         *cache() = first.map(|time| (time, Instant::now()));
@@ -48,8 +51,10 @@ impl ReadContext {
         at: Time,
     ) -> Result<Option<v1::Attributes>, LedgerError> {
         let charters = self.charters.now();
-        let documents =
-            profile.identifiers.iter().filter(|it| it.id_type.is_none() || it.is_document());
+        let documents = profile
+            .identifiers
+            .iter()
+            .filter(|it| it.id_type.is_none() || it.is_document());
         let read = |tag| Ok(subject_evidence(ledger, &charters, tag)?.evidence);
         let tags = documents.flat_map(|it| it.all.iter().copied());
         let evidence = tags.map(read).collect::<Result<Vec<_>, LedgerError>>()?;
@@ -60,8 +65,9 @@ impl ReadContext {
         let with_activities = charters.scheduled().iter().find(|it| it.rules >= 2);
         let coverage = Coverage {
             flags: first.max(at.minus(charters.limits_at(at).retention)),
-            activities: with_activities
-                .map_or(Time::MAX, |it| it.effective_from.unwrap_or(first).max(first)),
+            activities: with_activities.map_or(Time::MAX, |it| {
+                it.effective_from.unwrap_or(first).max(first)
+            }),
         };
         let setting = EvaluationContext::consortium(&charters);
         let mut all = v1::Attributes::from(attributes(
@@ -71,8 +77,12 @@ impl ReadContext {
             at,
         ));
         if self.uses_counter() {
-            (all.running_loans, all.applied, all.granted, all.activity_unknown) =
-                (0, Vec::new(), Vec::new(), true);
+            (
+                all.running_loans,
+                all.applied,
+                all.granted,
+                all.activity_unknown,
+            ) = (0, Vec::new(), Vec::new(), true);
         }
         Ok(Some(all))
     }

@@ -47,7 +47,9 @@ pub(in crate::services) struct TagDecision<'a> {
 impl TagDecision<'_> {
     /// The local state that applies to the person.
     pub(in crate::services) fn local(&self) -> &LocalRow {
-        self.adjusted.as_deref().unwrap_or_else(|| self.rows.stored_local())
+        self.adjusted
+            .as_deref()
+            .unwrap_or_else(|| self.rows.stored_local())
     }
 
     /// The measure to enforce because of this tag.
@@ -85,17 +87,31 @@ impl ReadContext {
                 Cow::Owned(adjusted) => Some(Box::new(adjusted)),
                 Cow::Borrowed(_) => None,
             };
-            TagDecision { rows, adjusted, decision }
+            TagDecision {
+                rows,
+                adjusted,
+                decision,
+            }
         });
         let gap = borrower.gap.or_else(|| customer_gap(self, profile));
-        PersonDecision { tags: tags.collect(), profile, gap, view, at }
+        PersonDecision {
+            tags: tags.collect(),
+            profile,
+            gap,
+            view,
+            at,
+        }
     }
 }
 
 impl<'a> PersonDecision<'a> {
     /// The measure to enforce, as the API numbers it.
     pub(in crate::services) fn apply(&self) -> i32 {
-        self.tags.iter().map(|tag| tag.decision.apply).max().unwrap_or_default()
+        self.tags
+            .iter()
+            .map(|tag| tag.decision.apply)
+            .max()
+            .unwrap_or_default()
     }
 
     /// The deciding tag and the person's decision. Of tags that are otherwise equal, one with evidence decides.
@@ -104,10 +120,16 @@ impl<'a> PersonDecision<'a> {
         evidence: &PersonEvidence,
     ) -> (SubjectTag, v1::SubjectDecision) {
         let has_evidence = |tag| {
-            evidence.get(&tag).map(|it| (!it.evidence.flags.is_empty(), !it.statements.is_empty()))
+            evidence
+                .get(&tag)
+                .map(|it| (!it.evidence.flags.is_empty(), !it.statements.is_empty()))
         };
         let deciding = self.tags.iter().max_by_key(|tag| {
-            (self.severity(tag), has_evidence(tag.rows.tag), self.preference(tag))
+            (
+                self.severity(tag),
+                has_evidence(tag.rows.tag),
+                self.preference(tag),
+            )
         });
         let deciding = deciding.expect("a resolved borrower has a tag");
         (deciding.rows.tag, self.combine(deciding, |_| true))
@@ -119,7 +141,12 @@ impl<'a> PersonDecision<'a> {
         &self,
         tag: SubjectTag,
     ) -> Option<v1::SubjectDecision> {
-        let index = self.tags.iter().find(|it| it.rows.tag == tag)?.rows.identifier;
+        let index = self
+            .tags
+            .iter()
+            .find(|it| it.rows.tag == tag)?
+            .rows
+            .identifier;
         // Older programs lift an action by the tag that a look-up returns.
         let stores_action = |it: &TagDecision<'_>| {
             let kinds = [ActKind::Override, ActKind::Exemption].into_iter();
@@ -131,21 +158,23 @@ impl<'a> PersonDecision<'a> {
         let shown =
             epochs.max_by_key(|it| (stores_action(it), self.severity(it), self.preference(it)))?;
         let is_document = self.profile.identifiers[index].is_document();
-        Some(
-            self.combine(shown, |other| {
-                other == index || (is_document && other >= self.profile.given)
-            }),
-        )
+        Some(self.combine(shown, |other| {
+            other == index || (is_document && other >= self.profile.given)
+        }))
     }
 
     /// Whether the person is known by an identity document.
     pub(in crate::services) fn has_document(&self) -> bool {
-        self.profile.identifiers.iter().any(IdentifierTags::is_document)
+        self.profile
+            .identifiers
+            .iter()
+            .any(IdentifierTags::is_document)
     }
 
     /// The measure that follows the person's current one.
     pub(in crate::services) fn next_measure(&self) -> Option<Measure> {
-        self.next_change(&self.tags.iter().collect::<Vec<_>>(), self.at).map(|(_, next)| next)
+        self.next_change(&self.tags.iter().collect::<Vec<_>>(), self.at)
+            .map(|(_, next)| next)
     }
 
     /// The next different measure that lasts at least a day, and its start. Reports of one day age
@@ -167,8 +196,10 @@ impl<'a> PersonDecision<'a> {
     /// The manual actions that apply to the person, each once.
     pub(in crate::services) fn actions(&self) -> Vec<v1::LocalAct> {
         let mut acts = Vec::new();
-        for act in
-            self.tags.iter().flat_map(|tag| responses::local_part(tag.rows.tag, tag.local()).acts)
+        for act in self
+            .tags
+            .iter()
+            .flat_map(|tag| responses::local_part(tag.rows.tag, tag.local()).acts)
         {
             if !acts.contains(&act) {
                 acts.push(act);
@@ -195,12 +226,17 @@ impl<'a> PersonDecision<'a> {
 
     /// The tags whose measures await approval for this person.
     pub(in crate::services) fn waiting(&self) -> impl Iterator<Item = &TagDecision<'a>> {
-        self.tags.iter().filter(|tag| self.ground(tag).proposal(self.at).is_some())
+        self.tags
+            .iter()
+            .filter(|tag| self.ground(tag).proposal(self.at).is_some())
     }
 
     /// Those of them that are not in the review queue.
     pub(super) fn unqueued(&self) -> Vec<SubjectTag> {
-        self.waiting().filter(|tag| tag.local().queued.is_none()).map(|tag| tag.rows.tag).collect()
+        self.waiting()
+            .filter(|tag| tag.local().queued.is_none())
+            .map(|tag| tag.rows.tag)
+            .collect()
     }
 
     /// The decision of `shown`, with what to enforce for all identifiers whose index is included.
@@ -214,17 +250,28 @@ impl<'a> PersonDecision<'a> {
         if self.tags.len() == 1 {
             return answer;
         }
-        let tags: Vec<_> = self.tags.iter().filter(|tag| includes(tag.rows.identifier)).collect();
-        let deciding = tags.iter().max_by_key(|tag| (self.severity(tag), self.preference(tag)));
+        let tags: Vec<_> = self
+            .tags
+            .iter()
+            .filter(|tag| includes(tag.rows.identifier))
+            .collect();
+        let deciding = tags
+            .iter()
+            .max_by_key(|tag| (self.severity(tag), self.preference(tag)));
         if let Some(deciding) = deciding.filter(|tag| self.severity(tag).0 > self.severity(shown).0)
         {
             answer.apply = deciding.decision.apply;
             answer.applied_because = deciding.decision.applied_because;
-            answer.deciding_subject.clone_from(&deciding.decision.subject);
+            answer
+                .deciding_subject
+                .clone_from(&deciding.decision.subject);
         }
         answer.verify_identity = tags.iter().any(|tag| tag.decision.verify_identity);
-        answer.would_apply =
-            tags.iter().map(|tag| tag.decision.would_apply).max().unwrap_or_default();
+        answer.would_apply = tags
+            .iter()
+            .map(|tag| tag.decision.would_apply)
+            .max()
+            .unwrap_or_default();
         answer.apply_until = self
             .next_change(&tags, self.at)
             .filter(|_| !answer.simulated)
@@ -240,25 +287,40 @@ impl<'a> PersonDecision<'a> {
             grounds().filter_map(|ground| ground.until(*at)).min()
         });
         let now = measure(after)?;
-        changes.skip(1).filter_map(|at| Some((at, measure(at)?))).find(|(_, then)| *then != now)
+        changes
+            .skip(1)
+            .filter_map(|at| Some((at, measure(at)?)))
+            .find(|(_, then)| *then != now)
     }
 
     fn ground<'b>(&'b self, tag: &'b TagDecision<'a>) -> ApplyInputs<'b> {
-        ApplyInputs { scope: tag.rows.scope(), policies: &self.view.policies, local: tag.local() }
+        ApplyInputs {
+            scope: tag.rows.scope(),
+            policies: &self.view.policies,
+            local: tag.local(),
+        }
     }
 
     /// Orders tags by their measures, and those without one by when their last measure ended.
     fn severity(&self, tag: &TagDecision<'_>) -> ((i32, Measure, Measure), Option<i64>) {
         let scope = tag.rows.scope();
         let announced = scope.announced(self.at);
-        let ended =
-            scope.latest(self.at).filter(|_| announced == Measure::None).map(|step| step.at);
-        ((tag.decision.apply, scope.in_force(self.at), announced), ended)
+        let ended = scope
+            .latest(self.at)
+            .filter(|_| announced == Measure::None)
+            .map(|step| step.at);
+        (
+            (tag.decision.apply, scope.in_force(self.at), announced),
+            ended,
+        )
     }
 
     /// Breaks ties in favour of the preferred identifier and its current tag.
     fn preference(&self, tag: &TagDecision<'_>) -> (Reverse<(usize, usize)>, bool) {
         let identifier = &self.profile.identifiers[tag.rows.identifier];
-        (Reverse((identifier.rank(), tag.rows.identifier)), identifier.current == tag.rows.tag)
+        (
+            Reverse((identifier.rank(), tag.rows.identifier)),
+            identifier.current == tag.rows.tag,
+        )
     }
 }

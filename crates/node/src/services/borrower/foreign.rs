@@ -66,15 +66,23 @@ impl Resolver {
         }
         let mut folded = Zeroizing::new(String::with_capacity(text.len()));
         folded.extend(
-            text.chars().map(ascii_form).filter(char::is_ascii_alphanumeric).take(MAX_WHY_BYTES),
+            text.chars()
+                .map(ascii_form)
+                .filter(char::is_ascii_alphanumeric)
+                .take(MAX_WHY_BYTES),
         );
         folded.make_ascii_uppercase();
-        let least =
-            if borrower.is_none() && self.is_batch() { MIN_UNIQUE_LENGTH } else { MIN_LENGTH };
+        let least = if borrower.is_none() && self.is_batch() {
+            MIN_UNIQUE_LENGTH
+        } else {
+            MIN_LENGTH
+        };
         let found = given.range(least..).rev().find_map(|(length, sorted)| {
             let position = |part| sorted.binary_search_by(|it| self.digits(it).cmp(part)).ok();
             let owner = borrower.filter(|_| *length < MIN_UNIQUE_LENGTH);
-            let mut found = parts(&folded, *length).filter_map(position).map(|at| &sorted[at]);
+            let mut found = parts(&folded, *length)
+                .filter_map(position)
+                .map(|at| &sorted[at]);
             found.find(|value| owner.is_none_or(|owner| self.belongs_to(value, owner)))
         });
         found.map(Normalised::id_type).or_else(|| match borrower {
@@ -82,8 +90,12 @@ impl Resolver {
             Some(_) => None,
             None => {
                 let mut all = self.all_customers();
-                all.identifiers
-                    .extend(self.names.tags.iter().map(|tag| IdentifierTags::of_tag(*tag, None)));
+                all.identifiers.extend(
+                    self.names
+                        .tags
+                        .iter()
+                        .map(|tag| IdentifierTags::of_tag(*tag, None)),
+                );
                 self.find_by_tags(&folded, least, &all)
             }
         })
@@ -91,14 +103,20 @@ impl Resolver {
 
     /// Whether the request evidently names several people.
     fn is_batch(&self) -> bool {
-        let numbers = self.names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::IdNumber);
+        let numbers = self
+            .names
+            .raw
+            .iter()
+            .filter(|(id_type, _)| *id_type == v1::IdType::IdNumber);
         numbers.count() + self.customers.len() > 1
             || self.names.raw.len() + self.names.tags.len() > MAX_IDENTIFIERS
     }
 
     /// What every spelling of a number contains. Empty for other identifiers.
     fn digits<'a>(&self, value: &'a Normalised) -> &'a str {
-        let number = value.foreign_number().or_else(|| value.phone_in(self.country));
+        let number = value
+            .foreign_number()
+            .or_else(|| value.phone_in(self.country));
         number.unwrap_or_default().trim_start_matches('0')
     }
 
@@ -131,10 +149,14 @@ impl Resolver {
         if self.country == Country::CHINA || borrower.identifiers.is_empty() {
             return None;
         }
-        let candidates =
-            [(IdType::IdNumber, self.country.number_lengths()), (IdType::Phone, PHONE_LENGTHS)];
+        let candidates = [
+            (IdType::IdNumber, self.country.number_lengths()),
+            (IdType::Phone, PHONE_LENGTHS),
+        ];
         candidates.into_iter().find_map(|(id_type, lengths)| {
-            let mut parts = lengths.filter(|it| *it >= least).flat_map(|it| parts(folded, it));
+            let mut parts = lengths
+                .filter(|it| *it >= least)
+                .flat_map(|it| parts(folded, it));
             let is_own = |text: &str| {
                 normalise_in(self.country, id_type, text, self.rules)
                     .is_ok_and(|value| self.belongs_to(&value, borrower))
@@ -142,7 +164,9 @@ impl Resolver {
             let may_be_bvn = self.country == Country::NIGERIA && id_type == IdType::IdNumber;
             let is_own_bvn =
                 |text: &str| may_be_bvn && is_own(&Zeroizing::new(marked_as_bvn(text)));
-            parts.any(|part| is_own(part) || is_own_bvn(part)).then_some(id_type)
+            parts
+                .any(|part| is_own(part) || is_own_bvn(part))
+                .then_some(id_type)
         })
     }
 }

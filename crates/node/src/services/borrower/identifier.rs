@@ -28,8 +28,12 @@ pub(super) struct Identifier {
 
 impl Identifier {
     fn of_tag(bytes: &[u8], id_type: Option<IdType>) -> Result<Self, Invalid> {
-        let tag = SubjectTag::from_slice(bytes)
-            .ok_or((".tag", SubjectError::Tag { length: bytes.len() }))?;
+        let tag = SubjectTag::from_slice(bytes).ok_or((
+            ".tag",
+            SubjectError::Tag {
+                length: bytes.len(),
+            },
+        ))?;
         Ok(Self {
             tags: IdentifierTags::of_tag(tag, id_type),
             placeholder: None,
@@ -64,9 +68,11 @@ impl Resolver {
             Some(By::Tag(bytes)) => return Identifier::of_tag(bytes, None),
             Some(By::Identifier(raw)) => {
                 let value = Zeroizing::new(std::mem::take(&mut raw.value));
-                let id_type =
-                    self.id_type(raw.id_type()).map_err(|error| (".identifier.id_type", error))?;
-                self.read_raw(id_type, &value).map_err(|error| (".identifier.value", error))?
+                let id_type = self
+                    .id_type(raw.id_type())
+                    .map_err(|error| (".identifier.id_type", error))?;
+                self.read_raw(id_type, &value)
+                    .map_err(|error| (".identifier.value", error))?
             }
         };
         subject.by = Some(By::Tag(identifier.tags.current.0.to_vec()));
@@ -75,14 +81,17 @@ impl Resolver {
 
     pub(super) fn read_identifier(&self, given: v1::Identifier) -> Result<Identifier, Invalid> {
         use v1::identifier::By;
-        let id_type = self.id_type(given.id_type()).map_err(|error| (".id_type", error));
+        let id_type = self
+            .id_type(given.id_type())
+            .map_err(|error| (".id_type", error));
         match given.by {
             None => Err(("", SubjectError::Missing)),
             Some(By::Tag(bytes)) if given.id_type == 0 => Identifier::of_tag(&bytes, None),
             Some(By::Tag(bytes)) => Identifier::of_tag(&bytes, Some(id_type?)),
             Some(By::Value(value)) => {
                 let value = Zeroizing::new(value);
-                self.read_raw(id_type?, &value).map_err(|error| (".value", error))
+                self.read_raw(id_type?, &value)
+                    .map_err(|error| (".value", error))
             }
         }
     }
@@ -95,14 +104,23 @@ impl Resolver {
         let former = self.former_spellings(raw, &value);
         let (mut all, mut current) = (Vec::new(), None);
         for (epoch, pepper) in self.peppers.all() {
-            all.extend(former.iter().chain([&value]).map(|spelling| tag(pepper, spelling)));
+            all.extend(
+                former
+                    .iter()
+                    .chain([&value])
+                    .map(|spelling| tag(pepper, spelling)),
+            );
             if epoch == self.epoch {
                 current = all.last().copied();
             }
         }
         let current = current.ok_or(SubjectError::NoPepper)?;
         Ok(Identifier {
-            tags: IdentifierTags { id_type: Some(value.id_type()), current, all },
+            tags: IdentifierTags {
+                id_type: Some(value.id_type()),
+                current,
+                all,
+            },
             placeholder: self
                 .placeholders
                 .contains(&value)
@@ -131,18 +149,34 @@ impl Resolver {
     /// The tags to store for a customer. They include the spelling under future rules, because the
     /// raw value is gone by then.
     pub(super) fn registration(&self, identifier: &Identifier) -> CustomerIdentifier {
-        let IdentifierTags { id_type, current, .. } = identifier.tags;
+        let IdentifierTags {
+            id_type, current, ..
+        } = identifier.tags;
         let Some(value) = &identifier.value else {
-            return CustomerIdentifier { id_type, tags: vec![(self.epoch, current)] };
+            return CustomerIdentifier {
+                id_type,
+                tags: vec![(self.epoch, current)],
+            };
         };
         let future = (self.rules < NEWEST_RULES)
             .then(|| normalise(value.id_type(), value.reveal(), NEWEST_RULES));
         let future = future.and_then(Result::ok).filter(|it| it != value);
         let by_pepper = identifier.tags.all.chunks(identifier.former.len() + 1);
-        let tags = self.peppers.all().zip(by_pepper).flat_map(|((epoch, pepper), known)| {
-            let future = future.as_ref().map(|it| tag(pepper, it));
-            known.iter().copied().chain(future).map(move |tag| (epoch, tag))
-        });
-        CustomerIdentifier { id_type, tags: tags.collect() }
+        let tags = self
+            .peppers
+            .all()
+            .zip(by_pepper)
+            .flat_map(|((epoch, pepper), known)| {
+                let future = future.as_ref().map(|it| tag(pepper, it));
+                known
+                    .iter()
+                    .copied()
+                    .chain(future)
+                    .map(move |tag| (epoch, tag))
+            });
+        CustomerIdentifier {
+            id_type,
+            tags: tags.collect(),
+        }
     }
 }

@@ -25,9 +25,17 @@ pub(in crate::services) fn add_hashed_placeholders(
     for (index, given) in (0..).zip(&profile.identifiers[..profile.given]) {
         if !given.may_be_document() && !context.is_linkable(given) {
             warning::note_input(Tolerated::HashedPlaceholder);
-            let windows = WINDOW_DAYS.map(|it| v1::SharedWindow { days: it.into(), counts: None });
+            let windows = WINDOW_DAYS.map(|it| v1::SharedWindow {
+                days: it.into(),
+                counts: None,
+            });
             let (id_type, windows) = (v1::IdType::Device.into(), windows.into());
-            shared.push(v1::SharedIdentifier { index, id_type, windows, review: false });
+            shared.push(v1::SharedIdentifier {
+                index,
+                id_type,
+                windows,
+                review: false,
+            });
         }
     }
     shared.sort_by_key(|it| it.index);
@@ -42,7 +50,10 @@ pub(in crate::services) fn backdated_tag(
     observed_at: Time,
 ) -> Option<SubjectTag> {
     let document = borrower.identifiers.first().filter(|it| it.is_document())?;
-    let has_links = !borrower.identifiers.iter().all(IdentifierTags::may_be_document);
+    let has_links = !borrower
+        .identifiers
+        .iter()
+        .all(IdentifierTags::may_be_document);
     let epoch = context.charters.now().at(observed_at).pepper_epoch;
     if epoch >= resolver.epoch || !has_links || !context.uses_counter() {
         return None;
@@ -52,5 +63,7 @@ pub(in crate::services) fn backdated_tag(
         return identifiers.first().map(|it| it.current);
     }
     let tags = context.peppers.all().zip(&document.all);
-    tags.filter(|((held, _), _)| *held == epoch).map(|(_, tag)| *tag).last()
+    tags.filter(|((held, _), _)| *held == epoch)
+        .map(|(_, tag)| *tag)
+        .last()
 }

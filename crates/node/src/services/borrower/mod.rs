@@ -68,7 +68,10 @@ impl Borrower {
 
     /// A registered customer, whose identifiers [`ReadContext::profile`] reads.
     pub(super) fn of_customer(reference: &str) -> Self {
-        Self { customer: Some(reference.to_owned()), ..Self::default() }
+        Self {
+            customer: Some(reference.to_owned()),
+            ..Self::default()
+        }
     }
 
     /// The identifier under which statements are recorded.
@@ -78,7 +81,9 @@ impl Borrower {
 
     /// Every tag of every identifier.
     pub(super) fn tags(&self) -> impl Iterator<Item = SubjectTag> {
-        self.identifiers.iter().flat_map(|identifier| identifier.all.iter().copied())
+        self.identifiers
+            .iter()
+            .flat_map(|identifier| identifier.all.iter().copied())
     }
 }
 
@@ -94,8 +99,13 @@ impl ReadContext {
         ledger: &dyn Ledger,
         borrower: &Borrower,
     ) -> Result<Profile, LedgerError> {
-        Profile::read(ledger, &borrower.identifiers, borrower.customer.as_deref(), self.epoch())
-            .inspect(|profile| _ = warning::note(customer_gap(self, profile)))
+        Profile::read(
+            ledger,
+            &borrower.identifiers,
+            borrower.customer.as_deref(),
+            self.epoch(),
+        )
+        .inspect(|profile| _ = warning::note(customer_gap(self, profile)))
     }
 
     /// Reads the evidence under all of a person's tags. Blocks.
@@ -127,10 +137,15 @@ impl ReadContext {
         at: Time,
     ) -> v1::ActivityCounts {
         let charters = self.charters.now();
-        let counted = profile.identifiers.iter().filter(|it| is_counted(profile, it, recorded));
+        let counted = profile
+            .identifiers
+            .iter()
+            .filter(|it| is_counted(profile, it, recorded));
         let mut merged = Evidence::default();
         for tag in counted.flat_map(|identifier| &identifier.all) {
-            merged.activities.extend_from_slice(&evidence[tag].evidence.activities);
+            merged
+                .activities
+                .extend_from_slice(&evidence[tag].evidence.activities);
         }
         let setting = EvaluationContext::consortium(&charters);
         activity_counts(&setting, &merged, at).into()
@@ -140,7 +155,11 @@ impl ReadContext {
     pub(super) fn expand(&self, borrower: Borrower) -> Result<Borrower, LedgerError> {
         let profile = self.profile(&borrower)?;
         let gap = borrower.gap.or_else(|| customer_gap(self, &profile));
-        Ok(Borrower { identifiers: profile.identifiers, gap, ..borrower })
+        Ok(Borrower {
+            identifiers: profile.identifiers,
+            gap,
+            ..borrower
+        })
     }
 
     /// As [`Self::expand`], without blocking.
@@ -156,7 +175,11 @@ fn customer_gap(context: &ReadContext, profile: &Profile) -> Option<Gap> {
         return None;
     }
     let peppers = context.required_peppers();
-    profile.customers.values().any(|it| peppers.is_outdated(it)).then_some(Gap::OutdatedCustomer)
+    profile
+        .customers
+        .values()
+        .any(|it| peppers.is_outdated(it))
+        .then_some(Gap::OutdatedCustomer)
 }
 
 /// Whether [`ReadContext::activity_counts`] covers an identifier.
@@ -181,7 +204,10 @@ pub(super) fn wipe_identifiers<'a>(subjects: impl IntoIterator<Item = &'a mut v1
 
 /// Wipes the raw identifiers of borrowers that are not resolved.
 pub(super) fn wipe_borrowers<'a>(borrowers: impl IntoIterator<Item = &'a mut v1::Borrower>) {
-    for identifier in borrowers.into_iter().flat_map(|borrower| &mut borrower.identifiers) {
+    for identifier in borrowers
+        .into_iter()
+        .flat_map(|borrower| &mut borrower.identifiers)
+    {
         if let Some(v1::identifier::By::Value(value)) = &mut identifier.by {
             value.zeroize();
         }

@@ -30,14 +30,22 @@ impl Names {
     /// The same where `subject` is a tag.
     pub(in crate::services) fn of_tag(tag: &[u8], borrower: Option<&v1::Borrower>) -> Self {
         let tags = SubjectTag::from_slice(tag).into_iter().collect();
-        Self { has_tag: !tag.is_empty(), tags, ..Self::default() }.borrowers(borrower)
+        Self {
+            has_tag: !tag.is_empty(),
+            tags,
+            ..Self::default()
+        }
+        .borrowers(borrower)
     }
 
     pub(in crate::services) fn subjects<'a>(
         mut self,
         subjects: impl IntoIterator<Item = &'a v1::Subject>,
     ) -> Self {
-        for by in subjects.into_iter().filter_map(|subject| subject.by.as_ref()) {
+        for by in subjects
+            .into_iter()
+            .filter_map(|subject| subject.by.as_ref())
+        {
             match by {
                 v1::subject::By::Identifier(raw) => {
                     self.raw.push((raw.id_type(), raw.value.clone().into()));

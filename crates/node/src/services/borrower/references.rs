@@ -52,9 +52,19 @@ impl Resolver {
         violations: &mut Violations,
     ) {
         if let Some(id_type) = self.find_foreign(text, borrower) {
-            report(field, id_type, self.is_strict || id_type.is_document(), violations);
+            report(
+                field,
+                id_type,
+                self.is_strict || id_type.is_document(),
+                violations,
+            );
         } else if let Some(id_type) = self.identifier_in(text, borrower) {
-            report(field, id_type, self.is_strict || has_id_number(text), violations);
+            report(
+                field,
+                id_type,
+                self.is_strict || has_id_number(text),
+                violations,
+            );
         }
     }
 
@@ -68,15 +78,22 @@ impl Resolver {
         if let Some(id_type) = self.find_foreign(text, borrower) {
             report("case_ref", id_type, id_type.is_document(), violations);
         } else if let Some(id_type) = self.identifier_in(text, borrower) {
-            report("case_ref", id_type, id_type.is_document() && has_id_number(text), violations);
+            report(
+                "case_ref",
+                id_type,
+                id_type.is_document() && has_id_number(text),
+                violations,
+            );
         }
     }
 
     fn identifier_in(&self, text: &str, borrower: Option<&Borrower>) -> Option<IdType> {
         self.find_given(text).or_else(|| match borrower {
-            Some(customer @ Borrower { customer: Some(_), .. }) => {
-                self.find_registered(text, customer)
-            }
+            Some(
+                customer @ Borrower {
+                    customer: Some(_), ..
+                },
+            ) => self.find_registered(text, customer),
             Some(Borrower { by_tag: true, .. }) => has_id_number(text).then_some(IdType::IdNumber),
             _ => None,
         })
@@ -90,7 +107,12 @@ impl Resolver {
         violations: &mut Violations,
     ) {
         if let Some(id_type) = self.find_foreign(text, None) {
-            return report(field, id_type, self.is_strict || id_type.is_document(), violations);
+            return report(
+                field,
+                id_type,
+                self.is_strict || id_type.is_document(),
+                violations,
+            );
         }
         let found = self.find_given(text).or_else(|| {
             if self.names.has_tag || text.is_empty() {
@@ -110,8 +132,14 @@ impl Resolver {
 
     /// The identifiers of all customers that the request names.
     pub(super) fn all_customers(&self) -> Borrower {
-        let identifiers = self.customers.values().flat_map(|row| row.identifier_tags(self.epoch));
-        Borrower { identifiers: identifiers.collect(), ..Borrower::default() }
+        let identifiers = self
+            .customers
+            .values()
+            .flat_map(|row| row.identifier_tags(self.epoch));
+        Borrower {
+            identifiers: identifiers.collect(),
+            ..Borrower::default()
+        }
     }
 
     /// Checks the request's idempotency key.
@@ -134,7 +162,9 @@ impl Resolver {
                 let tags = self.tags_under(pepper, rules);
                 if !tags.is_empty() {
                     let encoded = replace_tags(request.encode_to_vec(), &tags);
-                    idempotency.other_digests.push(requests::digest_of_bytes(method, &encoded));
+                    idempotency
+                        .other_digests
+                        .push(requests::digest_of_bytes(method, &encoded));
                 }
             }
         }
@@ -143,7 +173,9 @@ impl Resolver {
 
     /// Maps current tags to those under another pepper and other rules, where they differ.
     fn tags_under(&self, other: &Pepper, rules: u32) -> BTreeMap<SubjectTag, SubjectTag> {
-        let Some(current) = self.peppers.of(self.epoch) else { return BTreeMap::new() };
+        let Some(current) = self.peppers.of(self.epoch) else {
+            return BTreeMap::new();
+        };
         let is_current = std::ptr::eq(current, other);
         if is_current && rules == self.rules {
             return BTreeMap::new();
@@ -164,8 +196,14 @@ impl Resolver {
         let text = fold(text);
         let spellings = self.spellings.get_or_init(|| self.given_spellings());
         spellings.iter().rev().find_map(|(length, sorted)| {
-            let position = |part| sorted.binary_search_by(|(it, _)| it.as_str().cmp(part)).ok();
-            parts(&text, *length).find_map(position).map(|index| sorted[index].1)
+            let position = |part| {
+                sorted
+                    .binary_search_by(|(it, _)| it.as_str().cmp(part))
+                    .ok()
+            };
+            parts(&text, *length)
+                .find_map(position)
+                .map(|index| sorted[index].1)
         })
     }
 
@@ -176,7 +214,9 @@ impl Resolver {
         });
         for value in values.filter(|value| !self.placeholders.contains(value)) {
             for spelling in spellings(&value) {
-                all.entry(spelling.len()).or_default().push((spelling, value.id_type()));
+                all.entry(spelling.len())
+                    .or_default()
+                    .push((spelling, value.id_type()));
             }
         }
         for list in all.values_mut() {
@@ -189,7 +229,10 @@ impl Resolver {
     fn find_registered(&self, text: &str, customer: &Borrower) -> Option<IdType> {
         let text = fold(text);
         let may_have = |id_type| {
-            customer.identifiers.iter().any(|it| it.id_type.is_none_or(|own| own == id_type))
+            customer
+                .identifiers
+                .iter()
+                .any(|it| it.id_type.is_none_or(|own| own == id_type))
         };
         let found = CANDIDATES.into_iter().find(|&(id_type, length)| {
             let mut read =
@@ -226,13 +269,19 @@ fn spellings(value: &Normalised) -> Vec<Zeroizing<String>> {
     let mut forms = match value.id_type() {
         IdType::IdNumber if value.foreign_number().is_some() => Vec::new(),
         // Without the check digit, and in the old form without the century.
-        IdType::IdNumber => vec![fold(&text[..17]), [&text[..6], &text[8..17]].concat().into()],
+        IdType::IdNumber => vec![
+            fold(&text[..17]),
+            [&text[..6], &text[8..17]].concat().into(),
+        ],
         IdType::Phone => vec![fold(text.strip_prefix("+86").unwrap_or(text))],
         IdType::Passport => text.split(' ').chain([text]).map(fold).collect(),
         _ => vec![fold(text)],
     };
-    let least =
-        if value.id_type() == IdType::Device { MIN_DEVICE_LENGTH } else { MIN_NUMBER_LENGTH };
+    let least = if value.id_type() == IdType::Device {
+        MIN_DEVICE_LENGTH
+    } else {
+        MIN_NUMBER_LENGTH
+    };
     forms.retain(|form| form.len() >= least);
     forms
 }
@@ -240,15 +289,21 @@ fn spellings(value: &Normalised) -> Vec<Zeroizing<String>> {
 /// The ASCII letters and digits of a text in upper case, with the letter O as zero.
 fn fold(text: &str) -> Zeroizing<String> {
     let mut folded = Zeroizing::new(String::with_capacity(text.len().min(MAX_SEARCHED)));
-    folded.extend(
-        significant(text)
-            .map(|c| if matches!(c, 'o' | 'O') { '0' } else { c.to_ascii_uppercase() }),
-    );
+    folded.extend(significant(text).map(|c| {
+        if matches!(c, 'o' | 'O') {
+            '0'
+        } else {
+            c.to_ascii_uppercase()
+        }
+    }));
     folded
 }
 
 fn significant(text: &str) -> impl Iterator<Item = char> {
-    text.chars().map(ascii_form).filter(char::is_ascii_alphanumeric).take(MAX_SEARCHED)
+    text.chars()
+        .map(ascii_form)
+        .filter(char::is_ascii_alphanumeric)
+        .take(MAX_SEARCHED)
 }
 
 pub(super) fn parts(folded: &str, length: usize) -> impl Iterator<Item = &str> {

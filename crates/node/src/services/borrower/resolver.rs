@@ -72,11 +72,17 @@ impl ReadContext {
             );
             return Err(refusal(ErrorReason::NoPepper, message));
         }
-        let mut phones = names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::Phone);
+        let mut phones = names
+            .raw
+            .iter()
+            .filter(|(id_type, _)| *id_type == v1::IdType::Phone);
         if !self.is_country_set && phones.any(|(_, raw)| may_be_foreign_mobile(raw)) {
             warning::note_input(Tolerated::LocalPhone);
         }
-        let mut numbers = names.raw.iter().filter(|(id_type, _)| *id_type == v1::IdType::IdNumber);
+        let mut numbers = names
+            .raw
+            .iter()
+            .filter(|(id_type, _)| *id_type == v1::IdType::IdNumber);
         if numbers.any(|(_, raw)| has_misread_label(raw, self.country)) {
             warning::note_input(Tolerated::MisreadLabel);
         }
@@ -118,7 +124,9 @@ impl ReadContext {
         usage: Usage,
         violations: &mut Violations,
     ) -> Result<Option<Borrower>, Status> {
-        let resolver = self.resolver(Names::of(subject.as_deref(), borrower.as_deref())).await?;
+        let resolver = self
+            .resolver(Names::of(subject.as_deref(), borrower.as_deref()))
+            .await?;
         Ok(resolver.either("", (subject, borrower), usage, violations))
     }
 }
@@ -143,7 +151,10 @@ impl Resolver {
             (subject, borrower) => {
                 wipe_identifiers(subject);
                 wipe_borrowers(borrower);
-                violations.add(format!("{path}borrower"), "expected subject or borrower, got both");
+                violations.add(
+                    format!("{path}borrower"),
+                    "expected subject or borrower, got both",
+                );
                 None
             }
         }
@@ -173,9 +184,10 @@ impl Resolver {
         violations: &mut Violations,
     ) -> Option<Borrower> {
         let (below, error) = match subject.map(|subject| self.read_subject(subject)) {
-            Some(Ok(Identifier { placeholder: Some(error), .. })) if usage != Usage::Read => {
-                (".identifier.value", error.into())
-            }
+            Some(Ok(Identifier {
+                placeholder: Some(error),
+                ..
+            })) if usage != Usage::Read => (".identifier.value", error.into()),
             Some(Ok(identifier)) => return Some(self.of_identifiers(vec![identifier])),
             Some(Err(invalid)) => invalid,
             None => ("", SubjectError::Missing),
@@ -192,19 +204,24 @@ impl Resolver {
         let mut violations = Violations::default();
         let count = subjects.len();
         if count > MAX_SUBJECTS {
-            violations
-                .add("subjects", format!("expected at most {MAX_SUBJECTS} subjects, got {count}"));
+            violations.add(
+                "subjects",
+                format!("expected at most {MAX_SUBJECTS} subjects, got {count}"),
+            );
             wipe_identifiers(subjects);
             return violations.finish(None);
         }
-        let resolved = subjects.iter_mut().enumerate().filter_map(|(index, subject)| {
-            self.subject(
-                &format!("subjects[{index}]"),
-                Some(subject),
-                Usage::Write,
-                &mut violations,
-            )
-        });
+        let resolved = subjects
+            .iter_mut()
+            .enumerate()
+            .filter_map(|(index, subject)| {
+                self.subject(
+                    &format!("subjects[{index}]"),
+                    Some(subject),
+                    Usage::Write,
+                    &mut violations,
+                )
+            });
         let resolved = resolved.collect();
         violations.finish(Some(resolved))
     }
@@ -225,7 +242,12 @@ impl Resolver {
             return None;
         }
         if count == 0 {
-            return self.customer(format!("{field}.customer"), &given.customer, usage, violations);
+            return self.customer(
+                format!("{field}.customer"),
+                &given.customer,
+                usage,
+                violations,
+            );
         }
         let mut read = Vec::with_capacity(count);
         for (index, identifier) in given.identifiers.drain(..).enumerate() {
@@ -241,17 +263,30 @@ impl Resolver {
         if read.len() < count {
             return None;
         }
-        if read.iter().any(|identifier| identifier.placeholder.is_none()) {
+        if read
+            .iter()
+            .any(|identifier| identifier.placeholder.is_none())
+        {
             read.retain(|identifier| identifier.placeholder.is_none());
-        } else if let Some(error) = read[0].placeholder.as_ref().filter(|_| usage != Usage::Read) {
+        } else if let Some(error) = read[0]
+            .placeholder
+            .as_ref()
+            .filter(|_| usage != Usage::Read)
+        {
             violations.add_coded(format!("{field}.identifiers[0].value"), error);
             return None;
         }
         let borrower = self.of_identifiers(read);
-        given.identifiers.extend(borrower.identifiers.iter().map(|identifier| v1::Identifier {
-            id_type: identifier.id_type.map_or(0, |it| v1::IdType::from(it).into()),
-            by: Some(v1::identifier::By::Tag(identifier.current.0.to_vec())),
-        }));
+        given
+            .identifiers
+            .extend(borrower.identifiers.iter().map(|identifier| {
+                v1::Identifier {
+                    id_type: identifier
+                        .id_type
+                        .map_or(0, |it| v1::IdType::from(it).into()),
+                    by: Some(v1::identifier::By::Tag(identifier.current.0.to_vec())),
+                }
+            }));
         Some(borrower)
     }
 
@@ -269,7 +304,10 @@ impl Resolver {
         let mut read = Vec::new();
         for (index, subject) in subjects.iter_mut().enumerate() {
             match self.read_subject(subject) {
-                Ok(Identifier { placeholder: Some(_), .. }) => {}
+                Ok(Identifier {
+                    placeholder: Some(_),
+                    ..
+                }) => {}
                 Ok(identifier) => read.push(identifier),
                 Err((below, error)) => {
                     violations.add_coded(format!("{field}.identifiers[{index}]{below}"), &error);
@@ -282,7 +320,10 @@ impl Resolver {
             return None;
         }
         sort(&mut read);
-        let stored = read.iter().map(|identifier| self.registration(identifier)).collect();
+        let stored = read
+            .iter()
+            .map(|identifier| self.registration(identifier))
+            .collect();
         Some((self.of_identifiers(read), stored))
     }
 
@@ -298,7 +339,10 @@ impl Resolver {
             return None;
         };
         let identifiers = row.identifier_tags(self.epoch);
-        let outdated = self.required.is_outdated(row).then_some(Gap::OutdatedCustomer);
+        let outdated = self
+            .required
+            .is_outdated(row)
+            .then_some(Gap::OutdatedCustomer);
         let preferred: Option<IdType> = identifiers.first().and_then(|first| first.id_type);
         match (usage, outdated, preferred) {
             (Usage::Record, Some(gap), _) if self.required.lacks_current(row) => {
@@ -320,12 +364,19 @@ impl Resolver {
     }
 
     pub(super) fn of_identifiers(&self, mut identifiers: Vec<Identifier>) -> Borrower {
-        let has_raw = identifiers.iter().any(|identifier| identifier.value.is_some());
+        let has_raw = identifiers
+            .iter()
+            .any(|identifier| identifier.value.is_some());
         sort(&mut identifiers);
         Borrower {
             gap: warning::note(self.missing_pepper.filter(|_| has_raw).map(Gap::OldPepper)),
-            by_tag: identifiers.iter().any(|identifier| identifier.value.is_none()),
-            identifiers: identifiers.into_iter().map(|identifier| identifier.tags).collect(),
+            by_tag: identifiers
+                .iter()
+                .any(|identifier| identifier.value.is_none()),
+            identifiers: identifiers
+                .into_iter()
+                .map(|identifier| identifier.tags)
+                .collect(),
             customer: None,
         }
     }
@@ -361,7 +412,10 @@ fn sort(identifiers: &mut Vec<Identifier>) {
     identifiers.sort_by(|one, other| one.preference().cmp(&other.preference()));
     for index in (1..identifiers.len()).rev() {
         let tag = identifiers[index].tags.current;
-        if identifiers[..index].iter().any(|earlier| earlier.tags.all.contains(&tag)) {
+        if identifiers[..index]
+            .iter()
+            .any(|earlier| earlier.tags.all.contains(&tag))
+        {
             identifiers.remove(index);
         }
     }

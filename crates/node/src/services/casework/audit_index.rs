@@ -37,7 +37,9 @@ impl AuditIndex {
     pub(super) fn candidates(&self, tags: &BTreeSet<SubjectTag>) -> impl Iterator<Item = u64> {
         let prefixes: Vec<u64> = tags.iter().copied().map(prefix).collect();
         let entries = self.entries.iter().rev();
-        entries.filter(move |(it, _)| prefixes.contains(it)).map(|(_, number)| *number)
+        entries
+            .filter(move |(it, _)| prefixes.contains(it))
+            .map(|(_, number)| *number)
     }
 
     pub(super) fn is_remedied(&self, subject: SubjectTag, ended: Time) -> bool {
@@ -52,19 +54,26 @@ pub(super) fn remedy_detail(measure: Measure, ended: Time) -> AuditDetail {
         ended_at: Some(ended.micros()),
         ..AuditFacts::default()
     };
-    AuditDetail { text: format!("{measure} that ended at {ended}"), facts }
+    AuditDetail {
+        text: format!("{measure} that ended at {ended}"),
+        facts,
+    }
 }
 
 impl Summary for AuditIndex {
     fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
         let from = number_key(self.last + 1);
-        let rows = context.store.range_from(Column::Audit, &from, ROWS_PER_STEP)?;
+        let rows = context
+            .store
+            .range_from(Column::Audit, &from, ROWS_PER_STEP)?;
         for (key, value) in &rows {
             let entry = audit_entry(key, value);
             self.last = self.last.max(entry.number);
             self.acts.extend(entry.at.map(|_| entry.act.clone()));
             self.decisions.add(&entry, context)?;
-            let Some(subject) = SubjectTag::from_slice(&entry.subject) else { continue };
+            let Some(subject) = SubjectTag::from_slice(&entry.subject) else {
+                continue;
+            };
             if self.entries.len() == MAX_INDEXED {
                 self.entries.pop_front();
                 self.is_truncated = true;
@@ -76,10 +85,18 @@ impl Summary for AuditIndex {
             }
         }
         let start = context.now().minus(WINDOW);
-        while self.remedied.first().is_some_and(|(ended, _)| *ended < start) {
+        while self
+            .remedied
+            .first()
+            .is_some_and(|(ended, _)| *ended < start)
+        {
             self.remedied.pop_first();
         }
-        Ok(if rows.len() < ROWS_PER_STEP { Progress::CaughtUp } else { Progress::Behind })
+        Ok(if rows.len() < ROWS_PER_STEP {
+            Progress::CaughtUp
+        } else {
+            Progress::Behind
+        })
     }
 }
 

@@ -56,25 +56,39 @@ impl CaseworkService {
     /// Prefers the registered customer, whose tags follow a pepper rotation.
     fn borrower_of_loan(&self, number: &str) -> Result<Option<v1::Borrower>, LedgerError> {
         let charters = self.charters.now();
-        let Some(loan) = self.evidence_reader(&charters).loan(number)? else { return Ok(None) };
+        let Some(loan) = self.evidence_reader(&charters).loan(number)? else {
+            return Ok(None);
+        };
         let identifiers = loan.identifiers();
         let profile = Profile::read(&self.store, &identifiers, None, self.epoch())?;
         let whole = profile.customers.iter().find(|(_, customer)| {
-            profile.identifiers.iter().all(|it| it.all.iter().any(|tag| customer.has(*tag)))
+            profile
+                .identifiers
+                .iter()
+                .all(|it| it.all.iter().any(|tag| customer.has(*tag)))
         });
         if let Some((reference, _)) = whole {
             return Ok(Some(by_customer(reference)));
         }
         let current = identifiers.iter().map(|it| (it.id_type, it.current));
         let others = identifiers.iter().flat_map(|it| {
-            it.all.iter().rev().filter(|tag| **tag != it.current).map(|tag| (it.id_type, *tag))
+            it.all
+                .iter()
+                .rev()
+                .filter(|tag| **tag != it.current)
+                .map(|tag| (it.id_type, *tag))
         });
-        let tags =
-            current.chain(others).take(MAX_IDENTIFIERS).map(|(id_type, tag)| v1::Identifier {
+        let tags = current
+            .chain(others)
+            .take(MAX_IDENTIFIERS)
+            .map(|(id_type, tag)| v1::Identifier {
                 id_type: id_type.map(v1::IdType::from).unwrap_or_default().into(),
                 by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
             });
-        let borrower = v1::Borrower { identifiers: tags.collect(), ..Default::default() };
+        let borrower = v1::Borrower {
+            identifiers: tags.collect(),
+            ..Default::default()
+        };
         Ok((!borrower.identifiers.is_empty()).then_some(borrower))
     }
 
@@ -83,10 +97,16 @@ impl CaseworkService {
         mut request: v1::GetCaseRequest,
     ) -> Result<v1::GetCaseResponse, Status> {
         let caller = Caller::require()?;
-        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+        let resolver = self
+            .resolver(Names::of(None, request.borrower.as_ref()))
+            .await?;
         let mut violations = Violations::default();
-        let borrower =
-            resolver.borrower("borrower", request.borrower.as_mut(), Usage::Read, &mut violations);
+        let borrower = resolver.borrower(
+            "borrower",
+            request.borrower.as_mut(),
+            Usage::Read,
+            &mut violations,
+        );
         let language = Some(&request.notice_language).filter(|code| !code.is_empty());
         let language = language.map(|code| code.parse::<Language>()).transpose();
         let language = violations.check("notice_language", language);
@@ -97,14 +117,16 @@ impl CaseworkService {
         self.sandbox.disturb(&tags).await?;
         let view = View::new(&caller, &texts, &borrower);
         let logged =
-            self.lookup_log.begin(&caller, texts, once(Some(borrower.preferred().current)))?;
+            self.lookup_log
+                .begin(&caller, texts, once(Some(borrower.preferred().current)))?;
         let ((at, freshness), this) = (self.freshness(), self.clone());
         let may_review = caller.has_any(&[Role::Review]);
         let counted = self.counted_person(&borrower).await;
         let read = read_store(move || {
             let (mut case, search) = this.read_case(&borrower, &counted, &caller, at)?;
-            case.notice =
-                language.map(|it| this.notice(&borrower, (&counted, None), at, it)).transpose()?;
+            case.notice = language
+                .map(|it| this.notice(&borrower, (&counted, None), at, it))
+                .transpose()?;
             // A look-up alone tells how many applications and loans there are, but not which.
             if !caller.has_any(&[Role::Review, Role::Flag]) {
                 case.loans.clear();
@@ -130,7 +152,10 @@ impl CaseworkService {
         }
         if let Some(explanation) = &mut case.explanation {
             explanation.freshness = Some(freshness);
-            let apply = explanation.decision.as_ref().map_or(0, |decision| decision.apply);
+            let apply = explanation
+                .decision
+                .as_ref()
+                .map_or(0, |decision| decision.apply);
             self.summaries.views.log(logged, view, apply, at);
         }
         Ok(case)
@@ -154,8 +179,9 @@ impl CaseworkService {
         if let Some(decision) = &mut explanation.decision {
             decision.attributes = self.attributes(&self.store, &profile, at)?.map(Box::new);
             let references = profile.customers.keys();
-            decision.customers =
-                references.map(|it| person.of_customer(it, &self.required_peppers())).collect();
+            decision.customers = references
+                .map(|it| person.of_customer(it, &self.required_peppers()))
+                .collect();
             if decision.customers.is_empty() {
                 decision.customers = self.customers_sharing(&profile, at)?;
             }
@@ -174,7 +200,10 @@ impl CaseworkService {
             audit_head,
             preferred_identifier: preferred_identifier(borrower, &evidence),
             notice_required: self.needs_notice,
-            issuers: issuers.into_iter().map(|it| (it.to_string(), self.reporter(it))).collect(),
+            issuers: issuers
+                .into_iter()
+                .map(|it| (it.to_string(), self.reporter(it)))
+                .collect(),
             disputable_activities: self.disputable_counts(&evidence, at),
             disputable_flags: disputable_flags(self, &profile, &evidence, at),
             approvals: approvals_of(self, borrower, &evidence, caller)?,
@@ -195,10 +224,16 @@ impl CaseworkService {
         at: Time,
     ) -> Vec<v1::DisputableActivity> {
         let mut counts = BTreeMap::new();
-        for (_, activity) in evidence.values().flat_map(|it| self.disputable_activities(it, at)) {
+        for (_, activity) in evidence
+            .values()
+            .flat_map(|it| self.disputable_activities(it, at))
+        {
             let kind = v1::ActivityKind::from(activity.kind).into();
-            let count =
-                counts.entry(kind).or_insert(v1::DisputableActivity { kind, own: 0, others: 0 });
+            let count = counts.entry(kind).or_insert(v1::DisputableActivity {
+                kind,
+                own: 0,
+                others: 0,
+            });
             if activity.position.member == self.me {
                 count.own += 1;
             } else {
@@ -221,7 +256,11 @@ impl CaseworkService {
             let person = self.decide(&borrower, &profile, Timing::InForce, at);
             Ok(person.of_customer(reference, &self.required_peppers()))
         };
-        references.into_iter().take(MAX_SHARING).map(decide).collect()
+        references
+            .into_iter()
+            .take(MAX_SHARING)
+            .map(decide)
+            .collect()
     }
 
     /// How the caller's recent requests about a person ended, unless they were approved.
@@ -259,21 +298,32 @@ impl CaseworkService {
     ) -> Result<v1::GetCaseResponse, Status> {
         let (index, progress) = self.summaries.audit.read(self).await?;
         let this = self.clone();
-        let mut numbers: BTreeSet<u64> =
-            index.candidates(&search.tags).take(MAX_LISTED + 1).collect();
+        let mut numbers: BTreeSet<u64> = index
+            .candidates(&search.tags)
+            .take(MAX_LISTED + 1)
+            .collect();
         case.truncated |= index.is_truncated || progress == Progress::Behind;
         drop(index);
         numbers.extend(search.actions.keys());
         read_store(move || {
             for key in numbers.into_iter().map(number_key) {
-                let entry = this.store.get(Column::Audit, &key)?.map(|it| audit_entry(&key, &it));
-                case.actions.extend(entry.and_then(|it| search.action(it)).map(with_terms));
+                let entry = this
+                    .store
+                    .get(Column::Audit, &key)?
+                    .map(|it| audit_entry(&key, &it));
+                case.actions
+                    .extend(entry.and_then(|it| search.action(it)).map(with_terms));
             }
             case.truncated |= keep_latest(&mut case.actions, |it| it.entry.as_ref()?.at);
             for tag in &search.tags {
-                let Some(item) = this.queue_item_of(*tag, at)? else { continue };
+                let Some(item) = this.queue_item_of(*tag, at)? else {
+                    continue;
+                };
                 let pending_answer = PendingReviews::read(&this, at)?.answer_to(&this, *tag)?;
-                case.queued.push(v1::QueueItem { pending_answer, ..item });
+                case.queued.push(v1::QueueItem {
+                    pending_answer,
+                    ..item
+                });
             }
             Ok(case)
         })
@@ -284,7 +334,16 @@ impl CaseworkService {
 /// The identifier for a new flag. The type of a bare tag is that of the flags on it.
 fn preferred_identifier(borrower: &Borrower, evidence: &PersonEvidence) -> Option<v1::Identifier> {
     let preferred = borrower.gap.is_none().then(|| borrower.preferred())?;
-    let flagged_as = || Some(evidence.get(&preferred.current)?.evidence.flags.first()?.id_type);
+    let flagged_as = || {
+        Some(
+            evidence
+                .get(&preferred.current)?
+                .evidence
+                .flags
+                .first()?
+                .id_type,
+        )
+    };
     Some(v1::Identifier {
         id_type: v1::IdType::from(preferred.id_type.or_else(flagged_as)?).into(),
         by: Some(v1::identifier::By::Tag(preferred.current.0.to_vec())),
@@ -292,7 +351,10 @@ fn preferred_identifier(borrower: &Borrower, evidence: &PersonEvidence) -> Optio
 }
 
 fn by_customer(reference: &str) -> v1::Borrower {
-    v1::Borrower { customer: reference.to_owned(), ..Default::default() }
+    v1::Borrower {
+        customer: reference.to_owned(),
+        ..Default::default()
+    }
 }
 
 /// Sorts a list by time and cuts it to [`MAX_LISTED`]. Returns whether it was longer.
@@ -319,7 +381,10 @@ fn keep_counting_and_latest(flags: &mut Vec<v1::FlagHistory>) -> bool {
 /// Fills in the measure and end of a manual action from its detail, such as `at most REVIEW until
 /// TIME`. Once the action has ended, only the journal has them otherwise.
 fn with_terms(mut action: v1::PersonAction) -> v1::PersonAction {
-    if let Some(entry) = action.entry.as_ref().filter(|it| ManualAction::NAMES.contains(&&*it.act))
+    if let Some(entry) = action
+        .entry
+        .as_ref()
+        .filter(|it| ManualAction::NAMES.contains(&&*it.act))
     {
         (action.measure, action.until) = (entry.measure, entry.until);
     }
@@ -333,7 +398,10 @@ mod tests {
     #[test]
     fn an_old_flag_that_counts_outlasts_newer_ones_that_have_ended() {
         let flag = |points| v1::FlagHistory {
-            flag: Some(v1::FlagAccount { points, ..Default::default() }),
+            flag: Some(v1::FlagAccount {
+                points,
+                ..Default::default()
+            }),
             ..Default::default()
         };
         let mut flags = [vec![flag(80)], vec![flag(0); 730]].concat();

@@ -88,10 +88,18 @@ impl Summaries {
         if progress == Progress::Behind {
             return Ok(None);
         }
-        let within = endings.wrongful.values().filter(|it| period.contains(&it.lifted.at));
-        let measures = within.map(|it| (it.lifted.subject, it.ending, it.lifted.at)).collect();
+        let within = endings
+            .wrongful
+            .values()
+            .filter(|it| period.contains(&it.lifted.at));
+        let measures = within
+            .map(|it| (it.lifted.subject, it.ending, it.lifted.at))
+            .collect();
         let is_partial = endings.overflowed_at >= Some(period.start);
-        Ok(Some(WrongfulCauses { measures, is_partial }))
+        Ok(Some(WrongfulCauses {
+            measures,
+            is_partial,
+        }))
     }
 }
 
@@ -101,8 +109,14 @@ impl Wrongful {
         let (own, ended) = (self.lifted, other.lifted);
         own.subject != ended.subject
             && own.measure >= ended.measure
-            && self.ending.since.is_some_and(|since| (since..own.at).contains(&ended.at))
-            && other.customers.iter().all(|customer| self.customers.contains(customer))
+            && self
+                .ending
+                .since
+                .is_some_and(|since| (since..own.at).contains(&ended.at))
+            && other
+                .customers
+                .iter()
+                .all(|customer| self.customers.contains(customer))
     }
 }
 
@@ -126,7 +140,8 @@ impl Endings {
             let start = now.minus(WINDOW);
             self.days.retain(|day, _| *day >= first_day);
             self.wrongful.retain(|_, it| it.lifted.at >= start);
-            self.by_correction.retain(|_, number| self.wrongful.contains_key(number));
+            self.by_correction
+                .retain(|_, number| self.wrongful.contains_key(number));
             self.undecided.retain(|_, all| {
                 all.retain(|it| it.at >= start);
                 !all.is_empty()
@@ -147,19 +162,38 @@ impl Endings {
             self.judge_again(context, subject)?;
         }
         let changed = match &entry.event {
-            &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, .. }) => {
+            &JournalEvent::Local(LocalEvent::Applied {
+                subject,
+                from,
+                to,
+                at,
+                ..
+            }) => {
                 let day = date_of(context, entry.recorded_at);
                 let crosses = (from >= Measure::Lock) != (to >= Measure::Lock);
                 let lock_day = (crosses && day >= first_day).then_some(day);
                 if let Some(counts) = lock_day.map(|day| self.days.entry(day).or_default()) {
-                    *if to > from { &mut counts.begun } else { &mut counts.lifted } += 1;
+                    *if to > from {
+                        &mut counts.begun
+                    } else {
+                        &mut counts.lifted
+                    } += 1;
                 }
                 if to < from
                     && from >= MILDEST_RESTRICTION
                     && (lock_day.is_some() || !context.references(subject)?.is_empty())
                 {
                     let number = entry.number;
-                    self.judge(context, Lifted { number, subject, measure: from, at, lock_day })?;
+                    self.judge(
+                        context,
+                        Lifted {
+                            number,
+                            subject,
+                            measure: from,
+                            at,
+                            lock_day,
+                        },
+                    )?;
                 }
                 return Ok(());
             }
@@ -178,7 +212,9 @@ impl Endings {
         subject: SubjectTag,
     ) -> Result<(), LedgerError> {
         let undecided = self.undecided.remove(&subject).unwrap_or_default();
-        undecided.into_iter().try_for_each(|lifted| self.judge(context, lifted))
+        undecided
+            .into_iter()
+            .try_for_each(|lifted| self.judge(context, lifted))
     }
 
     fn judge(&mut self, context: &ReadContext, lifted: Lifted) -> Result<(), LedgerError> {
@@ -191,14 +227,33 @@ impl Endings {
         match verdict {
             Verdict::Justified => {}
             Verdict::Undecided if self.undecided.len() >= MAX_KEPT => self.overflow(lifted),
-            Verdict::Undecided => self.undecided.entry(lifted.subject).or_default().push(lifted),
-            Verdict::Wrongful(WrongfulMeasure { ending, corrected_at, lifted_at, .. }) => {
-                let lifted = Lifted { at: lifted_at, ..lifted };
+            Verdict::Undecided => self
+                .undecided
+                .entry(lifted.subject)
+                .or_default()
+                .push(lifted),
+            Verdict::Wrongful(WrongfulMeasure {
+                ending,
+                corrected_at,
+                lifted_at,
+                ..
+            }) => {
+                let lifted = Lifted {
+                    at: lifted_at,
+                    ..lifted
+                };
                 if let Some(counts) = lifted.lock_day.and_then(|day| self.days.get_mut(&day)) {
                     counts.lifted_as_wrong += 1;
                 }
                 let customers = relieved_customers(context, &lifted)?;
-                self.add(Wrongful { lifted, ending, customers }, corrected_at);
+                self.add(
+                    Wrongful {
+                        lifted,
+                        ending,
+                        customers,
+                    },
+                    corrected_at,
+                );
             }
         }
         Ok(())
@@ -206,7 +261,9 @@ impl Endings {
 
     /// Keeps the most severe measure of a correction, and of those the first.
     fn add(&mut self, wrongful: Wrongful, corrected_at: Time) {
-        let Some(first) = wrongful.customers.first() else { return };
+        let Some(first) = wrongful.customers.first() else {
+            return;
+        };
         // Erasing another identifier's flags removes the decision that `relieved_customers` would read.
         let of_customer = (first.clone(), Time::MIN)..=(first.clone(), Time::MAX);
         let mut superseded = Vec::new();
@@ -223,7 +280,11 @@ impl Endings {
         }
         let key = (first.clone(), corrected_at);
         let rank = |it: &Wrongful| (it.lifted.measure, Reverse(it.lifted.number));
-        match self.by_correction.get(&key).and_then(|number| self.wrongful.get(number)) {
+        match self
+            .by_correction
+            .get(&key)
+            .and_then(|number| self.wrongful.get(number))
+        {
             Some(known) if rank(known) > rank(&wrongful) => return,
             Some(&Wrongful { lifted, .. }) => _ = self.wrongful.remove(&lifted.number),
             None if self.wrongful.len() >= MAX_KEPT => return self.overflow(wrongful.lifted),
@@ -235,7 +296,10 @@ impl Endings {
 
     fn overflow(&mut self, lifted: Lifted) {
         if self.overflowed_at.replace(lifted.at).is_none() {
-            tracing::warn!(limit = MAX_KEPT, "too many ended measures: the overview is incomplete");
+            tracing::warn!(
+                limit = MAX_KEPT,
+                "too many ended measures: the overview is incomplete"
+            );
         }
     }
 }
@@ -245,7 +309,10 @@ fn relieved_customers(context: &ReadContext, lifted: &Lifted) -> Result<Vec<Stri
     let mut relieved = Vec::new();
     for reference in context.references(lifted.subject)? {
         let profile = context.profile(&Borrower::of_customer(&reference))?;
-        let others = profile.tags.iter().filter(|rows| rows.tag != lifted.subject);
+        let others = profile
+            .tags
+            .iter()
+            .filter(|rows| rows.tag != lifted.subject);
         let mut decisions = others.filter_map(|rows| rows.decision.as_ref());
         if decisions.all(|row| row.applied_at(lifted.at) < lifted.measure) {
             relieved.push(reference);

@@ -46,7 +46,10 @@ pub(super) struct Follower<S> {
 
 impl<S: Summary> Default for Follower<S> {
     fn default() -> Self {
-        Self { summary: Arc::default(), started: Once::new() }
+        Self {
+            summary: Arc::default(),
+            started: Once::new(),
+        }
     }
 }
 
@@ -89,7 +92,9 @@ async fn advance<S: Summary>(
     read_store_in(turn(&CALLS).await, move || {
         for _ in 0..steps {
             // A step that failed halfway would count its entries twice.
-            let progress = guard.step(&context).inspect_err(|_| *guard = S::default())?;
+            let progress = guard
+                .step(&context)
+                .inspect_err(|_| *guard = S::default())?;
             if progress == Progress::CaughtUp {
                 return Ok((guard, progress));
             }
@@ -126,14 +131,26 @@ impl JournalCursor {
         let page = read_retained_journal(&context.store, last + 1, ROWS_PER_STEP, filter)?;
         self.last = Some(last.max(page.through));
         let is_behind = last < page.through && page.through < end;
-        Ok((page.entries, if is_behind { Progress::Behind } else { Progress::CaughtUp }))
+        Ok((
+            page.entries,
+            if is_behind {
+                Progress::Behind
+            } else {
+                Progress::CaughtUp
+            },
+        ))
     }
 }
 
 impl CaseworkService {
     /// The start of a day in the node's time zone.
     pub(super) fn start_of(&self, day: Date) -> Option<Time> {
-        Time::from_micros(day.to_zoned(self.time_zone.clone()).ok()?.timestamp().as_microsecond())
+        Time::from_micros(
+            day.to_zoned(self.time_zone.clone())
+                .ok()?
+                .timestamp()
+                .as_microsecond(),
+        )
     }
 }
 

@@ -98,11 +98,18 @@ impl Cause {
         let is_mistake = |flag: usize, at| {
             context.taken_back(known)[flag] == Some((at, v1::EndedBecause::Mistake))
         };
-        let mistake = Counts { mistakes: 1, ..Counts::default() };
+        let mistake = Counts {
+            mistakes: 1,
+            ..Counts::default()
+        };
         let id = match self {
             Self::Statement(id) => id,
             Self::Recall { flag, time } => {
-                return Some((index(flag).filter(|flag| is_mistake(*flag, time))?, mistake, None));
+                return Some((
+                    index(flag).filter(|flag| is_mistake(*flag, time))?,
+                    mistake,
+                    None,
+                ));
             }
         };
         let placed = known.statements.iter().find(|it| it.id == id)?;
@@ -147,7 +154,11 @@ impl Summary for MemberTally {
             self.read(context, entry)?;
         }
         self.prune(context);
-        Ok(if self.recalls.is_empty() { progress } else { Progress::Behind })
+        Ok(if self.recalls.is_empty() {
+            progress
+        } else {
+            Progress::Behind
+        })
     }
 }
 
@@ -160,7 +171,14 @@ impl MemberTally {
         if let JournalEvent::Erased { id, .. } = entry.event {
             return self.recount(context, id);
         }
-        let JournalEvent::Statement { kind, id, subject, feed, sequence, place } = entry.event
+        let JournalEvent::Statement {
+            kind,
+            id,
+            subject,
+            feed,
+            sequence,
+            place,
+        } = entry.event
         else {
             return Ok(());
         };
@@ -182,7 +200,13 @@ impl MemberTally {
                 };
                 let before = last_recorded_before(&context.store, from, entry.number)?;
                 let (cursor, end) = (JournalCursor::after(before), entry.number);
-                self.recalls.push_back(RecallScan { cursor, end, day, member: feed.member, time });
+                self.recalls.push_back(RecallScan {
+                    cursor,
+                    end,
+                    day,
+                    member: feed.member,
+                    time,
+                });
             }
             _ => {}
         }
@@ -197,8 +221,13 @@ impl MemberTally {
         cause: Cause,
         day: Date,
     ) -> Result<(), LedgerError> {
-        let Some((flag, mut counts, dispute)) = cause.effect(context, known) else { return Ok(()) };
-        let (id, member) = (known.ids.flags[flag], known.evidence.flags[flag].position.member);
+        let Some((flag, mut counts, dispute)) = cause.effect(context, known) else {
+            return Ok(());
+        };
+        let (id, member) = (
+            known.ids.flags[flag],
+            known.evidence.flags[flag].position.member,
+        );
         let placed = known.statements.iter().find(|it| it.id == id);
         let subject = placed.and_then(|it| it.statement.subject());
         if let Some((subject, opened_by)) = subject.zip(dispute)
@@ -213,17 +242,29 @@ impl MemberTally {
         let Some(subject) = subject.filter(|_| self.subjects.len() < MAX_REACTIONS) else {
             return Ok(());
         };
-        self.subjects.extend([id, cause.statement()].map(|id| (id, subject)));
-        self.reactions.entry(subject).or_default().push(Reaction { cause, day, member, counts });
+        self.subjects
+            .extend([id, cause.statement()].map(|id| (id, subject)));
+        self.reactions.entry(subject).or_default().push(Reaction {
+            cause,
+            day,
+            member,
+            counts,
+        });
         Ok(())
     }
 
     /// Counts the reactions on a subject again, without a statement that was erased.
     fn recount(&mut self, context: &ReadContext, erased: StatementId) -> Result<(), LedgerError> {
-        let Some(subject) = self.subjects.remove(&erased) else { return Ok(()) };
+        let Some(subject) = self.subjects.remove(&erased) else {
+            return Ok(());
+        };
         let known = evidence_around(context, erased, Some(subject))?;
-        for Reaction { cause, day, member, counts } in
-            self.reactions.remove(&subject).unwrap_or_default()
+        for Reaction {
+            cause,
+            day,
+            member,
+            counts,
+        } in self.reactions.remove(&subject).unwrap_or_default()
         {
             self.of(day, member).subtract(counts);
             self.subjects.remove(&cause.statement());
@@ -235,7 +276,11 @@ impl MemberTally {
     /// Drops what is too old, once a day.
     fn prune(&mut self, context: &ReadContext) {
         let first_day = date_of(context, context.now().minus(WINDOW));
-        while self.counts.first_key_value().is_some_and(|((day, _), _)| *day < first_day) {
+        while self
+            .counts
+            .first_key_value()
+            .is_some_and(|((day, _), _)| *day < first_day)
+        {
             self.counts.pop_first();
         }
         if self.pruned.replace(first_day) != Some(first_day) {
@@ -243,7 +288,8 @@ impl MemberTally {
                 all.retain(|it| it.day >= first_day);
                 !all.is_empty()
             });
-            self.subjects.retain(|_, subject| self.reactions.contains_key(subject));
+            self.subjects
+                .retain(|_, subject| self.reactions.contains_key(subject));
         }
     }
 
@@ -254,11 +300,25 @@ impl MemberTally {
     ) -> Result<(), LedgerError> {
         let (entries, progress) = scan.cursor.next(context, EntryFilter::All)?;
         for entry in entries.iter().filter(|entry| entry.number < scan.end) {
-            if let JournalEvent::Statement { kind: "flag", id, subject, feed, .. } = entry.event
+            if let JournalEvent::Statement {
+                kind: "flag",
+                id,
+                subject,
+                feed,
+                ..
+            } = entry.event
                 && feed.member == scan.member
             {
                 let known = evidence_around(context, id, subject)?;
-                self.count(context, &known, Cause::Recall { flag: id, time: scan.time }, scan.day)?;
+                self.count(
+                    context,
+                    &known,
+                    Cause::Recall {
+                        flag: id,
+                        time: scan.time,
+                    },
+                    scan.day,
+                )?;
             }
         }
         if progress == Progress::Behind && entries.last().is_some_and(|it| it.number < scan.end) {
@@ -272,20 +332,34 @@ impl CaseworkService {
     pub(super) async fn member_records(&self) -> Result<v1::ListMembersResponse, Status> {
         let store = self.store.clone();
         let start = read_store(move || {
-            let first = read_retained_journal(&store, 1, 1, EntryFilter::All)?.entries.pop();
-            Ok(journal_floor(&store)?.complete_after.or(first.map(|it| it.recorded_at)))
+            let first = read_retained_journal(&store, 1, 1, EntryFilter::All)?
+                .entries
+                .pop();
+            Ok(journal_floor(&store)?
+                .complete_after
+                .or(first.map(|it| it.recorded_at)))
         });
         let (start, now) = (start.await?, self.now());
         let since = start.unwrap_or(now).max(now.minus(WINDOW));
         let charters = self.charters.now();
         let records = charters.newest().members.iter().map(|(id, member)| {
             let (name, group) = (member.name.clone(), member.group.clone());
-            (*id, v1::MemberRecord { member: id.to_string(), name, group, ..Default::default() })
+            (
+                *id,
+                v1::MemberRecord {
+                    member: id.to_string(),
+                    name,
+                    group,
+                    ..Default::default()
+                },
+            )
         });
         let mut records: BTreeMap<_, _> = records.collect();
         let (tally, progress) = self.summaries.members.read(self).await?;
         for ((_, member), counts) in &tally.counts {
-            let Some(record) = records.get_mut(member) else { continue };
+            let Some(record) = records.get_mut(member) else {
+                continue;
+            };
             record.flags += counts.flags;
             record.mistakes += counts.mistakes;
             record.disputes += counts.disputes;
@@ -316,14 +390,23 @@ fn recall_of_mistakes(
     store: &Store,
     (feed, sequence, index): (FeedId, u64, u32),
 ) -> Result<Option<(Time, Time)>, LedgerError> {
-    let Some(row) = record_at(store, feed, sequence)? else { return Ok(None) };
+    let Some(row) = record_at(store, feed, sequence)? else {
+        return Ok(None);
+    };
     let record = row.verified()?;
-    let bytes = record.signed().body.get(index as usize).and_then(Entry::statement);
+    let bytes = record
+        .signed()
+        .body
+        .get(index as usize)
+        .and_then(Entry::statement);
     let Some(Statement::Recall(recall)) = bytes.and_then(Statement::reread) else {
         return Ok(None);
     };
     let time = record.header().time;
     let from = recall.from.unwrap_or(Time::MIN).max(time.minus(WINDOW));
-    let is_mistake = matches!(recall.cause, WithdrawCause::Error | WithdrawCause::SystemFault);
+    let is_mistake = matches!(
+        recall.cause,
+        WithdrawCause::Error | WithdrawCause::SystemFault
+    );
     Ok(is_mistake.then_some((from.minus(CLOCK_ALLOWANCE), time)))
 }

@@ -65,7 +65,9 @@ impl Casework for CaseworkService {
         Ok(Response::new(v1::GetCallerResponse {
             token: caller.token().map(|token| token.shown.clone()),
             source: Some(self.report_source()),
-            member_names: members.map(|(id, it)| (id.to_string(), it.name.clone())).collect(),
+            member_names: members
+                .map(|(id, it)| (id.to_string(), it.name.clone()))
+                .collect(),
             four_eyes: four_eyes(&self.settings),
             strict_four_eyes: self.settings.strict_four_eyes,
             uses_counter: self.uses_counter(),
@@ -93,11 +95,15 @@ impl Casework for CaseworkService {
         &self,
         call: Call<v1::FindBorrowerRequest>,
     ) -> Reply<v1::FindBorrowerResponse> {
-        self.find_reference(call.into_inner().reference.into()).await.map(Response::new)
+        self.find_reference(call.into_inner().reference.into())
+            .await
+            .map(Response::new)
     }
 
     async fn get_case(&self, call: Call<v1::GetCaseRequest>) -> Reply<v1::GetCaseResponse> {
-        Box::pin(self.case(call.into_inner())).await.map(Response::new)
+        Box::pin(self.case(call.into_inner()))
+            .await
+            .map(Response::new)
     }
 
     async fn preview_action(
@@ -111,7 +117,8 @@ impl Casework for CaseworkService {
         &self,
         call: Call<v1::MarkRemediedRequest>,
     ) -> Reply<v1::MarkRemediedResponse> {
-        self.record_remedy(call.get_ref(), person::origin(&call, self.country)?).await?;
+        self.record_remedy(call.get_ref(), person::origin(&call, self.country)?)
+            .await?;
         Ok(Response::new(v1::MarkRemediedResponse {}))
     }
 
@@ -127,7 +134,16 @@ impl Casework for CaseworkService {
         call: Call<v1::SearchAuditRequest>,
     ) -> Reply<v1::SearchAuditResponse> {
         let found = audit_page(self, call.into_inner()).await?;
-        let acts = self.summaries.audit.read(self).await?.0.acts.iter().cloned().collect();
+        let acts = self
+            .summaries
+            .audit
+            .read(self)
+            .await?
+            .0
+            .acts
+            .iter()
+            .cloned()
+            .collect();
         Ok(Response::new(v1::SearchAuditResponse { acts, ..found }))
     }
 
@@ -135,7 +151,9 @@ impl Casework for CaseworkService {
         &self,
         call: Call<v1::ListRestrictedRequest>,
     ) -> Reply<v1::ListRestrictedResponse> {
-        self.restricted_customers(call.into_inner()).await.map(Response::new)
+        self.restricted_customers(call.into_inner())
+            .await
+            .map(Response::new)
     }
 
     async fn list_untold(&self, _: Call<v1::ListUntoldRequest>) -> Reply<v1::ListUntoldResponse> {
@@ -143,7 +161,8 @@ impl Casework for CaseworkService {
     }
 
     async fn mark_told(&self, call: Call<v1::MarkToldRequest>) -> Reply<v1::MarkToldResponse> {
-        self.record_told(call.get_ref(), person::origin(&call, self.country)?).await?;
+        self.record_told(call.get_ref(), person::origin(&call, self.country)?)
+            .await?;
         Ok(Response::new(v1::MarkToldResponse {}))
     }
 }

@@ -31,8 +31,9 @@ impl CaseworkService {
             return Ok(overview);
         }
         let this = self.clone();
-        overview.queued =
-            read_store(move || this.waiting_measures(MAX_COUNTED)).await?.count as u64;
+        overview.queued = read_store(move || this.waiting_measures(MAX_COUNTED))
+            .await?
+            .count as u64;
         // Staff answer the brake for this number of people, so it must be current.
         if self.settings.brake.is_some() {
             let report = self.writer.report().await.map_err(|_| shutting_down())?;
@@ -48,7 +49,10 @@ impl CaseworkService {
         for days_ago in (0..DAYS).rev() {
             let day = today.saturating_sub(jiff::Span::new().days(days_ago));
             let counts = endings.days.get(&day).copied().unwrap_or_default();
-            overview.days.push(v1::LockDay { start: self.start_of(day).map(timestamp), ..counts });
+            overview.days.push(v1::LockDay {
+                start: self.start_of(day).map(timestamp),
+                ..counts
+            });
         }
         // Without all marks, the list would ask for remedies that were already made.
         if of_audit == Progress::CaughtUp {
@@ -62,7 +66,10 @@ impl CaseworkService {
     }
 
     fn dispute_counts_by_issuer(&self) -> Result<v1::GetOverviewResponse, LedgerError> {
-        let count = |whose| self.waiting_disputes(whose, MAX_COUNTED).map(|it| it.count as u64);
+        let count = |whose| {
+            self.waiting_disputes(whose, MAX_COUNTED)
+                .map(|it| it.count as u64)
+        };
         Ok(v1::GetOverviewResponse {
             own_disputes: count(DisputeOf::Own)?,
             other_disputes: count(DisputeOf::Others)?,
@@ -90,14 +97,28 @@ impl CaseworkService {
         let _marking = self.summaries.marking.lock().await;
         let (endings, of_journal) = self.summaries.endings.read(self).await?;
         let start = self.now().minus(WINDOW);
-        let found = endings.wrongful.get(&id).map(|it| it.lifted).filter(|it| it.at >= start);
+        let found = endings
+            .wrongful
+            .get(&id)
+            .map(|it| it.lifted)
+            .filter(|it| it.at >= start);
         drop(endings);
         let (audit, of_audit) = self.summaries.audit.read(self).await?;
         if of_audit == Progress::Behind || (found.is_none() && of_journal == Progress::Behind) {
             let why = "the node is still reading its journal and audit log";
-            return Err(refusal_for_now(ErrorReason::StillCounting, why, COUNTING_RETRY));
+            return Err(refusal_for_now(
+                ErrorReason::StillCounting,
+                why,
+                COUNTING_RETRY,
+            ));
         }
-        let Some(Lifted { subject, measure, at, .. }) = found else {
+        let Some(Lifted {
+            subject,
+            measure,
+            at,
+            ..
+        }) = found
+        else {
             let why = format!("no wrongful measure of the last 90 days has the id {id}");
             return Err(refusal(ErrorReason::UnknownMeasure, why));
         };
@@ -107,12 +128,23 @@ impl CaseworkService {
         }
         drop(audit);
         let detail = remedy_detail(measure, at);
-        let entry = AuditEntry { person, act: REMEDIED, subject: Some(subject), detail };
+        let entry = AuditEntry {
+            person,
+            act: REMEDIED,
+            subject: Some(subject),
+            detail,
+        };
         self.write.submit(origin, AuditedChange(entry, None)).await
     }
 }
 
-fn listed(Wrongful { lifted, ending, customers }: &Wrongful) -> v1::WrongfulMeasure {
+fn listed(
+    Wrongful {
+        lifted,
+        ending,
+        customers,
+    }: &Wrongful,
+) -> v1::WrongfulMeasure {
     v1::WrongfulMeasure {
         id: lifted.number,
         subject: lifted.subject.0.to_vec(),

@@ -51,9 +51,18 @@ impl DecidedRequests {
             return Ok(());
         }
         let start = context.now().minus(LISTED_FOR);
-        if let Some(at) = entry.at.and_then(|at| time(&at).ok()).filter(|at| *at >= start) {
+        if let Some(at) = entry
+            .at
+            .and_then(|at| time(&at).ok())
+            .filter(|at| *at >= start)
+        {
             let v1::AuditEntry { by, person, .. } = context.audit_entry(entry.approval)?;
-            self.0.push_back(DecidedRequest { number: entry.number, at, by, person });
+            self.0.push_back(DecidedRequest {
+                number: entry.number,
+                at,
+                by,
+                person,
+            });
         }
         while self.0.len() > MAX_REMEMBERED || self.0.front().is_some_and(|it| it.at < start) {
             self.0.pop_front();
@@ -63,7 +72,11 @@ impl DecidedRequests {
 
     /// The numbers of the entries on the caller's requests, newest first, and one more than is listed.
     pub(super) fn of(&self, caller: &Caller, now: Time) -> Vec<u64> {
-        let recent = self.0.iter().rev().take_while(|it| it.at >= now.minus(LISTED_FOR));
+        let recent = self
+            .0
+            .iter()
+            .rev()
+            .take_while(|it| it.at >= now.minus(LISTED_FOR));
         let own = recent.filter(|it| match it.person.as_str() {
             "" => caller.name() == it.by.split(": ").next(),
             person => caller.person() == Some(person),
@@ -85,7 +98,11 @@ impl CaseworkService {
                 decided.push(v1::DecidedRequest {
                     request: Some(visible(audited_request(&this, entry.approval)?, &caller)),
                     outcome: entry.act,
-                    by: if entry.person.is_empty() { entry.by } else { entry.person },
+                    by: if entry.person.is_empty() {
+                        entry.by
+                    } else {
+                        entry.person
+                    },
                     why: entry.why,
                     at: entry.at,
                 });
@@ -109,8 +126,10 @@ fn visible(mut request: v1::Approval, caller: &Caller) -> v1::Approval {
     if !caller.may_look_up() {
         request.borrower = None;
         request.customers.clear();
-        request.requested_effect =
-            Some(v1::EffectSummary { measures_hidden: true, ..Default::default() });
+        request.requested_effect = Some(v1::EffectSummary {
+            measures_hidden: true,
+            ..Default::default()
+        });
     }
     request
 }

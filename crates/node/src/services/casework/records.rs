@@ -16,7 +16,9 @@ const REFERENCE_BYTES: usize = 4;
 impl CaseworkService {
     /// This member's entries at the counter with this reference.
     pub(super) async fn counted_records(&self, reference: &str) -> Vec<UnsealedEntry> {
-        let Some(prefix) = id_prefix(reference) else { return Vec::new() };
+        let Some(prefix) = id_prefix(reference) else {
+            return Vec::new();
+        };
         entries_with(self, prefix).await
     }
 
@@ -27,7 +29,9 @@ impl CaseworkService {
         entries: Vec<UnsealedEntry>,
     ) -> Result<Vec<v1::FoundRecord>, LedgerError> {
         let mut found = Vec::new();
-        let Some(prefix) = id_prefix(reference) else { return Ok(found) };
+        let Some(prefix) = id_prefix(reference) else {
+            return Ok(found);
+        };
         for UnsealedEntry { subject, .. } in entries {
             found.push(v1::FoundRecord {
                 subject: subject.0.to_vec(),
@@ -36,8 +40,12 @@ impl CaseworkService {
             });
         }
         for (key, _) in self.store.prefix(Column::Targets, &prefix)? {
-            let Some((arrival, index)) = place_of_target(&key) else { continue };
-            let Some(row) = self.store.get(Column::Log, &number_key(arrival))? else { continue };
+            let Some((arrival, index)) = place_of_target(&key) else {
+                continue;
+            };
+            let Some(row) = self.store.get(Column::Log, &number_key(arrival))? else {
+                continue;
+            };
             let record = decode_row::<LogRow>(&row)?.verified()?;
             found.extend(self.found_record(statement_id(&record.id(), index))?);
         }
@@ -46,7 +54,9 @@ impl CaseworkService {
 
     /// References are short enough to guess, so they must not lead to other lenders' borrowers.
     fn found_record(&self, id: StatementId) -> Result<Option<v1::FoundRecord>, LedgerError> {
-        let Some(subject) = subject_of(&self.store, id)? else { return Ok(None) };
+        let Some(subject) = subject_of(&self.store, id)? else {
+            return Ok(None);
+        };
         let (known, customers) = (self.evidence_with(id)?, self.references(subject)?);
         let flag = known.ids.flags.iter().position(|it| *it == id);
         let concerns_me = known.statements.iter().any(|placed| {
@@ -59,7 +69,10 @@ impl CaseworkService {
                 _ => false,
             }
         });
-        let case_ref = flag.map(|it| self.own_case(&known, it)).transpose()?.unwrap_or_default();
+        let case_ref = flag
+            .map(|it| self.own_case(&known, it))
+            .transpose()?
+            .unwrap_or_default();
         Ok(concerns_me.then(|| v1::FoundRecord {
             subject: subject.0.to_vec(),
             customers,

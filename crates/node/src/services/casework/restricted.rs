@@ -15,32 +15,52 @@ impl CaseworkService {
         &self,
         request: v1::ListRestrictedRequest,
     ) -> Result<v1::ListRestrictedResponse, Status> {
-        let v1::ListRestrictedRequest { limit, page, measure, purpose } = request;
+        let v1::ListRestrictedRequest {
+            limit,
+            page,
+            measure,
+            purpose,
+        } = request;
         let mut violations = Violations::default();
         let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
         if let Some(measure) = measure {
             requests::measure("measure", measure, &mut violations);
         }
-        let after = if page.is_empty() { Some(customer_key("")) } else { unhex(&page) };
+        let after = if page.is_empty() {
+            Some(customer_key(""))
+        } else {
+            unhex(&page)
+        };
         let after = after.filter(|key| reference_of_key(key).is_some());
-        let after =
-            violations.check("page", after.ok_or("expected a token from the previous page"));
+        let after = violations.check(
+            "page",
+            after.ok_or("expected a token from the previous page"),
+        );
         let from = [violations.finish(after)?, vec![0]].concat();
         let texts = (purpose, String::new());
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
 
         let (this, at) = (self.clone(), self.now());
         let read = read_store(move || {
-            filtered_page(&this.store, (Column::Local, &from, BRAKED), limit, |key, _| {
-                let Some(reference) = reference_of_key(key) else { return Ok(None) };
-                let found = this.restriction_of(reference, at)?;
-                Ok(found.filter(|(_, it)| measure.is_none_or(|measure| it.apply == measure)))
-            })
+            filtered_page(
+                &this.store,
+                (Column::Local, &from, BRAKED),
+                limit,
+                |key, _| {
+                    let Some(reference) = reference_of_key(key) else {
+                        return Ok(None);
+                    };
+                    let found = this.restriction_of(reference, at)?;
+                    Ok(found.filter(|(_, it)| measure.is_none_or(|measure| it.apply == measure)))
+                },
+            )
         });
         let (found, next_page) = read.await?;
         if !found.is_empty() {
             let subjects = found.iter().map(|(tag, _)| Some(*tag));
-            let logged = self.lookup_log.begin(&Caller::require()?, texts, subjects)?;
+            let logged = self
+                .lookup_log
+                .begin(&Caller::require()?, texts, subjects)?;
             logged.answered(at, found.iter().map(|(_, it)| it.apply));
         }
         Ok(v1::ListRestrictedResponse {
@@ -57,7 +77,9 @@ impl CaseworkService {
     ) -> Result<Option<(SubjectTag, v1::RestrictedCustomer)>, LedgerError> {
         let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
-        let Some(preferred) = profile.identifiers.first() else { return Ok(None) };
+        let Some(preferred) = profile.identifiers.first() else {
+            return Ok(None);
+        };
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
         let (_, decision) = person.overall(&PersonEvidence::new());
         let customer = v1::RestrictedCustomer {

@@ -26,8 +26,12 @@ use crate::access::Caller;
 /// The audit log's name for `MarkTold`.
 const BORROWER_TOLD: &str = "BORROWER_TOLD";
 /// The audit entries that end a request for approval.
-const DECIDED: [&str; 4] =
-    ["APPROVAL_GRANTED", "APPROVAL_REJECTED", "APPROVAL_EXPIRED", "APPROVAL_DROPPED"];
+const DECIDED: [&str; 4] = [
+    "APPROVAL_GRANTED",
+    "APPROVAL_REJECTED",
+    "APPROVAL_EXPIRED",
+    "APPROVAL_DROPPED",
+];
 /// The most results in a response.
 const MAX_LISTED: usize = 50;
 /// The most cases that are followed. Beyond that, the oldest are dropped.
@@ -61,12 +65,17 @@ type Opened = BTreeMap<Vec<u8>, Vec<v1::DisputeHistory>>;
 impl Summary for Untold {
     fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
         let rows =
-            context.store.range_from(Column::Audit, &number_key(self.last + 1), ROWS_PER_STEP)?;
+            context
+                .store
+                .range_from(Column::Audit, &number_key(self.last + 1), ROWS_PER_STEP)?;
         // A dispute opens well before its result.
         let start = context.now().minus(WINDOW).minus(WINDOW);
         for entry in rows.iter().map(|(key, value)| audit_entry(key, value)) {
             self.last = self.last.max(entry.number);
-            let at = entry.at.and_then(|at| time(&at).ok()).filter(|at| *at >= start);
+            let at = entry
+                .at
+                .and_then(|at| time(&at).ok())
+                .filter(|at| *at >= start);
             let Some((subject, at)) = SubjectTag::from_slice(&entry.subject).zip(at) else {
                 continue;
             };
@@ -86,7 +95,11 @@ impl Summary for Untold {
         if !rows.is_empty() {
             self.told.retain(|_, at| *at >= start);
         }
-        Ok(if rows.len() < ROWS_PER_STEP { Progress::CaughtUp } else { Progress::Behind })
+        Ok(if rows.len() < ROWS_PER_STEP {
+            Progress::CaughtUp
+        } else {
+            Progress::Behind
+        })
     }
 }
 
@@ -123,7 +136,15 @@ impl Untold {
                 is_finished = false;
                 if closed_at.is_some() && seen.insert(id) {
                     let (customers, subject) = (context.references(subject)?, subject.0.to_vec());
-                    found.push((v1::UntoldResult { id, subject, customers, ..result }, detail));
+                    found.push((
+                        v1::UntoldResult {
+                            id,
+                            subject,
+                            customers,
+                            ..result
+                        },
+                        detail,
+                    ));
                 }
             }
             finished.extend(is_finished.then_some(number));
@@ -164,17 +185,32 @@ fn disputes(
         .as_ref()
         .and_then(|it| opened?.get(&it.key.pseudonym(subject)));
     // Describing a dispute reads its flag's record, and an open one has no result yet.
-    let (of_flags, now) = (Disputes::new(charters.policies(), &known.evidence), context.now());
+    let (of_flags, now) = (
+        Disputes::new(charters.policies(), &known.evidence),
+        context.now(),
+    );
     if counted.is_none()
-        && known.evidence.activities.iter().all(|it| it.disputes.is_empty())
+        && known
+            .evidence
+            .activities
+            .iter()
+            .all(|it| it.disputes.is_empty())
         && of_flags.all().all(|it| it.is_open(now))
     {
         // A placeholder without a closing time keeps the case from being forgotten.
         return Ok(of_flags.all().map(|_| Default::default()).collect());
     }
-    let role = |opened_by| context.evidence_reader(&charters).dispute_role(subject, opened_by);
-    let all = context.dispute_histories(subject, &known, role)?.into_iter();
-    let all = all.map(|(_, it)| it).chain(counted.into_iter().flatten().cloned());
+    let role = |opened_by| {
+        context
+            .evidence_reader(&charters)
+            .dispute_role(subject, opened_by)
+    };
+    let all = context
+        .dispute_histories(subject, &known, role)?
+        .into_iter();
+    let all = all
+        .map(|(_, it)| it)
+        .chain(counted.into_iter().flatten().cloned());
     let results = all.filter(|it| it.opened_here).map(|mut dispute| {
         dispute.subject = subject.0.to_vec();
         let closed_at = dispute.closed_at.and_then(|at| time(&at).ok());
@@ -190,13 +226,25 @@ fn disputes(
             None => format!(", lapsed at {at}"),
         });
         let detail = format!("dispute of {about}{}", end.unwrap_or_default());
-        (closed_at, (v1::UntoldResult { dispute: Some(dispute), ..Default::default() }, detail))
+        (
+            closed_at,
+            (
+                v1::UntoldResult {
+                    dispute: Some(dispute),
+                    ..Default::default()
+                },
+                detail,
+            ),
+        )
     });
     Ok(results.collect())
 }
 
 fn is_recent(context: &ReadContext, number: u64) -> Result<bool, LedgerError> {
-    let at = context.audit_entry(number)?.at.and_then(|at| time(&at).ok());
+    let at = context
+        .audit_entry(number)?
+        .at
+        .and_then(|at| time(&at).ok());
     Ok(at > Some(context.now().minus(Span::from_days(1))))
 }
 
@@ -205,16 +253,24 @@ fn approval(
     number: u64,
 ) -> Result<Vec<(Option<Time>, Described)>, LedgerError> {
     let key = number_key(number);
-    let Some(row) = context.store.get(Column::Audit, &key)? else { return Ok(Vec::new()) };
+    let Some(row) = context.store.get(Column::Audit, &key)? else {
+        return Ok(Vec::new());
+    };
     let entry = audit_entry(&key, &row);
     let at = entry.at.and_then(|at| time(&at).ok());
-    let result = v1::UntoldResult { approval: Some(entry), ..Default::default() };
+    let result = v1::UntoldResult {
+        approval: Some(entry),
+        ..Default::default()
+    };
     Ok(vec![(at, (result, format!("entry {number}")))])
 }
 
 /// A mark is matched to its result by the description, so rewording one lists told results again.
 fn id(subject: SubjectTag, description: &str) -> u64 {
-    let digest = Sha256::new().chain_update(subject.0).chain_update(description).finalize();
+    let digest = Sha256::new()
+        .chain_update(subject.0)
+        .chain_update(description)
+        .finalize();
     u64::from_be_bytes(*digest.first_chunk().expect("a digest has 32 bytes"))
 }
 
@@ -223,16 +279,27 @@ impl CaseworkService {
         let (mut untold, progress) = self.summaries.untold.read(self).await?;
         // Without all marks, the list would have results that were already told.
         if progress == Progress::Behind {
-            return Ok(v1::ListUntoldResponse { results: Vec::new(), more: true });
+            return Ok(v1::ListUntoldResponse {
+                results: Vec::new(),
+                more: true,
+            });
         }
-        let (this, caller, opened) =
-            (self.clone(), Caller::require()?, opened_disputes(self).await.ok());
+        let (this, caller, opened) = (
+            self.clone(),
+            Caller::require()?,
+            opened_disputes(self).await.ok(),
+        );
         read_store(move || {
-            let found = untold
-                .collect(&this, &caller, opened.as_ref(), |found| found.len() > MAX_LISTED)?;
+            let found = untold.collect(&this, &caller, opened.as_ref(), |found| {
+                found.len() > MAX_LISTED
+            })?;
             Ok(v1::ListUntoldResponse {
                 more: found.len() > MAX_LISTED || untold.is_truncated || opened.is_none(),
-                results: found.into_iter().take(MAX_LISTED).map(|(result, _)| result).collect(),
+                results: found
+                    .into_iter()
+                    .take(MAX_LISTED)
+                    .map(|(result, _)| result)
+                    .collect(),
             })
         })
         .await
@@ -250,23 +317,39 @@ impl CaseworkService {
         let (mut untold, progress) = self.summaries.untold.read(self).await?;
         if progress == Progress::Behind {
             let why = "the node is still reading its audit log";
-            return Err(refusal_for_now(ErrorReason::StillCounting, why, COUNTING_RETRY));
+            return Err(refusal_for_now(
+                ErrorReason::StillCounting,
+                why,
+                COUNTING_RETRY,
+            ));
         }
         if untold.told.contains_key(&id) {
             return Ok(());
         }
-        let (this, caller, opened) =
-            (self.clone(), Caller::require()?, opened_disputes(self).await.ok());
+        let (this, caller, opened) = (
+            self.clone(),
+            Caller::require()?,
+            opened_disputes(self).await.ok(),
+        );
         // Newer results may have pushed it out of the list since the caller read that.
         let listed = move || {
-            untold.collect(&this, &caller, opened.as_ref(), |found| found.len() > 4 * MAX_LISTED)
+            untold.collect(&this, &caller, opened.as_ref(), |found| {
+                found.len() > 4 * MAX_LISTED
+            })
         };
-        let found = read_store(listed).await?.into_iter().find(|(result, _)| result.id == id);
+        let found = read_store(listed)
+            .await?
+            .into_iter()
+            .find(|(result, _)| result.id == id);
         let mut violations = Violations::default();
         let found = violations.check("id", found.ok_or("expected the id of a listed result"));
         let (result, detail) = violations.finish(found)?;
         let subject = SubjectTag::from_slice(&result.subject);
-        let entry = AuditEntry { person, subject, ..origin.entry(BORROWER_TOLD, detail) };
+        let entry = AuditEntry {
+            person,
+            subject,
+            ..origin.entry(BORROWER_TOLD, detail)
+        };
         self.write.submit(&origin, AuditedChange(entry, None)).await
     }
 }

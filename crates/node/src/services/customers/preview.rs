@@ -19,8 +19,17 @@ pub(super) struct CustomersPreview {
 
 impl CustomersPreview {
     pub(super) fn new() -> Self {
-        let people = EffectRow { no_effect: true, ..EffectRow::default() };
-        Self { effect: EffectSummary { people, warnings: Vec::new() }, accounts: Vec::new() }
+        let people = EffectRow {
+            no_effect: true,
+            ..EffectRow::default()
+        };
+        Self {
+            effect: EffectSummary {
+                people,
+                warnings: Vec::new(),
+            },
+            accounts: Vec::new(),
+        }
     }
 
     pub(super) async fn add(
@@ -37,11 +46,24 @@ impl CustomersPreview {
         if named.is_empty() {
             return Ok(CustomersChanged::default());
         }
-        let WritePreview { result, effect, mut state } =
-            node.write.preview(Write::Customers(change), WriteMode::Preview).await?;
+        let WritePreview {
+            result,
+            effect,
+            mut state,
+        } = node
+            .write
+            .preview(Write::Customers(change), WriteMode::Preview)
+            .await?;
         let people = &mut self.effect.people;
-        let sum = people.measures.drain(..).chain(effect.people.measures).collect();
-        *people = EffectRow { no_effect: people.no_effect && effect.people.no_effect, ..sum };
+        let sum = people
+            .measures
+            .drain(..)
+            .chain(effect.people.measures)
+            .collect();
+        *people = EffectRow {
+            no_effect: people.no_effect && effect.people.no_effect,
+            ..sum
+        };
         self.effect.warnings.extend(effect.warnings);
         named.retain(|it| state.customers.remove(it));
         let (before, after, now) = (
@@ -55,7 +77,11 @@ impl CustomersPreview {
                     before.customer_decision(it, now)?.0.apply,
                     after.customer_decision(it, now)?.0.apply,
                 );
-                Ok(MeasureChangeRow { from, to, subjects: 1 })
+                Ok(MeasureChangeRow {
+                    from,
+                    to,
+                    subjects: 1,
+                })
             };
             named.iter().map(moved).collect::<Result<Vec<_>, _>>()
         });
@@ -66,7 +92,11 @@ impl CustomersPreview {
     pub(super) fn changes(self) -> Vec<v1::MeasureChange> {
         let moves = EffectRow::from_iter(self.accounts).measures.into_iter();
         moves
-            .map(|it| v1::MeasureChange { from: it.from, to: it.to, subjects: it.subjects })
+            .map(|it| v1::MeasureChange {
+                from: it.from,
+                to: it.to,
+                subjects: it.subjects,
+            })
             .collect()
     }
 }

@@ -9,7 +9,11 @@ use interlock_wire::{Diagnose, sentence_and_code};
 /// A warning about the customer with this index in the request.
 pub(super) fn warning(index: u32, warning: RegistrationWarning) -> v1::CustomerWarning {
     let (why, why_diagnostic) = sentence_and_code(Some(&Described(warning)));
-    v1::CustomerWarning { index, why, why_diagnostic }
+    v1::CustomerWarning {
+        index,
+        why,
+        why_diagnostic,
+    }
 }
 
 pub(in crate::services) struct Described(pub RegistrationWarning);
@@ -45,13 +49,17 @@ impl Diagnose for Described {
             RegistrationWarning::WrongDocumentFlagged => Code::WrongDocumentFlagged.into(),
             RegistrationWarning::SeveralIdNumbers => Code::CustomerSeveralIdNumbers.into(),
             RegistrationWarning::RequestDropped(id) => Code::ApprovalDropped.with("request", id),
-            RegistrationWarning::Action(ActionMove { fate, kind, measure, audit, .. }) => {
-                describe(fate)
-                    .0
-                    .with("kind", kind.name())
-                    .with("measure", measure)
-                    .with("audit", audit)
-            }
+            RegistrationWarning::Action(ActionMove {
+                fate,
+                kind,
+                measure,
+                audit,
+                ..
+            }) => describe(fate)
+                .0
+                .with("kind", kind.name())
+                .with("measure", measure)
+                .with("audit", audit),
         }
     }
 }
@@ -66,9 +74,10 @@ const fn describe(fate: ActionFate) -> (Code, &'static str) {
             Code::ActionLeftBehind,
             "no longer applies to this customer: set it again if it should",
         ),
-        ActionFate::Released => {
-            (Code::ActionReleased, "no longer applies to the identifiers that were wrong")
-        }
+        ActionFate::Released => (
+            Code::ActionReleased,
+            "no longer applies to the identifiers that were wrong",
+        ),
         ActionFate::Eases => (
             Code::ActionEasesDocument,
             "now eases FREEZE or more on an added document: check that the document is this customer's",

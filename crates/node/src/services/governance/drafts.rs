@@ -63,7 +63,9 @@ impl GovernanceService {
 
 pub(super) fn publication(request: &v1::PublishDraftRequest) -> Result<DraftAction, Status> {
     let draft = Charter::parse("draft", &charter_text(request.document.clone())?);
-    Ok(DraftAction::Publish(Arc::new(draft.map_err(|error| refused(&error.into()))?)))
+    Ok(DraftAction::Publish(Arc::new(
+        draft.map_err(|error| refused(&error.into()))?,
+    )))
 }
 
 pub(super) fn vote(request: &v1::VoteForDraftRequest) -> Result<DraftAction, Status> {
@@ -71,10 +73,17 @@ pub(super) fn vote(request: &v1::VoteForDraftRequest) -> Result<DraftAction, Sta
     let draft = hash(&request.hash, &mut violations);
     let proposer = violations.check("proposer", request.proposer.parse::<MemberId>());
     let signature = violations
-        .check("signature", request.signature.as_ref().ok_or("expected a signature"))
+        .check(
+            "signature",
+            request.signature.as_ref().ok_or("expected a signature"),
+        )
         .and_then(|it| violations.check("signature", CharterSignature::try_from(it)));
     let ((draft, proposer), signature) = violations.finish(draft.zip(proposer).zip(signature))?;
-    Ok(DraftAction::Vote { draft, proposer, signature: Box::new(signature) })
+    Ok(DraftAction::Vote {
+        draft,
+        proposer,
+        signature: Box::new(signature),
+    })
 }
 
 pub(super) fn withdrawal(request: &v1::WithdrawDraftRequest) -> Result<DraftAction, Status> {
@@ -89,7 +98,10 @@ fn hash(bytes: &[u8], violations: &mut Violations) -> Option<Digest> {
 
 fn listed(draft: OpenDraft, caller: &Caller) -> v1::CharterDraft {
     // Whoever reads the signatures can have the draft applied at any node.
-    let signatures = draft.signatures.iter().filter(|_| caller.has_any(&[v1::Role::Govern]));
+    let signatures = draft
+        .signatures
+        .iter()
+        .filter(|_| caller.has_any(&[v1::Role::Govern]));
     v1::CharterDraft {
         hash: draft.charter.id().0.to_vec(),
         version: draft.charter.version,

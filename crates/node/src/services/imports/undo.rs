@@ -23,21 +23,34 @@ pub(super) async fn preview(
     import: ImportRow,
     measures_hidden: bool,
 ) -> Result<v1::PreviewUndoResponse, Status> {
-    let (undo, import, deadline) =
-        (Some(import.id), Arc::new(import), Instant::now() + MAX_COLLECTING);
+    let (undo, import, deadline) = (
+        Some(import.id),
+        Arc::new(import),
+        Instant::now() + MAX_COLLECTING,
+    );
     let (mut place, mut restored_flags, mut items) = (Some(Vec::new()), 0, 0);
     // History flags have an expiry, and change no measure.
     let is_current = |it: &&Statement| matches!(it, Statement::Flag(flag) if flag.expires_at != Some(flag.observed_at));
     while let Some(from) = place.take_if(|_| Instant::now() < deadline) {
         let (this, import) = (node.clone(), import.clone());
         let page = read_store(move || {
-            this.evidence_reader(&this.charters.now()).undo_page(&import, &from)
+            this.evidence_reader(&this.charters.now())
+                .undo_page(&import, &from)
         });
-        let UndoPage { loans, withdrawals, next } = page.await?;
+        let UndoPage {
+            loans,
+            withdrawals,
+            next,
+        } = page.await?;
         (place, items) = (next, items + (loans.len() + withdrawals.len()) as u64);
         if !loans.is_empty() {
-            let batch = LoanBatch { undo, ..LoanBatch::new(loans, random_seed()?, Actor::node()) };
-            let preview = node.preview(Write::Loans(batch), WriteMode::PreviewWithoutQuota).await?;
+            let batch = LoanBatch {
+                undo,
+                ..LoanBatch::new(loans, random_seed()?, Actor::node())
+            };
+            let preview = node
+                .preview(Write::Loans(batch), WriteMode::PreviewWithoutQuota)
+                .await?;
             let planned: LoansReported = node.outcome(preview.result)?;
             let statements = planned.outcomes.iter().flat_map(|it| &it.statements);
             restored_flags += statements.filter(is_current).count() as u64;
@@ -45,8 +58,9 @@ pub(super) async fn preview(
     }
     let (at_counter, is_complete) = undone_entries(node, &import, deadline).await?;
     let measures_hidden = measures_hidden || import.is_at_counter;
-    let preview =
-        node.preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota).await?;
+    let preview = node
+        .preview(Write::UndoImport(import.id), WriteMode::PreviewWithoutQuota)
+        .await?;
     if import.is_trustee_list
         && let Err(refused @ ActionError::Import(..)) = &preview.result
     {
@@ -69,7 +83,11 @@ pub(super) async fn preview(
         measures: measures.collect(),
         measures_hidden,
         partial: partial || (effect.partial && !measures_hidden),
-        kept: if !partial && import.can_undo() { import.applied.saturating_sub(items) } else { 0 },
+        kept: if !partial && import.can_undo() {
+            import.applied.saturating_sub(items)
+        } else {
+            0
+        },
         over_quota: 0,
         effect: Some(effect),
     })

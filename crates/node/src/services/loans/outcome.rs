@@ -18,7 +18,10 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         LoanResult::NotInEffect => v1::LoanResult::NotInEffect,
         LoanResult::Refused => v1::LoanResult::Refused,
     };
-    let mut further: Vec<_> = outcome.further_warnings().map(|it| describe(it, groups)).collect();
+    let mut further: Vec<_> = outcome
+        .further_warnings()
+        .map(|it| describe(it, groups))
+        .collect();
     let (mut why, why_diagnostic) = match outcome.caveat {
         Some(caveat) => describe(caveat, groups),
         None if !outcome.similar_cases.is_empty() => sentence_and_code(Some(&NotAchieved(
@@ -27,7 +30,13 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         None if gap.is_none() && !further.is_empty() => further.remove(0),
         None => sentence_and_code(gap),
     };
-    let has = |kind| outcome.statements.iter().map(derived).any(|it| it.kind() == kind);
+    let has = |kind| {
+        outcome
+            .statements
+            .iter()
+            .map(derived)
+            .any(|it| it.kind() == kind)
+    };
     let is_waiting = matches!(outcome.result, LoanResult::Held | LoanResult::Refused)
         || matches!(outcome.caveat, Some(LoanCaveat::FlagWaits(_)));
     if is_waiting && (has(DerivedKind::Withdrawal) || has(DerivedKind::Cure)) {
@@ -38,10 +47,17 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
     for (warning, _) in further {
         why = format!("{why}; also, {warning}");
     }
-    let statements = outcome.statements.iter().enumerate().map(|(index, statement)| {
-        let id = outcome.ids.get(index).map(|id| id.0.to_vec());
-        v1::DerivedStatement { statement: id.unwrap_or_default(), ..derived(statement) }
-    });
+    let statements = outcome
+        .statements
+        .iter()
+        .enumerate()
+        .map(|(index, statement)| {
+            let id = outcome.ids.get(index).map(|id| id.0.to_vec());
+            v1::DerivedStatement {
+                statement: id.unwrap_or_default(),
+                ..derived(statement)
+            }
+        });
     v1::LoanOutcome {
         result: result.into(),
         why,
@@ -53,7 +69,10 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
         former_before: measure_number(outcome.former.0),
         former_after: measure_number(outcome.former.1),
         imports: outcome.imports,
-        standing_flag: outcome.standing_flag.map(|id| id.0.to_vec()).unwrap_or_default(),
+        standing_flag: outcome
+            .standing_flag
+            .map(|id| id.0.to_vec())
+            .unwrap_or_default(),
         already_signed: outcome.is_already_signed,
         room_at: match outcome.caveat {
             Some(LoanCaveat::OverQuota(at) | LoanCaveat::HistoryOverQuota(at)) => at.map(timestamp),
@@ -66,7 +85,12 @@ pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::Lo
 pub(super) fn invalid(item: &InvalidItem) -> v1::LoanOutcome {
     let (why, why_diagnostic) = sentence_and_code(Some(item));
     let result = v1::LoanResult::Refused.into();
-    v1::LoanOutcome { result, why, why_diagnostic, ..Default::default() }
+    v1::LoanOutcome {
+        result,
+        why,
+        why_diagnostic,
+        ..Default::default()
+    }
 }
 
 fn derived(statement: &Statement) -> v1::DerivedStatement {

@@ -34,7 +34,9 @@ impl LoanParts {
             && request.oversight == Oversight::None
             && request.author.person.is_none()
             && request.author.import.is_none();
-        let Write::Loans(batch) = &mut request.write else { return None };
+        let Write::Loans(batch) = &mut request.write else {
+            return None;
+        };
         let items = batch.reports.len();
         if !is_routine || items <= PART_REPORTS {
             return None;
@@ -45,8 +47,13 @@ impl LoanParts {
             batch: batch.clone(),
             request: request.clone(),
             items,
-            parts: lengths.map(|length| reports.by_ref().take(length).collect()).collect(),
-            reported: LoansReported { outcomes: Vec::with_capacity(items), sequence: 0 },
+            parts: lengths
+                .map(|length| reports.by_ref().take(length).collect())
+                .collect(),
+            reported: LoansReported {
+                outcomes: Vec::with_capacity(items),
+                sequence: 0,
+            },
         }))
     }
 }
@@ -57,18 +64,30 @@ impl DivisibleWrite for LoanParts {
     }
 
     fn next_part(&mut self, quota: Option<QuotaUse>) -> WriteRequest {
-        let mut reports = self.parts.pop_front().expect("the last part ends the write");
+        let mut reports = self
+            .parts
+            .pop_front()
+            .expect("the last part ends the write");
         // Other members release held flags record by record, so these must share as few as possible.
         if quota.is_some_and(|quota| may_exceed(quota, &reports)) {
             reports.extend(self.parts.drain(..).flatten());
         }
-        let batch = LoanBatch { reports, seed: self.batch.seed.split(), ..self.batch.clone() };
-        WriteRequest { write: Write::Loans(batch), ..self.request.clone() }
+        let batch = LoanBatch {
+            reports,
+            seed: self.batch.seed.split(),
+            ..self.batch.clone()
+        };
+        WriteRequest {
+            write: Write::Loans(batch),
+            ..self.request.clone()
+        }
     }
 
     fn finish_part(&mut self, mut response: WriteResponse) -> Option<WriteResponse> {
         // A refusal ends the call. Earlier parts stay, and a retry finds them unchanged.
-        let Ok(WriteOutcome::Loans(part)) = &mut response.result else { return Some(response) };
+        let Ok(WriteOutcome::Loans(part)) = &mut response.result else {
+            return Some(response);
+        };
         self.reported.outcomes.append(&mut part.outcomes);
         self.reported.sequence = self.reported.sequence.max(part.sequence);
         if !self.parts.is_empty() {
@@ -82,7 +101,11 @@ impl DivisibleWrite for LoanParts {
 /// Whether flags for all arrears in these reports would exceed the quota. Stored states may add flags.
 /// If those use up the quota, the call has one more held record.
 fn may_exceed(quota: QuotaUse, reports: &[LoanReport]) -> bool {
-    let flags = reports.iter().filter(|it| is_in_arrears(it)).flat_map(flagged_tags).count();
+    let flags = reports
+        .iter()
+        .filter(|it| is_in_arrears(it))
+        .flat_map(flagged_tags)
+        .count();
     flags as u64 > quota.flags.saturating_sub(quota.used)
 }
 
@@ -91,7 +114,10 @@ fn may_exceed(quota: QuotaUse, reports: &[LoanReport]) -> bool {
 fn part_lengths(reports: &[LoanReport]) -> Vec<usize> {
     let indexed = || reports.iter().enumerate();
     let last_of_loan: HashMap<_, _> = indexed().map(|(index, it)| (&it.loan, index)).collect();
-    let in_arrears = reports.iter().filter(|it| is_in_arrears(it)).flat_map(|it| &it.borrower);
+    let in_arrears = reports
+        .iter()
+        .filter(|it| is_in_arrears(it))
+        .flat_map(|it| &it.borrower);
     let mut last_of_borrower: HashMap<_, _> = in_arrears.map(|it| (it.current, 0)).collect();
     for (index, report) in indexed() {
         for tag in report.borrower.iter().map(|it| it.current) {
@@ -100,8 +126,10 @@ fn part_lengths(reports: &[LoanReport]) -> Vec<usize> {
     }
     let (mut lengths, mut length, mut last_related) = (Vec::new(), 0, 0);
     for (index, report) in indexed() {
-        let related =
-            report.borrower.iter().filter_map(|it| last_of_borrower.get(&it.current).copied());
+        let related = report
+            .borrower
+            .iter()
+            .filter_map(|it| last_of_borrower.get(&it.current).copied());
         last_related = related.fold(last_related.max(last_of_loan[&report.loan]), usize::max);
         length += 1;
         if (length >= PART_REPORTS && last_related == index) || index + 1 == reports.len() {
@@ -118,7 +146,9 @@ fn is_in_arrears(report: &LoanReport) -> bool {
 /// The tags on which arrears are flagged: those of the preferred identifier and of every document.
 fn flagged_tags(report: &LoanReport) -> impl Iterator<Item = SubjectTag> {
     let identifiers = report.borrower.iter().enumerate();
-    identifiers.filter(|(index, it)| *index == 0 || it.is_document()).map(|(_, it)| it.current)
+    identifiers
+        .filter(|(index, it)| *index == 0 || it.is_document())
+        .map(|(_, it)| it.current)
 }
 
 #[cfg(test)]
@@ -163,7 +193,9 @@ mod tests {
 
     #[test]
     fn a_report_by_phone_stays_with_the_arrears_of_its_owner() {
-        let Write::Loans(LoanBatch { mut reports, .. }) = request().write else { unreachable!() };
+        let Write::Loans(LoanBatch { mut reports, .. }) = request().write else {
+            unreachable!()
+        };
         let identifiers = [(1, IdType::IdNumber), (2, IdType::Phone)]
             .map(|(tag, it)| IdentifierTags::of_tag(SubjectTag([tag; 32]), Some(it)));
         (reports[0].borrower, reports[199].borrower) =
@@ -181,7 +213,16 @@ mod tests {
         });
         assert_ne!(first, second);
         let result = Err(ActionError::Incomplete);
-        let refusal = WriteResponse { result, effect: None, preview: None, unfinished: None };
-        assert!(parts.finish_part(refusal).is_some_and(|it| it.result.is_err()));
+        let refusal = WriteResponse {
+            result,
+            effect: None,
+            preview: None,
+            unfinished: None,
+        };
+        assert!(
+            parts
+                .finish_part(refusal)
+                .is_some_and(|it| it.result.is_err())
+        );
     }
 }

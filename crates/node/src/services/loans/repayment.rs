@@ -18,7 +18,11 @@ impl RawBorrower {
     pub(super) fn of_repayment(item: &v1::LoanReport) -> Option<Self> {
         use v1::LoanStatus::{Current, ReportedInError, Settled};
         let ends_flag = matches!(item.status(), Current | Settled | ReportedInError);
-        if ends_flag { item.borrower.clone().map(Self) } else { None }
+        if ends_flag {
+            item.borrower.clone().map(Self)
+        } else {
+            None
+        }
     }
 }
 
@@ -37,7 +41,9 @@ impl LoansService {
         borrower: Option<RawBorrower>,
         refusal: &Status,
     ) -> Result<Option<(LoanReport, Option<Gap>)>, Status> {
-        let Some(mut borrower) = borrower else { return Ok(None) };
+        let Some(mut borrower) = borrower else {
+            return Ok(None);
+        };
         let shares_running_loan = item.record_activity && item.status() == v1::LoanStatus::Current;
         let mut field = invalid_field(refusal);
         let (report, gap) = loop {
@@ -76,7 +82,9 @@ pub(super) fn add_warning(outcome: &mut v1::LoanOutcome, refusal: &Status) {
 
 /// The path of the first invalid field, such as `loans[0].granted_at`.
 fn invalid_field(refusal: &Status) -> String {
-    first_violation(refusal).and_then(|mut it| it.args.remove("field")).unwrap_or_default()
+    first_violation(refusal)
+        .and_then(|mut it| it.args.remove("field"))
+        .unwrap_or_default()
 }
 
 /// Returns `None` if the field is needed. A correction needs its documents and date, because omitting them retracts them.
@@ -91,9 +99,13 @@ fn remove_field(path: &str, item: &mut v1::LoanReport, borrower: &mut v1::Borrow
             item.record_activity = false;
         }
         field => {
-            let (index, _) = field.strip_prefix("borrower.identifiers[")?.split_once(']')?;
-            let index =
-                index.parse::<usize>().ok().filter(|it| *it < borrower.identifiers.len())?;
+            let (index, _) = field
+                .strip_prefix("borrower.identifiers[")?
+                .split_once(']')?;
+            let index = index
+                .parse::<usize>()
+                .ok()
+                .filter(|it| *it < borrower.identifiers.len())?;
             let removed = borrower.identifiers.remove(index);
             let is_optional = IdType::try_from(removed.id_type())
                 .is_ok_and(|it| !(item.correction && it.is_document()));

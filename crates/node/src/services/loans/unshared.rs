@@ -22,7 +22,9 @@ impl LoansService {
         for (outcome, (number, tags)) in outcomes.iter_mut().zip(loans) {
             if outcome.warnings.contains(&LoanCaveat::NotShared) {
                 let ids =
-                    counter.key.ids(self.me, ActivityKind::Granted, number, tags.iter().copied());
+                    counter
+                        .key
+                        .ids(self.me, ActivityKind::Granted, number, tags.iter().copied());
                 warned.push((outcome, ids));
             }
         }
@@ -31,9 +33,16 @@ impl LoansService {
         }
         let ids: Vec<_> = warned.iter().flat_map(|(_, ids)| ids).cloned().collect();
         // The reports are stored, so the call must succeed.
-        let copies = counter.held(&self.counter_context, &ids).await.unwrap_or_default();
-        let recorded: BTreeSet<_> =
-            copies.entries.iter().filter_map(EntryCopy::read).map(|it| it.id).collect();
+        let copies = counter
+            .held(&self.counter_context, &ids)
+            .await
+            .unwrap_or_default();
+        let recorded: BTreeSet<_> = copies
+            .entries
+            .iter()
+            .filter_map(EntryCopy::read)
+            .map(|it| it.id)
+            .collect();
         warned.retain(|(_, ids)| ids.iter().any(|id| recorded.contains(id)));
         let warning = EffectWarning::Loan(LoanCaveat::NotShared);
         for (outcome, _) in warned {

@@ -6,7 +6,12 @@ use interlock_record::{MemberId, Time};
 use interlock_wire::{timestamp, v1};
 
 pub(super) fn charter_rivals(charters: &Charters) -> Vec<Vec<u8>> {
-    charters.rivals().into_iter().flat_map(|it| &it.ids).map(|id| id.0.to_vec()).collect()
+    charters
+        .rivals()
+        .into_iter()
+        .flat_map(|it| &it.ids)
+        .map(|id| id.0.to_vec())
+        .collect()
 }
 
 pub(super) fn charter_status(
@@ -17,8 +22,17 @@ pub(super) fn charter_status(
 ) -> v1::CharterStatus {
     v1::CharterStatus {
         unresolved: charters.unresolved().into_iter().map(version).collect(),
-        pending: charters.pending(now).iter().map(AsRef::as_ref).map(version).collect(),
-        drafts: mailbox.open_drafts(me, charters, now).iter().map(summary).collect(),
+        pending: charters
+            .pending(now)
+            .iter()
+            .map(AsRef::as_ref)
+            .map(version)
+            .collect(),
+        drafts: mailbox
+            .open_drafts(me, charters, now)
+            .iter()
+            .map(summary)
+            .collect(),
         overtaken_drafts: mailbox
             .overtaken_drafts(charters, now)
             .into_iter()

@@ -40,7 +40,10 @@ async fn send_flags(
     issuers: Vec<v1::Issuer>,
     sender: &MessageSender<v1::ListFlagTimesResponse>,
 ) -> Result<(), Status> {
-    let first = v1::ListFlagTimesResponse { issuers, flags: Vec::new() };
+    let first = v1::ListFlagTimesResponse {
+        issuers,
+        flags: Vec::new(),
+    };
     if sender.send(Ok(first)).await.is_err() {
         return Ok(());
     }
@@ -50,7 +53,9 @@ async fn send_flags(
         let flags;
         (scan, flags) = read_for_stream(move || {
             let rows = scan.next()?;
-            let flags = rows.map(|rows| flags_on(&store, &charters, &rows)).transpose()?;
+            let flags = rows
+                .map(|rows| flags_on(&store, &charters, &rows))
+                .transpose()?;
             Ok((scan, flags))
         })
         .await?;
@@ -67,7 +72,10 @@ fn messages(mut flags: Vec<v1::FlagTime>) -> Vec<v1::ListFlagTimesResponse> {
     let mut messages = Vec::new();
     while !flags.is_empty() {
         let rest = flags.split_off(flags.len().min(MAX_FLAGS));
-        messages.push(v1::ListFlagTimesResponse { issuers: Vec::new(), flags });
+        messages.push(v1::ListFlagTimesResponse {
+            issuers: Vec::new(),
+            flags,
+        });
         flags = rest;
     }
     messages
@@ -80,7 +88,10 @@ fn flags_on(
     rows: &[Row],
 ) -> Result<Vec<v1::FlagTime>, LedgerError> {
     let mut flags = Vec::new();
-    for subject in rows.iter().filter_map(|(key, _)| SubjectTag::from_slice(key)) {
+    for subject in rows
+        .iter()
+        .filter_map(|(key, _)| SubjectTag::from_slice(key))
+    {
         for placed in subject_evidence(store, charters, subject)?.statements {
             if let Statement::Flag(flag) = placed.statement {
                 flags.push(v1::FlagTime {

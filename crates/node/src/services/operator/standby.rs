@@ -5,9 +5,10 @@ use interlock_wire::v1::CounterStatus;
 /// The leader sends the outbox, but each node checks applications over its own connection.
 pub(super) fn counter_status(leader: CounterStatus, own: Option<&CounterStatus>) -> CounterStatus {
     match own {
-        Some(own) if leader.problem.is_empty() => {
-            CounterStatus { problem: own.problem.clone(), ..leader }
-        }
+        Some(own) if leader.problem.is_empty() => CounterStatus {
+            problem: own.problem.clone(),
+            ..leader
+        },
         _ => leader,
     }
 }
@@ -23,9 +24,11 @@ mod tests {
             unsent,
             ..Default::default()
         };
-        for (leader, own, expected) in
-            [("", "", ""), ("", "refused", "refused"), ("timeout", "", "timeout")]
-        {
+        for (leader, own, expected) in [
+            ("", "", ""),
+            ("", "refused", "refused"),
+            ("timeout", "", "timeout"),
+        ] {
             assert_eq!(
                 counter_status(status(leader, 7), Some(&status(own, 0))),
                 status(expected, 7)

@@ -36,7 +36,11 @@ pub(super) async fn watch_journal(
         ("", Some(since)) => last_before(context, since).await?,
         (cursor, _) => Cursor::read(cursor, &context.store, end)?.number,
     };
-    let skipped = if request.latest == 0 { 0 } else { end.saturating_sub(request.latest.into()) };
+    let skipped = if request.latest == 0 {
+        0
+    } else {
+        end.saturating_sub(request.latest.into())
+    };
     let floor = floor(context).await?;
     if skipped < floor.through {
         match (request.cursor.as_str(), since) {
@@ -53,7 +57,11 @@ pub(super) async fn watch_journal(
     } else {
         EntryFilter::Changes
     };
-    let range = JournalRange { after, entries, through: request.until_now.then_some(end) };
+    let range = JournalRange {
+        after,
+        entries,
+        through: request.until_now.then_some(end),
+    };
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
         let messages = |page: Arc<JournalPage>| {
@@ -69,7 +77,11 @@ pub(super) async fn watch_journal(
             })
         };
         let verdict = context.readiness.verdict();
-        let heartbeat = Heartbeat { verdict, early_warnings: false, message: |_, _, _| None };
+        let heartbeat = Heartbeat {
+            verdict,
+            early_warnings: false,
+            message: |_, _, _| None,
+        };
         send_journal_pages(&context, range, &sender, messages, heartbeat).await
     }))
 }
@@ -98,11 +110,24 @@ fn message(
 
 fn detail(event: &JournalEvent) -> Value {
     match event {
-        JournalEvent::Statement { kind, id, subject, feed, sequence, .. } => json!({
+        JournalEvent::Statement {
+            kind,
+            id,
+            subject,
+            feed,
+            sequence,
+            ..
+        } => json!({
             "kind": kind, "statement": id, "subject": subject,
             "feed": feed.to_string(), "sequence": sequence,
         }),
-        JournalEvent::Inert { code, id, feed, sequence, .. } => json!({
+        JournalEvent::Inert {
+            code,
+            id,
+            feed,
+            sequence,
+            ..
+        } => json!({
             "code": code, "statement": id, "feed": feed.to_string(), "sequence": sequence,
         }),
         JournalEvent::Announced(decided) | JournalEvent::Effective(decided) => {
@@ -125,28 +150,50 @@ fn detail(event: &JournalEvent) -> Value {
             "statement": id, "feed": feed.to_string(), "sequence": sequence,
         }),
         JournalEvent::Local(local) => local_detail(local),
-        JournalEvent::SigningForced { reason, given_up: None }
+        JournalEvent::SigningForced {
+            reason,
+            given_up: None,
+        }
         | JournalEvent::LossAcknowledged { reason } => json!({ "reason": reason }),
-        JournalEvent::SigningForced { reason, given_up: Some(given_up) } => json!({
+        JournalEvent::SigningForced {
+            reason,
+            given_up: Some(given_up),
+        } => json!({
             "reason": reason,
             "given_up": {
                 "first": given_up.ledger_ends + 1, "last": given_up.head.sequence,
                 "record": given_up.head.id, "shown_by": given_up.shown_by,
             },
         }),
-        JournalEvent::CommitsLost { entries, records, committed_at } => {
+        JournalEvent::CommitsLost {
+            entries,
+            records,
+            committed_at,
+        } => {
             json!({ "entries": entries, "records": records, "committed_at": committed_at })
         }
         JournalEvent::BackupMade { backup, records } => {
             json!({ "backup": backup, "records": records })
         }
-        JournalEvent::Restored { backup, made_at, erased } => {
+        JournalEvent::Restored {
+            backup,
+            made_at,
+            erased,
+        } => {
             json!({ "backup": backup, "made_at": made_at, "erased": erased })
         }
-        JournalEvent::Late { feed, sequence, time } => {
+        JournalEvent::Late {
+            feed,
+            sequence,
+            time,
+        } => {
             json!({ "feed": feed.to_string(), "sequence": sequence, "time": time })
         }
-        JournalEvent::LateBurst { feed, sequence, flags } => {
+        JournalEvent::LateBurst {
+            feed,
+            sequence,
+            flags,
+        } => {
             json!({ "feed": feed.to_string(), "sequence": sequence, "flags": flags })
         }
     }
@@ -162,39 +209,95 @@ fn decided_json(decided: &DecidedMeasure, corrects: u64) -> Value {
 
 fn local_detail(event: &LocalEvent) -> Value {
     match event {
-        LocalEvent::Applied { subject, from, to, at, because } => json!({
+        LocalEvent::Applied {
+            subject,
+            from,
+            to,
+            at,
+            because,
+        } => json!({
             "subject": subject, "from": from, "to": to, "at": at, "because": because.name(),
         }),
-        LocalEvent::Simulated { subject, from, to, at } => json!({
+        LocalEvent::Simulated {
+            subject,
+            from,
+            to,
+            at,
+        } => json!({
             "subject": subject, "from": from, "to": to, "at": at,
         }),
-        LocalEvent::Acted { subject, measure, until, audit, .. } => json!({
+        LocalEvent::Acted {
+            subject,
+            measure,
+            until,
+            audit,
+            ..
+        } => json!({
             "subject": subject, "measure": measure, "until": until, "audit": audit,
         }),
-        LocalEvent::Expired { kind, subject, measure, at } => json!({
+        LocalEvent::Expired {
+            kind,
+            subject,
+            measure,
+            at,
+        } => json!({
             "kind": kind.name(), "subject": subject, "measure": measure, "at": at,
         }),
-        LocalEvent::Proposed { subject, measure, at } => json!({
+        LocalEvent::Proposed {
+            subject,
+            measure,
+            at,
+        } => json!({
             "subject": subject, "measure": measure, "since": at,
         }),
-        LocalEvent::DisputeOpened { subject, issuer, reason, flag, at, deadline } => json!({
+        LocalEvent::DisputeOpened {
+            subject,
+            issuer,
+            reason,
+            flag,
+            at,
+            deadline,
+        } => json!({
             "subject": subject, "issuer": issuer, "reason": reason, "since": at,
             "deadline": deadline, "flag": flag,
         }),
-        LocalEvent::DisputeClosed { subject, issuer, reason, flag, at, end } => json!({
+        LocalEvent::DisputeClosed {
+            subject,
+            issuer,
+            reason,
+            flag,
+            at,
+            end,
+        } => json!({
             "subject": subject, "issuer": issuer, "reason": reason, "at": at, "end": end.name(),
             "flag": flag,
         }),
         LocalEvent::SimulatedFlag { id, subject } => json!({
             "statement": id, "subject": subject,
         }),
-        LocalEvent::Customer { subject, reference, measure, at, .. } => json!({
+        LocalEvent::Customer {
+            subject,
+            reference,
+            measure,
+            at,
+            ..
+        } => json!({
             "subject": subject, "customer": reference, "measure": measure, "at": at,
         }),
-        LocalEvent::CustomerApplied { subject, reference, from, to, at } => json!({
+        LocalEvent::CustomerApplied {
+            subject,
+            reference,
+            from,
+            to,
+            at,
+        } => json!({
             "subject": subject, "customer": reference, "from": from, "to": to, "at": at,
         }),
-        LocalEvent::Braked { subject, measure, at } => json!({
+        LocalEvent::Braked {
+            subject,
+            measure,
+            at,
+        } => json!({
             "subject": subject, "measure": measure, "at": at,
         }),
     }

@@ -40,17 +40,28 @@ impl ReadContext {
         for (tag, known) in person.tags.iter().zip(&known) {
             reports.add(tag.rows.identifier, &known.evidence, tag.applied());
         }
-        let mut disputes =
-            flag_disputes(self, &reports, &known, &self.dispute_roles(all, Some(at))?, at)?;
+        let mut disputes = flag_disputes(
+            self,
+            &reports,
+            &known,
+            &self.dispute_roles(all, Some(at))?,
+            at,
+        )?;
         disputes.extend(activity_disputes(&setting, &reports, at));
         disputes.sort_by_key(|it| it.closed_at.map(|at| Reverse((at.seconds, at.nanos))));
         disputes.truncate(MAX_DISPUTES);
         let disputable_flags = reports.tags.iter().zip(&known).flat_map(|(tag, known)| {
-            let flags = tag.counting().filter(|(_, flag, _)| reports.is_disputable(tag, flag));
+            let flags = tag
+                .counting()
+                .filter(|(_, flag, _)| reports.is_disputable(tag, flag));
             flags.map(|(index, ..)| known.ids.flags[index].0.to_vec())
         });
-        let activities = known.iter().flat_map(|known| self.disputable_activities(known, at));
-        let activities: Vec<_> = activities.filter(|(_, it)| it.position.time <= at).collect();
+        let activities = known
+            .iter()
+            .flat_map(|known| self.disputable_activities(known, at));
+        let activities: Vec<_> = activities
+            .filter(|(_, it)| it.position.time <= at)
+            .collect();
         let kinds: BTreeSet<_> = activities.iter().map(|(_, it)| it.kind).collect();
         let v1::Reporter { name, contact } = self.reporter(self.me);
         let days = view.policies.at(at).dispute_deadline.micros() / MICROS_PER_DAY;
@@ -59,10 +70,14 @@ impl ReadContext {
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
         let own = reports.own_measure(person.has_document());
-        let reported = own.max(own_receipt(person, &reports)).filter(|it| it.0 > reports.applied());
+        let reported = own
+            .max(own_receipt(person, &reports))
+            .filter(|it| it.0 > reports.applied());
         let own = own.map(|(measure, _)| measure);
         let mut part = v1::BorrowerPart {
-            own_measure: own.filter(|it| *it > Measure::Observe).map(responses::measure_number),
+            own_measure: own
+                .filter(|it| *it > Measure::Observe)
+                .map(responses::measure_number),
             reported_measure: reported.map(|(measure, at)| v1::ReportedMeasure {
                 measure: responses::measure_number(measure),
                 reported_at: Some(timestamp(at)),
@@ -84,23 +99,29 @@ impl ReadContext {
             contact,
             because: decision.applied_because,
             answer_days: u32::try_from(days).unwrap_or(u32::MAX),
-            lasting_change: decision.apply_until.and(person.lasting_change()).map(|(at, next)| {
-                v1::PlannedMeasure {
+            lasting_change: decision
+                .apply_until
+                .and(person.lasting_change())
+                .map(|(at, next)| v1::PlannedMeasure {
                     at: Some(timestamp(at)),
                     measure: responses::measure_number(next),
-                }
-            }),
+                }),
             activities: met_rules(&reports),
             repayment_helps: !is_overridden && reports.repayment_helps(),
             disputes,
             disputable_flags: disputable_flags.take(MAX_DISPUTABLE_FLAGS).collect(),
             disputable_activities: u32::try_from(activities.len()).unwrap_or(u32::MAX),
             disputable_kinds: kinds.iter().map(|kind| kind.number().into()).collect(),
-            protection: reports.protection().map(|(until, issuers, id_type)| v1::Protection {
-                shared_id_type: shared(id_type),
-                until: Some(timestamp(until)),
-                reporters: issuers.iter().map(|issuer| self.reporter(*issuer)).collect(),
-            }),
+            protection: reports
+                .protection()
+                .map(|(until, issuers, id_type)| v1::Protection {
+                    shared_id_type: shared(id_type),
+                    until: Some(timestamp(until)),
+                    reporters: issuers
+                        .iter()
+                        .map(|issuer| self.reporter(*issuer))
+                        .collect(),
+                }),
             ..Default::default()
         };
         apply_dispute_limit(self, &mut part, at)?;
@@ -131,13 +152,23 @@ pub(super) fn last_ending(
     let Some(row) = row else { return Ok(None) };
     let scope = row.own.as_ref().or(row.consortium.as_ref());
     let steps = scope.map_or(&[][..], |scope| &scope.transitions[..]);
-    let last = steps.iter().rev().find(|step| step.at <= at.micros() && step.to < step.from);
+    let last = steps
+        .iter()
+        .rev()
+        .find(|step| step.at <= at.micros() && step.to < step.from);
     let Some(last) = last.filter(|last| i64::from(applied) < i64::from(last.from)) else {
         return Ok(None);
     };
-    let Some(then) = Time::from_micros(last.at) else { return Ok(None) };
+    let Some(then) = Time::from_micros(last.at) else {
+        return Ok(None);
+    };
     let from = measure(last.from);
-    let ended = ending(&context.store, &context.charters.now(), (subject, row), (from, then))?;
+    let ended = ending(
+        &context.store,
+        &context.charters.now(),
+        (subject, row),
+        (from, then),
+    )?;
     // What never came into force need not be told.
     let ended = ended.filter(|ended| ended.since.is_some());
     Ok(ended.map(|ended| v1::Ending {
@@ -156,15 +187,37 @@ fn scored_history(
     let charters = context.charters.now();
     let setting = context.evidence_reader(&charters).setting();
     let tags: Vec<_> = known.iter().map(|it| &it.evidence).collect();
-    let arrears: Vec<_> = tags.iter().flat_map(|it| scored_arrears(&setting, it, at)).collect();
+    let arrears: Vec<_> = tags
+        .iter()
+        .flat_map(|it| scored_arrears(&setting, it, at))
+        .collect();
     let issuers: BTreeSet<_> = arrears.iter().map(|flag| flag.position.member).collect();
     // Coverage only marks windows as partial.
-    let scored = attributes(&setting, &tags, Coverage { flags: at, activities: at }, at);
+    let scored = attributes(
+        &setting,
+        &tags,
+        Coverage {
+            flags: at,
+            activities: at,
+        },
+        at,
+    );
     let has_activity = scored.running_loans > 0
-        || scored.applied.iter().chain(&scored.granted).any(|window| window.lenders > 0);
+        || scored
+            .applied
+            .iter()
+            .chain(&scored.granted)
+            .any(|window| window.lenders > 0);
     (has_activity || !arrears.is_empty()).then(|| v1::ScoredHistory {
-        last_overdue: arrears.iter().map(|flag| flag.observed_at).max().map(timestamp),
-        reporters: issuers.into_iter().map(|issuer| context.reporter(issuer)).collect(),
+        last_overdue: arrears
+            .iter()
+            .map(|flag| flag.observed_at)
+            .max()
+            .map(timestamp),
+        reporters: issuers
+            .into_iter()
+            .map(|issuer| context.reporter(issuer))
+            .collect(),
         has_activity,
     })
 }
@@ -183,7 +236,9 @@ fn apply_dispute_limit(
         part.disputable_flags.clear();
         part.disputable_kinds.clear();
         part.disputable_activities = 0;
-        part.reasons.iter_mut().for_each(|reason| reason.disputable = false);
+        part.reasons
+            .iter_mut()
+            .for_each(|reason| reason.disputable = false);
     }
     Ok(())
 }
@@ -195,7 +250,11 @@ fn principal_reason(context: &ReadContext, reason: &PrincipalReason) -> v1::Prin
         since: Some(timestamp(reason.since)),
         earlier_arrears: reason.earlier_arrears.map(timestamp),
         last_reported: Some(timestamp(reason.last_reported)),
-        reporters: reason.issuers.iter().map(|issuer| context.reporter(*issuer)).collect(),
+        reporters: reason
+            .issuers
+            .iter()
+            .map(|issuer| context.reporter(*issuer))
+            .collect(),
         disputable: reason.disputable,
         shared_id_types: reason
             .shared_id_types
@@ -216,13 +275,21 @@ fn flag_disputes(
     for (tag, known) in reports.tags.iter().zip(known) {
         for dispute in tag.disputes.all().filter(|dispute| dispute.since() <= at) {
             let closed = (!dispute.is_open(at)).then(|| (dispute.closes_at(), dispute.outcome()));
-            let rests_until = dispute.rests_until.filter(|until| closed.is_some() && at < *until);
-            let role = roles.get(&dispute.opened_by.position).copied().unwrap_or_default();
+            let rests_until = dispute
+                .rests_until
+                .filter(|until| closed.is_some() && at < *until);
+            let role = roles
+                .get(&dispute.opened_by.position)
+                .copied()
+                .unwrap_or_default();
             let is_old = rests_until.is_none() && dispute.closes_at().plus(RESULT_SHOWN_FOR) <= at;
             if is_old || role.is_copy {
                 continue;
             }
-            let flags = [dispute.opened_by.flag, dispute.latest_flag(tag.evidence, at)];
+            let flags = [
+                dispute.opened_by.flag,
+                dispute.latest_flag(tag.evidence, at),
+            ];
             let ends = flags.map(|index| tag.evidence.flags[index].retracted_at);
             let state = v1::BorrowerDispute {
                 retracted: ends.iter().all(|end| end.is_some_and(|end| end <= at)),
@@ -231,7 +298,12 @@ fn flag_disputes(
                 ground: ground_number(dispute.statements().find_map(|it| it.ground)),
                 ..progress(dispute.since(), dispute.deadline, closed)
             };
-            shown.push(with_disputed_flag(context, state, known, dispute.opened_by.flag)?);
+            shown.push(with_disputed_flag(
+                context,
+                state,
+                known,
+                dispute.opened_by.flag,
+            )?);
         }
     }
     Ok(shown)
@@ -263,13 +335,20 @@ fn own_receipt(person: &PersonDecision<'_>, reports: &Reports<'_>) -> Option<(Me
 
 /// The API's number of a type of identifier that several people can use; otherwise 0.
 fn shared(id_type: IdType) -> i32 {
-    if id_type.is_document() { 0 } else { v1::IdType::from(id_type).into() }
+    if id_type.is_document() {
+        0
+    } else {
+        v1::IdType::from(id_type).into()
+    }
 }
 
 /// Whether the borrower's measure changed on account of this ending. One that was capped, exempted or
 /// overridden did not, and neither does an ending explain a later change.
 pub(super) fn explains_start(ending: &v1::Ending, since: Option<&Timestamp>) -> bool {
-    let seconds = ending.at.zip(since).map(|(ended, since)| since.seconds - ended.seconds);
+    let seconds = ending
+        .at
+        .zip(since)
+        .map(|(ended, since)| since.seconds - ended.seconds);
     // The statement that ended the measure may have arrived late.
     seconds.is_some_and(|it| (0..MICROS_PER_DAY / 1_000_000).contains(&it))
 }
@@ -283,17 +362,29 @@ pub(super) fn ends_protection(row: &DecisionRow, ending: &v1::Ending) -> bool {
 
 /// Removes the names that only a notice gives.
 pub(in crate::services) fn remove_reporters(part: &mut v1::BorrowerPart) {
-    part.reasons.iter_mut().for_each(|reason| reason.reporters.clear());
-    part.disputes.iter_mut().for_each(|dispute| dispute.reporter = None);
-    part.protection.iter_mut().for_each(|protection| protection.reporters.clear());
-    part.scored_history.iter_mut().for_each(|history| history.reporters.clear());
+    part.reasons
+        .iter_mut()
+        .for_each(|reason| reason.reporters.clear());
+    part.disputes
+        .iter_mut()
+        .for_each(|dispute| dispute.reporter = None);
+    part.protection
+        .iter_mut()
+        .for_each(|protection| protection.reporters.clear());
+    part.scored_history
+        .iter_mut()
+        .for_each(|history| history.reporters.clear());
 }
 
 /// The activity rules that trigger the applied measure, each under the tag where it lasts longest.
 fn met_rules(reports: &Reports<'_>) -> Vec<v1::ActivityAccount> {
     let applied = reports.applied();
     let mut met: BTreeMap<usize, &ActivityAccount> = BTreeMap::new();
-    for tag in reports.tags.iter().filter(|tag| tag.applied == applied && applied > Measure::None) {
+    for tag in reports
+        .tags
+        .iter()
+        .filter(|tag| tag.applied == applied && applied > Measure::None)
+    {
         for (rule, account) in tag.explanation.activities.iter().enumerate() {
             if account.rule.measure >= applied
                 && account.until > met.get(&rule).and_then(|it| it.until)
@@ -315,25 +406,32 @@ fn activity_disputes(
     let activities = reports.tags.iter().flat_map(|tag| &tag.evidence.activities);
     let mut groups = BTreeMap::new();
     for activity in activities {
-        let Some(dispute) = dispute_of(setting.policies, activity) else { continue };
+        let Some(dispute) = dispute_of(setting.policies, activity) else {
+            continue;
+        };
         // A withdrawal leaves the issuer nothing to answer.
         let withdrawn = activity.withdrawn_at.filter(|end| *end < dispute.deadline);
-        let answer = dispute.answer.or(withdrawn.map(|end| (end, Outcome::Corrected)));
+        let answer = dispute
+            .answer
+            .or(withdrawn.map(|end| (end, Outcome::Corrected)));
         let end = answer.map_or(dispute.deadline, |(end, _)| end);
         if dispute.since <= at && at < end.plus(RESULT_SHOWN_FOR) {
             let result = (end <= at).then_some(answer.map(|(_, outcome)| outcome));
-            let (count, last) =
-                groups.entry((dispute.since, dispute.deadline, result)).or_insert((0, end));
+            let (count, last) = groups
+                .entry((dispute.since, dispute.deadline, result))
+                .or_insert((0, end));
             *count += 1;
             *last = end.max(*last);
         }
     }
-    let entries = groups.into_iter().map(|((since, deadline, result), (activities, end))| {
-        v1::BorrowerDispute {
-            activities,
-            ..progress(since, deadline, result.map(|outcome| (end, outcome)))
-        }
-    });
+    let entries = groups
+        .into_iter()
+        .map(
+            |((since, deadline, result), (activities, end))| v1::BorrowerDispute {
+                activities,
+                ..progress(since, deadline, result.map(|outcome| (end, outcome)))
+            },
+        );
     entries.collect()
 }
 
@@ -346,7 +444,9 @@ fn progress(
         since: Some(timestamp(since)),
         deadline: Some(timestamp(deadline)),
         closed_at: closed.map(|(at, _)| timestamp(at)),
-        outcome: closed.and_then(|(_, outcome)| outcome).map_or(0, |it| it.number().into()),
+        outcome: closed
+            .and_then(|(_, outcome)| outcome)
+            .map_or(0, |it| it.number().into()),
         ..Default::default()
     }
 }

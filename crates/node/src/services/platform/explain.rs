@@ -39,20 +39,31 @@ impl ReadContext {
             .zip(borrower.ended.as_ref())
             .is_some_and(|(row, it)| ends_protection(row, it));
         let transitions = row.iter().filter_map(|row| row.consortium.as_ref());
-        let split_evidence = all.iter().filter(|(tag, _)| **tag != subject).any(|(_, other)| {
-            let Explanation { flags, activities, .. } = self.flag_accounts(other, at).1;
-            flags.iter().any(|flag| flag.points > 0)
-                || activities.iter().any(|rule| rule.lenders > 0)
-        });
+        let split_evidence = all
+            .iter()
+            .filter(|(tag, _)| **tag != subject)
+            .any(|(_, other)| {
+                let Explanation {
+                    flags, activities, ..
+                } = self.flag_accounts(other, at).1;
+                flags.iter().any(|flag| flag.points > 0)
+                    || activities.iter().any(|rule| rule.lenders > 0)
+            });
         let counter = self.uses_counter().then(v1::CounterPart::default);
-        let rules =
-            explanation.activities.iter().filter(|it| counter.is_none() || it.until.is_some());
+        let rules = explanation
+            .activities
+            .iter()
+            .filter(|it| counter.is_none() || it.until.is_some());
         let counts = || self.activity_counts(&all, &profile, asked.preferred().current, at);
         Ok(v1::ExplainResponse {
             split_evidence,
             decision: Some(decision),
             flags,
-            measures: explanation.measures.iter().map(responses::measure_account).collect(),
+            measures: explanation
+                .measures
+                .iter()
+                .map(responses::measure_account)
+                .collect(),
             activities: rules.map(Into::into).collect(),
             counts: counter.is_none().then(counts),
             counts_partial: counter.is_none() && self.counter_context.counts_are_partial(),
@@ -98,8 +109,14 @@ impl ReadContext {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
         let mut known = BTreeMap::new();
         // Opening a number reads a whole record, and the case's latest flag is the likeliest to have it.
-        for flag in flags.iter_mut().rev().filter(|flag| flag.issuer == self.me.as_str()) {
-            let Some(id) = StatementId::from_slice(&flag.statement) else { continue };
+        for flag in flags
+            .iter_mut()
+            .rev()
+            .filter(|flag| flag.issuer == self.me.as_str())
+        {
+            let Some(id) = StatementId::from_slice(&flag.statement) else {
+                continue;
+            };
             flag.notice_ref = notice_ref(&self.store, &local, id)?.unwrap_or_default();
             if !known.contains_key(&flag.case_ref)
                 && may_have_number(&self.store, &local, &flag.case_ref)?

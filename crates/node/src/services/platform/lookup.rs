@@ -58,7 +58,10 @@ impl ReadPoint {
         let template = self.templates[detail as usize]
             .get_or_init(|| responses::nobody(&context.own_view(), None, None, detail, self.at));
         let tags = person.entries.iter().filter_map(|entry| entry.tag);
-        tags.map(|tag| v1::SubjectDecision { subject: tag.0.to_vec(), ..template.clone() })
+        tags.map(|tag| v1::SubjectDecision {
+            subject: tag.0.to_vec(),
+            ..template.clone()
+        })
     }
 
     /// The freshness and the cursor of an answer.
@@ -67,7 +70,9 @@ impl ReadPoint {
             Detail::Brief => (self.brief.clone(), String::new()),
             Detail::Full => (
                 responses::full_freshness(self.brief.clone(), &self.fresh, self.at),
-                self.cursor_text.get_or_init(|| self.cursor.to_string()).clone(),
+                self.cursor_text
+                    .get_or_init(|| self.cursor.to_string())
+                    .clone(),
             ),
         }
     }
@@ -76,12 +81,23 @@ impl ReadPoint {
 /// The people of a request: one for each subject, then the applicants.
 fn read_people(resolver: &Resolver, request: &mut v1::LookupRequest) -> Validated<Vec<Applicant>> {
     let mut violations = Violations::default();
-    let of_applicants = request.applicants.iter().map(|it| it.identifiers.len().max(1));
+    let of_applicants = request
+        .applicants
+        .iter()
+        .map(|it| it.identifiers.len().max(1));
     let count = request.subjects.len() + of_applicants.sum::<usize>();
     if count == 0 || count > MAX_SUBJECTS {
-        violations.add("subjects", format!("expected 1 to {MAX_SUBJECTS} subjects, got {count}"));
+        violations.add(
+            "subjects",
+            format!("expected 1 to {MAX_SUBJECTS} subjects, got {count}"),
+        );
         wipe_identifiers(&mut request.subjects);
-        wipe_identifiers(request.applicants.iter_mut().flat_map(|it| &mut it.identifiers));
+        wipe_identifiers(
+            request
+                .applicants
+                .iter_mut()
+                .flat_map(|it| &mut it.identifiers),
+        );
         return violations.finish(None);
     }
     let mut people = Vec::with_capacity(count);
@@ -150,7 +166,9 @@ pub(super) async fn answer_lookup(
     mut request: v1::LookupRequest,
     point: &OnceLock<ReadPoint>,
 ) -> Result<v1::LookupResponse, Status> {
-    let names = Names::default().subjects(&request.subjects).applicants(&request.applicants);
+    let names = Names::default()
+        .subjects(&request.subjects)
+        .applicants(&request.applicants);
     let resolver = context.resolver(names).await?;
     let mut people = read_people(&resolver, &mut request)?;
     let point = point.get_or_init(|| ReadPoint::now(context));
@@ -163,7 +181,11 @@ pub(super) async fn answer_lookup(
     let attributes =
         request.attributes && (request.allow_unknown_activity || !context.uses_counter());
     let (epoch, at) = (resolver.epoch, point.at);
-    let detail = if request.brief { Detail::Brief } else { Detail::Full };
+    let detail = if request.brief {
+        Detail::Brief
+    } else {
+        Detail::Full
+    };
     // Attributes come from evidence, which the filter does not cover.
     let (mut indexes, mut others) = (Vec::new(), Vec::new());
     for (index, person) in people.iter_mut().enumerate() {
@@ -182,7 +204,10 @@ pub(super) async fn answer_lookup(
     let mut applicants = Vec::with_capacity(request.applicants.len());
     for (index, person) in people.iter().enumerate() {
         let nothing_found = || point.nothing_found(context, person, detail);
-        match (answers.next_if(|(at, _)| *at == index), index < request.subjects.len()) {
+        match (
+            answers.next_if(|(at, _)| *at == index),
+            index < request.subjects.len(),
+        ) {
             (Some((_, answer)), true) => decisions.extend(subject_decision(answer)),
             (Some((_, answer)), false) => applicants.push(answer),
             (None, true) => decisions.extend(nothing_found()),
@@ -191,14 +216,26 @@ pub(super) async fn answer_lookup(
             }
         }
     }
-    let all = decisions.iter().chain(applicants.iter().flat_map(|it| &it.identifiers));
+    let all = decisions
+        .iter()
+        .chain(applicants.iter().flat_map(|it| &it.identifiers));
     logged.answered(at, all.map(|it| it.apply));
     let (freshness, cursor) = point.describe(detail);
-    Ok(v1::LookupResponse { decisions, applicants, freshness: Some(freshness), cursor })
+    Ok(v1::LookupResponse {
+        decisions,
+        applicants,
+        freshness: Some(freshness),
+        cursor,
+    })
 }
 
 /// Whether nothing is stored under a person's tags, and the answer needs no warning either.
-fn has_no_rows(store: &Store, Applicant { borrower, entries, .. }: &Applicant) -> bool {
+fn has_no_rows(
+    store: &Store,
+    Applicant {
+        borrower, entries, ..
+    }: &Applicant,
+) -> bool {
     // Malformed identifiers, placeholders and duplicates have only an entry.
     entries.len() == borrower.identifiers.len()
         && borrower.customer.is_none()
@@ -242,8 +279,12 @@ fn look_up(
 ) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
     let answers = people.iter().map(|person| {
         let borrower = &person.borrower;
-        let mut profile =
-            Profile::read_with(get, &borrower.identifiers, borrower.customer.as_deref(), epoch)?;
+        let mut profile = Profile::read_with(
+            get,
+            &borrower.identifiers,
+            borrower.customer.as_deref(),
+            epoch,
+        )?;
         let mut answer =
             context.answer_applicant(person, &mut profile, (Timing::InForce, detail), at);
         if let Some(ledger) = evidence {

@@ -50,10 +50,15 @@ impl PlatformService {
     /// Flags of this node's member, the latest first.
     pub(super) fn own_flags(&self, asked: &OwnFlags) -> Result<v1::ListFlagsResponse, LedgerError> {
         let charters = self.charters.now();
-        let feed_ended = charters.feed(self.feed).is_some_and(|feed| feed.last.is_some());
+        let feed_ended = charters
+            .feed(self.feed)
+            .is_some_and(|feed| feed.last.is_some());
         let is_trustee = charters.is_trustee_feed(self.feed);
-        let mut listed =
-            v1::ListFlagsResponse { feed_ended, is_trustee, ..v1::ListFlagsResponse::default() };
+        let mut listed = v1::ListFlagsResponse {
+            feed_ended,
+            is_trustee,
+            ..v1::ListFlagsResponse::default()
+        };
         let feeds = self.listed_feeds(&charters, asked.all_feeds);
         listed.feeds_omitted = feeds.len() < self.listed_feeds(&charters, true).len();
         match &asked.borrower {
@@ -76,15 +81,23 @@ impl PlatformService {
         let mut merged = BTreeMap::new();
         for (subject, known) in self.evidence(&self.profile(borrower)?)? {
             let flags = known.statements.iter().filter(|placed| {
-                let Position { member, feed: number, .. } = placed.position;
+                let Position {
+                    member,
+                    feed: number,
+                    ..
+                } = placed.position;
                 matches!(&placed.statement, Statement::Flag(flag) if self.is_wanted(asked, flag))
                     && feeds.contains(&FeedId { member, number })
             });
-            let places: BTreeMap<&[u8], Position> =
-                flags.map(|placed| (placed.id.0.as_slice(), placed.position)).collect();
+            let places: BTreeMap<&[u8], Position> = flags
+                .map(|placed| (placed.id.0.as_slice(), placed.position))
+                .collect();
             for account in self.accounts(subject, &known)? {
                 merged.extend(
-                    places.get(&account.statement[..]).copied().map(|place| (place, account)),
+                    places
+                        .get(&account.statement[..])
+                        .copied()
+                        .map(|place| (place, account)),
                 );
             }
         }
@@ -154,13 +167,20 @@ impl PlatformService {
     /// The feeds whose flags are listed: this node's own, unless it has ended. A trustee has no flags
     /// of its own, and takes back those of the member for which it signs.
     fn listed_feeds(&self, charters: &Charters, all: bool) -> Vec<FeedId> {
-        let Some(member) = charters.newest().members.get(&self.me) else { return Vec::new() };
+        let Some(member) = charters.newest().members.get(&self.me) else {
+            return Vec::new();
+        };
         let all = all || charters.is_trustee_feed(self.feed);
         let listed = member
             .feeds
             .iter()
             .filter(|(number, feed)| all || (**number == self.feed.number && feed.last.is_none()));
-        listed.map(|(number, _)| FeedId { member: self.me, number: *number }).collect()
+        listed
+            .map(|(number, _)| FeedId {
+                member: self.me,
+                number: *number,
+            })
+            .collect()
     }
 }
 
@@ -173,9 +193,15 @@ impl ReadContext {
         let mut accounts = AccountsBySubject::new();
         let mut found = Vec::new();
         for id in ids {
-            let Some(subject) = subject_of(&self.store, *id)? else { continue };
+            let Some(subject) = subject_of(&self.store, *id)? else {
+                continue;
+            };
             let account = self.account(*id, subject, |_| true, &mut accounts)?;
-            found.extend(account.filter(|flag| flag.issuer == self.me.as_str()).cloned());
+            found.extend(
+                account
+                    .filter(|flag| flag.issuer == self.me.as_str())
+                    .cloned(),
+            );
         }
         Ok(found)
     }
@@ -193,10 +219,16 @@ impl ReadContext {
             btree_map::Entry::Vacant(entry) => {
                 let evidence = subject_evidence(&self.store, &self.charters.now(), subject)?;
                 let (flags, _) = self.flag_accounts(&evidence, self.now());
-                entry.insert(Accounts { flags, has_cases: false })
+                entry.insert(Accounts {
+                    flags,
+                    has_cases: false,
+                })
             }
         };
-        let found = accounts.flags.iter().position(|it| it.statement == id.0 && filter(it));
+        let found = accounts
+            .flags
+            .iter()
+            .position(|it| it.statement == id.0 && filter(it));
         if found.is_some() && !accounts.has_cases {
             self.show_cases(subject, &mut accounts.flags)?;
             accounts.has_cases = true;
@@ -245,7 +277,10 @@ impl<'a> LatestRecords<'a> {
             last.map_or(Ok(head), |last| last_until(store, feed, head, last.time))
         };
         let begun = feeds.into_iter().map(|feed| Ok((feed, first(feed)?, None)));
-        Ok(Self { store, feeds: begun.collect::<Result<_, LedgerError>>()? })
+        Ok(Self {
+            store,
+            feeds: begun.collect::<Result<_, LedgerError>>()?,
+        })
     }
 
     fn next(&mut self) -> Result<Option<VerifiedRecord>, LedgerError> {
@@ -280,7 +315,9 @@ fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64,
 
 /// The number of a feed's last record; 0: it has none.
 fn head(store: &Store, feed: FeedId) -> Result<u64, LedgerError> {
-    let Some(row) = store.get(Column::Heads, &feed_key(feed))? else { return Ok(0) };
+    let Some(row) = store.get(Column::Heads, &feed_key(feed))? else {
+        return Ok(0);
+    };
     let head = decode_row::<HeadRow>(&row)?.head;
     Ok(FeedHead::from_bytes(&head).map_or(0, |head| head.sequence))
 }

@@ -36,11 +36,17 @@ pub(in crate::services) async fn drafts(
 ) -> Result<Vec<Draft>, Status> {
     let (this, asked) = (context.clone(), recall.clone());
     let statements = read_store(move || {
-        recall_statements(&this.store, &this.charters.now(), (this.me, &asked), this.now())
+        recall_statements(
+            &this.store,
+            &this.charters.now(),
+            (this.me, &asked),
+            this.now(),
+        )
     });
     let statements = statements.await?.into_iter().enumerate();
-    let mut drafts: Vec<_> =
-        statements.map(|(index, it)| Draft::new(index, it, Vec::new())).collect();
+    let mut drafts: Vec<_> = statements
+        .map(|(index, it)| Draft::new(index, it, Vec::new()))
+        .collect();
     if restores {
         let flags = first_replaced(context, recall, MAX_RESTORED + 1).await?;
         if flags.len() > MAX_RESTORED {
@@ -52,7 +58,10 @@ pub(in crate::services) async fn drafts(
             return violations.finish(None);
         }
         for flag in restored(context, flags).await? {
-            drafts.push(Draft { index: drafts.len(), ..flag });
+            drafts.push(Draft {
+                index: drafts.len(),
+                ..flag
+            });
         }
     }
     Ok(drafts)
@@ -74,11 +83,17 @@ pub(super) async fn first_attempt(
                 break;
             }
             let flag = statement.filter(|it| matches!(it, Statement::Flag(_)));
-            let is_skipped =
-                matches!(first.outcomes.get(index), Some(NoEffect { .. } | OverQuota { .. }));
+            let is_skipped = matches!(
+                first.outcomes.get(index),
+                Some(NoEffect { .. } | OverQuota { .. })
+            );
             restored.extend((flag.is_some() || is_skipped).then_some(index));
             // The recall also stands in for a flag that was not written, because it names nobody.
-            drafts.push(Draft::new(index, flag.unwrap_or_else(|| recall.clone()), Vec::new()));
+            drafts.push(Draft::new(
+                index,
+                flag.unwrap_or_else(|| recall.clone()),
+                Vec::new(),
+            ));
         }
         // The statements that the engine has added come last.
         drafts.truncate(restored.last().map_or(usize::MAX, |last| last + 1));
@@ -108,8 +123,10 @@ impl PlatformService {
                 summary.needs_approval = needs_approval;
                 summary.restore_needs_approval = restore_needs_approval;
             }
-            for flag in
-                part.replaced.iter_mut().filter(|it| needs_notice && it.notice_ref.is_empty())
+            for flag in part
+                .replaced
+                .iter_mut()
+                .filter(|it| needs_notice && it.notice_ref.is_empty())
             {
                 flag.notice_ref.push_str(NO_NOTICE);
             }
@@ -119,7 +136,10 @@ impl PlatformService {
 
     async fn would_wait(&self, drafts: &[Draft]) -> Result<bool, Status> {
         Ok(!drafts.is_empty()
-            && self.write.needs_approval(self.write.statements(None, drafts)?).await?)
+            && self
+                .write
+                .needs_approval(self.write.statements(None, drafts)?)
+                .await?)
     }
 }
 
@@ -128,7 +148,10 @@ async fn first_replaced(
     recall: Recall,
     limit: usize,
 ) -> Result<Vec<v1::FlagDraft>, Status> {
-    let (mut parts, mut flags) = (pin!(preview(context, &Caller::require()?, recall)), Vec::new());
+    let (mut parts, mut flags) = (
+        pin!(preview(context, &Caller::require()?, recall)),
+        Vec::new(),
+    );
     while flags.len() < limit
         && let Some(part) = parts.next().await
     {
@@ -152,7 +175,10 @@ async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Ve
         over_quota: v1::OverQuota::Refuse.into(),
         ..Default::default()
     };
-    let rules = FlagRules { latest: context.latest_observation(), needs_notice: false };
+    let rules = FlagRules {
+        latest: context.latest_observation(),
+        needs_notice: false,
+    };
     Ok(requests::flags(&resolver, &mut request, rules)?.statements)
 }
 
@@ -164,7 +190,9 @@ pub(in crate::services) fn preview(
 ) -> impl Stream<Item = Result<Message, Status>> + Send + use<> {
     let (context, shows_measures) = (context.clone(), caller.may_look_up());
     stream(MAX_WAITING, async move |sender| {
-        send(&context, (recall, shows_measures), &sender).await.err()
+        send(&context, (recall, shows_measures), &sender)
+            .await
+            .err()
     })
 }
 
@@ -182,15 +210,28 @@ async fn send(
             let charters = this.charters.now();
             let by = (this.me, &recall);
             let found = preview_recall(&this.store, &charters, by, (&from, &mut seen), this.now())?;
-            let replaced = found.replaced.iter().map(|(id, flag)| again(&this, *id, flag));
+            let replaced = found
+                .replaced
+                .iter()
+                .map(|(id, flag)| again(&this, *id, flag));
             let replaced = replaced.collect::<Result<Vec<_>, LedgerError>>()?;
             Ok(((found, replaced), seen))
         })
         .await?;
-        has_simulated |=
-            part.0.replaced.iter().any(|(_, it)| context.settings.simulates(it.reason));
+        has_simulated |= part
+            .0
+            .replaced
+            .iter()
+            .any(|(_, it)| context.settings.simulates(it.reason));
         let (
-            RecallPreview { flags, subjects, changes_evidence, changes: more, next, .. },
+            RecallPreview {
+                flags,
+                subjects,
+                changes_evidence,
+                changes: more,
+                next,
+                ..
+            },
             replaced,
         ) = part;
         *summary.already_recalled.get_or_insert(true) &= !changes_evidence;
@@ -201,7 +242,13 @@ async fn send(
             *changes.entry(change).or_insert(0) += subjects;
         }
         if !replaced.is_empty()
-            && sender.send(Ok(Message { replaced, summary: None })).await.is_err()
+            && sender
+                .send(Ok(Message {
+                    replaced,
+                    summary: None,
+                }))
+                .await
+                .is_err()
         {
             return Ok(());
         }
@@ -214,12 +261,20 @@ async fn send(
         subjects,
     };
     // A request is applied whole, and the recall must not wait for room in the quota.
-    let room = context.quota().await?.map_or(u64::MAX, |it| it.flags.saturating_sub(it.used));
+    let room = context
+        .quota()
+        .await?
+        .map_or(u64::MAX, |it| it.flags.saturating_sub(it.used));
     summary.can_restore = !has_simulated && summary.replaced <= room.min(MAX_RESTORED as u64);
     if shows_measures {
         summary.changes = changes.into_iter().map(change).collect();
     }
-    let _ = sender.send(Ok(Message { replaced: Vec::new(), summary: Some(summary) })).await;
+    let _ = sender
+        .send(Ok(Message {
+            replaced: Vec::new(),
+            summary: Some(summary),
+        }))
+        .await;
     Ok(())
 }
 
@@ -233,7 +288,9 @@ fn again(
     let case = own_case_number(&context.store, id)?;
     let local = context.row::<LocalRow>(flag.subject)?.unwrap_or_default();
     Ok(v1::FlagDraft {
-        subject: Some(v1::Subject { by: Some(v1::subject::By::Tag(flag.subject.0.to_vec())) }),
+        subject: Some(v1::Subject {
+            by: Some(v1::subject::By::Tag(flag.subject.0.to_vec())),
+        }),
         id_type: v1::IdType::from(flag.id_type).into(),
         reason: v1::Reason::from(flag.reason).into(),
         severity: v1::Severity::from(flag.severity).into(),
@@ -241,7 +298,10 @@ fn again(
         applied_measure: responses::measure_number(flag.applied_measure),
         observed_at: Some(timestamp(flag.observed_at)),
         expires_at: flag.expires_at.map(timestamp),
-        evidence_digest: flag.evidence_digest.map(|it| it.0.to_vec()).unwrap_or_default(),
+        evidence_digest: flag
+            .evidence_digest
+            .map(|it| it.0.to_vec())
+            .unwrap_or_default(),
         rule_version: flag.rule_version.clone().unwrap_or_default(),
         case_ref: case.unwrap_or(signed),
         derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),

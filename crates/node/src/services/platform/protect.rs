@@ -34,10 +34,16 @@ impl PlatformService {
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
         if !drafts.is_empty() {
-            return self.write.publish_drafts(origin, request, drafts, person).await;
+            return self
+                .write
+                .publish_drafts(origin, request, drafts, person)
+                .await;
         }
         // A retry finds nothing left to withdraw, and gets the statements of the first call.
-        let earlier = self.write.publish_some(origin, request, drafts, person).await?;
+        let earlier = self
+            .write
+            .publish_some(origin, request, drafts, person)
+            .await?;
         if let Some(earlier) = earlier.filter(|it| !it.statements.is_empty()) {
             let withdrawn = v1::StatementOutcome {
                 effect: v1::StatementEffect::InEffect.into(),
@@ -66,11 +72,22 @@ pub(in crate::services) async fn protection(
     if request.end {
         require_role_of(Method::Withdraw, &Caller::require()?)?;
     }
-    let resolver = context.resolver(Names::of(None, request.borrower.as_ref())).await?;
+    let resolver = context
+        .resolver(Names::of(None, request.borrower.as_ref()))
+        .await?;
     let mut violations = Violations::default();
     resolver.check_key(&request.idempotency_key, &mut violations);
-    let usage = if request.end { Usage::Write } else { Usage::Record };
-    let borrower = resolver.borrower("borrower", request.borrower.as_mut(), usage, &mut violations);
+    let usage = if request.end {
+        Usage::Write
+    } else {
+        Usage::Record
+    };
+    let borrower = resolver.borrower(
+        "borrower",
+        request.borrower.as_mut(),
+        usage,
+        &mut violations,
+    );
     let borrower = context.with_customer(violations.finish(borrower)?).await?;
     let drafts = if request.end {
         let reader = context.clone();
@@ -130,8 +147,15 @@ fn marker_withdrawals(
             known.evidence.flags.iter().zip(known.ids.flags).zip(over)
         {
             if flag.reason == VICTIM && flag.position.member == context.me && !is_over {
-                let withdraw = Withdraw { statement, cause: WithdrawCause::ExpiredEarly };
-                drafts.push(Draft::new(drafts.len(), Statement::Withdraw(withdraw), Vec::new()));
+                let withdraw = Withdraw {
+                    statement,
+                    cause: WithdrawCause::ExpiredEarly,
+                };
+                drafts.push(Draft::new(
+                    drafts.len(),
+                    Statement::Withdraw(withdraw),
+                    Vec::new(),
+                ));
             }
         }
     }
@@ -140,7 +164,10 @@ fn marker_withdrawals(
 
 /// The tags that one call marked, given one of its markers. Blocks.
 fn marked_with(context: &ReadContext, marker: Position) -> Result<Vec<SubjectTag>, LedgerError> {
-    let feed = FeedId { member: marker.member, number: marker.feed };
+    let feed = FeedId {
+        member: marker.member,
+        number: marker.feed,
+    };
     let Some(row) = record_at(&context.store, feed, marker.sequence)? else {
         return Ok(Vec::new());
     };
@@ -154,8 +181,15 @@ fn marked_with(context: &ReadContext, marker: Position) -> Result<Vec<SubjectTag
             _ => None,
         })
         .collect();
-    let call = markers.iter().find(|(index, ..)| *index == marker.index).map(|(_, call, _)| call);
-    Ok(markers.iter().filter(|(_, other, _)| Some(other) == call).map(|(.., tag)| *tag).collect())
+    let call = markers
+        .iter()
+        .find(|(index, ..)| *index == marker.index)
+        .map(|(_, call, _)| call);
+    Ok(markers
+        .iter()
+        .filter(|(_, other, _)| Some(other) == call)
+        .map(|(.., tag)| *tag)
+        .collect())
 }
 
 /// The status for ending a protection that does not exist.
@@ -171,22 +205,25 @@ fn markers(mut identifiers: Vec<IdentifierTags>, call: Digest) -> Vec<Draft> {
         identifiers.retain(IdentifierTags::is_document);
     }
     let evidence_digest = (identifiers.len() > 1).then_some(call);
-    let drafts = identifiers.into_iter().enumerate().filter_map(|(index, identifier)| {
-        let flag = Flag {
-            subject: identifier.current,
-            id_type: identifier.id_type?,
-            reason: VICTIM,
-            severity: Severity::High,
-            confidence: 100,
-            applied_measure: Measure::Review,
-            observed_at: OBSERVED_WHEN_SIGNED,
-            expires_at: None,
-            evidence_digest,
-            rule_version: None,
-            case_ref: None,
-            derived_from: Vec::new(),
-        };
-        Some(Draft::new(index, Statement::Flag(flag), vec![identifier]))
-    });
+    let drafts = identifiers
+        .into_iter()
+        .enumerate()
+        .filter_map(|(index, identifier)| {
+            let flag = Flag {
+                subject: identifier.current,
+                id_type: identifier.id_type?,
+                reason: VICTIM,
+                severity: Severity::High,
+                confidence: 100,
+                applied_measure: Measure::Review,
+                observed_at: OBSERVED_WHEN_SIGNED,
+                expires_at: None,
+                evidence_digest,
+                rule_version: None,
+                case_ref: None,
+                derived_from: Vec::new(),
+            };
+            Some(Draft::new(index, Statement::Flag(flag), vec![identifier]))
+        });
     drafts.collect()
 }

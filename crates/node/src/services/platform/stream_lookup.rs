@@ -62,8 +62,11 @@ impl LookupAnswers {
     }
 
     fn answer(&self, v1::StreamLookupRequest { id, lookup }: v1::StreamLookupRequest) -> Answering {
-        let (context, caller, point) =
-            (self.context.clone(), self.caller.clone(), self.point.clone());
+        let (context, caller, point) = (
+            self.context.clone(),
+            self.caller.clone(),
+            self.point.clone(),
+        );
         Box::pin(caller.clone().scope(async move {
             let admitted = caller.token().map_or(Ok(()), |token| take_call(token));
             let _overdue = match context.cluster.as_ref().filter(|_| admitted.is_ok()) {
@@ -75,12 +78,21 @@ impl LookupAnswers {
                 Err(refused) => Err(refused),
             };
             match answer {
-                Ok(answer) => v1::StreamLookupResponse { id, answer: Some(answer), refused: None },
+                Ok(answer) => v1::StreamLookupResponse {
+                    id,
+                    answer: Some(answer),
+                    refused: None,
+                },
                 Err(status) => {
                     let cluster = context.cluster.as_ref();
-                    let status =
-                        cluster.and_then(|it| it.correct_refusal(&status)).unwrap_or(status);
-                    v1::StreamLookupResponse { id, answer: None, refused: Some(refused(&status)) }
+                    let status = cluster
+                        .and_then(|it| it.correct_refusal(&status))
+                        .unwrap_or(status);
+                    v1::StreamLookupResponse {
+                        id,
+                        answer: None,
+                        refused: Some(refused(&status)),
+                    }
                 }
             }
         }))
@@ -93,7 +105,9 @@ impl LookupAnswers {
             cx.waker().wake_by_ref();
             return Poll::Pending;
         }
-        let Some(questions) = &mut self.questions else { return Poll::Pending };
+        let Some(questions) = &mut self.questions else {
+            return Poll::Pending;
+        };
         let mut subjects = 0;
         while subjects < MAX_GROUP {
             match Pin::new(&mut *questions).poll_next(cx) {
@@ -162,7 +176,10 @@ fn refused(status: &Status) -> v1::Refused {
     let retry_after = retry_delay(status).unwrap_or_default();
     v1::Refused {
         code: status.code().into(),
-        reason: status.get_details_error_info().map(|info| info.reason).unwrap_or_default(),
+        reason: status
+            .get_details_error_info()
+            .map(|info| info.reason)
+            .unwrap_or_default(),
         message: status.message().to_owned(),
         retry_after_micros: u64::try_from(retry_after.as_micros()).unwrap_or(u64::MAX),
     }

@@ -21,7 +21,9 @@ pub(super) fn customers_state(
     let at = snapshot_time(context)?;
     let mut state = Vec::new();
     for (key, _) in rows {
-        let Some(reference) = reference_of_key(key) else { continue };
+        let Some(reference) = reference_of_key(key) else {
+            continue;
+        };
         let (customer, mut decisions) = context.customer_decision(reference, at)?;
         decisions.retain(|decision| {
             let announced = decision.consortium.as_ref().map_or(0, |it| it.announced);
@@ -31,12 +33,10 @@ pub(super) fn customers_state(
             measures.iter().any(|measure| *measure > 0)
                 && subject.is_some_and(|subject| filter.wants(subject, &measures.map(measure_of)))
         });
-        state.extend(
-            decisions.into_iter().map(|decision| v1::SubjectDecision {
-                customers: vec![customer.clone()],
-                ..decision
-            }),
-        );
+        state.extend(decisions.into_iter().map(|decision| v1::SubjectDecision {
+            customers: vec![customer.clone()],
+            ..decision
+        }));
     }
     Ok(state)
 }
@@ -64,11 +64,22 @@ pub(super) fn customers_events(
                 at,
             }) => {
                 let (none, measure) = (Measure::None, *measure);
-                let (from, to) = if *is_added { (none, measure) } else { (measure, none) };
+                let (from, to) = if *is_added {
+                    (none, measure)
+                } else {
+                    (measure, none)
+                };
                 let (subject, measures, event) = applied_event(*subject, [from, to], *at);
                 // It stands in for the end of any earlier measure, so it passes `at_least`.
-                let measures = if measure == none { [filter.at_least, none] } else { measures };
-                (entry_event(entry, filter, (subject, measures, event)), Some(reference))
+                let measures = if measure == none {
+                    [filter.at_least, none]
+                } else {
+                    measures
+                };
+                (
+                    entry_event(entry, filter, (subject, measures, event)),
+                    Some(reference),
+                )
             }
             JournalEvent::Local(LocalEvent::CustomerApplied {
                 subject,
@@ -84,12 +95,17 @@ pub(super) fn customers_events(
         };
         let Some(event) = event else { continue };
         let subject = SubjectTag::from_slice(&event.subject);
-        let local = subject.map(|subject| context.row::<LocalRow>(subject)).transpose()?;
+        let local = subject
+            .map(|subject| context.row::<LocalRow>(subject))
+            .transpose()?;
         let known = local.flatten().unwrap_or_default().customers;
         let mut references: Vec<String> = match named {
             // It concerns this customer alone.
             Some(reference) => vec![reference.clone()],
-            None => known.into_iter().map(|customer| customer.reference).collect(),
+            None => known
+                .into_iter()
+                .map(|customer| customer.reference)
+                .collect(),
         };
         references.dedup();
         if references.is_empty() {
@@ -97,7 +113,9 @@ pub(super) fn customers_events(
         }
         let at = evaluation_time(context.now(), entry.recorded_at);
         let customers = references.iter().map(|reference| {
-            context.customer_decision(reference, at).map(|(customer, _)| customer)
+            context
+                .customer_decision(reference, at)
+                .map(|(customer, _)| customer)
         });
         let customers = customers.collect::<Result<_, _>>()?;
         events.push((entry.number, v1::DecisionEvent { customers, ..event }));

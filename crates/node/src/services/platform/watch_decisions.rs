@@ -79,9 +79,19 @@ pub(super) async fn watch_decisions(
     let (subjects, people) = if customers || subjects.iter().all(|it| it.by_tag) {
         (subjects.iter().flat_map(Borrower::tags).collect(), None)
     } else {
-        (BTreeSet::new(), Some(Arc::new(WatchedPeople::new(subjects))))
+        (
+            BTreeSet::new(),
+            Some(Arc::new(WatchedPeople::new(subjects))),
+        )
     };
-    let filter = Filter { at_least, subjects, changes, customers, people, early_warnings };
+    let filter = Filter {
+        at_least,
+        subjects,
+        changes,
+        customers,
+        people,
+        early_warnings,
+    };
     let end = *context.writer.watch_journal().borrow();
     let (start, with_state) = if request.cursor.is_empty() {
         (end, begin != v1::WatchStart::Tail)
@@ -127,14 +137,24 @@ async fn send_decisions(
     let caught_up = |number, subjects, verdict, is_early| {
         let end = state_end(context, &filter, subjects, verdict, is_early);
         let kind = Some(v1::watch_decisions_response::Kind::CaughtUp(end));
-        Message { kind, cursor: cursor(number) }
+        Message {
+            kind,
+            cursor: cursor(number),
+        }
     };
-    if sender.send(Ok(caught_up(start, subjects, verdict.clone(), false))).await.is_err() {
+    if sender
+        .send(Ok(caught_up(start, subjects, verdict.clone(), false)))
+        .await
+        .is_err()
+    {
         return None;
     }
     let message = |(number, event)| {
         let kind = Some(v1::watch_decisions_response::Kind::Event(event));
-        Message { kind, cursor: cursor(number) }
+        Message {
+            kind,
+            cursor: cursor(number),
+        }
     };
     let heartbeat = Heartbeat {
         verdict,
@@ -169,7 +189,10 @@ fn state_end(
 ) -> v1::StateEnd {
     // One report has either a loss or its acknowledgement, so the client cannot miss both.
     let report = context.writer.last_report();
-    let acknowledged_at = report.counters.loss_acknowledged_at.and_then(Time::from_micros);
+    let acknowledged_at = report
+        .counters
+        .loss_acknowledged_at
+        .and_then(Time::from_micros);
     v1::StateEnd {
         subjects,
         readiness: Some(verdict.into()),
@@ -177,7 +200,9 @@ fn state_end(
         loss_acknowledged_at: acknowledged_at.map(timestamp),
         early: is_early.then_some(true),
         outdated_customers: if filter.customers {
-            context.writer.outdated_customers(&context.required_peppers())
+            context
+                .writer
+                .outdated_customers(&context.required_peppers())
         } else {
             0
         },
@@ -196,7 +221,11 @@ async fn wait_for_records(
     let patience = tokio::time::sleep(CATCH_UP_PATIENCE);
     tokio::pin!(patience);
     loop {
-        let report = context.writer.report().await.map_err(|_| Some(shutting_down()))?;
+        let report = context
+            .writer
+            .report()
+            .await
+            .map_err(|_| Some(shutting_down()))?;
         if !report.is_catching_up() {
             return Ok(());
         }
@@ -230,12 +259,18 @@ async fn send_state(
         let decisions;
         (scan, decisions) = read_for_stream(move || {
             let rows = scan.next()?;
-            let wanted = if filter.customers { customers_state } else { wanted_decisions };
+            let wanted = if filter.customers {
+                customers_state
+            } else {
+                wanted_decisions
+            };
             let decisions = rows.map(|rows| wanted(&this, &filter, &rows)).transpose()?;
             Ok((scan, decisions))
         })
         .await?;
-        let Some(decisions) = decisions.filter(|_| !sender.is_closed()) else { return Ok(count) };
+        let Some(decisions) = decisions.filter(|_| !sender.is_closed()) else {
+            return Ok(count);
+        };
         count += send_part(decisions, sender).await;
     }
 }
@@ -245,7 +280,14 @@ async fn send_part(decisions: Vec<v1::SubjectDecision>, sender: &MessageSender<M
     let mut count = 0;
     for decision in decisions {
         let kind = Some(v1::watch_decisions_response::Kind::State(decision));
-        if sender.send(Ok(Message { kind, cursor: String::new() })).await.is_err() {
+        if sender
+            .send(Ok(Message {
+                kind,
+                cursor: String::new(),
+            }))
+            .await
+            .is_err()
+        {
             break;
         }
         count += 1;
@@ -284,7 +326,11 @@ fn wanted_decisions(
 /// An event can be ahead of the clock, and no further event would correct a measure from before it. The exception is
 /// a clock that was set back by more than [`MAX_SET_BACK`], after which the node revises its decisions.
 pub(super) fn evaluation_time(now: Time, recorded_at: Time) -> Time {
-    if recorded_at > now.plus(MAX_SET_BACK) { now } else { now.max(recorded_at) }
+    if recorded_at > now.plus(MAX_SET_BACK) {
+        now
+    } else {
+        now.max(recorded_at)
+    }
 }
 
 /// The [`evaluation_time`] of a snapshot, which replaces all events so far. Blocks.
@@ -292,7 +338,10 @@ pub(super) fn snapshot_time(context: &ReadContext) -> Result<Time, LedgerError> 
     let end = *context.writer.watch_journal().borrow();
     let last_entry = row::<JournalRow>(&context.store, &number_key(end))?;
     let recorded_at = last_entry.and_then(|it| Time::from_micros(it.recorded_at));
-    Ok(evaluation_time(context.now(), recorded_at.unwrap_or(Time::MIN)))
+    Ok(evaluation_time(
+        context.now(),
+        recorded_at.unwrap_or(Time::MIN),
+    ))
 }
 
 /// The event of a journal entry, if it is about a decision that passes the filter.
@@ -326,7 +375,11 @@ pub(super) fn entry_event(
         simulated: entry.simulated,
         ended: entry.ended.map(|ended| {
             let at = event.at;
-            v1::Ending { at, measure: event.from, ..responses::ending(ended) }
+            v1::Ending {
+                at,
+                measure: event.from,
+                ..responses::ending(ended)
+            }
         }),
         ..event
     })
@@ -341,7 +394,11 @@ fn decided_event(
     decided: &DecidedMeasure,
     corrects: u64,
 ) -> EventParts {
-    let scope = if decided.own { v1::Scope::Own } else { v1::Scope::Consortium };
+    let scope = if decided.own {
+        v1::Scope::Own
+    } else {
+        v1::Scope::Consortium
+    };
     let event = v1::DecisionEvent {
         change: change.into(),
         subject: decided.subject.0.to_vec(),
@@ -360,12 +417,35 @@ fn decided_event(
 
 fn local_event(local: &LocalEvent) -> Option<EventParts> {
     let (change, subject, from, to, at, because) = match local {
-        LocalEvent::Applied { subject, from, to, at, because } => {
-            (v1::DecisionChange::Applied, subject, from, to, at, responses::because(*because))
-        }
-        LocalEvent::Simulated { subject, from, to, at } => {
+        LocalEvent::Applied {
+            subject,
+            from,
+            to,
+            at,
+            because,
+        } => (
+            v1::DecisionChange::Applied,
+            subject,
+            from,
+            to,
+            at,
+            responses::because(*because),
+        ),
+        LocalEvent::Simulated {
+            subject,
+            from,
+            to,
+            at,
+        } => {
             let because = v1::AppliedBecause::Unspecified;
-            (v1::DecisionChange::Simulated, subject, from, to, at, because)
+            (
+                v1::DecisionChange::Simulated,
+                subject,
+                from,
+                to,
+                at,
+                because,
+            )
         }
         _ => return None,
     };
@@ -373,7 +453,11 @@ fn local_event(local: &LocalEvent) -> Option<EventParts> {
     Some((
         subject,
         measures,
-        v1::DecisionEvent { change: change.into(), applied_because: because.into(), ..event },
+        v1::DecisionEvent {
+            change: change.into(),
+            applied_because: because.into(),
+            ..event
+        },
     ))
 }
 

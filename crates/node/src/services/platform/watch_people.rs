@@ -35,12 +35,18 @@ struct Watched {
 
 impl WatchedPeople {
     pub(super) fn new(borrowers: Vec<Borrower>) -> Self {
-        let mut people = People { all: Vec::new(), by_tag: BTreeMap::new() };
+        let mut people = People {
+            all: Vec::new(),
+            by_tag: BTreeMap::new(),
+        };
         for (index, borrower) in borrowers.into_iter().enumerate() {
             for tag in borrower.tags() {
                 people.by_tag.entry(tag).or_default().insert(index);
             }
-            people.all.push(Watched { borrower, sent: None });
+            people.all.push(Watched {
+                borrower,
+                sent: None,
+            });
         }
         Self(Mutex::new(people))
     }
@@ -61,10 +67,17 @@ impl WatchedPeople {
             let Some(decision) = person.of_identifier(borrower.preferred().current) else {
                 continue;
             };
-            let Some(subject) = SubjectTag::from_slice(&decision.subject) else { continue };
+            let Some(subject) = SubjectTag::from_slice(&decision.subject) else {
+                continue;
+            };
             *sent = Some((subject, measure_of(decision.apply)));
-            let consortium = person.tags.iter().filter_map(|tag| tag.decision.consortium.as_ref());
-            let measures = consortium.clone().flat_map(|it| [it.announced, it.effective]);
+            let consortium = person
+                .tags
+                .iter()
+                .filter_map(|tag| tag.decision.consortium.as_ref());
+            let measures = consortium
+                .clone()
+                .flat_map(|it| [it.announced, it.effective]);
             let measures: Vec<Measure> = measures.chain([decision.apply]).map(measure_of).collect();
             let is_decided =
                 decision.apply > 0 || consortium.clone().any(|it| it.since.or(it.until).is_some());
@@ -85,7 +98,9 @@ impl WatchedPeople {
         let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut all = Vec::new();
         for entry in &page.entries {
-            let Some(tag) = subject_of(&entry.event) else { continue };
+            let Some(tag) = subject_of(&entry.event) else {
+                continue;
+            };
             let mut events = Vec::new();
             for index in people.candidates(context, tag)? {
                 let profile = people.profile(context, index)?;
@@ -122,10 +137,20 @@ impl People {
         let mut tags = vec![tag];
         if context.writer.has_customers() {
             for member in context.row::<LocalRow>(tag)?.unwrap_or_default().customers {
-                tags.extend(context.customer(&member.reference)?.unwrap_or_default().subjects());
+                tags.extend(
+                    context
+                        .customer(&member.reference)?
+                        .unwrap_or_default()
+                        .subjects(),
+                );
             }
         }
-        Ok(tags.iter().filter_map(|tag| self.by_tag.get(tag)).flatten().copied().collect())
+        Ok(tags
+            .iter()
+            .filter_map(|tag| self.by_tag.get(tag))
+            .flatten()
+            .copied()
+            .collect())
     }
 }
 
@@ -167,7 +192,10 @@ impl Watched {
             JournalEvent::Local(LocalEvent::Applied { from, at, .. }) if own.is_some() => {
                 (*from, *at)
             }
-            JournalEvent::Local(LocalEvent::Customer { measure: Measure::None, .. }) => {
+            JournalEvent::Local(LocalEvent::Customer {
+                measure: Measure::None,
+                ..
+            }) => {
                 return events;
             }
             JournalEvent::Local(
@@ -179,8 +207,10 @@ impl Watched {
             JournalEvent::Local(LocalEvent::Acted { .. } | LocalEvent::Expired { .. })
                 if own.is_some() && !is_alone =>
             {
-                let in_force =
-                    profile.tags.iter().map(|rows| rows.scope().in_force(entry.recorded_at));
+                let in_force = profile
+                    .tags
+                    .iter()
+                    .map(|rows| rows.scope().in_force(entry.recorded_at));
                 (in_force.max().unwrap_or(Measure::None), entry.recorded_at)
             }
             JournalEvent::Effective(decided) | JournalEvent::Revised { decided, .. }
@@ -189,14 +219,21 @@ impl Watched {
                 events.extend(decision_event(entry, filter));
                 (decided.from, decided.at)
             }
-            _ => return own.and_then(|_| decision_event(entry, filter)).into_iter().collect(),
+            _ => {
+                return own
+                    .and_then(|_| decision_event(entry, filter))
+                    .into_iter()
+                    .collect();
+            }
         };
         let Some(decision) = person.of_identifier(self.borrower.preferred().current) else {
             return events;
         };
         let to = measure_of(decision.apply);
-        let (subject, from) =
-            self.sent.unwrap_or((SubjectTag::from_slice(&decision.subject).unwrap_or(tag), before));
+        let (subject, from) = self.sent.unwrap_or((
+            SubjectTag::from_slice(&decision.subject).unwrap_or(tag),
+            before,
+        ));
         if self.sent.replace((subject, to)) != Some((subject, to)) {
             let event = entry_event(entry, filter, applied_event(subject, [from, to], at));
             events.extend(event.map(|event| v1::DecisionEvent {

@@ -51,7 +51,11 @@ impl AuditedBorrower {
             );
         }
         let names = tags.iter().map(|it| it.0).chain(recalls.iter().copied());
-        Ok(Self { links: AuditLinkRow::find(&context.store, names)?, tags, recalls })
+        Ok(Self {
+            links: AuditLinkRow::find(&context.store, names)?,
+            tags,
+            recalls,
+        })
     }
 
     fn is_affected_by(&self, entry: &v1::AuditEntry) -> bool {
@@ -60,7 +64,9 @@ impl AuditedBorrower {
         let is_shared = subject.is_none() || !entry.requested.is_empty();
         subject.is_some_and(|it| self.tags.contains(&it))
             || (is_shared
-                && [entry.approval, entry.import_id].iter().any(|it| self.links.contains(it)))
+                && [entry.approval, entry.import_id]
+                    .iter()
+                    .any(|it| self.links.contains(it)))
             || self.recalls.iter().any(|it| entry.statement == it)
     }
 }
@@ -72,17 +78,32 @@ impl AuditSearch {
         filter: Option<v1::AuditFilter>,
     ) -> Result<Self, Status> {
         let with_customers = filter.is_some();
-        let v1::AuditFilter { by, act, mut borrower } = filter.unwrap_or_default();
+        let v1::AuditFilter {
+            by,
+            act,
+            mut borrower,
+        } = filter.unwrap_or_default();
         let mut audited = None;
         if borrower.is_some() {
             let mut violations = Violations::default();
-            let named =
-                context.resolve((None, borrower.as_mut()), Usage::Read, &mut violations).await?;
-            let tags = context.with_customer(violations.finish(named)?).await?.tags().collect();
+            let named = context
+                .resolve((None, borrower.as_mut()), Usage::Read, &mut violations)
+                .await?;
+            let tags = context
+                .with_customer(violations.finish(named)?)
+                .await?
+                .tags()
+                .collect();
             let context = context.clone();
             audited = Some(read_store(move || AuditedBorrower::read(&context, tags)).await?);
         }
-        Ok(Self { period, by: by.to_lowercase(), act, borrower: audited, with_customers })
+        Ok(Self {
+            period,
+            by: by.to_lowercase(),
+            act,
+            borrower: audited,
+            with_customers,
+        })
     }
 
     /// The entry in a row, if it matches. A damaged one has no time, and no filter hides it. Blocks.
@@ -92,12 +113,19 @@ impl AuditSearch {
         (key, value): &Row,
     ) -> Result<Option<v1::AuditEntry>, LedgerError> {
         let mut entry = audit_entry(key, value);
-        let Some(at) = entry.at.and_then(|at| time(&at).ok()) else { return Ok(Some(entry)) };
+        let Some(at) = entry.at.and_then(|at| time(&at).ok()) else {
+            return Ok(Some(entry));
+        };
         let subject = SubjectTag::from_slice(&entry.subject);
         let matches = self.period.contains(at)
             && (self.act.is_empty() || self.act == entry.act)
-            && self.borrower.as_ref().is_none_or(|it| it.is_affected_by(&entry))
-            && [&entry.by, &entry.person].iter().any(|it| it.to_lowercase().contains(&self.by));
+            && self
+                .borrower
+                .as_ref()
+                .is_none_or(|it| it.is_affected_by(&entry))
+            && [&entry.by, &entry.person]
+                .iter()
+                .any(|it| it.to_lowercase().contains(&self.by));
         if let Some(subject) = subject.filter(|_| matches && self.with_customers) {
             entry.customers = context.references(subject)?;
         }
@@ -110,7 +138,13 @@ pub(in crate::services) async fn audit_page(
     context: &ReadContext,
     request: v1::SearchAuditRequest,
 ) -> Result<v1::SearchAuditResponse, Status> {
-    let v1::SearchAuditRequest { from, to, filter, start, limit } = request;
+    let v1::SearchAuditRequest {
+        from,
+        to,
+        filter,
+        start,
+        limit,
+    } = request;
     let period = Period::read(from.as_ref(), to.as_ref())?;
     let search = AuditSearch::new(context, period, Some(filter.unwrap_or_default())).await?;
     let mut violations = Violations::default();
@@ -120,12 +154,22 @@ pub(in crate::services) async fn audit_page(
     read_store(move || {
         let head = context.audit_head()?.number;
         let start = if start == 0 { head } else { start.min(head) };
-        let mut page = v1::SearchAuditResponse { next_start: start, ..Default::default() };
+        let mut page = v1::SearchAuditResponse {
+            next_start: start,
+            ..Default::default()
+        };
         while page.next_start > start.saturating_sub(MAX_SEARCHED) {
             let below = page.next_start.saturating_sub(ROWS_PER_STEP as u64);
             let (from, to) = (number_key(below + 1), number_key(page.next_start + 1));
-            for row in context.store.range(Column::Audit, &from, &to, ROWS_PER_STEP)?.iter().rev() {
-                let Some(entry) = search.select(&context, row)? else { continue };
+            for row in context
+                .store
+                .range(Column::Audit, &from, &to, ROWS_PER_STEP)?
+                .iter()
+                .rev()
+            {
+                let Some(entry) = search.select(&context, row)? else {
+                    continue;
+                };
                 if page.entries.len() == limit {
                     page.next_start = entry.number;
                     return Ok(page);

@@ -37,7 +37,12 @@ pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
 }
 
 pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
-    let scan = SubjectScan::from(&scanner.context.store, Column::Local, CUSTOMERS, ROWS_PER_STEP);
+    let scan = SubjectScan::from(
+        &scanner.context.store,
+        Column::Local,
+        CUSTOMERS,
+        ROWS_PER_STEP,
+    );
     let sent = scanner.rows(scan, (), |context, (), rows| {
         let mut found = Vec::new();
         for reference in rows.iter().filter_map(|(key, _)| reference_of_key(key)) {
@@ -55,12 +60,17 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
         for subject in involving_me(context, rows) {
             let (subject, known) = subject?;
             let customers = context.references(subject)?;
-            let own = flag_histories(context, subject, &known)?.into_iter().filter(|history| {
-                history.flag.as_ref().is_some_and(|flag| {
-                    flag.issuer == context.me.as_str() && is_within(flag.time.as_ref(), *period)
-                })
-            });
-            found.extend(own.map(|flag| v1::FlagHistory { customers: customers.clone(), ..flag }));
+            let own = flag_histories(context, subject, &known)?
+                .into_iter()
+                .filter(|history| {
+                    history.flag.as_ref().is_some_and(|flag| {
+                        flag.issuer == context.me.as_str() && is_within(flag.time.as_ref(), *period)
+                    })
+                });
+            found.extend(own.map(|flag| v1::FlagHistory {
+                customers: customers.clone(),
+                ..flag
+            }));
         }
         Ok(chunked(found, |part: &mut Part| &mut part.flags))
     });
@@ -68,12 +78,18 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
 }
 
 pub(super) async fn stale_loans(scanner: Scanner<Part>) -> Result<Part, Status> {
-    let Some(reader) = ArrearsReader::new(&scanner.context) else { return Ok(Part::default()) };
-    let sent = scanner.rows(reader.scan(), (reader, BTreeSet::new()), |_, (reader, seen), rows| {
-        let mut found = reader.stale_loans(rows)?;
-        found.retain(|it| seen.insert(it.loan.clone()));
-        Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
-    });
+    let Some(reader) = ArrearsReader::new(&scanner.context) else {
+        return Ok(Part::default());
+    };
+    let sent = scanner.rows(
+        reader.scan(),
+        (reader, BTreeSet::new()),
+        |_, (reader, seen), rows| {
+            let mut found = reader.stale_loans(rows)?;
+            found.retain(|it| seen.insert(it.loan.clone()));
+            Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
+        },
+    );
     sent.await.map(|_| Part::default())
 }
 
@@ -83,9 +99,13 @@ pub(super) async fn checks(scanner: Scanner<Part>, period: Period) -> Result<Par
         let page = CheckPage::read(&context.store, &next.take()?);
         Some(page.map(|page| {
             *next = page.next;
-            let rows = page.tags.into_values().flat_map(|it| CheckRow::current(it, context.now()));
-            let found =
-                rows.map(|it| recorded_check(&it)).filter(|it| is_within(it.at.as_ref(), period));
+            let rows = page
+                .tags
+                .into_values()
+                .flat_map(|it| CheckRow::current(it, context.now()));
+            let found = rows
+                .map(|it| recorded_check(&it))
+                .filter(|it| is_within(it.at.as_ref(), period));
             chunked(found.collect(), |part: &mut Part| &mut part.checks)
         }))
     });
@@ -95,8 +115,13 @@ pub(super) async fn checks(scanner: Scanner<Part>, period: Period) -> Result<Par
 pub(super) async fn audit(scanner: Scanner<Part>, search: AuditSearch) -> Result<Part, Status> {
     let scan = SubjectScan::new(&scanner.context.store, Column::Audit, ROWS_PER_STEP);
     let sent = scanner.rows(scan, search, |context, search, rows| {
-        let found = rows.iter().filter_map(|row| search.select(context, row).transpose());
-        Ok(chunked(found.collect::<Result<_, _>>()?, |part: &mut Part| &mut part.audit))
+        let found = rows
+            .iter()
+            .filter_map(|row| search.select(context, row).transpose());
+        Ok(chunked(
+            found.collect::<Result<_, _>>()?,
+            |part: &mut Part| &mut part.audit,
+        ))
     });
     sent.await.map(|_| Part::default())
 }
@@ -111,14 +136,20 @@ pub(super) async fn lookups(
             let why = format!("the look-up log of the node {node} cannot be read");
             return Err(refusal(ErrorReason::StoreFailed, why));
         }
-        scanner.send([Part { lookups: part.lookups, ..Part::default() }]).await?;
+        scanner
+            .send([Part {
+                lookups: part.lookups,
+                ..Part::default()
+            }])
+            .await?;
     }
     Ok(Part::default())
 }
 
 /// A damaged row has no time. No filter hides it.
 fn is_within(at: Option<&Timestamp>, period: Period) -> bool {
-    at.and_then(|at| time(at).ok()).is_none_or(|at| period.contains(at))
+    at.and_then(|at| time(at).ok())
+        .is_none_or(|at| period.contains(at))
 }
 
 /// Removes the evidence, which may be other members' applications and loans.
@@ -136,7 +167,11 @@ impl ReadContext {
         subject: SubjectTag,
     ) -> Result<Vec<String>, LedgerError> {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
-        Ok(local.customers.into_iter().map(|customer| customer.reference).collect())
+        Ok(local
+            .customers
+            .into_iter()
+            .map(|customer| customer.reference)
+            .collect())
     }
 }
 
@@ -156,7 +191,9 @@ fn exported_decision(
         return Ok(None);
     }
     for customer in local.iter().flat_map(|local| &local.customers) {
-        decision.customers.push(context.customer_decision(&customer.reference, at)?.0);
+        decision
+            .customers
+            .push(context.customer_decision(&customer.reference, at)?.0);
     }
     Ok(Some(without_evidence(decision)))
 }
@@ -174,5 +211,8 @@ fn exported_customer(
     let person = context.decide(&borrower, &profile, Timing::InForce, context.now());
     let (_, decision) = person.overall(&PersonEvidence::new());
     let customers = vec![person.of_customer(reference, &context.required_peppers())];
-    Ok(Some(without_evidence(v1::SubjectDecision { customers, ..decision })))
+    Ok(Some(without_evidence(v1::SubjectDecision {
+        customers,
+        ..decision
+    })))
 }

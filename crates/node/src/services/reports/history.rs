@@ -29,7 +29,11 @@ pub(in crate::services) struct Course {
 impl Course {
     fn new(since: Time, deadline: Time, answer: Option<(Time, Outcome)>, now: Time) -> Self {
         let answered = answer.map(|(at, outcome)| (at, Some(outcome)));
-        Self { since, deadline, closed: answered.or((deadline <= now).then_some((deadline, None))) }
+        Self {
+            since,
+            deadline,
+            closed: answered.or((deadline <= now).then_some((deadline, None))),
+        }
     }
 
     fn history(self, subject: SubjectTag, ground: Option<DisputeGround>) -> v1::DisputeHistory {
@@ -47,10 +51,13 @@ impl Course {
 }
 
 fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGround> {
-    known.statements.iter().find_map(|placed| match &placed.statement {
-        Statement::Dispute(dispute) if dispute.flag == disputed => dispute.ground,
-        _ => None,
-    })
+    known
+        .statements
+        .iter()
+        .find_map(|placed| match &placed.statement {
+            Statement::Dispute(dispute) if dispute.flag == disputed => dispute.ground,
+            _ => None,
+        })
 }
 
 impl ReadContext {
@@ -60,7 +67,9 @@ impl ReadContext {
         known: &SubjectEvidence,
     ) -> Vec<Option<TakenBack>> {
         let all = known.taken_back(self.charters.now().policies(), self.now());
-        all.into_iter().map(|it| it.map(|(at, cause)| (at, ended_because(cause)))).collect()
+        all.into_iter()
+            .map(|it| it.map(|(at, cause)| (at, ended_because(cause))))
+            .collect()
     }
 
     /// Every dispute on a subject, except copies. `role` takes the position at which one opened. Blocks.
@@ -97,7 +106,11 @@ impl ReadContext {
 
 pub(super) fn member_name(context: &ReadContext, member: MemberId) -> String {
     let charters = context.charters.now();
-    charters.newest().members.get(&member).map_or_else(|| member.to_string(), |it| it.name.clone())
+    charters
+        .newest()
+        .members
+        .get(&member)
+        .map_or_else(|| member.to_string(), |it| it.name.clone())
 }
 
 /// The subjects in these evidence rows on which this member has made a statement.
@@ -108,12 +121,20 @@ pub(super) fn involving_me(
     let charters = context.charters.now();
     let read = move |subject| {
         let stored = evidence_of(&context.store, subject)?.unwrap_or_default();
-        if stored.statements.iter().all(|row| row.position.member != context.me) {
+        if stored
+            .statements
+            .iter()
+            .all(|row| row.position.member != context.me)
+        {
             return Ok(None);
         }
-        Ok(Some((subject, subject_evidence(&context.store, &charters, subject)?)))
+        Ok(Some((
+            subject,
+            subject_evidence(&context.store, &charters, subject)?,
+        )))
     };
-    rows.iter().filter_map(move |(key, _)| read(SubjectTag::from_slice(key)?).transpose())
+    rows.iter()
+        .filter_map(move |(key, _)| read(SubjectTag::from_slice(key)?).transpose())
 }
 
 /// Every member's flags on a subject. Blocks.
@@ -124,7 +145,12 @@ pub(super) fn flag_histories(
 ) -> Result<Vec<v1::FlagHistory>, LedgerError> {
     let (mut accounts, _) = context.flag_accounts(known, context.now());
     context.show_cases(subject, &mut accounts)?;
-    let flags = known.evidence.flags.iter().zip(accounts).zip(context.taken_back(known));
+    let flags = known
+        .evidence
+        .flags
+        .iter()
+        .zip(accounts)
+        .zip(context.taken_back(known));
     let histories = flags.map(|((flag, mut account), taken_back)| {
         if flag.position.member != context.me {
             // It is only a digest.
@@ -150,17 +176,30 @@ fn activity_dispute_histories(
 ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
     let (mut own, mut others) = (Vec::new(), BTreeMap::new());
     for (activity, id) in known.evidence.activities.iter().zip(&known.ids.activities) {
-        let Some(course) = activity_course(context, activity) else { continue };
+        let Some(course) = activity_course(context, activity) else {
+            continue;
+        };
         let opened_here = activity.disputes.iter().any(|it| it.member == context.me);
         let mut history = course.history(subject, ground_of(known, *id));
         history.opened_here = opened_here;
         if activity.position.member == context.me {
             history.issuer_name = member_name(context, context.me);
             history.case_ref = own_case_number(&context.store, *id)?.unwrap_or_default();
-            own.push((course, v1::DisputeHistory { own: true, activities: 1, ..history }));
+            own.push((
+                course,
+                v1::DisputeHistory {
+                    own: true,
+                    activities: 1,
+                    ..history
+                },
+            ));
             continue;
         }
-        let key = (course.since, course.closed.map(|(_, outcome)| outcome), opened_here);
+        let key = (
+            course.since,
+            course.closed.map(|(_, outcome)| outcome),
+            opened_here,
+        );
         let (last, group) = others.entry(key).or_insert((course, history));
         group.activities += 1;
         last.closed = last.closed.max(course.closed);
@@ -175,5 +214,10 @@ fn activity_course(context: &ReadContext, activity: &Activity) -> Option<Course>
     // A withdrawal leaves the issuer nothing to answer.
     let withdrawn = activity.withdrawn_at.filter(|at| *at < dispute.deadline);
     let corrected = withdrawn.map(|at| (at.max(dispute.since), Outcome::Corrected));
-    Some(Course::new(dispute.since, dispute.deadline, dispute.answer.or(corrected), context.now()))
+    Some(Course::new(
+        dispute.since,
+        dispute.deadline,
+        dispute.answer.or(corrected),
+        context.now(),
+    ))
 }

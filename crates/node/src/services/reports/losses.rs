@@ -15,7 +15,10 @@ pub(super) fn lost_period(entry: &v1::AuditEntry) -> Option<v1::LostPeriod> {
     }
     let row = AuditRow::decode(entry.entry.as_slice()).unwrap_or_default();
     let Some(loss) = row.facts().loss else {
-        return Some(v1::LostPeriod { since: None, until: entry.at });
+        return Some(v1::LostPeriod {
+            since: None,
+            until: entry.at,
+        });
     };
     let at = |micros| Time::from_micros(micros).map(timestamp);
     (!loss.is_store_intact).then(|| v1::LostPeriod {
@@ -29,10 +32,16 @@ pub(super) fn lost_period(entry: &v1::AuditEntry) -> Option<v1::LostPeriod> {
 pub(super) fn affects_person(report: &v1::ReportPersonResponse) -> bool {
     let read = |at: Option<prost_types::Timestamp>| time(&at?).ok();
     let changes = read(report.changes_after);
-    let lookups = report.lookup_coverage.as_ref().and_then(|log| read(log.since));
+    let lookups = report
+        .lookup_coverage
+        .as_ref()
+        .and_then(|log| read(log.since));
     // An untrimmed journal has no start, which sorts first.
     let start = changes.min(lookups.or(changes));
-    report.lost_periods.iter().any(|lost| start <= read(lost.until))
+    report
+        .lost_periods
+        .iter()
+        .any(|lost| start <= read(lost.until))
 }
 
 /// Reads the journal from the start of a period until now.
@@ -51,7 +60,13 @@ impl PeriodLosses {
     /// `first` is the number of the first entry to be read.
     pub(super) const fn new(period: Period, first: u64) -> Self {
         let is_new_store = first == 1;
-        Self { period, next_entry: None, is_new_store, is_in_backup: false, is_affected: false }
+        Self {
+            period,
+            next_entry: None,
+            is_new_store,
+            is_in_backup: false,
+            is_affected: false,
+        }
     }
 
     pub(super) fn note(&mut self, recorded_at: Time, event: &JournalEvent) {
@@ -64,7 +79,11 @@ impl PeriodLosses {
                 self.is_affected = true;
             }
             JournalEvent::Restored { .. } => self.is_in_backup = true,
-            JournalEvent::CommitsLost { entries, records, committed_at } if !self.is_in_backup => {
+            JournalEvent::CommitsLost {
+                entries,
+                records,
+                committed_at,
+            } if !self.is_in_backup => {
                 let overlaps = match committed_at {
                     // An entry from before the last lost commit has survived, and so has all before it.
                     Some(end) => period.from <= end && self.next_entry.is_none_or(|at| end < at),
@@ -93,16 +112,34 @@ mod tests {
         let restore = LossRow::of_restore(10, 30);
         for (loss, expected) in [
             (Some(restore), Some([Some(10), Some(30)])),
-            (Some(LossRow { committed_at: Some(20), ..restore }), Some([Some(10), Some(20)])),
-            (Some(LossRow { is_store_intact: true, ..restore }), None),
+            (
+                Some(LossRow {
+                    committed_at: Some(20),
+                    ..restore
+                }),
+                Some([Some(10), Some(20)]),
+            ),
+            (
+                Some(LossRow {
+                    is_store_intact: true,
+                    ..restore
+                }),
+                None,
+            ),
             (None, Some([None, Some(40)])),
         ] {
-            let facts = Some(AuditFacts { loss: loss.map(Box::new), ..AuditFacts::default() });
+            let facts = Some(AuditFacts {
+                loss: loss.map(Box::new),
+                ..AuditFacts::default()
+            });
             let entry = v1::AuditEntry {
                 act: "LOSS_ACKNOWLEDGED".to_owned(),
                 at: instant(Some(40)),
                 detail: "checked (voided records only)".to_owned(),
-                entry: prost::Message::encode_to_vec(&AuditRow { facts, ..AuditRow::default() }),
+                entry: prost::Message::encode_to_vec(&AuditRow {
+                    facts,
+                    ..AuditRow::default()
+                }),
                 ..Default::default()
             };
             let period = lost_period(&entry).map(|it| [it.since, it.until]);
@@ -113,8 +150,19 @@ mod tests {
     #[test]
     fn an_undecodable_acknowledgement_covers_all_time_before_it() {
         let (act, at) = ("LOSS_ACKNOWLEDGED".to_owned(), instant(Some(40)));
-        let entry = v1::AuditEntry { act, at, entry: vec![0xff], ..Default::default() };
-        assert_eq!(lost_period(&entry), Some(v1::LostPeriod { since: None, until: at }));
+        let entry = v1::AuditEntry {
+            act,
+            at,
+            entry: vec![0xff],
+            ..Default::default()
+        };
+        assert_eq!(
+            lost_period(&entry),
+            Some(v1::LostPeriod {
+                since: None,
+                until: at
+            })
+        );
     }
 
     #[test]
@@ -126,27 +174,48 @@ mod tests {
             (Some(30), Some(25), false),
             (Some(30), None, false),
         ] {
-            let log = v1::LookupCoverage { since: instant(lookups), ..Default::default() };
+            let log = v1::LookupCoverage {
+                since: instant(lookups),
+                ..Default::default()
+            };
             let report = v1::ReportPersonResponse {
                 changes_after: instant(changes),
                 lookup_coverage: Some(log),
-                lost_periods: vec![v1::LostPeriod { since: None, until: instant(Some(20)) }],
+                lost_periods: vec![v1::LostPeriod {
+                    since: None,
+                    until: instant(Some(20)),
+                }],
                 ..Default::default()
             };
-            assert_eq!(affects_person(&report), is_affected, "{changes:?}, {lookups:?}");
+            assert_eq!(
+                affects_person(&report),
+                is_affected,
+                "{changes:?}, {lookups:?}"
+            );
         }
     }
 
     #[test]
     fn a_loss_affects_every_period_since_the_last_surviving_entry() {
         let at = |micros| Time::from_micros(micros).expect("a valid time");
-        let other = JournalEvent::LossAcknowledged { reason: String::new() };
+        let other = JournalEvent::LossAcknowledged {
+            reason: String::new(),
+        };
         for (entries, expected) in [(4, [false, true, true, true, false]), (0, [false; 5])] {
-            let lost =
-                JournalEvent::CommitsLost { entries, records: 1, committed_at: Some(at(35)) };
+            let lost = JournalEvent::CommitsLost {
+                entries,
+                records: 1,
+                committed_at: Some(at(35)),
+            };
             let journal = [(15, &other), (44, &other), (45, &lost)];
             let affected = [1, 11, 21, 31, 41].map(|from| {
-                let mut losses = PeriodLosses::new(Period { from: at(from), to: at(from + 10) }, 2);
+                let mut losses = PeriodLosses::new(
+                    Period {
+                        from: at(from),
+                        to: at(from + 10),
+                    },
+                    2,
+                );
                 for (time, event) in journal.into_iter().filter(|(time, _)| *time >= from) {
                     losses.note(at(time), event);
                 }

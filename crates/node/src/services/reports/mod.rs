@@ -72,8 +72,13 @@ impl Reports for ReportsService {
         let v1::ExportDecisionsRequest { customers, by, why } = call.get_ref();
         let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
-        let detail = if *customers { "decisions on customers" } else { "decisions" };
-        self.audit_disclosure(&origin, requester, "EXPORT", None, detail.to_owned()).await?;
+        let detail = if *customers {
+            "decisions on customers"
+        } else {
+            "decisions"
+        };
+        self.audit_disclosure(&origin, requester, "EXPORT", None, detail.to_owned())
+            .await?;
         Ok(if *customers {
             self.respond(export::customers)
         } else {
@@ -89,7 +94,8 @@ impl Reports for ReportsService {
         let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
-        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("flags")).await?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("flags"))
+            .await?;
         Ok(self.respond(move |scanner| export::flags(scanner, period)))
     }
 
@@ -100,7 +106,8 @@ impl Reports for ReportsService {
         let v1::ExportStaleLoansRequest { by, why } = call.get_ref();
         let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
-        self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned()).await?;
+        self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned())
+            .await?;
         Ok(self.respond(export::stale_loans))
     }
 
@@ -112,8 +119,14 @@ impl Reports for ReportsService {
         let origin = origin(&call, self.country)?;
         let requester = or_account(by, why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
-        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("checks"))
-            .await?;
+        self.audit_disclosure(
+            &origin,
+            requester,
+            "EXPORT",
+            None,
+            period.describe("checks"),
+        )
+        .await?;
         Ok(self.respond(move |scanner| export::checks(scanner, period)))
     }
 
@@ -122,12 +135,24 @@ impl Reports for ReportsService {
         call: Call<v1::ExportAuditRequest>,
     ) -> Reply<Self::ExportAuditStream> {
         let origin = origin(&call, self.country)?;
-        let v1::ExportAuditRequest { from, to, by, why, filter } = call.into_inner();
+        let v1::ExportAuditRequest {
+            from,
+            to,
+            by,
+            why,
+            filter,
+        } = call.into_inner();
         let requester = or_account(&by, &why, &origin)?;
         let period = Period::read(from.as_ref(), to.as_ref())?;
         let search = AuditSearch::new(self, period, filter).await?;
-        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("audit log"))
-            .await?;
+        self.audit_disclosure(
+            &origin,
+            requester,
+            "EXPORT",
+            None,
+            period.describe("audit log"),
+        )
+        .await?;
         Ok(self.respond(move |scanner| export::audit(scanner, search)))
     }
 
@@ -140,8 +165,14 @@ impl Reports for ReportsService {
         let (requester, query) = (or_account(&by, &why, &origin)?, query.unwrap_or_default());
         let period = Period::read(query.from.as_ref(), query.to.as_ref())?;
         let log = self.logged_lookups(query).await?;
-        self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("look-up log"))
-            .await?;
+        self.audit_disclosure(
+            &origin,
+            requester,
+            "EXPORT",
+            None,
+            period.describe("look-up log"),
+        )
+        .await?;
         Ok(self.respond(move |scanner| export::lookups(scanner, log)))
     }
 
@@ -151,24 +182,38 @@ impl Reports for ReportsService {
     ) -> Reply<Self::ReportPersonStream> {
         let origin = origin(&call, self.country)?;
         let mut request = call.into_inner();
-        let resolver = self.resolver(Names::of(None, request.borrower.as_ref())).await?;
+        let resolver = self
+            .resolver(Names::of(None, request.borrower.as_ref()))
+            .await?;
         let mut violations = Violations::default();
-        let borrower =
-            resolver.borrower("borrower", request.borrower.as_mut(), Usage::Read, &mut violations);
+        let borrower = resolver.borrower(
+            "borrower",
+            request.borrower.as_mut(),
+            Usage::Read,
+            &mut violations,
+        );
         let borrower = violations.finish(borrower)?;
         let requester = or_account(&request.by, &request.why, &origin)?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let texts = (request.purpose, request.consent);
         self.check_lookup_texts(&resolver, &texts, &[])?;
         let subject = borrower.preferred().current;
-        let logged = self.lookup_log.begin(&Caller::require()?, texts, once(Some(subject)))?;
+        let logged = self
+            .lookup_log
+            .begin(&Caller::require()?, texts, once(Some(subject)))?;
         let this = self.clone();
         let mut counted = self.counted_person(&borrower).await;
         // An answer to an access request must be complete.
         counted.error.take().map_or(Ok(()), Err)?;
         let file = read_store(move || this.person_file(borrower, &counted)).await?;
-        self.audit_disclosure(&origin, requester, "REPORT", Some(subject), "person".to_owned())
-            .await?;
+        self.audit_disclosure(
+            &origin,
+            requester,
+            "REPORT",
+            Some(subject),
+            "person".to_owned(),
+        )
+        .await?;
         logged.answered(self.now(), once(file.apply()));
         Ok(self.respond(move |scanner| person::send(scanner, file)))
     }
@@ -184,7 +229,8 @@ impl Reports for ReportsService {
         let month = violations.check("month", Month::read(month, &self.time_zone, self.now()));
         let Month { name, period } = violations.finish(month)?;
         check_retained(floor(self).await?, period.from)?;
-        self.audit_disclosure(&origin, requester, "REPORT", None, format!("month {name}")).await?;
+        self.audit_disclosure(&origin, requester, "REPORT", None, format!("month {name}"))
+            .await?;
         Ok(self.respond(move |scanner| month::send(scanner, period)))
     }
 
@@ -196,8 +242,14 @@ impl Reports for ReportsService {
         let requester = or_account(&request.by, &request.why, &origin)?;
         let period = Period::read(request.from.as_ref(), request.to.as_ref())?;
         let criteria = results::read_criteria(request)?;
-        self.audit_disclosure(&origin, requester, "REPORT", None, period.describe("results"))
-            .await?;
+        self.audit_disclosure(
+            &origin,
+            requester,
+            "REPORT",
+            None,
+            period.describe("results"),
+        )
+        .await?;
         let (caller, summaries) = (Caller::require()?, self.summaries.clone());
         Ok(self.respond(move |scanner| {
             caller.scope(results::send(scanner, summaries, period, criteria))
@@ -215,7 +267,15 @@ impl ReportsService {
         detail: String,
     ) -> Result<(), Status> {
         self.write
-            .submit(origin, Disclosure(AuditEntry { person, act, subject, detail: detail.into() }))
+            .submit(
+                origin,
+                Disclosure(AuditEntry {
+                    person,
+                    act,
+                    subject,
+                    detail: detail.into(),
+                }),
+            )
             .await
     }
 
@@ -254,6 +314,10 @@ impl Period {
     fn describe(self, what: &str) -> String {
         let from = (self.from > Time::MIN).then(|| format!(" from {}", self.from));
         let to = (self.to < Time::MAX).then(|| format!(" to {}", self.to));
-        format!("{what}{}{}", from.unwrap_or_default(), to.unwrap_or_default())
+        format!(
+            "{what}{}{}",
+            from.unwrap_or_default(),
+            to.unwrap_or_default()
+        )
     }
 }

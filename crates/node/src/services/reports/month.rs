@@ -49,17 +49,31 @@ pub(super) struct Month {
 impl Month {
     pub(super) fn read(text: &str, zone: &TimeZone, now: Time) -> Result<Self, &'static str> {
         let start = |day: Date| {
-            Time::from_micros(day.to_zoned(zone.clone()).ok()?.timestamp().as_microsecond())
+            Time::from_micros(
+                day.to_zoned(zone.clone())
+                    .ok()?
+                    .timestamp()
+                    .as_microsecond(),
+            )
         };
-        let first = format!("{text}-01").parse::<Date>().ok().filter(|_| text.len() == 7);
+        let first = format!("{text}-01")
+            .parse::<Date>()
+            .ok()
+            .filter(|_| text.len() == 7);
         let period = first.and_then(|first| {
-            Some(Period { from: start(first)?, to: start(first.last_of_month().tomorrow().ok()?)? })
+            Some(Period {
+                from: start(first)?,
+                to: start(first.last_of_month().tomorrow().ok()?)?,
+            })
         });
         let period = period.ok_or("expected a month such as 2026-03")?;
         if now < period.from {
             return Err("expected a month that has begun");
         }
-        Ok(Self { name: text.to_owned(), period })
+        Ok(Self {
+            name: text.to_owned(),
+            period,
+        })
     }
 }
 
@@ -80,7 +94,9 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
         let [since, closed_at] = [it.since, it.closed_at].map(|at| interlock_wire::time(&at?).ok());
         since < Some(period.to) && closed_at.is_none_or(|at| period.from <= at)
     });
-    scanner.send(chunked(disputes, |part: &mut Part| &mut part.disputes)).await?;
+    scanner
+        .send(chunked(disputes, |part: &mut Part| &mut part.disputes))
+        .await?;
     let first = last_before(context, period.from).await? + 1;
     let tally = Tally {
         period,
@@ -99,7 +115,11 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
     // Retention may have reached the month meanwhile.
     check_retained(floor(context).await?, period.from)?;
     let source = tally.losses.is_affected.then(|| source_after_loss(context));
-    Ok(Part { source, totals: Some(tally.into()), ..Part::default() })
+    Ok(Part {
+        source,
+        totals: Some(tally.into()),
+        ..Part::default()
+    })
 }
 
 fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Found<Part> {
@@ -110,7 +130,12 @@ fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Foun
     for subject in involving_me(context, rows) {
         let (subject, known) = subject?;
         let counts = |at: Position| at.member == context.me && period.contains(at.time);
-        for flag in known.evidence.flags.iter().filter(|flag| counts(flag.position)) {
+        for flag in known
+            .evidence
+            .flags
+            .iter()
+            .filter(|flag| counts(flag.position))
+        {
             *tally.flags.entry((flag.reason, flag.severity)).or_default() += 1;
         }
         for cure in &known.evidence.cures {
@@ -138,9 +163,14 @@ fn read_entries(context: &ReadContext, tally: &mut Tally, entries: &[JournalEntr
     for entry in entries {
         tally.losses.note(entry.recorded_at, &entry.event);
     }
-    for entry in entries.iter().filter(|entry| period.contains(entry.recorded_at)) {
+    for entry in entries
+        .iter()
+        .filter(|entry| period.contains(entry.recorded_at))
+    {
         match &entry.event {
-            JournalEvent::Local(LocalEvent::Applied { subject, from, to, .. }) if from != to => {
+            JournalEvent::Local(LocalEvent::Applied {
+                subject, from, to, ..
+            }) if from != to => {
                 *tally.changes.entry((*from, *to)).or_default() += 1;
                 if !context.references(*subject)?.is_empty() {
                     *tally.customer_changes.entry((*from, *to)).or_default() += 1;
@@ -161,11 +191,17 @@ fn is_copy_of_cure(
     subject: SubjectTag,
     cure: &Cure,
 ) -> Result<bool, LedgerError> {
-    let links = context.row::<LocalRow>(subject)?.unwrap_or_default().case_links;
+    let links = context
+        .row::<LocalRow>(subject)?
+        .unwrap_or_default()
+        .case_links;
     for link in links.iter().filter(|it| it.case == cure.case) {
-        let Some(other) = SubjectTag::from_slice(&link.other) else { continue };
-        let cures =
-            subject_evidence(&context.store, &context.charters.now(), other)?.evidence.cures;
+        let Some(other) = SubjectTag::from_slice(&link.other) else {
+            continue;
+        };
+        let cures = subject_evidence(&context.store, &context.charters.now(), other)?
+            .evidence
+            .cures;
         let signed = |it: &Cure| (it.position.member, it.position.time, it.kind);
         if cures.iter().any(|it| {
             signed(it) == signed(cure) && it.case == link.other_case && it.position < cure.position
@@ -185,10 +221,18 @@ fn find_mistakes(
     period: Period,
 ) -> Result<Vec<v1::Mistake>, LedgerError> {
     let (charters, mut mistakes) = (context.charters.now(), Vec::new());
-    'cases: for (key, MistakenFlags { first, latest, number }) in
-        mistaken_flags(context, known, period)?
+    'cases: for (
+        key,
+        MistakenFlags {
+            first,
+            latest,
+            number,
+        },
+    ) in mistaken_flags(context, known, period)?
     {
-        let tags = context.evidence_reader(&charters).loan_tags(known.ids.flags[latest])?;
+        let tags = context
+            .evidence_reader(&charters)
+            .loan_tags(known.ids.flags[latest])?;
         for tag in tags.into_iter().filter(|tag| *tag != subject) {
             let other = mistaken_flags(
                 context,
@@ -220,7 +264,12 @@ fn mistaken_flags(
     period: Period,
 ) -> Result<BTreeMap<MistakeKey, MistakenFlags>, LedgerError> {
     let mut signed = BTreeMap::new();
-    let flags = known.evidence.flags.iter().zip(context.taken_back(known)).enumerate();
+    let flags = known
+        .evidence
+        .flags
+        .iter()
+        .zip(context.taken_back(known))
+        .enumerate();
     for (index, (flag, taken_back)) in flags {
         if let Some((at, because @ (v1::EndedBecause::Mistake | v1::EndedBecause::Upheld))) =
             taken_back
@@ -234,9 +283,17 @@ fn mistaken_flags(
     let mut cases = BTreeMap::new();
     for ((at, because, reason, digest), (first, latest)) in signed {
         let number = context.own_case(known, latest)?;
-        let case = if number.is_empty() { digest.clone() } else { Some(number.clone()) };
+        let case = if number.is_empty() {
+            digest.clone()
+        } else {
+            Some(number.clone())
+        };
         let flags = cases.entry((at, because, reason, case));
-        let flags = flags.or_insert(MistakenFlags { first, latest, number });
+        let flags = flags.or_insert(MistakenFlags {
+            first,
+            latest,
+            number,
+        });
         flags.first = flags.first.min(first);
     }
     Ok(cases)
@@ -249,26 +306,38 @@ fn worst_measure(
     from: Time,
     to: Time,
 ) -> Result<Measure, LedgerError> {
-    let scope = decision_of(store, subject)?.and_then(|row| row.consortium).unwrap_or_default();
-    let during = scope.effective.iter().filter(|it| (from.micros()..to.micros()).contains(&it.at));
-    Ok(during.map(|step| measure(step.measure)).fold(scope.in_force(from), Measure::max))
+    let scope = decision_of(store, subject)?
+        .and_then(|row| row.consortium)
+        .unwrap_or_default();
+    let during = scope
+        .effective
+        .iter()
+        .filter(|it| (from.micros()..to.micros()).contains(&it.at));
+    Ok(during
+        .map(|step| measure(step.measure))
+        .fold(scope.in_force(from), Measure::max))
 }
 
 impl From<Tally> for v1::MonthTotals {
     fn from(tally: Tally) -> Self {
         let changes = |counts: Changes| {
-            let changes = counts.into_iter().map(|((from, to), subjects)| v1::MeasureChange {
-                from: measure_number(from),
-                to: measure_number(to),
-                subjects,
-            });
+            let changes = counts
+                .into_iter()
+                .map(|((from, to), subjects)| v1::MeasureChange {
+                    from: measure_number(from),
+                    to: measure_number(to),
+                    subjects,
+                });
             changes.collect()
         };
-        let flags = tally.flags.into_iter().map(|((reason, severity), flags)| v1::FlagCount {
-            reason: v1::Reason::from(reason).into(),
-            severity: v1::Severity::from(severity).into(),
-            flags,
-        });
+        let flags = tally
+            .flags
+            .into_iter()
+            .map(|((reason, severity), flags)| v1::FlagCount {
+                reason: v1::Reason::from(reason).into(),
+                severity: v1::Severity::from(severity).into(),
+                flags,
+            });
         Self {
             from: Some(timestamp(tally.period.from)),
             to: Some(timestamp(tally.period.to)),
@@ -290,12 +359,26 @@ mod tests {
         let now = "2026-12-31T16:00:00Z".parse().expect("a time");
         let read = |text, zone| {
             let month = Month::read(text, &TimeZone::get(zone).expect("a time zone"), now);
-            month.map(|Month { period, .. }| format!("{} {}", period.from, period.to)).ok()
+            month
+                .map(|Month { period, .. }| format!("{} {}", period.from, period.to))
+                .ok()
         };
         for (text, zone, expected) in [
-            ("2026-12", "Asia/Shanghai", Some("2026-11-30T16:00:00Z 2026-12-31T16:00:00Z")),
-            ("2026-03", "Europe/Berlin", Some("2026-02-28T23:00:00Z 2026-03-31T22:00:00Z")),
-            ("2027-01", "Asia/Shanghai", Some("2026-12-31T16:00:00Z 2027-01-31T16:00:00Z")),
+            (
+                "2026-12",
+                "Asia/Shanghai",
+                Some("2026-11-30T16:00:00Z 2026-12-31T16:00:00Z"),
+            ),
+            (
+                "2026-03",
+                "Europe/Berlin",
+                Some("2026-02-28T23:00:00Z 2026-03-31T22:00:00Z"),
+            ),
+            (
+                "2027-01",
+                "Asia/Shanghai",
+                Some("2026-12-31T16:00:00Z 2027-01-31T16:00:00Z"),
+            ),
             ("2027-01", "UTC", None),
             ("2026-13", "UTC", None),
             ("2026-03-01T00", "UTC", None),

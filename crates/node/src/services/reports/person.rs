@@ -57,19 +57,44 @@ pub(in crate::services) struct Search {
 impl PersonFile {
     /// The measure to enforce, as the API numbers it.
     pub(super) fn apply(&self) -> i32 {
-        let decision = self.found.state.as_ref().and_then(|state| state.decision.as_ref());
+        let decision = self
+            .found
+            .state
+            .as_ref()
+            .and_then(|state| state.decision.as_ref());
         decision.map_or(0, |decision| decision.apply)
     }
 }
 
 pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Part, Status> {
     let PersonFile { found, search } = file;
-    scanner.send([Part { state: found.state, ..Part::default() }]).await?;
-    scanner.send(chunked(found.flags, |part: &mut Part| &mut part.flags)).await?;
-    scanner.send(chunked(found.disputes, |part: &mut Part| &mut part.disputes)).await?;
-    scanner.send(chunked(found.follow_ups, |part: &mut Part| &mut part.follow_ups)).await?;
-    scanner.send(chunked(found.activities, |part: &mut Part| &mut part.activities)).await?;
-    scanner.send(chunked(found.checks, |part: &mut Part| &mut part.checks)).await?;
+    scanner
+        .send([Part {
+            state: found.state,
+            ..Part::default()
+        }])
+        .await?;
+    scanner
+        .send(chunked(found.flags, |part: &mut Part| &mut part.flags))
+        .await?;
+    scanner
+        .send(chunked(found.disputes, |part: &mut Part| {
+            &mut part.disputes
+        }))
+        .await?;
+    scanner
+        .send(chunked(found.follow_ups, |part: &mut Part| {
+            &mut part.follow_ups
+        }))
+        .await?;
+    scanner
+        .send(chunked(found.activities, |part: &mut Part| {
+            &mut part.activities
+        }))
+        .await?;
+    scanner
+        .send(chunked(found.checks, |part: &mut Part| &mut part.checks))
+        .await?;
 
     let (store, writer) = (&scanner.context.store, &scanner.context.writer);
     let loans = SubjectScan::prefixed(store, Column::Retention, LOANS, ROWS_PER_STEP);
@@ -78,9 +103,16 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
     let search = scanner.journal(1..end, search, read_changes).await?;
     let changes_after = floor(&scanner.context).await?.complete_after.map(timestamp);
     let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
-    let (search, lost_periods) = scanner.rows(audit, (search, Vec::new()), read_actions).await?;
+    let (search, lost_periods) = scanner
+        .rows(audit, (search, Vec::new()), read_actions)
+        .await?;
     let lookup_coverage = send_lookups(&scanner, search.tags).await?;
-    let last = Part { lookup_coverage, changes_after, lost_periods, ..Part::default() };
+    let last = Part {
+        lookup_coverage,
+        changes_after,
+        lost_periods,
+        ..Part::default()
+    };
     let source = affects_person(&last).then(|| source_after_loss(&scanner.context));
     Ok(Part { source, ..last })
 }
@@ -88,14 +120,18 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
 fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
     let (mut loans, mut checks) = (Vec::new(), Vec::new());
     for (key, value) in rows {
-        let Some(loan) = search.loan(context, key, value)? else { continue };
+        let Some(loan) = search.loan(context, key, value)? else {
+            continue;
+        };
         let PackedLoanRow(row) = decode_row(value)?;
         let kept = LoanCheckRow::of_loan(&context.store, key, &row)?
             .into_iter()
             .flat_map(LoanCheckRow::into_checks);
         for check in kept.filter(|it| search.checked_at.insert(it.summary.at)) {
-            checks
-                .push(v1::RecordedCheck { expires_at: loan.expires_at, ..recorded_check(&check) });
+            checks.push(v1::RecordedCheck {
+                expires_at: loan.expires_at,
+                ..recorded_check(&check)
+            });
         }
         loans.push(loan);
     }
@@ -110,19 +146,45 @@ fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) 
     let mut changes = Vec::new();
     for entry in entries {
         let (change, scope, why, (subject, from, to, at)) = match &entry.event {
-            JournalEvent::Effective(it) if !it.own => {
-                (Change::Effective, Scope::Consortium, None, (it.subject, it.from, it.to, it.at))
-            }
-            &JournalEvent::Local(LocalEvent::Applied { subject, from, to, at, because }) => {
-                (Change::Applied, Scope::Local, Some(because), (subject, from, to, at))
-            }
-            &JournalEvent::Local(LocalEvent::Simulated { subject, from, to, at }) => {
-                (Change::Simulated, Scope::Local, None, (subject, from, to, at))
-            }
-            JournalEvent::Local(LocalEvent::Acted { subject, measure, until, audit, .. })
-                if search.tags.contains(subject) =>
-            {
-                search.actions.insert(*audit, (measure_number(*measure), until.map(timestamp)));
+            JournalEvent::Effective(it) if !it.own => (
+                Change::Effective,
+                Scope::Consortium,
+                None,
+                (it.subject, it.from, it.to, it.at),
+            ),
+            &JournalEvent::Local(LocalEvent::Applied {
+                subject,
+                from,
+                to,
+                at,
+                because,
+            }) => (
+                Change::Applied,
+                Scope::Local,
+                Some(because),
+                (subject, from, to, at),
+            ),
+            &JournalEvent::Local(LocalEvent::Simulated {
+                subject,
+                from,
+                to,
+                at,
+            }) => (
+                Change::Simulated,
+                Scope::Local,
+                None,
+                (subject, from, to, at),
+            ),
+            JournalEvent::Local(LocalEvent::Acted {
+                subject,
+                measure,
+                until,
+                audit,
+                ..
+            }) if search.tags.contains(subject) => {
+                search
+                    .actions
+                    .insert(*audit, (measure_number(*measure), until.map(timestamp)));
                 continue;
             }
             _ => continue,
@@ -166,10 +228,22 @@ async fn send_lookups(
     tags: BTreeSet<SubjectTag>,
 ) -> Result<Option<v1::LookupCoverage>, Status> {
     let subjects = tags.iter().map(|tag| tag.0.to_vec()).collect();
-    let request = ReadLookupsRequest { from: None, to: None, subjects, with_since: true };
-    let Some(mut logs) = scanner.context.merged_lookups(request).await? else { return Ok(None) };
+    let request = ReadLookupsRequest {
+        from: None,
+        to: None,
+        subjects,
+        with_since: true,
+    };
+    let Some(mut logs) = scanner.context.merged_lookups(request).await? else {
+        return Ok(None);
+    };
     while let Some(lookups) = logs.next().await? {
-        scanner.send([Part { lookups, ..Part::default() }]).await?;
+        scanner
+            .send([Part {
+                lookups,
+                ..Part::default()
+            }])
+            .await?;
     }
     Ok(Some(logs.coverage))
 }
@@ -197,7 +271,11 @@ impl Search {
             Some(value) => self.loan(context, key, &value),
             None => Ok(None),
         };
-        self.loan_numbers.keys().filter_map(|key| read(key).transpose()).take(limit).collect()
+        self.loan_numbers
+            .keys()
+            .filter_map(|key| read(key).transpose())
+            .take(limit)
+            .collect()
     }
 
     /// The loan in a row, if it is the person's.
@@ -208,14 +286,18 @@ impl Search {
         value: &[u8],
     ) -> Result<Option<v1::Loan>, LedgerError> {
         let row: LoanRow = decode_row(value)?;
-        let Some((subject, id_type)) = self.borrower_of(&row) else { return Ok(None) };
+        let Some((subject, id_type)) = self.borrower_of(&row) else {
+            return Ok(None);
+        };
         let loan = match self.loan_numbers.get(key) {
             Some(number) => context.loan(number.clone())?,
             None => Some(context.loan_of_row(&row)),
         };
         let id_type = id_type.map(v1::IdType::from).unwrap_or_default().into();
         let running = |loan: &v1::Loan| {
-            self.running.as_ref().map_or(loan.running, |it| it.contains(&loan.loan))
+            self.running
+                .as_ref()
+                .map_or(loan.running, |it| it.contains(&loan.loan))
         };
         Ok(loan.map(|loan| v1::Loan {
             subject: subject.0.to_vec(),
@@ -231,10 +313,13 @@ impl Search {
         let id_type = |it: &LoanIdentifierRow| IdType::from_number(it.id_type);
         let is_document = |it: &LoanIdentifierRow| id_type(it).is_some_and(IdType::is_document);
         let has_document = loan.identifiers.iter().any(is_document);
-        loan.identifiers.iter().filter(|it| is_document(it) == has_document).find_map(|it| {
-            let mut tags = it.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag));
-            Some((tags.find(|tag| self.tags.contains(tag))?, id_type(it)))
-        })
+        loan.identifiers
+            .iter()
+            .filter(|it| is_document(it) == has_document)
+            .find_map(|it| {
+                let mut tags = it.tags.iter().filter_map(|tag| SubjectTag::from_slice(tag));
+                Some((tags.find(|tag| self.tags.contains(tag))?, id_type(it)))
+            })
     }
 }
 
@@ -255,7 +340,11 @@ impl ReportsService {
         let (_, decision) = person.overall(&all);
         let count = |kind| {
             let activities = all.values().flat_map(|known| &known.evidence.activities);
-            number(activities.filter(|it| it.kind == kind && it.position.member != self.me).count())
+            number(
+                activities
+                    .filter(|it| it.kind == kind && it.position.member != self.me)
+                    .count(),
+            )
         };
         let mut part = self.borrower_part(&person, &all, &decision, at)?;
         counted.tell(&mut part);
@@ -276,13 +365,22 @@ impl ReportsService {
         };
         let (found, search) = self.person_history(&profile, &person, &all, counted)?;
         let checks = counted.checks.iter().map(recorded_check).collect();
-        Ok(PersonFile { found: Part { state: Some(state), checks, ..found }, search })
+        Ok(PersonFile {
+            found: Part {
+                state: Some(state),
+                checks,
+                ..found
+            },
+            search,
+        })
     }
 
     fn void_statements(&self, all: &PersonEvidence) -> Result<u32, LedgerError> {
         let mut count = 0;
         for (subject, known) in all {
-            let stored = evidence_of(&self.store, *subject)?.unwrap_or_default().statements;
+            let stored = evidence_of(&self.store, *subject)?
+                .unwrap_or_default()
+                .statements;
             let kept = stored.iter().filter(|row| !row.erased).count();
             count += kept.saturating_sub(known.statements.len());
         }
@@ -299,15 +397,22 @@ impl ReadContext {
         all: &PersonEvidence,
         counted: &CountedPerson,
     ) -> Result<(Part, Search), LedgerError> {
-        let mut found = Part { follow_ups: follow_ups(self, all), ..Part::default() };
+        let mut found = Part {
+            follow_ups: follow_ups(self, all),
+            ..Part::default()
+        };
         let roles = self.dispute_roles(all, None)?;
         let role = |opened_by| Ok(roles.get(&opened_by).copied().unwrap_or_default());
         for (subject, known) in all {
             found.flags.extend(flag_histories(self, *subject, known)?);
+            found.disputes.extend(
+                self.dispute_histories(*subject, known, role)?
+                    .into_iter()
+                    .map(|it| it.1),
+            );
             found
-                .disputes
-                .extend(self.dispute_histories(*subject, known, role)?.into_iter().map(|it| it.1));
-            found.activities.extend(recorded_activities(&self.store, self.me, *subject, known)?);
+                .activities
+                .extend(recorded_activities(&self.store, self.me, *subject, known)?);
         }
         // After the switch to a counter, the feed may have a copy of the same activity.
         found.activities.retain(|old| {
@@ -322,16 +427,24 @@ impl ReadContext {
         for rows in &profile.tags {
             found.flags.extend(simulated_flags(self, rows)?);
         }
-        let flags = found.flags.iter().filter_map(|history| history.flag.as_ref());
-        let cases =
-            flags.map(|it| &it.case_ref).chain(found.activities.iter().map(|it| &it.case_ref));
+        let flags = found
+            .flags
+            .iter()
+            .filter_map(|history| history.flag.as_ref());
+        let cases = flags
+            .map(|it| &it.case_ref)
+            .chain(found.activities.iter().map(|it| &it.case_ref));
         let search = Search {
             tags: profile.subjects(),
             running: counted.running.clone(),
             checked_at: counted.checks.iter().map(|it| it.summary.at).collect(),
             loan_numbers: cases.map(|case| (loan_key(case), case.clone())).collect(),
             // An answer to the brake applies to the person without naming them.
-            actions: person.actions().iter().map(|it| (it.audit, (it.measure, it.until))).collect(),
+            actions: person
+                .actions()
+                .iter()
+                .map(|it| (it.audit, (it.measure, it.until)))
+                .collect(),
         };
         Ok((found, search))
     }
@@ -339,8 +452,10 @@ impl ReadContext {
 
 fn follow_ups(context: &ReadContext, all: &PersonEvidence) -> Vec<v1::FollowUp> {
     let flags = all.values().flat_map(|known| &known.evidence.flags);
-    let named: BTreeSet<MemberId> =
-        flags.map(|it| it.position.member).chain([context.me]).collect();
+    let named: BTreeSet<MemberId> = flags
+        .map(|it| it.position.member)
+        .chain([context.me])
+        .collect();
     let mut found = Vec::new();
     for (subject, known) in all {
         let cures = known.evidence.cures.iter().map(|it| {
@@ -348,13 +463,19 @@ fn follow_ups(context: &ReadContext, all: &PersonEvidence) -> Vec<v1::FollowUp> 
             (it.position, kind, it.withdrawn_at)
         });
         let receipts = known.evidence.receipts.iter().map(|it| {
-            (it.position, v1::follow_up::Kind::Receipt(measure_number(it.measure)), None)
+            (
+                it.position,
+                v1::follow_up::Kind::Receipt(measure_number(it.measure)),
+                None,
+            )
         });
         found.extend(cures.chain(receipts).map(|(position, kind, withdrawn_at)| {
             let issuer = named.get(&position.member);
             v1::FollowUp {
                 subject: subject.0.to_vec(),
-                issuer_name: issuer.map(|it| member_name(context, *it)).unwrap_or_default(),
+                issuer_name: issuer
+                    .map(|it| member_name(context, *it))
+                    .unwrap_or_default(),
                 at: Some(timestamp(position.time)),
                 kind: Some(kind),
                 withdrawn_at: withdrawn_at.map(timestamp),
@@ -371,15 +492,17 @@ fn recorded_activities(
     known: &SubjectEvidence,
 ) -> Result<Vec<v1::RecordedActivity>, LedgerError> {
     let activities = known.evidence.activities.iter().zip(&known.ids.activities);
-    let own = activities.filter(|(it, _)| it.position.member == me).map(|(it, id)| {
-        Ok(v1::RecordedActivity {
-            subject: subject.0.to_vec(),
-            kind: v1::ActivityKind::from(it.kind).into(),
-            case_ref: own_case_number(store, *id)?.unwrap_or_default(),
-            observed_at: Some(timestamp(it.observed_at)),
-            closed_at: it.withdrawn_at.map(timestamp),
-        })
-    });
+    let own = activities
+        .filter(|(it, _)| it.position.member == me)
+        .map(|(it, id)| {
+            Ok(v1::RecordedActivity {
+                subject: subject.0.to_vec(),
+                kind: v1::ActivityKind::from(it.kind).into(),
+                case_ref: own_case_number(store, *id)?.unwrap_or_default(),
+                observed_at: Some(timestamp(it.observed_at)),
+                closed_at: it.withdrawn_at.map(timestamp),
+            })
+        });
     own.collect()
 }
 
@@ -391,8 +514,15 @@ fn simulated_flags(
     let statements = stored.map(|bytes| StatementRow::from_bytes(Column::Local, bytes)?.placed());
     let statements = statements.collect::<Result<Vec<_>, _>>()?;
     let (evidence, ids) = assemble(&statements);
-    let mut flags =
-        flag_histories(context, rows.tag, &SubjectEvidence { statements, evidence, ids })?;
+    let mut flags = flag_histories(
+        context,
+        rows.tag,
+        &SubjectEvidence {
+            statements,
+            evidence,
+            ids,
+        },
+    )?;
     for history in &mut flags {
         history.simulated = true;
         if let Some(flag) = &mut history.flag {
@@ -408,12 +538,20 @@ fn searched(
     key: Option<&CounterKey>,
 ) -> Vec<v1::SearchedIdentifier> {
     let identifiers =
-        profile.identifiers.iter().enumerate().map(|(index, it)| v1::SearchedIdentifier {
-            id_type: it.id_type.map(v1::IdType::from).unwrap_or_default().into(),
-            tags: it.all.iter().map(|tag| tag.0.to_vec()).collect(),
-            pseudonyms: it.all.iter().filter_map(|tag| Some(key?.pseudonym(*tag))).collect(),
-            by_tag: borrower.by_tag && index < profile.given && it.all.len() == 1,
-        });
+        profile
+            .identifiers
+            .iter()
+            .enumerate()
+            .map(|(index, it)| v1::SearchedIdentifier {
+                id_type: it.id_type.map(v1::IdType::from).unwrap_or_default().into(),
+                tags: it.all.iter().map(|tag| tag.0.to_vec()).collect(),
+                pseudonyms: it
+                    .all
+                    .iter()
+                    .filter_map(|tag| Some(key?.pseudonym(*tag)))
+                    .collect(),
+                by_tag: borrower.by_tag && index < profile.given && it.all.len() == 1,
+            });
     identifiers.collect()
 }
 

@@ -37,14 +37,31 @@ pub(super) fn read_criteria(request: &v1::ReportResultsRequest) -> Result<BadLoa
     let (defaults, longest) = (BadLoanCriteria::DEFAULT, BadLoanCriteria::MAX_WINDOW_DAYS);
     let mut days = |field: &str, given: Option<u32>, default: u16, most: u16| {
         let given = given.unwrap_or(u32::from(default));
-        let valid = u16::try_from(given).ok().filter(|it| (1..=most).contains(it));
-        violations
-            .check(field, valid.ok_or_else(|| format!("expected 1 to {most} days, got {given}")))
+        let valid = u16::try_from(given)
+            .ok()
+            .filter(|it| (1..=most).contains(it));
+        violations.check(
+            field,
+            valid.ok_or_else(|| format!("expected 1 to {most} days, got {given}")),
+        )
     };
-    let window = days("window_days", request.window_days, defaults.window_days, longest);
-    let bad = days("bad_days", request.bad_days, defaults.bad_days, window.unwrap_or(longest));
+    let window = days(
+        "window_days",
+        request.window_days,
+        defaults.window_days,
+        longest,
+    );
+    let bad = days(
+        "bad_days",
+        request.bad_days,
+        defaults.bad_days,
+        window.unwrap_or(longest),
+    );
     let (window_days, bad_days) = violations.finish(window.zip(bad))?;
-    Ok(BadLoanCriteria { window_days, bad_days })
+    Ok(BadLoanCriteria {
+        window_days,
+        bad_days,
+    })
 }
 
 pub(super) async fn send(
@@ -64,7 +81,9 @@ pub(super) async fn send(
     if period_shortened {
         results = scanner.rows(loans(), results, read_loans).await?;
     }
-    let (_, results) = scanner.repeat((Some(Vec::new()), results), read_checks).await?;
+    let (_, results) = scanner
+        .repeat((Some(Vec::new()), results), read_checks)
+        .await?;
     let wrongful = count_wrongful(&scanner, &summaries, &results.application_period).await?;
     let audit = SubjectScan::new(&context.store, Column::Audit, ROWS_PER_STEP);
     let last_loss = scanner.rows(audit, None, read_losses).await?;
@@ -72,12 +91,15 @@ pub(super) async fn send(
     let source = (last_loss >= Some(results.loan_period.start)).then(|| source_after_loss(context));
 
     let to = period.to.min(now);
-    let measures = results.measures.iter().map(|(&(alone, sharing), it)| v1::MeasureResults {
-        alone: measure_number(alone),
-        sharing: measure_number(sharing),
-        applications: it.applications,
-        loans: Some(performance(&it.loans)),
-    });
+    let measures = results
+        .measures
+        .iter()
+        .map(|(&(alone, sharing), it)| v1::MeasureResults {
+            alone: measure_number(alone),
+            sharing: measure_number(sharing),
+            applications: it.applications,
+            loans: Some(performance(&it.loans)),
+        });
     let message = v1::LenderResults {
         from: Some(timestamp(results.loan_period.start.min(to))),
         to: Some(timestamp(to)),
@@ -94,17 +116,25 @@ pub(super) async fn send(
         wrongful_partial: wrongful.is_partial,
         period_shortened,
     };
-    Ok(Part { source, results: Some(message), ..Part::default() })
+    Ok(Part {
+        source,
+        results: Some(message),
+        ..Part::default()
+    })
 }
 
 fn read_checks(
     context: &ReadContext,
     (next, results): &mut (Option<Vec<u8>>, LenderResults),
 ) -> Option<Found<Part>> {
-    Some(results.add_checks(&context.store, &next.take()?).map(|from| {
-        *next = from;
-        Vec::new()
-    }))
+    Some(
+        results
+            .add_checks(&context.store, &next.take()?)
+            .map(|from| {
+                *next = from;
+                Vec::new()
+            }),
+    )
 }
 
 fn read_loans(context: &ReadContext, results: &mut LenderResults, rows: &[Row]) -> Found<Part> {
@@ -117,8 +147,13 @@ fn read_loans(context: &ReadContext, results: &mut LenderResults, rows: &[Row]) 
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
 fn read_losses(_: &ReadContext, last_loss: &mut Option<Time>, rows: &[Row]) -> Found<Part> {
-    let losses = rows.iter().filter_map(|(key, value)| lost_period(&audit_entry(key, value)));
-    *last_loss = losses.filter_map(|it| time(&it.until?).ok()).chain(*last_loss).max();
+    let losses = rows
+        .iter()
+        .filter_map(|(key, value)| lost_period(&audit_entry(key, value)));
+    *last_loss = losses
+        .filter_map(|it| time(&it.until?).ok())
+        .chain(*last_loss)
+        .max();
     Ok(Vec::new())
 }
 
@@ -149,7 +184,10 @@ fn read_wrongful(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<F
     let setting = EvaluationContext::member(context.me, &own_view.policies, &charters);
     let known = subject_evidence(&context.store, &charters, subject);
     Some(known.map(|known| {
-        let mistake = known.statements.iter().find(|it| Some(it.id) == ending.flag);
+        let mistake = known
+            .statements
+            .iter()
+            .find(|it| Some(it.id) == ending.flag);
         let issuer = mistake.map(|it| it.position.member);
         // Its own mistake may have led to a restriction only together with other members' flags.
         let alone = timeline(&setting, &known.evidence.alone(context.me));
@@ -166,15 +204,33 @@ fn read_wrongful(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<F
 }
 
 fn performance(loans: &LoanPerformance) -> v1::LoanPerformance {
-    let [good, bad, immature, unknown] =
-        [LoanOutcome::Good, LoanOutcome::Bad, LoanOutcome::Immature, LoanOutcome::Unknown].map(
-            |outcome| {
-                let LoanTotal { count, with_balance, balance } =
-                    loans.get(&outcome).copied().unwrap_or_default();
-                let balance =
-                    if with_balance > 0 { Amount::decimal(balance) } else { String::new() };
-                Some(v1::LoanTotal { count, with_balance, balance })
-            },
-        );
-    v1::LoanPerformance { good, bad, immature, unknown }
+    let [good, bad, immature, unknown] = [
+        LoanOutcome::Good,
+        LoanOutcome::Bad,
+        LoanOutcome::Immature,
+        LoanOutcome::Unknown,
+    ]
+    .map(|outcome| {
+        let LoanTotal {
+            count,
+            with_balance,
+            balance,
+        } = loans.get(&outcome).copied().unwrap_or_default();
+        let balance = if with_balance > 0 {
+            Amount::decimal(balance)
+        } else {
+            String::new()
+        };
+        Some(v1::LoanTotal {
+            count,
+            with_balance,
+            balance,
+        })
+    });
+    v1::LoanPerformance {
+        good,
+        bad,
+        immature,
+        unknown,
+    }
 }

@@ -43,7 +43,12 @@ macro_rules! parts {
     )+};
 }
 
-parts!(ExportResponse, ReportPersonResponse, ReportMonthResponse, ReportResultsResponse);
+parts!(
+    ExportResponse,
+    ReportPersonResponse,
+    ReportMonthResponse,
+    ReportResultsResponse
+);
 
 /// The messages that a step has produced.
 pub(super) type Found<M> = Result<Vec<M>, LedgerError>;
@@ -64,7 +69,10 @@ where
     F: Future<Output = Result<M, Status>> + Send,
 {
     stream(MAX_QUEUED, async move |sender| {
-        let scanner = || Scanner { context: context.clone(), sender: sender.clone() };
+        let scanner = || Scanner {
+            context: context.clone(),
+            sender: sender.clone(),
+        };
         let send_all = async {
             let mut first = M::default();
             *first.frame().0 = Some(context.report_source());
@@ -119,7 +127,9 @@ impl<M: Part> Scanner<M> {
                 Ok((state, found))
             })
             .await?;
-            let Some(mut messages) = found else { return Ok(state) };
+            let Some(mut messages) = found else {
+                return Ok(state);
+            };
             if messages.is_empty() && sent_at.elapsed() >= KEEP_ALIVE {
                 messages.push(M::default());
             }
@@ -138,7 +148,11 @@ impl<M: Part> Scanner<M> {
         read: fn(&ReadContext, &mut S, &[Row]) -> Found<M>,
     ) -> Result<S, Status> {
         let scanned = self.repeat((scan, state), move |context, (scan, state)| {
-            Some(scan.next().transpose()?.and_then(|rows| read(context, state, &rows)))
+            Some(
+                scan.next()
+                    .transpose()?
+                    .and_then(|rows| read(context, state, &rows)),
+            )
         });
         Ok(scanned.await?.1)
     }
@@ -163,7 +177,11 @@ impl<M: Part> Scanner<M> {
             );
             Some(page.and_then(|mut page| {
                 page.entries.retain(|entry| left.contains(&entry.number));
-                left.start = if page.through < left.start { left.end } else { page.through + 1 };
+                left.start = if page.through < left.start {
+                    left.end
+                } else {
+                    page.through + 1
+                };
                 read(context, state, &page.entries)
             }))
         });
@@ -188,7 +206,10 @@ impl ReadContext {
 
 /// The source of a report that a loss may affect, even if the loss has been acknowledged.
 pub(super) fn source_after_loss(context: &ReadContext) -> v1::ReportSource {
-    v1::ReportSource { data_lost: true, ..context.report_source() }
+    v1::ReportSource {
+        data_lost: true,
+        ..context.report_source()
+    }
 }
 
 /// A zone's name, or its current offset: a copied `/etc/localtime` has no name.

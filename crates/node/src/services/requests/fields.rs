@@ -61,7 +61,10 @@ pub(in crate::services) fn statement_ids(
     violations: &mut Violations,
 ) -> Option<Vec<StatementId>> {
     if ids.len() > STATEMENTS_ASKED {
-        violations.add("statements", format!("expected at most {STATEMENTS_ASKED} flags"));
+        violations.add(
+            "statements",
+            format!("expected at most {STATEMENTS_ASKED} flags"),
+        );
         return None;
     }
     let ids = ids.iter().enumerate();
@@ -96,7 +99,10 @@ pub(in crate::services) fn event_time(
     timestamp: Option<&Timestamp>,
     violations: &mut Violations,
 ) -> Option<Option<Time>> {
-    if let Some(Ok(unset)) = timestamp.filter(|at| at.seconds <= LAST_UNSET_SECOND).map(time) {
+    if let Some(Ok(unset)) = timestamp
+        .filter(|at| at.seconds <= LAST_UNSET_SECOND)
+        .map(time)
+    {
         violations.add(
             field,
             format!("expected the time of the event, got {unset}, which looks like an unset value"),

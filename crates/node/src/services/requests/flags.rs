@@ -53,17 +53,34 @@ pub(in crate::services) fn flags(
     let within_quota = request.over_quota() == v1::OverQuota::Refuse;
     let count = request.flags.len();
     if count == 0 || count > MAX_FLAGS {
-        violations.add("flags", format!("expected 1 to {MAX_FLAGS} flags, got {count}"));
-        wipe_identifiers(request.flags.iter_mut().filter_map(|draft| draft.subject.as_mut()));
+        violations.add(
+            "flags",
+            format!("expected 1 to {MAX_FLAGS} flags, got {count}"),
+        );
+        wipe_identifiers(
+            request
+                .flags
+                .iter_mut()
+                .filter_map(|draft| draft.subject.as_mut()),
+        );
         return violations.finish(None);
     }
     let (mut statements, mut malformed) = (Vec::with_capacity(count), Vec::new());
     let mut first = None;
     for (index, draft) in request.flags.iter_mut().enumerate() {
         let field = format!("flags[{index}]");
-        let terms = PublishOptions { is_new: draft.is_new, within_quota };
+        let terms = PublishOptions {
+            is_new: draft.is_new,
+            within_quota,
+        };
         let notice = non_empty(&draft.notice_ref);
-        let drafted = |(statement, borrower)| Draft { index, statement, terms, notice, borrower };
+        let drafted = |(statement, borrower)| Draft {
+            index,
+            statement,
+            terms,
+            notice,
+            borrower,
+        };
         if !request.partial {
             let flag = flag(resolver, &field, draft, rules, &mut violations);
             statements.extend(flag.map(drafted));
@@ -82,18 +99,28 @@ pub(in crate::services) fn flags(
     if let Some(status) = first.filter(|_| statements.is_empty()) {
         return Err(status);
     }
-    violations.finish(Some(FlagStatements { statements, malformed }))
+    violations.finish(Some(FlagStatements {
+        statements,
+        malformed,
+    }))
 }
 
 fn flag(
     resolver: &Resolver,
     field: &str,
     draft: &mut v1::FlagDraft,
-    FlagRules { latest, needs_notice }: FlagRules,
+    FlagRules {
+        latest,
+        needs_notice,
+    }: FlagRules,
     violations: &mut Violations,
 ) -> Option<(Statement, Vec<IdentifierTags>)> {
     let at = |name| FieldPath(field, name);
-    let given_as = match draft.subject.as_ref().and_then(|subject| subject.by.as_ref()) {
+    let given_as = match draft
+        .subject
+        .as_ref()
+        .and_then(|subject| subject.by.as_ref())
+    {
         Some(By::Identifier(raw)) => raw.id_type(),
         _ => v1::IdType::Unspecified,
     };
@@ -103,13 +130,17 @@ fn flag(
         Usage::Record,
         violations,
     );
-    let known = borrower.as_ref().map(|borrower| borrower.preferred().id_type);
+    let known = borrower
+        .as_ref()
+        .map(|borrower| borrower.preferred().id_type);
     let id_type = match (known, draft.id_type()) {
         (Some(Some(of_identifier)), v1::IdType::Unspecified) => Some(of_identifier),
         (Some(Some(of_identifier)), given) => {
             if given != given_as && IdType::try_from(given) != Ok(of_identifier) {
-                violations
-                    .add(at("id_type"), format!("expected the identifier's, {of_identifier}"));
+                violations.add(
+                    at("id_type"),
+                    format!("expected the identifier's, {of_identifier}"),
+                );
             }
             Some(of_identifier)
         }
@@ -128,9 +159,13 @@ fn flag(
         .ok_or("expected a whole number from 1 to 100");
     let confidence = violations.check(at("confidence"), confidence);
     let applied_measure = measure(at("applied_measure"), draft.applied_measure, violations);
-    let observed_at =
-        observation_time(resolver, at("observed_at"), draft.observed_at.as_ref(), violations)
-            .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
+    let observed_at = observation_time(
+        resolver,
+        at("observed_at"),
+        draft.observed_at.as_ref(),
+        violations,
+    )
+    .map(|observed_at| observed_at.unwrap_or(OBSERVED_WHEN_SIGNED));
     if draft.observed_at.is_some() && observed_at.is_some_and(|observed_at| observed_at > latest) {
         let now = resolver.now;
         violations.add(
@@ -152,15 +187,41 @@ fn flag(
         .enumerate()
         .map(|(index, id)| statement_id(format!("{field}.derived_from[{index}]"), id, violations))
         .collect();
-    free_text(resolver.country, at("rule_version"), &draft.rule_version, violations);
-    resolver.check_foreign(at("rule_version"), &draft.rule_version, borrower.as_ref(), violations);
-    resolver.check_reference(at("case_ref"), &draft.case_ref, borrower.as_ref(), violations);
-    resolver.check_reference(at("notice_ref"), &draft.notice_ref, borrower.as_ref(), violations);
+    free_text(
+        resolver.country,
+        at("rule_version"),
+        &draft.rule_version,
+        violations,
+    );
+    resolver.check_foreign(
+        at("rule_version"),
+        &draft.rule_version,
+        borrower.as_ref(),
+        violations,
+    );
+    resolver.check_reference(
+        at("case_ref"),
+        &draft.case_ref,
+        borrower.as_ref(),
+        violations,
+    );
+    resolver.check_reference(
+        at("notice_ref"),
+        &draft.notice_ref,
+        borrower.as_ref(),
+        violations,
+    );
     reference_format(at("notice_ref"), &draft.notice_ref, violations);
     if needs_notice && draft.notice_ref.is_empty() {
-        violations.add(at("notice_ref"), "required by this node's configuration, but not given");
+        violations.add(
+            at("notice_ref"),
+            "required by this node's configuration, but not given",
+        );
     }
-    let identifier = IdentifierTags { id_type, ..borrower?.identifiers.pop()? };
+    let identifier = IdentifierTags {
+        id_type,
+        ..borrower?.identifiers.pop()?
+    };
     let statement = Statement::Flag(Flag {
         subject: identifier.current,
         id_type: id_type?,

@@ -22,7 +22,9 @@ pub(in crate::services) fn idempotency(
 ) -> Option<IdempotencyKey> {
     (!key.is_empty()).then(|| {
         // 128 bits rule out collisions, and take no more room than a generated key.
-        let digests = peppers.all().map(|(_, pepper)| hex(&pepper.key_digest(&key).0[..16]));
+        let digests = peppers
+            .all()
+            .map(|(_, pepper)| hex(&pepper.key_digest(&key).0[..16]));
         IdempotencyKey {
             key_digests: digests.collect(),
             ..IdempotencyKey::new(key, digest(method, request))
@@ -46,6 +48,9 @@ pub(in crate::services) fn digest_of_bytes(method: &str, encoded: &[u8]) -> Dige
 /// Checks a key's length. A request that names someone uses `Resolver::check_key`.
 pub(in crate::services) fn idempotency_key(key: &str, violations: &mut Violations) {
     if key.len() > MAX_KEY_BYTES {
-        violations.add("idempotency_key", format!("expected at most {MAX_KEY_BYTES} bytes"));
+        violations.add(
+            "idempotency_key",
+            format!("expected at most {MAX_KEY_BYTES} bytes"),
+        );
     }
 }

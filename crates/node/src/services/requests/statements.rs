@@ -35,14 +35,27 @@ pub(in crate::services) fn recall(
         Err(_) => violations.check("reason", Err("expected a reason")),
     };
     let cause = violations.check("cause", request.cause().try_into());
-    free_text(country, "rule_version", &request.rule_version, &mut violations);
+    free_text(
+        country,
+        "rule_version",
+        &request.rule_version,
+        &mut violations,
+    );
     let version = (!request.rule_version.is_empty()).then(|| request.rule_version.clone());
     if from == Some(None) && to == Some(None) && reason == Some(None) && version.is_none() {
-        violations.add("from", "expected at least one of from, to, rule_version and reason");
+        violations.add(
+            "from",
+            "expected at least one of from, to, rule_version and reason",
+        );
     }
     let recall = (|| {
-        let recall =
-            Recall { from: from?, to: to?, rule_version: version, reason: reason?, cause: cause? };
+        let recall = Recall {
+            from: from?,
+            to: to?,
+            rule_version: version,
+            reason: reason?,
+            cause: cause?,
+        };
         violations.check("recall", Statement::Recall(recall.clone()).encode())?;
         Some(recall)
     })();
@@ -84,8 +97,14 @@ pub(in crate::services) fn release(request: &v1::ReleaseRequest) -> Validated<St
         violations.add("sequence", "expected a sequence number from 1");
     }
     violations.finish(member.map(|member| {
-        let feed = FeedId { member, number: FeedNumber(request.feed) };
-        Statement::Release(Release { feed, sequence: request.sequence })
+        let feed = FeedId {
+            member,
+            number: FeedNumber(request.feed),
+        };
+        Statement::Release(Release {
+            feed,
+            sequence: request.sequence,
+        })
     }))
 }
 
@@ -110,7 +129,11 @@ pub(in crate::services) fn cure(
     resolver.check_existing_case(&request.case_ref, borrower.as_ref(), &mut violations);
     let cure = borrower.zip(kind).and_then(|(borrower, kind)| {
         let (subject, case_ref) = (borrower.preferred().current, non_empty(&request.case_ref));
-        let statement = Statement::Cure(Cure { subject, kind, case_ref });
+        let statement = Statement::Cure(Cure {
+            subject,
+            kind,
+            case_ref,
+        });
         violations.check("case_ref", statement.encode())?;
         Some((statement, borrower))
     });
@@ -123,8 +146,12 @@ pub(in crate::services) fn receipt(
 ) -> Validated<Draft> {
     let mut violations = Violations::default();
     resolver.check_key(&request.idempotency_key, &mut violations);
-    let borrower =
-        resolver.subject("subject", request.subject.as_mut(), Usage::Write, &mut violations);
+    let borrower = resolver.subject(
+        "subject",
+        request.subject.as_mut(),
+        Usage::Write,
+        &mut violations,
+    );
     let measure = measure("measure", request.measure, &mut violations);
     let caused_by: Option<Vec<StatementId>> = request
         .caused_by
@@ -135,7 +162,11 @@ pub(in crate::services) fn receipt(
     let receipt = (|| {
         let borrower = borrower?;
         let subject = borrower.preferred().current;
-        let receipt = Receipt { subject, measure: measure?, caused_by: caused_by? };
+        let receipt = Receipt {
+            subject,
+            measure: measure?,
+            caused_by: caused_by?,
+        };
         let statement = Statement::Receipt(receipt);
         violations.check("caused_by", statement.encode())?;
         Some(Draft::new(0, statement, borrower.identifiers))

@@ -36,13 +36,20 @@ fn raw(value: &str) -> v1::Subject {
 }
 
 fn named(id_type: v1::IdType, value: &str) -> v1::Subject {
-    let identifier = v1::RawIdentifier { id_type: id_type.into(), value: value.to_owned() };
-    v1::Subject { by: Some(By::Identifier(identifier)) }
+    let identifier = v1::RawIdentifier {
+        id_type: id_type.into(),
+        value: value.to_owned(),
+    };
+    v1::Subject {
+        by: Some(By::Identifier(identifier)),
+    }
 }
 
 fn by_tag() -> v1::Subject {
     let id = normalise(IdType::IdNumber, ID_NUMBER, 1).unwrap();
-    v1::Subject { by: Some(By::Tag(tag(&pepper(), &id).0.to_vec())) }
+    v1::Subject {
+        by: Some(By::Tag(tag(&pepper(), &id).0.to_vec())),
+    }
 }
 
 fn raising(subject: v1::Subject) -> v1::RaiseFlagsRequest {
@@ -55,7 +62,11 @@ fn raising(subject: v1::Subject) -> v1::RaiseFlagsRequest {
         applied_measure: v1::Measure::Lock.into(),
         ..Default::default()
     };
-    v1::RaiseFlagsRequest { flags: vec![flag], idempotency_key: "k".into(), ..Default::default() }
+    v1::RaiseFlagsRequest {
+        flags: vec![flag],
+        idempotency_key: "k".into(),
+        ..Default::default()
+    }
 }
 
 fn now() -> Time {
@@ -65,12 +76,17 @@ fn now() -> Time {
 /// Whether a request, as it would be hashed, has an identifier in it.
 fn has_identifier(request: &impl prost::Message) -> bool {
     let bytes = request.encode_to_vec();
-    bytes.windows(17).any(|window| window == &ID_NUMBER.as_bytes()[..17])
+    bytes
+        .windows(17)
+        .any(|window| window == &ID_NUMBER.as_bytes()[..17])
 }
 
 /// Flags whose ground was observed up to then.
 fn until(latest: Time) -> FlagRules {
-    FlagRules { latest, needs_notice: false }
+    FlagRules {
+        latest,
+        needs_notice: false,
+    }
 }
 
 #[test]
@@ -91,7 +107,11 @@ fn what_is_hashed_has_the_tag_and_not_the_identifier() {
         };
         receipt(&resolver(1), &mut done).unwrap();
         assert!(!has_identifier(&raise) && !has_identifier(&better) && !has_identifier(&done));
-        [digest("RaiseFlags", &raise), digest("RaiseCure", &better), digest("ReportReceipt", &done)]
+        [
+            digest("RaiseFlags", &raise),
+            digest("RaiseCure", &better),
+            digest("ReportReceipt", &done),
+        ]
     };
     // A second try by tag is the same write: the hash can hold nothing of the identifier.
     assert_eq!(digest_of(|| raw(ID_NUMBER)), digest_of(by_tag));
@@ -105,7 +125,12 @@ fn a_request_that_is_refused_forgets_its_identifiers_too() {
     bad.flags[0].confidence = 0;
     let refused = flags(&resolver(1), &mut bad, until(now())).unwrap_err();
     assert!(!refused.message().contains(wrong));
-    assert!(!refused.details().windows(17).any(|window| window == &wrong.as_bytes()[..17]));
+    assert!(
+        !refused
+            .details()
+            .windows(17)
+            .any(|window| window == &wrong.as_bytes()[..17])
+    );
     assert!(!has_identifier(&bad));
 
     let mut many = v1::RaiseFlagsRequest {
@@ -155,7 +180,10 @@ fn the_frames_that_peers_get_have_the_tag_and_not_the_identifier() {
         .map(|Draft { statement, .. }| ([7; 16], statement.encode().unwrap()));
     let context = SealContext {
         consortium: ConsortiumId([1; 32]),
-        feed: FeedId { member: "acme".parse().unwrap(), number: FeedNumber(1) },
+        feed: FeedId {
+            member: "acme".parse().unwrap(),
+            number: FeedNumber(1),
+        },
         time: now(),
         charter_version: 1,
         tag_scheme: 1,
@@ -163,12 +191,19 @@ fn the_frames_that_peers_get_have_the_tag_and_not_the_identifier() {
     };
     let key = SigningKey::from_seed([5; 32]);
     let record = seal(&key, &FeedHead::empty(), context, body.collect()).unwrap();
-    let records = peer::Records { records: vec![record.signed().encode()] };
-    let frame = peer::PushFrame { kind: Some(peer::push_frame::Kind::Records(records)) };
+    let records = peer::Records {
+        records: vec![record.signed().encode()],
+    };
+    let frame = peer::PushFrame {
+        kind: Some(peer::push_frame::Kind::Records(records)),
+    };
     assert!(!has_identifier(&frame));
     let id = normalise(IdType::IdNumber, ID_NUMBER, 1).unwrap();
     let sent = prost::Message::encode_to_vec(&frame);
-    assert!(sent.windows(32).any(|window| window == tag(&pepper(), &id).0));
+    assert!(
+        sent.windows(32)
+            .any(|window| window == tag(&pepper(), &id).0)
+    );
 }
 
 #[test]
@@ -176,7 +211,12 @@ fn a_placeholder_is_nobody_to_flag() {
     let mut request = raising(raw("111111111111111"));
     request.flags.push(raising(raw(ID_NUMBER)).flags.remove(0));
     let refused = flags(&resolver(1), &mut request, until(now())).unwrap_err();
-    assert!(refused.message().contains("flags[0].subject.identifier.value"), "{refused}");
+    assert!(
+        refused
+            .message()
+            .contains("flags[0].subject.identifier.value"),
+        "{refused}"
+    );
     assert!(refused.message().contains("placeholder"), "{refused}");
 }
 
@@ -185,7 +225,12 @@ fn raised(rules: u32, id_type: v1::IdType, subject: v1::Subject) -> Result<Flag,
     let mut request = raising(subject);
     request.flags[0].id_type = id_type.into();
     let flags = flags(&resolver(rules), &mut request, until(now()));
-    match flags.map_err(|refused| refused.message().to_owned())?.statements.remove(0).statement {
+    match flags
+        .map_err(|refused| refused.message().to_owned())?
+        .statements
+        .remove(0)
+        .statement
+    {
         Statement::Flag(flag) => Ok(flag),
         other => panic!("{other:?}"),
     }
@@ -200,9 +245,19 @@ fn passports_and_permits_need_newer_rules() {
         (ResidencePermit, "KAZ110090123105"),
     ] {
         let refused = raised(1, Unspecified, named(id_type, value)).unwrap_err();
-        assert!(refused.contains("flags[0].subject.identifier.id_type"), "{refused}");
-        assert!(refused.contains("rules = 2") && !refused.contains(value), "{refused}");
-        assert_eq!(raised(1, id_type, named(id_type, value)), Err(refused), "it is said once");
+        assert!(
+            refused.contains("flags[0].subject.identifier.id_type"),
+            "{refused}"
+        );
+        assert!(
+            refused.contains("rules = 2") && !refused.contains(value),
+            "{refused}"
+        );
+        assert_eq!(
+            raised(1, id_type, named(id_type, value)),
+            Err(refused),
+            "it is said once"
+        );
         let refused = raised(1, id_type, by_tag()).unwrap_err();
         assert!(refused.contains("flags[0].id_type"), "{refused}");
 
@@ -218,10 +273,17 @@ fn a_permit_with_an_identity_number_is_flagged_as_one() {
     let expected = raised(1, IdNumber, raw("932682198501010017")).unwrap();
     let permit = || named(ResidencePermit, "932682198501010017");
     for id_type in [Unspecified, ResidencePermit, IdNumber] {
-        assert_eq!(raised(2, id_type, permit()), Ok(expected.clone()), "{id_type:?}");
+        assert_eq!(
+            raised(2, id_type, permit()),
+            Ok(expected.clone()),
+            "{id_type:?}"
+        );
     }
     let refused = raised(2, Phone, permit()).unwrap_err();
-    assert!(refused.contains("expected the identifier's, ID_NUMBER"), "{refused}");
+    assert!(
+        refused.contains("expected the identifier's, ID_NUMBER"),
+        "{refused}"
+    );
 }
 
 #[test]
@@ -231,8 +293,10 @@ fn the_clock_of_a_backend_may_be_a_little_ahead() {
         let mut request = raising(by_tag());
         let at = |micros| timestamp(Time::from_micros(now().micros() + micros).unwrap());
         // Some clocks have nanoseconds.
-        request.flags[0].observed_at =
-            ahead.map(at).map(|at| Timestamp { nanos: at.nanos + 999, ..at });
+        request.flags[0].observed_at = ahead.map(at).map(|at| Timestamp {
+            nanos: at.nanos + 999,
+            ..at
+        });
         match flags(&resolver(1), &mut request, until(latest))
             .map(|mut it| it.statements.remove(0).statement)
         {
@@ -243,6 +307,9 @@ fn the_clock_of_a_backend_may_be_a_little_ahead() {
     };
     assert_eq!(observed(None), Some(OBSERVED_WHEN_SIGNED));
     assert_eq!(observed(Some(0)), Some(now()));
-    assert_eq!(observed(Some(2_000)), Some(now().plus(Span::from_millis(2))));
+    assert_eq!(
+        observed(Some(2_000)),
+        Some(now().plus(Span::from_millis(2)))
+    );
     assert_eq!(observed(Some(500_001)), None);
 }

@@ -66,9 +66,16 @@ impl ReviewService {
         let person = person::required(by, why, &origin, &mut violations);
         let ((borrower, action), person) = violations.finish(read.zip(person))?;
         let request = resolver.idempotency(origin.method.name(), key.to_owned(), &request);
-        let write = Write::Action { action, token: origin.token_name() };
+        let write = Write::Action {
+            action,
+            token: origin.token_name(),
+        };
         self.write
-            .take_action(&origin, Some(borrower), Submission::new(write, Some(person), request))
+            .take_action(
+                &origin,
+                Some(borrower),
+                Submission::new(write, Some(person), request),
+            )
             .await
     }
 }
@@ -83,9 +90,11 @@ impl ReadContext {
         if let (&ManualAction::Lift(kind), false) = (act, borrower.by_tag) {
             let (this, named) = (self.clone(), borrower.clone());
             let covered = read_store(move || Ok(this.profile(&named)?.also_covered(kind))).await?;
-            borrower
-                .identifiers
-                .extend(covered.into_iter().map(|tag| IdentifierTags::of_tag(tag, None)));
+            borrower.identifiers.extend(
+                covered
+                    .into_iter()
+                    .map(|tag| IdentifierTags::of_tag(tag, None)),
+            );
         }
         Ok(borrower)
     }
@@ -97,8 +106,15 @@ pub(in crate::services) async fn read_action(
     request: &mut impl ActionRequest,
     violations: &mut Violations,
 ) -> Result<(Resolver, Option<(Borrower, Action)>), Status> {
-    let Common { subject, borrower, unchanged_since, .. } = request.common();
-    let resolver = context.resolver(Names::of_tag(subject, borrower.as_deref())).await?;
+    let Common {
+        subject,
+        borrower,
+        unchanged_since,
+        ..
+    } = request.common();
+    let resolver = context
+        .resolver(Names::of_tag(subject, borrower.as_deref()))
+        .await?;
     let borrower = resolver.tag_or_borrower(subject, borrower, violations);
     let Some((borrower, act)) = borrower.zip(request.act(violations)) else {
         return Ok((resolver, None));
@@ -108,7 +124,17 @@ pub(in crate::services) async fn read_action(
         customer: borrower.customer.clone(),
     };
     let borrower = context.affected_by(&act, borrower).await?;
-    Ok((resolver, Some((borrower, Action::Take { target, act, unchanged_since }))))
+    Ok((
+        resolver,
+        Some((
+            borrower,
+            Action::Take {
+                target,
+                act,
+                unchanged_since,
+            },
+        )),
+    ))
 }
 
 /// A person's overall decision.
@@ -149,24 +175,36 @@ impl WriteContext {
 
 fn confirmation(request: &v1::ConfirmRequest, violations: &mut Violations) -> Option<ManualAction> {
     let (measure, seen_since) = seen(request.measure, request.since.as_ref(), violations)?;
-    Some(ManualAction::Confirm { measure, seen_since })
+    Some(ManualAction::Confirm {
+        measure,
+        seen_since,
+    })
 }
 
 fn refusal(request: &v1::RefuseRequest, violations: &mut Violations) -> Option<ManualAction> {
     let (measure, seen_since) = seen(request.measure, request.since.as_ref(), violations)?;
-    Some(ManualAction::Refuse { measure, seen_since })
+    Some(ManualAction::Refuse {
+        measure,
+        seen_since,
+    })
 }
 
 fn exemption(request: &v1::ExemptRequest, violations: &mut Violations) -> Option<ManualAction> {
     let greatest = requests::measure("greatest", request.greatest, violations);
     let until = required_time("until", request.until.as_ref(), violations);
-    Some(ManualAction::Exempt { greatest: greatest?, until: until? })
+    Some(ManualAction::Exempt {
+        greatest: greatest?,
+        until: until?,
+    })
 }
 
 fn overriding(request: &v1::OverrideRequest, violations: &mut Violations) -> Option<ManualAction> {
     let measure = requests::measure("measure", request.measure, violations);
     let until = required_time("until", request.until.as_ref(), violations);
-    Some(ManualAction::Override { measure: measure?, until: until? })
+    Some(ManualAction::Override {
+        measure: measure?,
+        until: until?,
+    })
 }
 
 fn lift(request: &v1::LiftRequest, violations: &mut Violations) -> Option<ManualAction> {

@@ -25,10 +25,15 @@ impl ReadContext {
     /// The measures among the first `most` of the review queue, each customer once. Blocks.
     pub(crate) fn waiting_measures(&self, most: usize) -> Result<Waiting, LedgerError> {
         let rows = self.store.range_from(Column::Queue, &[], most)?;
-        let first = rows.first().and_then(|(key, _)| timer_of_key(key)).map(|(since, _)| since);
+        let first = rows
+            .first()
+            .and_then(|(key, _)| timer_of_key(key))
+            .map(|(since, _)| since);
         let mut count = rows.len();
         for (key, _) in rows.iter().take(MAX_QUEUED_CHECKED) {
-            let Some((_, subject)) = timer_of_key(key) else { continue };
+            let Some((_, subject)) = timer_of_key(key) else {
+                continue;
+            };
             count -= usize::from(document_queued_earlier(self, subject)?.is_some());
         }
         Ok(Waiting { count, first })
@@ -40,11 +45,15 @@ impl ReadContext {
         whose: DisputeOf,
         most: usize,
     ) -> Result<Waiting, LedgerError> {
-        let rows = self.store.range(Column::Disputes, &[whose as u8], &[whose as u8 + 1], most)?;
+        let rows = self
+            .store
+            .range(Column::Disputes, &[whose as u8], &[whose as u8 + 1], most)?;
         let mut waiting = Waiting::default();
         for (index, (_, value)) in rows.iter().enumerate() {
             let row: DisputeRow = decode_row(value)?;
-            let role = (index < MAX_DISPUTES_CHECKED).then(|| role_of(self, &row)).transpose()?;
+            let role = (index < MAX_DISPUTES_CHECKED)
+                .then(|| role_of(self, &row))
+                .transpose()?;
             if role.is_none_or(|role| !role.is_copy && !role.is_moot) {
                 waiting.count += 1;
                 waiting.first = waiting.first.or(Time::from_micros(row.deadline));

@@ -31,21 +31,33 @@ impl Filter {
         }
         let own = request.own_only.then_some(DisputeOf::Own);
         let whose = own.or(request.others_only.then_some(DisputeOf::Others));
-        let reason = u32::try_from(request.reason).ok().and_then(Reason::from_number);
+        let reason = u32::try_from(request.reason)
+            .ok()
+            .and_then(Reason::from_number);
         if reason.is_none() && request.reason != 0 {
-            violations.add("reason", format!("expected a reason, got {}", request.reason));
+            violations.add(
+                "reason",
+                format!("expected a reason, got {}", request.reason),
+            );
         }
         let flag = StatementId::from_slice(&request.flag);
         if flag.is_none() && !request.flag.is_empty() {
             violations.add("flag", "expected an id of 32 bytes");
         }
-        violations.finish(Some(Self { whose, reason, flag }))
+        violations.finish(Some(Self {
+            whose,
+            reason,
+            flag,
+        }))
     }
 
     fn matches(&self, row: &DisputeRow, context: &ReadContext) -> bool {
         let is_own = row.issuer == context.me.as_str();
-        self.whose.is_none_or(|whose| is_own == (whose == DisputeOf::Own))
-            && self.reason.is_none_or(|reason| row.reason == u32::from(reason.number()))
+        self.whose
+            .is_none_or(|whose| is_own == (whose == DisputeOf::Own))
+            && self
+                .reason
+                .is_none_or(|reason| row.reason == u32::from(reason.number()))
     }
 }
 
@@ -68,10 +80,14 @@ impl ReviewService {
     ) -> Result<v1::ListDisputesResponse, LedgerError> {
         let keep = |row: Option<DisputeRow>| {
             let row = row.filter(|row| filter.matches(row, self));
-            row.map(|row| role_of(self, &row).map(|role| (row, role))).transpose()
+            row.map(|row| role_of(self, &row).map(|role| (row, role)))
+                .transpose()
         };
         let (rows, next_page) = if let Some(flag) = filter.flag {
-            (keep(self.dispute_row_of(flag, at)?)?.into_iter().collect(), String::new())
+            (
+                keep(self.dispute_row_of(flag, at)?)?.into_iter().collect(),
+                String::new(),
+            )
         } else {
             let (from, to) = match filter.whose {
                 None => (from, &KEYS_END[..]),
@@ -83,13 +99,20 @@ impl ReviewService {
             };
             filtered_page(&self.store, (Column::Disputes, from, to), limit, select)?
         };
-        let listed = rows.into_iter().map(|(row, role)| listed_dispute(self, row, role, at));
+        let listed = rows
+            .into_iter()
+            .map(|(row, role)| listed_dispute(self, row, role, at));
         let mut disputes = listed.collect::<Result<Vec<_>, _>>()?;
         // What lapses at this very moment is taken out by a timer a moment later.
         disputes.retain(|dispute| dispute.left_seconds >= 0);
         add_pending_answers(self, &mut disputes, at)?;
         let as_of = Some(timestamp(at));
-        Ok(v1::ListDisputesResponse { disputes, next_page, as_of, knows_filters: true })
+        Ok(v1::ListDisputesResponse {
+            disputes,
+            next_page,
+            as_of,
+            knows_filters: true,
+        })
     }
 }
 
@@ -101,20 +124,40 @@ impl ReadContext {
         at: Time,
     ) -> Result<Option<DisputeRow>, LedgerError> {
         if id.is_of_counter() {
-            return Ok(counter_disputes(&self.store)?.into_values().find(|it| it.flag == id.0));
+            return Ok(counter_disputes(&self.store)?
+                .into_values()
+                .find(|it| it.flag == id.0));
         }
-        let Some(subject) = subject_of(&self.store, id)? else { return Ok(None) };
+        let Some(subject) = subject_of(&self.store, id)? else {
+            return Ok(None);
+        };
         let (known, charters) = (self.evidence_with(id)?, self.charters.now());
         let disputes = Disputes::new(charters.policies(), &known.evidence);
         // Another member's clock may be slightly ahead.
-        let at = known.statements.last().map_or(at, |placed| placed.position.time.max(at));
+        let at = known
+            .statements
+            .last()
+            .map_or(at, |placed| placed.position.time.max(at));
         let covering = |id: &[u8]| {
             let index = known.ids.flags.iter().position(|flag| flag.0 == id)?;
-            Some(disputes.open_for(&known.evidence.flags[index], at)?.opened_by.position)
+            Some(
+                disputes
+                    .open_for(&known.evidence.flags[index], at)?
+                    .opened_by
+                    .position,
+            )
         };
         let wanted = covering(&id.0);
-        let mut rows = self.row::<LocalRow>(subject)?.unwrap_or_default().disputes.into_iter();
-        Ok(rows.find(|row| row.flag == id.0 || (wanted.is_some() && covering(&row.flag) == wanted)))
+        let mut rows = self
+            .row::<LocalRow>(subject)?
+            .unwrap_or_default()
+            .disputes
+            .into_iter();
+        Ok(
+            rows.find(|row| {
+                row.flag == id.0 || (wanted.is_some() && covering(&row.flag) == wanted)
+            }),
+        )
     }
 }
 
@@ -122,6 +165,8 @@ impl ReadContext {
 pub(super) fn role_of(context: &ReadContext, row: &DisputeRow) -> Result<DisputeRole, LedgerError> {
     let named = SubjectTag::from_slice(&row.subject).zip(StatementId::from_slice(&row.flag));
     named.map_or(Ok(DisputeRole::default()), |(subject, flag)| {
-        context.evidence_reader(&context.charters.now()).open_dispute_role(subject, flag)
+        context
+            .evidence_reader(&context.charters.now())
+            .open_dispute_role(subject, flag)
     })
 }

@@ -55,7 +55,9 @@ pub(in crate::services) fn filtered_page<T>(
                 return Ok((selected, hex(key)));
             }
         }
-        let Some((last, _)) = rows.last().filter(|_| rows.len() == count) else { break };
+        let Some((last, _)) = rows.last().filter(|_| rows.len() == count) else {
+            break;
+        };
         from = [last.as_slice(), &[0]].concat();
     }
     Ok((selected, String::new()))
@@ -68,7 +70,9 @@ pub(super) fn acts_page(rows: &[Row], limit: usize) -> Result<v1::ListLocalRespo
         let local = decode_row::<LocalRow>(value)?;
         if let Some(subject) = SubjectTag::from_slice(key).filter(|_| local.has_acts()) {
             let part = responses::local_part(subject, &local);
-            listed.subjects.extend((!part.acts.is_empty()).then_some(part));
+            listed
+                .subjects
+                .extend((!part.acts.is_empty()).then_some(part));
         }
         let full = listed.subjects.len() == limit && read < rows.len();
         if full || read == MAX_SCANNED {
@@ -103,7 +107,10 @@ mod tests {
             let (default, most) = size;
             let limit = |asked| page(asked, "", size).map(|(limit, _)| limit).ok();
             assert_eq!(limit(0), usize::try_from(default).ok());
-            assert_eq!((limit(1), limit(most - 1)), (Some(1), usize::try_from(most - 1).ok()));
+            assert_eq!(
+                (limit(1), limit(most - 1)),
+                (Some(1), usize::try_from(most - 1).ok())
+            );
             assert_eq!(limit(most), usize::try_from(most).ok());
             assert_eq!(limit(most + 1), None);
         }
@@ -130,7 +137,10 @@ mod tests {
             most: usize,
         ) -> Result<Vec<Row>, LedgerError> {
             let rows = (0..self.0).map(|number| (number.to_be_bytes().to_vec(), Vec::new()));
-            Ok(rows.filter(|(key, _)| key.as_slice() >= from).take(most).collect())
+            Ok(rows
+                .filter(|(key, _)| key.as_slice() >= from)
+                .take(most)
+                .collect())
         }
     }
 
@@ -168,7 +178,10 @@ mod tests {
             let flags = (1..=count as u64).map(|points| flag(points, lock));
             let others = [flag(99, v1::Measure::Review), flag(0, lock)];
             let (shown, all) = weightiest(flags.chain(others).collect(), Measure::Lock);
-            assert_eq!((shown.len(), all as usize), (count.min(MAX_ITEM_FLAGS), count));
+            assert_eq!(
+                (shown.len(), all as usize),
+                (count.min(MAX_ITEM_FLAGS), count)
+            );
             assert!(shown.is_sorted_by_key(|flag| std::cmp::Reverse(flag.points)));
             assert_eq!(shown[0].points, count as u64);
         }
@@ -176,15 +189,23 @@ mod tests {
 
     #[test]
     fn a_page_of_acts_ends_with_its_size_or_with_what_may_be_read() {
-        let empty = LocalRow { simulated_measure: Some(1), ..LocalRow::default() };
-        let acted = LocalRow { exemption: Some(ActRow::default()), ..LocalRow::default() };
+        let empty = LocalRow {
+            simulated_measure: Some(1),
+            ..LocalRow::default()
+        };
+        let acted = LocalRow {
+            exemption: Some(ActRow::default()),
+            ..LocalRow::default()
+        };
         let rows = |count: usize, row: &LocalRow| -> Vec<Row> {
             let key = |number: usize| {
                 let mut key = vec![0; 32];
                 key[..8].copy_from_slice(&(number as u64).to_be_bytes());
                 key
             };
-            (0..count).map(|number| (key(number), row.encode())).collect()
+            (0..count)
+                .map(|number| (key(number), row.encode()))
+                .collect()
         };
         let page = |rows: &[Row], limit| {
             let page = acts_page(rows, limit).expect("good rows");

@@ -23,7 +23,9 @@ impl ReviewService {
     ) -> Result<v1::ListQueueResponse, Status> {
         let (limit, from) = page(request.limit, &request.page, QUEUE_PAGE)?;
         let mut violations = Violations::default();
-        let only = request.measure.and_then(|it| requests::measure("measure", it, &mut violations));
+        let only = request
+            .measure
+            .and_then(|it| requests::measure("measure", it, &mut violations));
         violations.finish(Some(()))?;
         let (this, customers_only) = (self.clone(), request.customers_only);
         let answered_only = request.answered_only;
@@ -31,7 +33,9 @@ impl ReviewService {
             let at = this.now();
             let reviews = PendingReviews::read(&this, at)?;
             let select = |key: &[u8], value: &[u8]| {
-                let Some((since, subject)) = timer_of_key(key) else { return Ok(None) };
+                let Some((since, subject)) = timer_of_key(key) else {
+                    return Ok(None);
+                };
                 let measure = measure(decode_row::<QueueRow>(value)?.measure);
                 let matches = only.is_none_or(|only| only == measure)
                     && !(customers_only && this.references(subject)?.is_empty());
@@ -44,18 +48,30 @@ impl ReviewService {
             let (rows, next_page) = if answered_only && reviews.is_empty() {
                 (Vec::new(), String::new())
             } else {
-                filtered_page(&this.store, (Column::Queue, &from, &KEYS_END), limit, select)?
+                filtered_page(
+                    &this.store,
+                    (Column::Queue, &from, &KEYS_END),
+                    limit,
+                    select,
+                )?
             };
             let mut items = Vec::with_capacity(rows.len());
             for (subject, measure, since) in rows {
-                let Some(item) = queue_item(&this, subject, measure, since, at)? else { continue };
+                let Some(item) = queue_item(&this, subject, measure, since, at)? else {
+                    continue;
+                };
                 items.push(v1::QueueItem {
                     pending_answer: reviews.answer_to(&this, subject)?,
                     ..item
                 });
             }
             let as_of = Some(timestamp(at));
-            Ok(v1::ListQueueResponse { items, next_page, as_of, knows_filters: true })
+            Ok(v1::ListQueueResponse {
+                items,
+                next_page,
+                as_of,
+                knows_filters: true,
+            })
         })
         .await
     }
@@ -69,7 +85,9 @@ impl ReadContext {
         at: Time,
     ) -> Result<Option<v1::QueueItem>, LedgerError> {
         let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
-        let Some((since, measure)) = queued(&self.store, subject, &local)? else { return Ok(None) };
+        let Some((since, measure)) = queued(&self.store, subject, &local)? else {
+            return Ok(None);
+        };
         queue_item(self, subject, measure, since, at)
     }
 }
@@ -80,9 +98,12 @@ fn queued(
     subject: SubjectTag,
     local: &LocalRow,
 ) -> Result<Option<(Time, Measure)>, LedgerError> {
-    let Some(since) = local.queued.and_then(Time::from_micros) else { return Ok(None) };
+    let Some(since) = local.queued.and_then(Time::from_micros) else {
+        return Ok(None);
+    };
     let row = store.get(Column::Queue, &timer_key(since, subject))?;
-    row.map(|row| Ok((since, measure(decode_row::<QueueRow>(&row)?.measure)))).transpose()
+    row.map(|row| Ok((since, measure(decode_row::<QueueRow>(&row)?.measure))))
+        .transpose()
 }
 
 /// Another document of the same customer that is ahead of this one in the queue, for the same
@@ -92,11 +113,15 @@ pub(super) fn document_queued_earlier(
     subject: SubjectTag,
 ) -> Result<Option<SubjectTag>, LedgerError> {
     let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
-    let [only] = &local.customers[..] else { return Ok(None) };
+    let [only] = &local.customers[..] else {
+        return Ok(None);
+    };
     let customer = context.customer(&only.reference)?.unwrap_or_default();
     let tags: Vec<_> = customer.documents().collect();
     let own = queued(&context.store, subject, &local)?.filter(|_| tags.contains(&subject));
-    let Some((since, measure)) = own else { return Ok(None) };
+    let Some((since, measure)) = own else {
+        return Ok(None);
+    };
     for tag in tags.into_iter().filter(|tag| *tag != subject) {
         let other = context.row::<LocalRow>(tag)?.unwrap_or_default();
         if queued(&context.store, tag, &other)?
@@ -113,7 +138,9 @@ fn is_listed_earlier(
     subject: SubjectTag,
     at: Time,
 ) -> Result<bool, LedgerError> {
-    let Some(other) = document_queued_earlier(context, subject)? else { return Ok(false) };
+    let Some(other) = document_queued_earlier(context, subject)? else {
+        return Ok(false);
+    };
     Ok(context.queue_item_of(other, at)?.is_some())
 }
 
@@ -136,8 +163,11 @@ fn queue_item(
     let mut flags = responses::flag_accounts(&known, &explanation.flags, view.policies.at(at), at);
     context.show_cases(subject, &mut flags)?;
     let (flags, flag_count) = weightiest(flags, measure);
-    let mut people: Vec<Borrower> =
-        local.customers.iter().map(|it| Borrower::of_customer(&it.reference)).collect();
+    let mut people: Vec<Borrower> = local
+        .customers
+        .iter()
+        .map(|it| Borrower::of_customer(&it.reference))
+        .collect();
     if people.is_empty() {
         people.push(Borrower::of_tag(subject));
     }

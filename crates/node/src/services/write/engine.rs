@@ -42,7 +42,12 @@ impl Submission {
         person: Option<Actor>,
         key: Option<IdempotencyKey>,
     ) -> Self {
-        Self { write, person, key, limit: None }
+        Self {
+            write,
+            person,
+            key,
+            limit: None,
+        }
     }
 }
 
@@ -63,7 +68,14 @@ impl Submit for Box<Submission> {
     type Output = WriteResponse;
 
     fn class(&self) -> (Effect, Audit) {
-        (Effect::Write, if self.person.is_some() { Audit::Audited } else { Audit::ByPeople })
+        (
+            Effect::Write,
+            if self.person.is_some() {
+                Audit::Audited
+            } else {
+                Audit::ByPeople
+            },
+        )
     }
 
     fn closes_entries(&self) -> bool {
@@ -72,14 +84,22 @@ impl Submit for Box<Submission> {
 
     async fn run(self, node: &Writing<'_>) -> Result<WriteResponse, Status> {
         let response = node.context.execute(self.request(node)?).await?;
-        response.result.as_ref().map_err(|refused| act_refused(refused, node.now))?;
+        response
+            .result
+            .as_ref()
+            .map_err(|refused| act_refused(refused, node.now))?;
         Ok(response)
     }
 }
 
 impl Submission {
     fn request(self, node: &Writing<'_>) -> Result<Box<WriteRequest>, Status> {
-        let Self { mut write, person, key, limit } = self;
+        let Self {
+            mut write,
+            person,
+            key,
+            limit,
+        } = self;
         match write {
             Write::Statements { .. } | Write::Loans(_) => node.context.handles.check_can_sign()?,
             // People must be able to act while the disk is nearly full.
@@ -135,7 +155,12 @@ impl WriteContext {
         mode: WriteMode,
     ) -> Result<WritePreview, Status> {
         let request = self.preview_request(write, mode, EffectCountMode::ByCaller)?;
-        let WriteResponse { result, effect, preview, .. } = self.execute(request).await?;
+        let WriteResponse {
+            result,
+            effect,
+            preview,
+            ..
+        } = self.execute(request).await?;
         Ok(WritePreview {
             result,
             effect: effect.unwrap_or_default(),
@@ -147,7 +172,11 @@ impl WriteContext {
     pub(in crate::services) async fn needs_approval(&self, write: Write) -> Result<bool, Status> {
         let request = self.preview_request(write, WriteMode::Preview, EffectCountMode::Partial)?;
         Ok(request.oversight == Oversight::Approval
-            && self.execute(request).await?.preview.is_some_and(|it| it.needs_approval))
+            && self
+                .execute(request)
+                .await?
+                .preview
+                .is_some_and(|it| it.needs_approval))
     }
 
     fn preview_request(
@@ -157,7 +186,11 @@ impl WriteContext {
         counting: EffectCountMode,
     ) -> Result<Box<WriteRequest>, Status> {
         let may_wait = self.settings.strict_four_eyes && Caller::require()?.person().is_some();
-        let oversight = if may_wait { Oversight::Approval } else { Oversight::None };
+        let oversight = if may_wait {
+            Oversight::Approval
+        } else {
+            Oversight::None
+        };
         Ok(Box::new(WriteRequest {
             oversight,
             mode,
@@ -168,11 +201,25 @@ impl WriteContext {
 
     async fn execute(&self, mut request: Box<WriteRequest>) -> Result<WriteResponse, Status> {
         if let Some(parts) = LoanParts::take(&mut request) {
-            return self.handles.writer.write_in_parts(parts).await.map_err(not_queued);
+            return self
+                .handles
+                .writer
+                .write_in_parts(parts)
+                .await
+                .map_err(not_queued);
         }
         loop {
-            let unfinished = match self.handles.writer.write(request).await.map_err(not_queued)? {
-                WriteResponse { unfinished: Some(unfinished), .. } => unfinished,
+            let unfinished = match self
+                .handles
+                .writer
+                .write(request)
+                .await
+                .map_err(not_queued)?
+            {
+                WriteResponse {
+                    unfinished: Some(unfinished),
+                    ..
+                } => unfinished,
                 response => return Ok(response),
             };
             request = Box::new(Box::pin(self.finish_count(*unfinished)).await);
@@ -190,11 +237,15 @@ impl WriteContext {
             batches < MIN_BATCHES || Instant::now() < deadline
         };
         let count = read_store(move || {
-            node.store.with_snapshot(|ledger| job(ledger, node.now(), &mut may_continue))
+            node.store
+                .with_snapshot(|ledger| job(ledger, node.now(), &mut may_continue))
         });
         // A failure is logged, and must not prevent the write.
         let counting = count.await.unwrap_or(EffectCountMode::Partial);
-        WriteRequest { counting, ..request }
+        WriteRequest {
+            counting,
+            ..request
+        }
     }
 }
 

@@ -52,7 +52,12 @@ pub(super) type Batches = BTreeMap<String, DayBatch>;
 /// Adds a line for each subject to the batch of its day. What the lines share is formatted once.
 pub(super) fn add(
     batches: &mut Batches,
-    LookupHeader { at, caller, purpose, consent }: &LookupHeader,
+    LookupHeader {
+        at,
+        caller,
+        purpose,
+        consent,
+    }: &LookupHeader,
     answers: impl Iterator<Item = (SubjectTag, Measure)>,
 ) {
     let mut answers = answers.peekable();
@@ -61,14 +66,35 @@ pub(super) fn add(
     }
     let (caller, purpose, consent) = (caller.into(), purpose.into(), consent.into());
     let (subject, apply) = Default::default();
-    let blank = LogLine { at: at.to_string().into(), caller, purpose, consent, subject, apply };
+    let blank = LogLine {
+        at: at.to_string().into(),
+        caller,
+        purpose,
+        consent,
+        subject,
+        apply,
+    };
     let text = serde_json::to_string(&blank).expect("it has only text");
-    let start = text.strip_suffix(r#"","apply":""}"#).expect("these are the last fields");
-    let empty = || DayBatch { lines: String::new(), first: *at, last: *at };
-    let batch = batches.entry(blank.at[..10].to_owned()).or_insert_with(empty);
+    let start = text
+        .strip_suffix(r#"","apply":""}"#)
+        .expect("these are the last fields");
+    let empty = || DayBatch {
+        lines: String::new(),
+        first: *at,
+        last: *at,
+    };
+    let batch = batches
+        .entry(blank.at[..10].to_owned())
+        .or_insert_with(empty);
     (batch.first, batch.last) = (batch.first.min(*at), batch.last.max(*at));
     for (subject, apply) in answers {
-        batch.lines.extend([start, &hex(&subject.0), r#"","apply":""#, apply.name(), "\"}\n"]);
+        batch.lines.extend([
+            start,
+            &hex(&subject.0),
+            r#"","apply":""#,
+            apply.name(),
+            "\"}\n",
+        ]);
     }
 }
 
@@ -90,7 +116,11 @@ impl LogFiles {
     /// When it cannot be used, or another process does.
     pub(super) fn open(directory: &Path, keep: Option<Span>) -> anyhow::Result<Self> {
         let what = || format!("lookups.log: {}", directory.display());
-        DirBuilder::new().recursive(true).mode(0o700).create(directory).with_context(what)?;
+        DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(directory)
+            .with_context(what)?;
         let locked = File::open(directory).with_context(what)?;
         if let Err(error) = flock(&locked, FlockOperation::NonBlockingLockExclusive) {
             ensure!(
@@ -99,7 +129,12 @@ impl LogFiles {
                 what()
             );
         }
-        let mut files = Self { directory: directory.to_owned(), keep, _locked: locked, torn: None };
+        let mut files = Self {
+            directory: directory.to_owned(),
+            keep,
+            _locked: locked,
+            torn: None,
+        };
         if let Some(newest) = days(directory).with_context(what)?.pop() {
             files.mend(&newest).with_context(what)?;
         }
@@ -118,7 +153,11 @@ impl LogFiles {
             self.torn = Some(day.clone());
             let path = path(&self.directory, &day);
             let is_new = !path.exists();
-            let mut file = OpenOptions::new().append(true).create(true).mode(0o600).open(path)?;
+            let mut file = OpenOptions::new()
+                .append(true)
+                .create(true)
+                .mode(0o600)
+                .open(path)?;
             file.write_all(&member)?;
             file.sync_data()?;
             if is_new {
@@ -193,7 +232,10 @@ pub(super) fn days(directory: &Path) -> io::Result<Vec<String>> {
     for entry in std::fs::read_dir(directory)? {
         let name = entry?.file_name();
         let day = name.to_str().and_then(|name| name.strip_suffix(SUFFIX));
-        days.extend(day.filter(|day| begin_of(day).is_some()).map(ToOwned::to_owned));
+        days.extend(
+            day.filter(|day| begin_of(day).is_some())
+                .map(ToOwned::to_owned),
+        );
     }
     days.sort_unstable();
     Ok(days)

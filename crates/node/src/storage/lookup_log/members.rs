@@ -29,12 +29,17 @@ pub(super) struct MemberHeader {
 /// Packs lines into a member.
 pub(super) fn pack(lines: &[u8], first: Time, last: Time) -> io::Result<Vec<u8>> {
     let extra = [&SUBFIELD[..], &[0; 20]].concat();
-    let mut packing = GzBuilder::new().extra(extra).write(Vec::new(), Compression::fast());
+    let mut packing = GzBuilder::new()
+        .extra(extra)
+        .write(Vec::new(), Compression::fast());
     packing.write_all(lines)?;
     let mut member = packing.finish()?;
     let length = u32::try_from(member.len()).map_err(io::Error::other)?;
-    let data =
-        [&length.to_le_bytes()[..], &first.micros().to_le_bytes(), &last.micros().to_le_bytes()];
+    let data = [
+        &length.to_le_bytes()[..],
+        &first.micros().to_le_bytes(),
+        &last.micros().to_le_bytes(),
+    ];
     member[DATA].copy_from_slice(&data.concat());
     Ok(member)
 }
@@ -42,7 +47,10 @@ pub(super) fn pack(lines: &[u8], first: Time, last: Time) -> io::Result<Vec<u8>>
 /// The header of the member that begins here; `None`: it is not one of this program's, or nothing is left.
 pub(super) fn header(input: &mut BufReader<File>) -> io::Result<Option<MemberHeader>> {
     let mut bytes = Vec::with_capacity(DATA.end);
-    input.by_ref().take(DATA.end as u64).read_to_end(&mut bytes)?;
+    input
+        .by_ref()
+        .take(DATA.end as u64)
+        .read_to_end(&mut bytes)?;
     input.seek_relative(-i64::try_from(bytes.len()).unwrap_or(0))?;
     if bytes.len() < DATA.end || bytes[..4] != MAGIC || bytes[12..16] != SUBFIELD {
         return Ok(None);
@@ -54,7 +62,11 @@ pub(super) fn header(input: &mut BufReader<File>) -> io::Result<Option<MemberHea
     };
     let length = u32::from_le_bytes([bytes[16], bytes[17], bytes[18], bytes[19]]).into();
     let times = Time::from_micros(number(20)).zip(Time::from_micros(number(28)));
-    Ok(times.map(|(first, last)| MemberHeader { length, first, last }))
+    Ok(times.map(|(first, last)| MemberHeader {
+        length,
+        first,
+        last,
+    }))
 }
 
 /// How many bytes from the beginning are whole members. Of those that this program wrote, only the last one is read: each

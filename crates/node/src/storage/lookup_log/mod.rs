@@ -88,7 +88,10 @@ enum Message {
     /// The batch has reached [`FULL_BATCH`].
     Full,
     /// Remove the files that had expired by this time.
-    Expire { horizon: Time, _room: OwnedSemaphorePermit },
+    Expire {
+        horizon: Time,
+        _room: OwnedSemaphorePermit,
+    },
     /// Write what came before, and say when that is done.
     Flush(oneshot::Sender<()>),
 }
@@ -132,14 +135,21 @@ impl LookupLog {
     /// # Errors
     /// When its files cannot be used.
     pub(crate) fn open(config: Option<&LookupsConfig>) -> anyhow::Result<Self> {
-        let Some(LookupsConfig { log: directory, keep, require }) = config else {
+        let Some(LookupsConfig {
+            log: directory,
+            keep,
+            require,
+        }) = config
+        else {
             return Ok(Self(None));
         };
         let files = LogFiles::open(directory, *keep)?;
         let (queue, messages) = mpsc::channel(MAX_WAITING);
         let batch = Arc::<Mutex<Batch>>::default();
-        let _ended =
-            spawn_thread("lookup-log", write::write_forever(files, messages, batch.clone()))?;
+        let _ended = spawn_thread(
+            "lookup-log",
+            write::write_forever(files, messages, batch.clone()),
+        )?;
         Ok(Self(Some(Arc::new(OpenLog {
             directory: directory.clone(),
             require: require.clone(),
@@ -156,8 +166,10 @@ impl LookupLog {
         while let Ok(report) = writer.report().await {
             // If the queue is full, the next round makes up for this one.
             if let Ok(room) = log.room.clone().try_acquire_owned() {
-                let _ =
-                    log.queue.try_send(Message::Expire { horizon: report.horizon, _room: room });
+                let _ = log.queue.try_send(Message::Expire {
+                    horizon: report.horizon,
+                    _room: room,
+                });
             }
             if timeout(EXPIRE_EVERY, shutdown.begun()).await.is_ok() {
                 return;
@@ -189,7 +201,9 @@ impl LookupLog {
         (purpose, consent): (String, String),
         subjects: impl Iterator<Item = Option<SubjectTag>>,
     ) -> Result<PendingLookup, Status> {
-        let Some(log) = &self.0 else { return Ok(PendingLookup(None)) };
+        let Some(log) = &self.0 else {
+            return Ok(PendingLookup(None));
+        };
         let answers: Vec<_> = subjects.map(|subject| (subject, 0)).collect();
         let permits = u32::try_from(answers.len()).unwrap_or(u32::MAX);
         let room = log.room.clone().try_acquire_many_owned(permits).ok();
@@ -199,13 +213,26 @@ impl LookupLog {
                 return Ok(PendingLookup(None));
             }
             let why = "the log of look-ups cannot be written fast enough, so look-ups are refused until it catches up";
-            return Err(refusal_for_now(ErrorReason::LookupLogFull, why, RETRY_AFTER));
+            return Err(refusal_for_now(
+                ErrorReason::LookupLogFull,
+                why,
+                RETRY_AFTER,
+            ));
         };
         let name = caller.name().unwrap_or_default();
         let person = caller.person().filter(|person| !name.contains(person));
         let caller = person.map_or_else(|| name.to_owned(), |person| format!("{name}: {person}"));
-        let header = LookupHeader { at: Time::MIN, caller, purpose, consent };
-        let lookup = AnsweredLookup { header, answers, room };
+        let header = LookupHeader {
+            at: Time::MIN,
+            caller,
+            purpose,
+            consent,
+        };
+        let lookup = AnsweredLookup {
+            header,
+            answers,
+            room,
+        };
         Ok(PendingLookup(Some((log.clone(), lookup))))
     }
 
@@ -226,7 +253,9 @@ impl LookupLog {
     }
 
     pub(crate) fn state(&self) -> LookupLogState {
-        let Some(log) = &self.0 else { return LookupLogState::default() };
+        let Some(log) = &self.0 else {
+            return LookupLogState::default();
+        };
         let waiting = MAX_WAITING.saturating_sub(log.room.available_permits());
         LookupLogState {
             waiting: u64::try_from(waiting).unwrap_or(u64::MAX),
@@ -259,7 +288,9 @@ impl PendingLookup {
 
     /// Hands it over with its answers: which measure to apply to each subject.
     pub(crate) fn answered(self, at: Time, apply: impl Iterator<Item = i32>) {
-        let Some((log, mut lookup)) = self.0 else { return };
+        let Some((log, mut lookup)) = self.0 else {
+            return;
+        };
         lookup.header.at = at;
         for ((_, measure), apply) in lookup.answers.iter_mut().zip(apply) {
             *measure = apply;
@@ -267,7 +298,11 @@ impl PendingLookup {
         if log.queue.is_closed() {
             return log.miss(lookup.answers.len());
         }
-        let message = log.batch.lock().unwrap_or_else(PoisonError::into_inner).add(lookup);
+        let message = log
+            .batch
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .add(lookup);
         if let Some(message) = message {
             // If the queue is full, any of its messages makes the task take the batch.
             _ = log.queue.try_send(message);

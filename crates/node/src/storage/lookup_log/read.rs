@@ -58,9 +58,20 @@ impl LogReader {
                 && end_of(day).is_some_and(|end| end > query.from)
         };
         let days = days(&directory)?.into_iter().filter(is_asked_for).collect();
-        let subjects = query.subjects.iter().map(|subject| hex(subject.as_bytes())).collect();
+        let subjects = query
+            .subjects
+            .iter()
+            .map(|subject| hex(subject.as_bytes()))
+            .collect();
         let (place, damaged) = (Place::BetweenFiles, Vec::new());
-        Ok(Self { query, subjects, directory, days, place, damaged })
+        Ok(Self {
+            query,
+            subjects,
+            directory,
+            days,
+            place,
+            damaged,
+        })
     }
 
     /// The next lines, given to `keep`; false: there are no more. Damaged parts are left out, and named in
@@ -73,7 +84,9 @@ impl LogReader {
         for _ in 0..LINES_AT_ONCE {
             match std::mem::replace(&mut self.place, Place::BetweenFiles) {
                 Place::BetweenFiles => {
-                    let Some(day) = self.days.front() else { return Ok(false) };
+                    let Some(day) = self.days.front() else {
+                        return Ok(false);
+                    };
                     match File::open(path(&self.directory, day)) {
                         Ok(file) => self.place = Place::BetweenMembers(BufReader::new(file)),
                         // It need not be kept any longer.
@@ -146,7 +159,8 @@ impl LogReader {
             Some(end) => {
                 input.seek(SeekFrom::Start(end))?;
                 self.place = Place::BetweenMembers(input);
-                self.damaged.push(format!("{day}: a part that ends at byte {end}: {error}"));
+                self.damaged
+                    .push(format!("{day}: a part that ends at byte {end}: {error}"));
             }
             None => {
                 self.days.pop_front();
@@ -159,7 +173,10 @@ impl LogReader {
     /// Gives a line away that is asked for.
     fn take(&mut self, text: &str, keep: &mut impl FnMut(Time, LogLine<'_>)) {
         if !self.subjects.is_empty()
-            && self.subjects.iter().all(|subject| !text.contains(subject.as_str()))
+            && self
+                .subjects
+                .iter()
+                .all(|subject| !text.contains(subject.as_str()))
         {
             return;
         }
@@ -167,7 +184,8 @@ impl LogReader {
         let Some((at, line)) = line.and_then(|line| Some((line.at.parse::<Time>().ok()?, line)))
         else {
             let day = self.days.front().cloned().unwrap_or_default();
-            self.damaged.push(format!("{day}: a line is not as it was written"));
+            self.damaged
+                .push(format!("{day}: a line is not as it was written"));
             return;
         };
         let is_subject = self.subjects.is_empty()

@@ -38,7 +38,16 @@ fn write(files: &mut LogFiles, at: Time, subjects: std::ops::Range<u8>) {
     let mut batches = Batches::new();
     let [caller, purpose, consent] = ["loans", "loan \"application\"", ""].map(str::to_owned);
     let answers = subjects.map(|number| (tag(number), interlock_record::Measure::Lock));
-    add(&mut batches, &LookupHeader { at, caller, purpose, consent }, answers);
+    add(
+        &mut batches,
+        &LookupHeader {
+            at,
+            caller,
+            purpose,
+            consent,
+        },
+        answers,
+    );
     files.append(&mut batches).expect("there is room");
     assert!(batches.is_empty());
 }
@@ -49,7 +58,10 @@ fn read(directory: &Path, query: &LogQuery) -> (Vec<u8>, bool) {
     let mut found = Vec::new();
     while reader
         .next(|_, line| {
-            assert_eq!((&*line.caller, &*line.purpose), ("loans", "loan \"application\""));
+            assert_eq!(
+                (&*line.caller, &*line.purpose),
+                ("loans", "loan \"application\"")
+            );
             found.push(u8::from_str_radix(&line.subject[..2], 16).expect("hexadecimal"));
         })
         .expect("it can be read")
@@ -57,7 +69,11 @@ fn read(directory: &Path, query: &LogQuery) -> (Vec<u8>, bool) {
     (found, !reader.damaged().is_empty())
 }
 
-const ALL: LogQuery = LogQuery { from: Time::MIN, to: Time::MAX, subjects: Vec::new() };
+const ALL: LogQuery = LogQuery {
+    from: Time::MIN,
+    to: Time::MAX,
+    subjects: Vec::new(),
+};
 
 #[test]
 fn lines_are_found_by_time_and_subject() {
@@ -68,19 +84,60 @@ fn lines_are_found_by_time_and_subject() {
     write(&mut files, noon(), 3..6);
     write(&mut files, at("2026-12-25T00:00:00Z"), 6..7);
     assert_eq!(read(log, &ALL), ((0..7).collect(), false));
-    let between = |from, to| LogQuery { from: at(from), to: at(to), subjects: Vec::new() };
-    assert_eq!(read(log, &between("2026-12-24T12:00:00Z", "2026-12-25T00:00:00Z")).0, [3, 4, 5]);
-    assert_eq!(read(log, &between("2026-12-24T12:00:01Z", "2026-12-26T00:00:00Z")).0, [6]);
-    assert_eq!(read(log, &LogQuery { subjects: vec![tag(4)], ..ALL }).0, [4]);
-    assert_eq!(read(log, &LogQuery { subjects: vec![tag(9)], ..ALL }), (vec![], false));
+    let between = |from, to| LogQuery {
+        from: at(from),
+        to: at(to),
+        subjects: Vec::new(),
+    };
+    assert_eq!(
+        read(
+            log,
+            &between("2026-12-24T12:00:00Z", "2026-12-25T00:00:00Z")
+        )
+        .0,
+        [3, 4, 5]
+    );
+    assert_eq!(
+        read(
+            log,
+            &between("2026-12-24T12:00:01Z", "2026-12-26T00:00:00Z")
+        )
+        .0,
+        [6]
+    );
+    assert_eq!(
+        read(
+            log,
+            &LogQuery {
+                subjects: vec![tag(4)],
+                ..ALL
+            }
+        )
+        .0,
+        [4]
+    );
+    assert_eq!(
+        read(
+            log,
+            &LogQuery {
+                subjects: vec![tag(9)],
+                ..ALL
+            }
+        ),
+        (vec![], false)
+    );
 
     // Ordinary tools read it, and what they have packed anew is read here.
     let mut text = String::new();
     let file = File::open(path(log, DAY)).expect("it is there");
-    MultiGzDecoder::new(file).read_to_string(&mut text).expect("it is gzip");
+    MultiGzDecoder::new(file)
+        .read_to_string(&mut text)
+        .expect("it is gzip");
     assert_eq!(text.lines().count(), 6);
-    let mut packing =
-        GzEncoder::new(File::create(path(log, DAY)).expect("it is ours"), Compression::best());
+    let mut packing = GzEncoder::new(
+        File::create(path(log, DAY)).expect("it is ours"),
+        Compression::best(),
+    );
     packing.write_all(text.as_bytes()).expect("there is room");
     packing.finish().expect("there is room");
     drop(files);
@@ -143,7 +200,9 @@ fn files_are_the_owners_and_go_when_their_time_is_over() {
         let mode = path.metadata().expect("it is there").permissions().mode();
         assert_eq!(mode & 0o777, expected, "{}", path.display());
     }
-    let error = LogFiles::open(&log, None).expect_err("it is in use").to_string();
+    let error = LogFiles::open(&log, None)
+        .expect_err("it is in use")
+        .to_string();
     assert!(error.contains("another node"), "{error}");
     drop(files);
     std::fs::write(log.join("notes.txt"), "").expect("it is ours");
@@ -154,8 +213,14 @@ fn files_are_the_owners_and_go_when_their_time_is_over() {
         ("2028-01-01T00:00:00Z", &[]),
     ] {
         let files = LogFiles::open(&log, keep).expect("nobody has it");
-        files.remove_old(at(now)).expect("the directory is writable");
-        assert_eq!(super::files::days(&log).expect("it is there"), days, "{now}");
+        files
+            .remove_old(at(now))
+            .expect("the directory is writable");
+        assert_eq!(
+            super::files::days(&log).expect("it is there"),
+            days,
+            "{now}"
+        );
     }
     assert!(log.join("notes.txt").exists());
 }
@@ -167,7 +232,11 @@ async fn a_full_disk_refuses_or_counts() {
     for require in [Vec::new(), vec![RequiredField::Purpose]] {
         let is_complete = !require.is_empty();
         let log = parent.path().join(format!("{is_complete}"));
-        let config = LookupsConfig { log: log.clone(), keep: None, require };
+        let config = LookupsConfig {
+            log: log.clone(),
+            keep: None,
+            require,
+        };
         let log_of_lookups = LookupLog::open(Some(&config)).expect("it opens");
         // Nothing can be written while a directory is in the way.
         let now = Time::from_micros(noon().micros()).expect("a time");
@@ -175,14 +244,17 @@ async fn a_full_disk_refuses_or_counts() {
         let subjects = || (0..1_000).map(|_| Some(tag(1)));
         let begin = || log_of_lookups.begin(&Caller::Owner, Default::default(), subjects());
         for _ in 0..MAX_WAITING / 1_000 {
-            begin().expect("there is room").answered(now, std::iter::repeat(lock));
+            begin()
+                .expect("there is room")
+                .answered(now, std::iter::repeat(lock));
         }
         let next = begin();
         if is_complete {
             let refused = next.expect_err("nobody is looked up without the log");
             assert_eq!(refused.code(), Code::ResourceExhausted);
         } else {
-            next.expect("the answer does not wait").answered(now, std::iter::repeat(lock));
+            next.expect("the answer does not wait")
+                .answered(now, std::iter::repeat(lock));
         }
         let missing = if is_complete { 0 } else { 1_000 };
         let waiting = MAX_WAITING as u64;
@@ -194,7 +266,10 @@ async fn a_full_disk_refuses_or_counts() {
         }
         let mut reader = LogReader::open(log, ALL).expect("it is there");
         let mut lines = 0;
-        while reader.next(|_, line| lines += usize::from(line.apply == "LOCK")).expect("text") {}
+        while reader
+            .next(|_, line| lines += usize::from(line.apply == "LOCK"))
+            .expect("text")
+        {}
         assert_eq!(lines, MAX_WAITING);
     }
 }

@@ -75,9 +75,16 @@ async fn wait_for_batch(
     }
 }
 
-fn add_lookup(batches: &mut Batches, AnsweredLookup { header, answers, .. }: &AnsweredLookup) {
+fn add_lookup(
+    batches: &mut Batches,
+    AnsweredLookup {
+        header, answers, ..
+    }: &AnsweredLookup,
+) {
     let answers = answers.iter().filter_map(|(subject, apply)| {
-        let apply = v1::Measure::try_from(*apply).ok().and_then(|it| Measure::try_from(it).ok());
+        let apply = v1::Measure::try_from(*apply)
+            .ok()
+            .and_then(|it| Measure::try_from(it).ok());
         Some(((*subject)?, apply.unwrap_or(Measure::None)))
     });
     add(batches, header, answers);

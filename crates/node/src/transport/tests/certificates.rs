@@ -7,7 +7,11 @@ fn a_binding_holds_from_its_first_instant_until_just_before_its_last() {
     let roster = Members::of(&["acme"]);
     let tick = Span::from_micros(1).expect("a span");
     let acme = identity(binding("acme"), &key("acme"));
-    let Binding { not_before, not_after, .. } = acme.binding();
+    let Binding {
+        not_before,
+        not_after,
+        ..
+    } = acme.binding();
     for (now, code) in [
         (not_before.minus(tick), Err("BINDING_NOT_YET")),
         (not_before, Ok(acme.binding())),
@@ -15,16 +19,24 @@ fn a_binding_holds_from_its_first_instant_until_just_before_its_last() {
         (not_after, Err("BINDING_EXPIRED")),
     ] {
         let verified = verify_certificate(acme.certificate_der(), roster.as_ref(), now);
-        let verified = verified.map(|peer| peer.binding).map_err(|refused| refused.code());
+        let verified = verified
+            .map(|peer| peer.binding)
+            .map_err(|refused| refused.code());
         assert_eq!(verified, code, "at {now}");
     }
 }
 
 #[test]
 fn a_binding_that_never_holds_is_not_made() {
-    let never = Binding { not_after: binding("acme").not_before, ..binding("acme") };
+    let never = Binding {
+        not_after: binding("acme").not_before,
+        ..binding("acme")
+    };
     let err = TransportIdentity::generate(never, &key("acme")).expect_err("it never holds");
-    assert!(matches!(err, crate::transport::IdentityError::NeverValid(_)), "{err}");
+    assert!(
+        matches!(err, crate::transport::IdentityError::NeverValid(_)),
+        "{err}"
+    );
 }
 
 #[test]

@@ -15,7 +15,10 @@ async fn two_members_learn_who_the_other_is() {
     let bolt = credentials("bolt");
     let mut server = TestServer::of(acme.clone()).await;
 
-    let dialled = server.dial("acme", bolt.clone()).await.expect("bolt gets in");
+    let dialled = server
+        .dial("acme", bolt.clone())
+        .await
+        .expect("bolt gets in");
     check(&dialled.channel).await.expect("bolt is served");
     let caller = soon(server.callers.recv()).await.expect("the server runs");
 
@@ -25,7 +28,10 @@ async fn two_members_learn_who_the_other_is() {
     };
     assert_eq!(Ok(dialled.peer), expected(&acme));
     assert_eq!(Ok(caller), expected(&bolt));
-    assert_eq!((dialled.peer.member(), caller.feed()), (member("acme"), feed("bolt", 1)));
+    assert_eq!(
+        (dialled.peer.member(), caller.feed()),
+        (member("acme"), feed("bolt", 1))
+    );
 }
 
 #[tokio::test]
@@ -34,9 +40,17 @@ async fn a_renewed_key_shows_in_the_next_handshake() {
     let server = TestServer::of(acme.clone()).await;
     let bolt = credentials("bolt");
 
-    let before = server.dial("acme", bolt.clone()).await.expect("bolt gets in").peer;
+    let before = server
+        .dial("acme", bolt.clone())
+        .await
+        .expect("bolt gets in")
+        .peer;
     acme.renew(identity(binding("acme"), &key("acme")));
-    let after = server.dial("acme", bolt).await.expect("bolt gets in again").peer;
+    let after = server
+        .dial("acme", bolt)
+        .await
+        .expect("bolt gets in again")
+        .peer;
 
     assert_eq!(before.binding, after.binding);
     assert_ne!(before.transport_key, after.transport_key);
@@ -46,7 +60,10 @@ async fn a_renewed_key_shows_in_the_next_handshake() {
 async fn who_leaves_the_roster_does_not_come_in_again() {
     let mut server = TestServer::open().await;
     let coin = credentials("coin");
-    let dialled = server.dial("acme", coin.clone()).await.expect("coin gets in");
+    let dialled = server
+        .dial("acme", coin.clone())
+        .await
+        .expect("coin gets in");
     check(&dialled.channel).await.expect("coin is served");
     assert!(soon(server.callers.recv()).await.is_some());
 
@@ -61,7 +78,10 @@ async fn who_leaves_the_roster_does_not_come_in_again() {
 async fn a_closed_door_ends_the_stream_and_frees_the_port() {
     let server = TestServer::open().await;
     server.shutdown.send(()).expect("the server runs");
-    soon(server.served).await.expect("no panic").expect("no error");
+    soon(server.served)
+        .await
+        .expect("no panic")
+        .expect("no error");
 
     let roster = Members::of(&["acme", "bolt"]);
     let address = server.address.to_string();
@@ -97,7 +117,10 @@ async fn dialled_by_bolt() -> (PeerConnection<tokio::net::TcpStream>, Dialled) {
     let address = address[0].to_string();
     let accepting = async {
         let mut connection = incoming.next().await.expect("it listens").expect("bolt");
-        connection.write_all(&EMPTY_SETTINGS).await.expect("bolt listens");
+        connection
+            .write_all(&EMPTY_SETTINGS)
+            .await
+            .expect("bolt listens");
         connection.flush().await.expect("bolt listens");
         connection
     };
@@ -110,14 +133,21 @@ async fn dialled_by_bolt() -> (PeerConnection<tokio::net::TcpStream>, Dialled) {
 #[tokio::test]
 async fn a_channel_is_one_connection() {
     let (connection, dialled) = dialled_by_bolt().await;
-    let Dialled { channel, connection: _open, .. } = dialled;
+    let Dialled {
+        channel,
+        connection: _open,
+        ..
+    } = dialled;
     drop(connection);
 
     for _ in 0..10 {
         let status = check(&channel).await.expect_err("the connection has ended");
         assert_eq!(status.code(), tonic::Code::Unavailable, "{status:?}");
         let causes = std::iter::successors(status.source(), |&cause| cause.source());
-        if causes.filter_map(|cause| cause.downcast_ref()).any(|it| matches!(it, DialError::Over)) {
+        if causes
+            .filter_map(|cause| cause.downcast_ref())
+            .any(|it| matches!(it, DialError::Over))
+        {
             return;
         }
     }
@@ -150,9 +180,19 @@ async fn a_handshake_has_a_deadline() {
 
 #[tokio::test]
 async fn what_is_no_address_is_not_dialled() {
-    for address in ["", "acme", "acme:", "acme:70000", "acme:1/x", "acme :1", "http://acme:1"] {
+    for address in [
+        "",
+        "acme",
+        "acme:",
+        "acme:70000",
+        "acme:1/x",
+        "acme :1",
+        "http://acme:1",
+    ] {
         let roster = Members::of(&["acme", "bolt"]);
-        let err = transport(credentials("bolt"), &roster).dial(address, member("acme")).await;
+        let err = transport(credentials("bolt"), &roster)
+            .dial(address, member("acme"))
+            .await;
         assert_eq!(err.expect_err(address).code(), "BAD_ADDRESS", "{address:?}");
     }
 }
@@ -161,5 +201,8 @@ async fn what_is_no_address_is_not_dialled() {
 #[test]
 fn an_alert_keeps_its_name() {
     let error = HandshakeError::Alert(rustls::AlertDescription::AccessDenied);
-    assert_eq!(error.to_string(), "the peer ended the handshake with the alert AccessDenied");
+    assert_eq!(
+        error.to_string(),
+        "the peer ended the handshake with the alert AccessDenied"
+    );
 }

@@ -18,23 +18,59 @@ fn impostors() -> Vec<(&'static str, TransportIdentity)> {
     let (day, noon) = (Span::from_days(1), noon());
     let own = transport_keys();
     let others = transport_keys();
-    let bare = rcgen::CertificateParams::default().self_signed(&own).expect("a certificate");
+    let bare = rcgen::CertificateParams::default()
+        .self_signed(&own)
+        .expect("a certificate");
     let bare = TransportIdentity::assemble(binding("acme"), &own, bare.der().to_vec());
     vec![
         ("STRANGER", identity(binding("mallory"), &key("mallory"))),
-        ("STRANGER", identity(Binding { feed: feed("acme", 2), ..binding("acme") }, &key("acme"))),
+        (
+            "STRANGER",
+            identity(
+                Binding {
+                    feed: feed("acme", 2),
+                    ..binding("acme")
+                },
+                &key("acme"),
+            ),
+        ),
         ("WRONG_CONSORTIUM", {
-            identity(Binding { consortium: ELSEWHERE, ..binding("acme") }, &key("acme"))
+            identity(
+                Binding {
+                    consortium: ELSEWHERE,
+                    ..binding("acme")
+                },
+                &key("acme"),
+            )
         }),
-        ("BAD_BINDING_SIGNATURE", identity(binding("acme"), &key("mallory"))),
+        (
+            "BAD_BINDING_SIGNATURE",
+            identity(binding("acme"), &key("mallory")),
+        ),
         // acme's extension copied into a certificate of one's own.
         ("BAD_BINDING_SIGNATURE", forged(&others, &own, &own)),
         // acme's whole certificate.
         ("KEY_NOT_HELD", forged(&others, &others, &own)),
-        ("BINDING_EXPIRED", identity(Binding { not_after: noon, ..binding("acme") }, &key("acme"))),
+        (
+            "BINDING_EXPIRED",
+            identity(
+                Binding {
+                    not_after: noon,
+                    ..binding("acme")
+                },
+                &key("acme"),
+            ),
+        ),
         ("BINDING_NOT_YET", {
             let (not_before, not_after) = (noon.plus(Span::from_millis(1)), noon.plus(day));
-            identity(Binding { not_before, not_after, ..binding("acme") }, &key("acme"))
+            identity(
+                Binding {
+                    not_before,
+                    not_after,
+                    ..binding("acme")
+                },
+                &key("acme"),
+            )
         }),
         ("NO_BINDING", bare.expect("an identity")),
         ("BAD_CERTIFICATE", {
@@ -59,7 +95,10 @@ async fn a_server_refuses_impostors() {
 async fn a_client_refuses_impostors() {
     for (code, impostor) in impostors() {
         let mut server = TestServer::of(shown(impostor)).await;
-        let err = server.dial("acme", credentials("bolt")).await.expect_err(code);
+        let err = server
+            .dial("acme", credentials("bolt"))
+            .await
+            .expect_err(code);
         assert_eq!(err.code(), code, "{err}");
         assert_eq!(server.next_refusal().await, "REFUSED_BY_PEER");
     }
@@ -68,9 +107,15 @@ async fn a_client_refuses_impostors() {
 #[tokio::test]
 async fn a_client_takes_only_the_member_it_dialled() {
     let mut server = TestServer::open().await;
-    let err = server.dial("coin", credentials("bolt")).await.expect_err("acme answers");
+    let err = server
+        .dial("coin", credentials("bolt"))
+        .await
+        .expect_err("acme answers");
     assert_eq!(err.code(), "WRONG_MEMBER");
-    assert_eq!(err.to_string(), "refused: coin was dialled, and acme/1 answered");
+    assert_eq!(
+        err.to_string(),
+        "refused: coin was dialled, and acme/1 answered"
+    );
     assert_eq!(server.next_refusal().await, "REFUSED_BY_PEER");
     server.serves_bolt().await;
 }
@@ -92,7 +137,10 @@ impl ResolvesClientCert for NoCertificate {
 async fn intrude(address: SocketAddr, config: ClientConfig) {
     let tcp = TcpStream::connect(address).await.expect("accepted");
     let name = ServerName::try_from("anybody").expect("a name");
-    if let Ok(mut stream) = TlsConnector::from(Arc::new(config)).connect(name, tcp).await {
+    if let Ok(mut stream) = TlsConnector::from(Arc::new(config))
+        .connect(name, tcp)
+        .await
+    {
         assert!(stream.read_u8().await.is_err(), "the server sends nothing");
     }
 }
@@ -139,9 +187,14 @@ async fn no_session_is_resumed() {
     for _ in 0..3 {
         let tcp = TcpStream::connect(server.address).await.expect("accepted");
         let name = ServerName::try_from("anybody").expect("a name");
-        let mut stream = soon(connector.connect(name, tcp)).await.expect("bolt is a member");
+        let mut stream = soon(connector.connect(name, tcp))
+            .await
+            .expect("bolt is a member");
         soon(stream.read_u8()).await.expect("bolt gets in");
-        assert_eq!(stream.get_ref().1.handshake_kind(), Some(HandshakeKind::Full));
+        assert_eq!(
+            stream.get_ref().1.handshake_kind(),
+            Some(HandshakeKind::Full)
+        );
     }
 }
 
@@ -150,8 +203,14 @@ async fn a_server_refuses_what_is_not_tls() {
     let mut server = TestServer::open().await;
     let oversized = b"\x16\x03\x01\xff\xff\x01\xff\xff\xff".repeat(8_000);
     for (code, noise) in [
-        ("BAD_HANDSHAKE", b"GET / HTTP/1.1\r\nHost: acme\r\n\r\n".to_vec()),
-        ("BAD_HANDSHAKE", b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec()),
+        (
+            "BAD_HANDSHAKE",
+            b"GET / HTTP/1.1\r\nHost: acme\r\n\r\n".to_vec(),
+        ),
+        (
+            "BAD_HANDSHAKE",
+            b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec(),
+        ),
         ("BAD_HANDSHAKE", oversized),
         ("BROKEN_HANDSHAKE", b"\x16\x03\x01".to_vec()),
         ("BROKEN_HANDSHAKE", Vec::new()),
@@ -184,7 +243,9 @@ async fn refusals_that_nobody_takes_out_are_counted() {
     for _ in 0..3 {
         let mallory = shown(identity(binding("mallory"), &key("mallory")));
         let mallory = transport(mallory, &roster);
-        soon(mallory.dial(&address, member("acme"))).await.expect_err("mallory is no member");
+        soon(mallory.dial(&address, member("acme")))
+            .await
+            .expect_err("mallory is no member");
     }
     // The last refusal may still be on its way from the handshake to the listener.
     while refusals.dropped() < 2 {
@@ -192,6 +253,9 @@ async fn refusals_that_nobody_takes_out_are_counted() {
     }
     shutdown.send(()).expect("it listens");
     assert!(soon(waiting).await.expect("no panic").is_none());
-    assert_eq!(refused.recv().await.map(|refused| refused.code()), Some("STRANGER"));
+    assert_eq!(
+        refused.recv().await.map(|refused| refused.code()),
+        Some("STRANGER")
+    );
     assert!(refused.try_recv().is_err());
 }

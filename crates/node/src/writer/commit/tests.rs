@@ -57,25 +57,48 @@ async fn two_steps() -> TwoSteps {
     let (allow, allowed) = channel();
     let (on_disk, written) = channel();
     let (ran, after) = channel();
-    let disk = SlowDisk { allowed, written: on_disk, max_uncommitted: MAX_UNCOMMITTED };
-    let (mut pipeline, end) =
-        spawn(MemoryLedger::default(), disk, move |key| ran.send(key).expect("heard"))
-            .expect("a thread");
+    let disk = SlowDisk {
+        allowed,
+        written: on_disk,
+        max_uncommitted: MAX_UNCOMMITTED,
+    };
+    let (mut pipeline, end) = spawn(MemoryLedger::default(), disk, move |key| {
+        ran.send(key).expect("heard")
+    })
+    .expect("a thread");
     for key in [1, 2] {
         pipeline.ready().await.expect("it goes on");
         let changes = step(pipeline.ledger(), key);
-        pipeline.commit(changes, None, key).await.expect("it goes on");
+        pipeline
+            .commit(changes, None, key)
+            .await
+            .expect("it goes on");
     }
-    TwoSteps { allow, written, after, pipeline, end }
+    TwoSteps {
+        allow,
+        written,
+        after,
+        pipeline,
+        end,
+    }
 }
 
 // Its disk blocks: it needs a thread of its own.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_step_reads_what_is_not_on_disk_and_nothing_follows_from_it_before_it_is() {
-    let TwoSteps { allow, written, after, mut pipeline, end } = two_steps().await;
+    let TwoSteps {
+        allow,
+        written,
+        after,
+        mut pipeline,
+        end,
+    } = two_steps().await;
     assert_eq!(keys(pipeline.ledger()), [1, 2]);
     assert_eq!(pipeline.ledger().uncommitted(), MAX_UNCOMMITTED + 1);
-    assert!(after.try_recv().is_err() && written.try_recv().is_err(), "nothing is on disk");
+    assert!(
+        after.try_recv().is_err() && written.try_recv().is_err(),
+        "nothing is on disk"
+    );
     allow.send(true).expect("it waits");
     // Else this would wait for ever.
     pipeline.ready().await.expect("there is room again");
@@ -90,12 +113,21 @@ async fn a_step_reads_what_is_not_on_disk_and_nothing_follows_from_it_before_it_
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_write_that_failed_nothing_is_written_or_told() {
-    let TwoSteps { allow, written, after, mut pipeline, end } = two_steps().await;
+    let TwoSteps {
+        allow,
+        written,
+        after,
+        mut pipeline,
+        end,
+    } = two_steps().await;
     allow.send(false).expect("it waits");
     assert_eq!(pipeline.ready().await, Err(WriterStopped));
     let error = end.await.expect("no panic").expect_err("the disk is full");
     assert_eq!(error.to_string(), "it is full");
-    assert!(written.recv().is_err() && after.recv().is_err(), "nobody hears of either step");
+    assert!(
+        written.recv().is_err() && after.recv().is_err(),
+        "nobody hears of either step"
+    );
     let changes = step(pipeline.ledger(), 3);
     assert_eq!(pipeline.commit(changes, None, 3).await, Err(WriterStopped));
 }
@@ -104,13 +136,23 @@ async fn after_a_write_that_failed_nothing_is_written_or_told() {
 async fn where_a_step_must_not_get_lost_the_next_waits_for_it() {
     let (allow, allowed) = channel();
     let (on_disk, written) = channel();
-    let disk = SlowDisk { allowed, written: on_disk, max_uncommitted: 0 };
+    let disk = SlowDisk {
+        allowed,
+        written: on_disk,
+        max_uncommitted: 0,
+    };
     let (mut pipeline, _end) = spawn(MemoryLedger::default(), disk, |()| {}).expect("a thread");
     for key in [1, 2] {
         let changes = step(pipeline.ledger(), key);
-        pipeline.commit(changes, None, ()).await.expect("it goes on");
+        pipeline
+            .commit(changes, None, ())
+            .await
+            .expect("it goes on");
         allow.send(true).expect("it waits");
         pipeline.ready().await.expect("it goes on");
-        assert_eq!((pipeline.ledger().uncommitted(), written.try_recv()), (0, Ok(key)));
+        assert_eq!(
+            (pipeline.ledger().uncommitted(), written.try_recv()),
+            (0, Ok(key))
+        );
     }
 }

@@ -25,7 +25,11 @@ impl DivisibleWrite for Items {
 }
 
 fn divided(items: usize) -> DividedWrite {
-    DividedWrite { write: Box::new(Items(items)), caller: oneshot::channel().0, has_started: false }
+    DividedWrite {
+        write: Box::new(Items(items)),
+        caller: oneshot::channel().0,
+        has_started: false,
+    }
 }
 
 fn send(lane: &mpsc::Sender<Queued>, command: Command) {
@@ -45,11 +49,17 @@ async fn step(queue: &mut Queue) -> Vec<usize> {
 
 fn heard() -> Command {
     let from = "acme".parse().expect("a member id");
-    Command::Submit(Input::PullEnded { from, ended: PullEnd::Complete })
+    Command::Submit(Input::PullEnded {
+        from,
+        ended: PullEnd::Complete,
+    })
 }
 
 fn write(statements: usize) -> Command {
-    let statement = Statement::Dispute(Dispute { flag: StatementId([1; 32]), ground: None });
+    let statement = Statement::Dispute(Dispute {
+        flag: StatementId([1; 32]),
+        ground: None,
+    });
     let statements = vec![SaltedDraft::new([0; SALT_BYTES], statement); statements];
     Command::Write(Box::new(statements.into()), oneshot::channel().0)
 }
@@ -57,7 +67,9 @@ fn write(statements: usize) -> Command {
 /// Takes all that is queued: for each command whether it is the platform's.
 fn order(queue: &mut Queue) -> Vec<bool> {
     let taken = std::iter::from_fn(|| queue.try_recv());
-    taken.map(|command| matches!(command, Command::Write(..))).collect()
+    taken
+        .map(|command| matches!(command, Command::Write(..)))
+        .collect()
 }
 
 #[test]
@@ -72,7 +84,10 @@ fn neither_lane_makes_the_other_wait() {
     let writes = order.iter().enumerate().filter(|(_, is_write)| **is_write);
     let writes: Vec<usize> = writes.map(|(place, _)| place).collect();
     assert_eq!(writes.len(), 3);
-    assert!(writes[0] <= 1 && (45..=55).contains(&writes[1]), "{writes:?}");
+    assert!(
+        writes[0] <= 1 && (45..=55).contains(&writes[1]),
+        "{writes:?}"
+    );
     assert!((95..=105).contains(&writes[2]), "{writes:?}");
 }
 
@@ -102,22 +117,37 @@ async fn single_writes_run_between_the_parts_of_a_write_but_later_bulk_work_does
     assert_eq!(step(&mut queue).await, [1, 300]);
     queue.resume(divided(300));
     let last = queue.recv().await.expect("the last part");
-    assert!(!last.is_abandoned(), "a started write is finished without its caller");
-    assert_eq!([step(&mut queue).await, step(&mut queue).await], [[1_000], [2]]);
+    assert!(
+        !last.is_abandoned(),
+        "a started write is finished without its caller"
+    );
+    assert_eq!(
+        [step(&mut queue).await, step(&mut queue).await],
+        [[1_000], [2]]
+    );
 }
 
 #[tokio::test]
 async fn a_write_waits_for_one_bulk_preview_at_most_and_previews_do_not_starve() {
     let (sender, mut queue) = channel(256);
     for _ in 0..3 {
-        sender.previews.try_send((write(1_000), None)).expect("there is room");
+        sender
+            .previews
+            .try_send((write(1_000), None))
+            .expect("there is room");
     }
     let mut steps = Vec::new();
     for number in 1..=7 {
         steps.push(queue.recv().await.expect("a command").statements());
-        sender.bulk.try_send((write(number), None)).expect("there is room");
+        sender
+            .bulk
+            .try_send((write(number), None))
+            .expect("there is room");
         if steps.last() == Some(&1_000) {
-            assert!(queue.try_recv().is_none(), "a preview shares its step with no write");
+            assert!(
+                queue.try_recv().is_none(),
+                "a preview shares its step with no write"
+            );
         }
     }
     assert_eq!(steps, [1_000, 1, 1_000, 2, 3, 1_000, 4]);
@@ -126,13 +156,25 @@ async fn a_write_waits_for_one_bulk_preview_at_most_and_previews_do_not_starve()
 #[tokio::test]
 async fn a_report_waits_behind_nothing() {
     let (sender, mut queue) = channel(256);
-    sender.node.try_send((heard(), None)).expect("there is room");
-    sender.bulk.try_send((write(1), None)).expect("there is room");
-    sender.report_calls.try_send(oneshot::channel().0).expect("there is room");
+    sender
+        .node
+        .try_send((heard(), None))
+        .expect("there is room");
+    sender
+        .bulk
+        .try_send((write(1), None))
+        .expect("there is room");
+    sender
+        .report_calls
+        .try_send(oneshot::channel().0)
+        .expect("there is room");
     assert!(matches!(queue.recv().await, Some(Command::Report(_))));
     drop(sender);
     for _ in 0..2 {
-        assert!(queue.recv().await.is_some(), "what was queued is still done");
+        assert!(
+            queue.recv().await.is_some(),
+            "what was queued is still done"
+        );
     }
     assert!(queue.recv().await.is_none());
 }

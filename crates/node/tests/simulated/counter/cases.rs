@@ -38,8 +38,11 @@ pub(super) const REPORTS: [Step; 7] = [
     Step::SwapBorrower,
 ];
 
-pub(super) const RECORDS: [Step; 3] =
-    [Step::Record, Step::Close(WithdrawCause::Repaid), Step::Close(WithdrawCause::Error)];
+pub(super) const RECORDS: [Step; 3] = [
+    Step::Record,
+    Step::Close(WithdrawCause::Repaid),
+    Step::Close(WithdrawCause::Error),
+];
 
 /// Every case has its own three documents.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -107,7 +110,12 @@ impl Case {
             Step::SwapBorrower => self.documents = &[Document::Stranger],
             _ => {}
         }
-        let correction = |report| Write::Report(v1::LoanReport { correction: true, ..report });
+        let correction = |report| {
+            Write::Report(v1::LoanReport {
+                correction: true,
+                ..report
+            })
+        };
         Some(match step {
             Step::Report(status) => Write::Report(self.report(status, now)),
             Step::Correct(status) => correction(self.report(status, now)),
@@ -116,7 +124,10 @@ impl Case {
             }
             Step::SwapBorrower => correction(self.report(LoanStatus::Current, now)),
             Step::Record | Step::ImportRecord if self.is_settled => return None,
-            Step::Record => Write::Record(v1::ActivityDraft { observed_at: None, ..self.draft(0) }),
+            Step::Record => Write::Record(v1::ActivityDraft {
+                observed_at: None,
+                ..self.draft(0)
+            }),
             Step::Close(cause) => Write::Close(cause, self.reference()),
             Step::ImportReport => {
                 self.imports.push(now);
@@ -162,7 +173,10 @@ impl Case {
     pub(super) fn application(&self, document: Document) -> v1::CheckApplicationRequest {
         let identifiers = vec![self.subject(document)];
         v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+            applicant: Some(v1::Applicant {
+                identifiers,
+                ..Default::default()
+            }),
             case_ref: self.number.clone(),
             attributes: true,
             ..Default::default()
@@ -170,7 +184,9 @@ impl Case {
     }
 
     pub(super) fn subject(&self, document: Document) -> v1::Subject {
-        v1::Subject { by: Some(v1::subject::By::Identifier(self.identifier(document))) }
+        v1::Subject {
+            by: Some(v1::subject::By::Identifier(self.identifier(document))),
+        }
     }
 
     pub(super) fn reference(&self) -> v1::ActivityCase {
@@ -184,9 +200,15 @@ impl Case {
     pub(super) fn borrower(&self) -> v1::Borrower {
         let identifiers = self.documents.iter().map(|document| {
             let v1::RawIdentifier { id_type, value } = self.identifier(*document);
-            v1::Identifier { id_type, by: Some(v1::identifier::By::Value(value)) }
+            v1::Identifier {
+                id_type,
+                by: Some(v1::identifier::By::Value(value)),
+            }
         });
-        v1::Borrower { identifiers: identifiers.collect(), ..Default::default() }
+        v1::Borrower {
+            identifiers: identifiers.collect(),
+            ..Default::default()
+        }
     }
 
     fn identifier(&self, document: Document) -> v1::RawIdentifier {
@@ -195,13 +217,18 @@ impl Case {
             Document::IdNumber => (IdType::IdNumber, id_number(self.index)),
             Document::Stranger => (IdType::Passport, format!("DE:CG1X0{:04}", self.index)),
         };
-        v1::RawIdentifier { id_type: id_type.into(), value }
+        v1::RawIdentifier {
+            id_type: id_type.into(),
+            value,
+        }
     }
 }
 
 /// A valid identity number for each index below 1,000.
 fn id_number(index: usize) -> String {
     let digits = format!("99010119800101{index:03}");
-    let sum = digits.bytes().fold(0, |sum, digit| (sum + usize::from(digit - b'0')) * 2 % 11);
+    let sum = digits
+        .bytes()
+        .fold(0, |sum, digit| (sum + usize::from(digit - b'0')) * 2 % 11);
     format!("{digits}{}", char::from(b"10X98765432"[sum]))
 }

@@ -26,7 +26,11 @@ pub(super) type Facts = Vec<(Document, Fact)>;
 
 /// The document of each running loan.
 pub(super) fn running(facts: &Facts) -> Vec<Document> {
-    facts.iter().filter(|(_, fact)| *fact == Fact::Running).map(|(document, _)| *document).collect()
+    facts
+        .iter()
+        .filter(|(_, fact)| *fact == Fact::Running)
+        .map(|(document, _)| *document)
+        .collect()
 }
 
 /// The pseudonyms of each case's documents.
@@ -38,7 +42,10 @@ impl Pseudonyms {
         let mut by_case = vec![Vec::new(); cases.len()];
         for document in DOCUMENTS {
             let subjects = cases.iter().map(|case| case.subject(document)).collect();
-            let request = v1::LookupRequest { subjects, ..Default::default() };
+            let request = v1::LookupRequest {
+                subjects,
+                ..Default::default()
+            };
             let decisions = call!(world, PlatformClient::lookup, request).decisions;
             for (pseudonyms, decision) in by_case.iter_mut().zip(decisions) {
                 let tag = SubjectTag::from_slice(&decision.subject).expect("a tag");
@@ -49,12 +56,19 @@ impl Pseudonyms {
     }
 
     pub(super) fn entries(&self, world: &World) -> Vec<Entry> {
-        self.0.iter().flatten().flat_map(|it| entries(world, it)).collect()
+        self.0
+            .iter()
+            .flatten()
+            .flat_map(|it| entries(world, it))
+            .collect()
     }
 
     /// The facts of each case.
     pub(super) fn read(&self, world: &World) -> Vec<Facts> {
-        self.0.iter().map(|pseudonyms| read_case(world, pseudonyms)).collect()
+        self.0
+            .iter()
+            .map(|pseudonyms| read_case(world, pseudonyms))
+            .collect()
     }
 }
 
@@ -63,7 +77,9 @@ fn read_case(world: &World, pseudonyms: &[Pseudonym]) -> Facts {
     for (document, pseudonym) in DOCUMENTS.into_iter().zip(pseudonyms) {
         for entry in entries(world, pseudonym) {
             facts.extend(
-                facts_of(&entry, world.now().micros()).into_iter().map(|fact| (document, fact)),
+                facts_of(&entry, world.now().micros())
+                    .into_iter()
+                    .map(|fact| (document, fact)),
             );
         }
     }
@@ -72,11 +88,18 @@ fn read_case(world: &World, pseudonyms: &[Pseudonym]) -> Facts {
 }
 
 fn entries(world: &World, pseudonym: &Pseudonym) -> Vec<Entry> {
-    let query =
-        Query { subjects: [pseudonym.clone()].into(), now: Some(world.now()), ..Query::default() };
+    let query = Query {
+        subjects: [pseudonym.clone()].into(),
+        now: Some(world.now()),
+        ..Query::default()
+    };
     let snapshot = world.database.read(&query).expect("the tables exist");
-    let Some((_, row)) = snapshot.subjects.get(pseudonym) else { return Vec::new() };
-    SubjectRow::decode(&row[..]).expect("the row is intact").entries
+    let Some((_, row)) = snapshot.subjects.get(pseudonym) else {
+        return Vec::new();
+    };
+    SubjectRow::decode(&row[..])
+        .expect("the row is intact")
+        .entries
 }
 
 fn facts_of(entry: &Entry, now: i64) -> Vec<Fact> {

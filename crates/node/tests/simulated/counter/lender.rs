@@ -33,7 +33,11 @@ pub(super) fn next_round(
 }
 
 pub(super) fn open_disputes(world: &mut World) -> Vec<v1::OpenDispute> {
-    let request = v1::ListDisputesRequest { own_only: true, limit: 1_000, ..Default::default() };
+    let request = v1::ListDisputesRequest {
+        own_only: true,
+        limit: 1_000,
+        ..Default::default()
+    };
     call!(world, ReviewClient::list_disputes, request).disputes
 }
 
@@ -71,7 +75,10 @@ impl Lender {
             unknown.extend(self.close(world, cause, cases));
         }
         self.send_imports_and_checks(world, round);
-        if round.values().any(|it| matches!(it, Write::Dispute(_) | Write::Resolve(_))) {
+        if round
+            .values()
+            .any(|it| matches!(it, Write::Dispute(_) | Write::Resolve(_)))
+        {
             // A dispute covers only the entries that the counter has at that moment.
             world.settle();
             send_disputes(world, round);
@@ -80,21 +87,30 @@ impl Lender {
     }
 
     fn report(&mut self, world: &mut World, loans: Vec<v1::LoanReport>) {
-        let request = v1::ReportLoansRequest { loans, ..Default::default() };
+        let request = v1::ReportLoansRequest {
+            loans,
+            ..Default::default()
+        };
         let mut previews = Vec::new();
         if self.previews_writes {
             previews = call!(world, LoansClient::preview_loans, request).outcomes;
         }
         let outcomes = call!(world, LoansClient::report_loans, request).outcomes;
         let summary = |outcome: &v1::LoanOutcome| {
-            let derived: Vec<_> =
-                outcome.statements.iter().map(|it| (it.kind(), it.cause())).collect();
+            let derived: Vec<_> = outcome
+                .statements
+                .iter()
+                .map(|it| (it.kind(), it.cause()))
+                .collect();
             (outcome.result(), derived)
         };
         for ((report, preview), outcome) in request.loans.iter().zip(&previews).zip(&outcomes) {
             if summary(preview) != summary(outcome) {
-                let problem =
-                    format!("previewed {:?}, got {:?}", summary(preview), summary(outcome));
+                let problem = format!(
+                    "previewed {:?}, got {:?}",
+                    summary(preview),
+                    summary(outcome)
+                );
                 self.wrong_previews.push((report.loan.clone(), problem));
             }
         }
@@ -102,16 +118,28 @@ impl Lender {
 
     fn record(&mut self, world: &mut World, activities: Vec<v1::ActivityDraft>) {
         let record = activities.clone();
-        let previews =
-            self.preview(world, &v1::PreviewActivityRequest { record, ..Default::default() });
+        let previews = self.preview(
+            world,
+            &v1::PreviewActivityRequest {
+                record,
+                ..Default::default()
+            },
+        );
         let idempotency_key = self.next_key();
-        let request = v1::RecordActivityRequest { activities, idempotency_key, partial: false };
+        let request = v1::RecordActivityRequest {
+            activities,
+            idempotency_key,
+            partial: false,
+        };
         let outcomes = call!(world, ActivitiesClient::record_activity, request).outcomes;
         for ((draft, preview), outcome) in request.activities.iter().zip(previews).zip(outcomes) {
             let is_known = matches!(preview.state(), ActivityState::Open | ActivityState::Ended);
             if is_known != (outcome.effect() == StatementEffect::NoEffect) {
-                let problem =
-                    format!("previewed {:?}, got {:?}", preview.state(), outcome.effect());
+                let problem = format!(
+                    "previewed {:?}, got {:?}",
+                    preview.state(),
+                    outcome.effect()
+                );
                 self.wrong_previews.push((draft.case_ref.clone(), problem));
             }
         }
@@ -125,13 +153,25 @@ impl Lender {
     ) -> Vec<String> {
         let close = activities.clone();
         let causes = vec![cause.into(); close.len()];
-        let previews = self
-            .preview(world, &v1::PreviewActivityRequest { close, causes, ..Default::default() });
+        let previews = self.preview(
+            world,
+            &v1::PreviewActivityRequest {
+                close,
+                causes,
+                ..Default::default()
+            },
+        );
         let idempotency_key = self.next_key();
-        let request = v1::CloseActivityRequest { activities, cause: cause.into(), idempotency_key };
+        let request = v1::CloseActivityRequest {
+            activities,
+            cause: cause.into(),
+            idempotency_key,
+        };
         let unknown = call!(world, ActivitiesClient::close_activity, request).unknown;
-        let unknown: Vec<_> =
-            unknown.iter().map(|it| request.activities[*it as usize].case_ref.clone()).collect();
+        let unknown: Vec<_> = unknown
+            .iter()
+            .map(|it| request.activities[*it as usize].case_ref.clone())
+            .collect();
         for (case, preview) in request.activities.iter().zip(previews) {
             let would_close = preview.state() == ActivityState::Open
                 || (cause == WithdrawCause::Error && preview.history);
@@ -148,10 +188,12 @@ impl Lender {
         for (number, write) in round.clone() {
             match write {
                 Write::ImportReport(at, report) => {
-                    self.import_ids.insert((number, at), import_report(world, report));
+                    self.import_ids
+                        .insert((number, at), import_report(world, report));
                 }
                 Write::ImportRecord(at, draft) => {
-                    self.import_ids.insert((number, at), import_record(world, draft));
+                    self.import_ids
+                        .insert((number, at), import_record(world, draft));
                 }
                 Write::Undo(at) => undo(world, self.import_ids[&(number, at)]),
                 Write::Check(request) => {

@@ -6,7 +6,11 @@ use super::cases::{Document, RECORDS, REPORTS, Step};
 
 /// The document of each running entry, or `None` for a history that the model does not cover.
 pub(super) fn running(steps: &[Step]) -> Option<Vec<Document>> {
-    let has_only = |known: &[Step]| steps.iter().all(|it| *it == Step::Idle || known.contains(it));
+    let has_only = |known: &[Step]| {
+        steps
+            .iter()
+            .all(|it| *it == Step::Idle || known.contains(it))
+    };
     if !has_only(&REPORTS) && !has_only(&RECORDS) {
         return None;
     }
@@ -45,5 +49,9 @@ pub(super) fn running(steps: &[Step]) -> Option<Vec<Document>> {
             _ => {}
         }
     }
-    Some(if status == LoanStatus::Current { vec![document] } else { Vec::new() })
+    Some(if status == LoanStatus::Current {
+        vec![document]
+    } else {
+        Vec::new()
+    })
 }

@@ -25,10 +25,15 @@ fn an_unreadable_write_is_reported_after_a_crash_just_as_its_batch_arrives() {
     Lender::default().send(&mut world, &round);
     world.with_store(|store| {
         let first = OutboxRow::read(store).expect("the store is readable").sent + 1;
-        let damaged = OutboxItem { update: Some(vec![0xff]), ..OutboxItem::default() };
+        let damaged = OutboxItem {
+            update: Some(vec![0xff]),
+            ..OutboxItem::default()
+        };
         let mut draft = Draft::new(store);
         draft.put(OutboxItem::key(first), &damaged);
-        store.commit(&draft.into_changes()).expect("the store is writable");
+        store
+            .commit(&draft.into_changes())
+            .expect("the store is writable");
     });
 
     world.schedule(Duration::ZERO, Event::StartCounter);
@@ -50,7 +55,12 @@ fn a_resent_close_is_not_overruled_by_a_report_about_another_borrower() {
     let mut lender = Lender::default();
     let mut cases = [Case::new(0, ActivityKind::Granted)];
     world.back_up_node();
-    let rounds = [CURRENT, Step::Close(WithdrawCause::Repaid), Step::SwapBorrower].map(|step| {
+    let rounds = [
+        CURRENT,
+        Step::Close(WithdrawCause::Repaid),
+        Step::SwapBorrower,
+    ]
+    .map(|step| {
         let round = next_round(&mut world, &mut cases, [step].into_iter());
         lender.send(&mut world, &round);
         world.drain_outbox();
@@ -65,7 +75,9 @@ fn a_resent_close_is_not_overruled_by_a_report_about_another_borrower() {
 
     world.with_store(|store| {
         let items = deferred_items(store, &mut Some(Vec::new())).expect("the store is readable");
-        let close = items.into_iter().find(|it| matches!(it.write, QueuedWrite::Update(_)));
+        let close = items
+            .into_iter()
+            .find(|it| matches!(it.write, QueuedWrite::Update(_)));
         let released = close.expect("the close is deferred").released(&[], store);
         assert!(released.expect("the store is readable").is_some());
     });

@@ -85,17 +85,36 @@ impl Plan {
                 choices.resize(2 * choices.len(), Step::Report(LoanStatus::Current));
             }
             let steps = std::array::from_fn(|round| {
-                let allowed: Vec<_> =
-                    choices.iter().copied().filter(|it| is_allowed(round, *it)).collect();
-                if allowed.is_empty() { Step::Idle } else { pick(&mut dice, &allowed) }
+                let allowed: Vec<_> = choices
+                    .iter()
+                    .copied()
+                    .filter(|it| is_allowed(round, *it))
+                    .collect();
+                if allowed.is_empty() {
+                    Step::Idle
+                } else {
+                    pick(&mut dice, &allowed)
+                }
             });
             histories.push((kind, steps));
         }
-        let schedule = Schedule { fault, backup_round, fault_round, last_round, delay, duration };
+        let schedule = Schedule {
+            fault,
+            backup_round,
+            fault_round,
+            last_round,
+            delay,
+            duration,
+        };
         // Each fault has it on every other turn.
         let renew_every =
             ((seed + seed / FAULTS.len() as u64) % 2 == 1).then_some(Span::from_days(14));
-        Self { seed, renew_every, schedule, histories }
+        Self {
+            seed,
+            renew_every,
+            schedule,
+            histories,
+        }
     }
 }
 
@@ -107,7 +126,12 @@ fn choices(index: usize) -> (ActivityKind, Vec<Step>) {
         Step::Resolve(Outcome::Upheld),
         Step::Resolve(Outcome::Rejected),
     ];
-    let imports = [Step::ImportReport, Step::ImportRecord, Step::Undo, Step::Undo];
+    let imports = [
+        Step::ImportReport,
+        Step::ImportRecord,
+        Step::Undo,
+        Step::Undo,
+    ];
     let applications = [
         Step::Check,
         Step::Check,
@@ -116,10 +140,20 @@ fn choices(index: usize) -> (ActivityKind, Vec<Step>) {
         Step::Close(WithdrawCause::Error),
     ];
     let steps = match index % 8 {
-        0 => return (ActivityKind::Applied, [&applications[..], &disputes].concat()),
+        0 => {
+            return (
+                ActivityKind::Applied,
+                [&applications[..], &disputes].concat(),
+            );
+        }
         1 => RECORDS.to_vec(),
         2 => REPORTS.to_vec(),
-        3 | 4 => [&REPORTS[..], &RECORDS, &[Step::Report(LoanStatus::WrittenOff)]].concat(),
+        3 | 4 => [
+            &REPORTS[..],
+            &RECORDS,
+            &[Step::Report(LoanStatus::WrittenOff)],
+        ]
+        .concat(),
         5 => [&REPORTS[..], &RECORDS, &disputes].concat(),
         6 => [&REPORTS[..], &RECORDS, &imports].concat(),
         _ => [&REPORTS[..], &RECORDS, &imports, &disputes].concat(),

@@ -28,7 +28,12 @@ impl Loan {
         let mut world = World::with_renewals(0, renew_every);
         let cases = [Case::new(0, ActivityKind::Granted)];
         let pseudonyms = Pseudonyms::look_up(&mut world, &cases);
-        Self { world, lender: Lender::default(), cases, pseudonyms }
+        Self {
+            world,
+            lender: Lender::default(),
+            cases,
+            pseudonyms,
+        }
     }
 
     /// Returns whether the step has changed the database.
@@ -45,7 +50,10 @@ impl Loan {
         let before = self.pseudonyms.entries(&self.world);
         let mut report = self.cases[0].report(Current, self.world.now());
         report.as_of = Some(timestamp(days_ago(age_days)));
-        let request = v1::ReportLoansRequest { loans: vec![report], ..Default::default() };
+        let request = v1::ReportLoansRequest {
+            loans: vec![report],
+            ..Default::default()
+        };
         call!(self.world, LoansClient::report_loans, request);
         self.world.settle();
         self.pseudonyms.entries(&self.world) != before
@@ -59,11 +67,15 @@ impl Loan {
 
 #[test]
 fn unchanged_nights_are_sent_once_per_interval() {
-    for (renew_every, expected) in
-        [(RENEW_EVERY, [true, false, true, false, true]), (None, [true; 5])]
-    {
+    for (renew_every, expected) in [
+        (RENEW_EVERY, [true, false, true, false, true]),
+        (None, [true; 5]),
+    ] {
         let mut loan = Loan::new(renew_every);
-        assert_eq!([5, 4, 3, 2, 1].map(|age_days| loan.report(age_days)), expected);
+        assert_eq!(
+            [5, 4, 3, 2, 1].map(|age_days| loan.report(age_days)),
+            expected
+        );
     }
 }
 
@@ -79,9 +91,14 @@ fn the_first_report_after_a_change_a_close_or_a_restore_is_sent() {
     loan.assert_sent_once(Step::AddDocument);
 
     let before = loan.pseudonyms.read(&loan.world);
-    loan.world.schedule(Duration::ZERO, Event::RestoreCounter(empty));
+    loan.world
+        .schedule(Duration::ZERO, Event::RestoreCounter(empty));
     loan.world.settle();
-    assert_eq!(loan.pseudonyms.read(&loan.world), before, "the counter heals without a report");
+    assert_eq!(
+        loan.pseudonyms.read(&loan.world),
+        before,
+        "the counter heals without a report"
+    );
     loan.assert_sent_once(UNCHANGED);
 
     loan.world.back_up_node();

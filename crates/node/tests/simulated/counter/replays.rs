@@ -33,8 +33,9 @@ fn replay_all_histories(first: Step) {
     let histories = histories(first);
     let mut world = World::start(0);
     let mut lender = Lender::default();
-    let mut cases: Vec<_> =
-        (0..histories.len()).map(|it| Case::new(it, ActivityKind::Granted)).collect();
+    let mut cases: Vec<_> = (0..histories.len())
+        .map(|it| Case::new(it, ActivityKind::Granted))
+        .collect();
     let pseudonyms = Pseudonyms::look_up(&mut world, &cases);
     for case in &mut cases {
         // This dates a correction that follows no report before all other calls.
@@ -55,7 +56,11 @@ fn replay_all_histories(first: Step) {
         rounds.push(round);
     }
     let expected: Vec<_> = pseudonyms.read(&world).iter().map(running).collect();
-    assert!(DOCUMENTS.iter().all(|document| expected.iter().any(|it| it.contains(document))));
+    assert!(
+        DOCUMENTS
+            .iter()
+            .all(|document| expected.iter().any(|it| it.contains(document)))
+    );
 
     assert_eq!(world.restore_node(), 0);
     let mut wrong = Vec::new();
@@ -70,7 +75,9 @@ fn replay_all_histories(first: Step) {
             histories.iter().zip(pseudonyms.read(&world)).zip(&expected)
         {
             if running(&facts) != *expected {
-                wrong.push(format!("after step {index} of {steps:?}: {facts:?}, not {expected:?}"));
+                wrong.push(format!(
+                    "after step {index} of {steps:?}: {facts:?}, not {expected:?}"
+                ));
             }
         }
     }

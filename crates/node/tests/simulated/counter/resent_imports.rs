@@ -75,7 +75,8 @@ impl Imports {
                 'f' => self.undo(world, 0),
                 'l' => self.undo(world, self.ids.len() - 1),
                 'p' => {
-                    self.answers.push(format!("kept: {}", self.preview(world, self.ids[0]).kept));
+                    self.answers
+                        .push(format!("kept: {}", self.preview(world, self.ids[0]).kept));
                 }
                 'e' => {
                     let request = v1::CloseActivityRequest {
@@ -87,7 +88,10 @@ impl Imports {
                 }
                 'd' => {
                     let borrower = Some(self.case.borrower());
-                    let request = v1::DisputeActivityRequest { borrower, ..Default::default() };
+                    let request = v1::DisputeActivityRequest {
+                        borrower,
+                        ..Default::default()
+                    };
                     call!(world, ActivitiesClient::dispute_activity, request);
                 }
                 'c' => {
@@ -95,7 +99,8 @@ impl Imports {
                     let answer = call!(world, ActivitiesClient::check_application, request);
                     // The counts by window show which date the application has.
                     let windows = answer.attributes.map(|it| it.applied);
-                    self.answers.push(format!("known: {}, {windows:?}", answer.known));
+                    self.answers
+                        .push(format!("known: {}, {windows:?}", answer.known));
                 }
                 _ => panic!("unknown step {step}"),
             }
@@ -111,8 +116,13 @@ impl Imports {
 
     /// The importer starts no import for a list that it has imported already.
     fn move_to_id_number(&mut self, world: &mut World) {
-        let report = self.with_both_documents().report(LoanStatus::Current, days_ago(1));
-        let request = v1::ReportLoansRequest { loans: vec![report.clone()], ..Default::default() };
+        let report = self
+            .with_both_documents()
+            .report(LoanStatus::Current, days_ago(1));
+        let request = v1::ReportLoansRequest {
+            loans: vec![report.clone()],
+            ..Default::default()
+        };
         let preview = call!(world, LoansClient::preview_loans, request);
         if preview.outcomes[0].result() != LoanResult::Unchanged {
             self.ids.push(import_report(world, report));
@@ -121,21 +131,37 @@ impl Imports {
 
     fn undo(&mut self, world: &mut World, position: usize) {
         let id = self.ids.remove(position);
-        let effect = call!(world, ImportsClient::preview_undo, v1::PreviewUndoRequest { id });
-        self.answers.push(format!("{} removed, {} kept", effect.items, effect.kept));
+        let effect = call!(
+            world,
+            ImportsClient::preview_undo,
+            v1::PreviewUndoRequest { id }
+        );
+        self.answers
+            .push(format!("{} removed, {} kept", effect.items, effect.kept));
         undo(world, id);
     }
 
     fn preview(&self, world: &mut World, undo_import: u64) -> v1::ActivityPreview {
         let record = vec![self.with_both_documents().draft(0)];
-        let request = v1::PreviewActivityRequest { record, undo_import, ..Default::default() };
-        call!(world, ActivitiesClient::preview_activity, request).previews.remove(0)
+        let request = v1::PreviewActivityRequest {
+            record,
+            undo_import,
+            ..Default::default()
+        };
+        call!(world, ActivitiesClient::preview_activity, request)
+            .previews
+            .remove(0)
     }
 
     /// The entry's state, and whether it is disputed.
     fn state(&self, world: &mut World) -> String {
-        let is_disputed = open_disputes(world).iter().any(|it| it.case_ref == self.case.number);
-        format!("{:?}, disputed: {is_disputed}", self.preview(world, 0).state())
+        let is_disputed = open_disputes(world)
+            .iter()
+            .any(|it| it.case_ref == self.case.number);
+        format!(
+            "{:?}, disputed: {is_disputed}",
+            self.preview(world, 0).state()
+        )
     }
 }
 
@@ -148,7 +174,12 @@ fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
         let mut cases = Vec::new();
         for (index, (kind, steps)) in (1..).zip(HISTORIES) {
             let case = Case::new(index, kind);
-            let mut imports = Imports { case, steps, ids: Vec::new(), answers: Vec::new() };
+            let mut imports = Imports {
+                case,
+                steps,
+                ids: Vec::new(),
+                answers: Vec::new(),
+            };
             imports.run(world, steps[0]);
             cases.push(imports);
         }
@@ -158,11 +189,22 @@ fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
                 imports.clone().run(world, imports.steps[1]);
             }
             world.advance(DESTROYS_WITHIN);
-            assert_eq!(world.restore_node(), 1, "the first history's loan is dropped");
+            assert_eq!(
+                world.restore_node(),
+                1,
+                "the first history's loan is dropped"
+            );
         }
         for imports in &mut cases {
             let [_, lost, new, _] = imports.steps;
-            imports.run(world, if is_restored { lost.trim_end_matches('d') } else { lost });
+            imports.run(
+                world,
+                if is_restored {
+                    lost.trim_end_matches('d')
+                } else {
+                    lost
+                },
+            );
             imports.answers.clear();
             imports.run(world, new);
         }
@@ -173,16 +215,29 @@ fn resent_imports_are_undone_as_if_nothing_had_been_lost() {
             imports.answers.push(imports.state(world));
             imports.run(world, imports.steps[3]);
             let state = imports.state(world);
-            results.push(format!("{:?}: {:?}, then {state}", imports.steps, imports.answers));
+            results.push(format!(
+                "{:?}: {:?}, then {state}",
+                imports.steps, imports.answers
+            ));
         }
     }
     let (expected, restored) = results.split_at(HISTORIES.len());
-    for outcome in
-        ["Open, disputed: true", "kept: true", "kept: false", "1 removed", "then Unknown"]
-    {
-        assert!(expected.iter().any(|it| it.contains(outcome)), "{outcome}: {expected:#?}");
+    for outcome in [
+        "Open, disputed: true",
+        "kept: true",
+        "kept: false",
+        "1 removed",
+        "then Unknown",
+    ] {
+        assert!(
+            expected.iter().any(|it| it.contains(outcome)),
+            "{outcome}: {expected:#?}"
+        );
     }
-    let wrong: Vec<_> =
-        expected.iter().zip(restored).filter(|(expected, got)| expected != got).collect();
+    let wrong: Vec<_> = expected
+        .iter()
+        .zip(restored)
+        .filter(|(expected, got)| expected != got)
+        .collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }

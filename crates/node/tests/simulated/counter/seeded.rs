@@ -26,13 +26,20 @@ pub(super) struct Trace {
 }
 
 pub(super) fn run(plan: &Plan, fault: Option<Fault>) -> Trace {
-    let Schedule { backup_round, fault_round, last_round, .. } = plan.schedule;
+    let Schedule {
+        backup_round,
+        fault_round,
+        last_round,
+        ..
+    } = plan.schedule;
     let restores_node = fault == Some(Fault::NodeRestore);
     let mut world = World::with_renewals(plan.seed, fault.and(plan.renew_every));
     let mut lender = Lender::default();
     lender.previews_writes = fault.is_none();
-    let mut cases: Vec<_> =
-        (0..).zip(&plan.histories).map(|(index, (kind, _))| Case::new(index, *kind)).collect();
+    let mut cases: Vec<_> = (0..)
+        .zip(&plan.histories)
+        .map(|(index, (kind, _))| Case::new(index, *kind))
+        .collect();
     let pseudonyms = Pseudonyms::look_up(&mut world, &cases);
     let mut dump = Memory::default();
     let mut sent = Vec::new();
@@ -71,10 +78,23 @@ pub(super) fn run(plan: &Plan, fault: Option<Fault>) -> Trace {
     if fault.is_some() {
         assert_checks_agree(&mut world, &cases, &rounds[&(ROUNDS - 1)]);
     }
-    Trace { rounds, wrong_previews: lender.wrong_previews, retries: world.retries }
+    Trace {
+        rounds,
+        wrong_previews: lender.wrong_previews,
+        retries: world.retries,
+    }
 }
 
-fn schedule(world: &mut World, Schedule { fault, delay, duration, .. }: Schedule, dump: &Memory) {
+fn schedule(
+    world: &mut World,
+    Schedule {
+        fault,
+        delay,
+        duration,
+        ..
+    }: Schedule,
+    dump: &Memory,
+) {
     let (start, end) = match fault {
         Fault::Outage => (Event::StopCounter, Some(Event::StartCounter)),
         Fault::LostResponses => (Event::DropResponses, Some(Event::PassResponses)),
@@ -91,7 +111,11 @@ fn schedule(world: &mut World, Schedule { fault, delay, duration, .. }: Schedule
 
 /// A loan whose key was destroyed is missing from the backup, so the node needs its earlier reports too.
 fn resend_dropped_loans(world: &mut World, lender: &mut Lender, before_backup: &[Round]) {
-    let loans: Vec<_> = before_backup.iter().flat_map(Round::keys).cloned().collect();
+    let loans: Vec<_> = before_backup
+        .iter()
+        .flat_map(Round::keys)
+        .cloned()
+        .collect();
     if loans.is_empty() {
         return;
     }
@@ -114,9 +138,9 @@ fn resend(world: &mut World, lender: &mut Lender, lost: &[Round]) {
     for (index, mut round) in lost.iter().cloned().enumerate() {
         round.retain(|number, write| match write {
             Write::Check(_) | Write::Dispute(_) | Write::Resolve(_) => false,
-            Write::Close(..) => {
-                !lost[index..].iter().any(|it| matches!(it.get(number), Some(Write::Check(_))))
-            }
+            Write::Close(..) => !lost[index..]
+                .iter()
+                .any(|it| matches!(it.get(number), Some(Write::Check(_)))),
             _ => true,
         });
         lender.send(world, &round);
@@ -127,10 +151,22 @@ fn resend(world: &mut World, lender: &mut Lender, lost: &[Round]) {
 fn assert_checks_agree(world: &mut World, cases: &[Case], facts: &[Facts]) {
     for (case, facts) in cases.iter().zip(facts) {
         let document = *case.documents.last().expect("a case has a document");
-        let answer = call!(world, ActivitiesClient::check_application, case.application(document));
-        let loans = running(facts).into_iter().filter(|it| *it == document).count();
+        let answer = call!(
+            world,
+            ActivitiesClient::check_application,
+            case.application(document)
+        );
+        let loans = running(facts)
+            .into_iter()
+            .filter(|it| *it == document)
+            .count();
         assert!(answer.complete, "{}: {answer:?}", case.number);
-        assert_eq!(answer.counts.map(|it| it.loans as usize), Some(loans), "{}", case.number);
+        assert_eq!(
+            answer.counts.map(|it| it.loans as usize),
+            Some(loans),
+            "{}",
+            case.number
+        );
     }
 }
 
@@ -150,15 +186,17 @@ fn problems(plan: &Plan) -> Vec<String> {
             if let Some(modelled) = model::running(steps)
                 && modelled != running(facts)
             {
-                problems
-                    .push(format!("{number} {steps:?}: {facts:?}, but the model has {modelled:?}"));
+                problems.push(format!(
+                    "{number} {steps:?}: {facts:?}, but the model has {modelled:?}"
+                ));
                 break;
             }
             if let Some(actual) = actual.rounds.get(round).map(|it| &it[index])
                 && actual != facts
             {
-                problems
-                    .push(format!("{number} {steps:?}: {facts:?}, but {actual:?} after the fault"));
+                problems.push(format!(
+                    "{number} {steps:?}: {facts:?}, but {actual:?} after the fault"
+                ));
                 break;
             }
         }
@@ -208,7 +246,13 @@ const REPAID: Step = Step::Close(v1::WithdrawCause::Repaid);
 
 #[test]
 fn a_correction_resumes_a_loan_whose_close_was_resent() {
-    assert_survives_restore([CURRENT, REPAID, Step::SwapBorrower, Step::SwapBorrower, Step::Idle]);
+    assert_survives_restore([
+        CURRENT,
+        REPAID,
+        Step::SwapBorrower,
+        Step::SwapBorrower,
+        Step::Idle,
+    ]);
 }
 
 #[test]

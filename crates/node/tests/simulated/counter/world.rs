@@ -111,7 +111,12 @@ impl World {
             limits: Limits::default(),
             clock,
         };
-        let member = Rc::new(Member::new(0, consortium, directory.path(), &mut Dice::new(seed)));
+        let member = Rc::new(Member::new(
+            0,
+            consortium,
+            directory.path(),
+            &mut Dice::new(seed),
+        ));
         let api = Rc::<RefCell<Option<Channel>>>::default();
         let mut world = Self {
             sim: turmoil::Builder::new()
@@ -131,8 +136,12 @@ impl World {
             retries: 0,
             _directory: directory,
         };
-        world.sim.host(COUNTER, move || Box::pin(run_counter(options.clone())));
-        world.sim.host(NODE, move || Box::pin(run_node(member.clone(), renew_every, api.clone())));
+        world
+            .sim
+            .host(COUNTER, move || Box::pin(run_counter(options.clone())));
+        world.sim.host(NODE, move || {
+            Box::pin(run_node(member.clone(), renew_every, api.clone()))
+        });
         world.settle();
         world
     }
@@ -183,7 +192,10 @@ impl World {
     pub(super) fn wait_until(&mut self, what: &str, condition: impl Fn(&mut Self) -> bool) {
         let deadline = self.sim.elapsed() + TIMEOUT;
         while !condition(self) {
-            assert!(self.sim.elapsed() < deadline, "timed out waiting until {what}");
+            assert!(
+                self.sim.elapsed() < deadline,
+                "timed out waiting until {what}"
+            );
             self.advance(RETRY_AFTER);
         }
     }
@@ -200,7 +212,11 @@ impl World {
         self.wait_until("the fault ends", |world| !world.has_fault());
         self.drain_outbox();
         // The feeds have nothing to move, but the call waits for the reconciliation.
-        call!(self, ActivitiesClient::move_activity, v1::MoveActivityRequest::default());
+        call!(
+            self,
+            ActivitiesClient::move_activity,
+            v1::MoveActivityRequest::default()
+        );
         self.drain_outbox();
     }
 
@@ -231,7 +247,9 @@ impl World {
     }
 
     pub(super) fn acknowledge_loss(&mut self) {
-        let request = v1::AcknowledgeLossRequest { reason: "resent".to_owned() };
+        let request = v1::AcknowledgeLossRequest {
+            reason: "resent".to_owned(),
+        };
         call!(self, OperatorClient::acknowledge_loss, request);
         self.settle();
     }
@@ -259,7 +277,10 @@ impl World {
     }
 
     fn step(&mut self) {
-        if self.events.front().is_some_and(|(at, _)| *at <= self.sim.elapsed())
+        if self
+            .events
+            .front()
+            .is_some_and(|(at, _)| *at <= self.sim.elapsed())
             && let Some((_, event)) = self.events.pop_front()
         {
             match event {
@@ -277,7 +298,11 @@ impl World {
             }
         }
         self.sim.step().expect("both hosts keep running");
-        assert_eq!(PANICS.load(Ordering::Relaxed), 0, "a task or another test has panicked");
+        assert_eq!(
+            PANICS.load(Ordering::Relaxed),
+            0,
+            "a task or another test has panicked"
+        );
     }
 }
 
@@ -288,12 +313,18 @@ pub(super) fn days_ago(days: u16) -> Time {
 
 fn time(since_epoch: Duration) -> Time {
     let micros = i64::try_from(since_epoch.as_micros()).ok();
-    micros.and_then(Time::from_micros).expect("a time of this century")
+    micros
+        .and_then(Time::from_micros)
+        .expect("a time of this century")
 }
 
 /// One member, whose charter names the counter.
 fn consortium() -> Consortium {
-    let mut consortium = Consortium::new(&Shape { members: 1, policy: POLICY, ..Shape::default() });
+    let mut consortium = Consortium::new(&Shape {
+        members: 1,
+        policy: POLICY,
+        ..Shape::default()
+    });
     let text = format!(
         "{}[counter]\nkey_check = '{}'\nfrom = '{}'\n",
         consortium.charter.text.replace("rules = 3", "rules = 4"),

@@ -5,7 +5,9 @@ use super::*;
 const HOMES: [&str; 10] = ["CN", "ID", "IN", "KE", "MX", "BR", "NG", "GH", "IT", "AR"];
 
 fn homes() -> impl Iterator<Item = Country> {
-    HOMES.into_iter().map(|code| code.parse().expect("a country"))
+    HOMES
+        .into_iter()
+        .map(|code| code.parse().expect("a country"))
 }
 
 #[test]
@@ -38,13 +40,30 @@ fn a_number_with_its_country_is_the_same_at_every_node() {
 
 #[test]
 fn a_refusal_names_the_expected_country() {
-    let names = ["China", "Indonesia", "India", "Kenya", "Mexico", "Brazil", "Nigeria", "GHA"];
+    let names = [
+        "China",
+        "Indonesia",
+        "India",
+        "Kenya",
+        "Mexico",
+        "Brazil",
+        "Nigeria",
+        "GHA",
+    ];
     for (home, name) in homes().zip(names) {
         let error = normalise_in(home, IdType::IdNumber, "987", 1).expect_err("too short");
-        assert!(error.to_string().contains(name) && !error.to_string().contains("987"), "{error}");
+        assert!(
+            error.to_string().contains(name) && !error.to_string().contains("987"),
+            "{error}"
+        );
     }
     let labelled = normalise_in(Country::KENYA, IdType::IdNumber, "ID 99000002", 1);
-    assert_eq!(labelled, Err(IdentifierError::Country { id_type: IdType::IdNumber }));
+    assert_eq!(
+        labelled,
+        Err(IdentifierError::Country {
+            id_type: IdType::IdNumber
+        })
+    );
 }
 
 #[test]
@@ -96,7 +115,12 @@ fn a_misread_label_keeps_its_released_tag() {
         ("NG", "BVN 99000000901", "NGA BVN 99000000901", false),
     ] {
         let home = home.parse().expect("a country");
-        assert_eq!(normalise_in(home, IdType::IdNumber, raw, 1).expect(raw).reveal(), tagged);
+        assert_eq!(
+            normalise_in(home, IdType::IdNumber, raw, 1)
+                .expect(raw)
+                .reveal(),
+            tagged
+        );
         assert_eq!(has_misread_label(raw, home), is_misread, "{raw}");
     }
 }
@@ -105,11 +129,20 @@ fn a_misread_label_keeps_its_released_tag() {
 fn a_date_or_an_amount_is_nobodys_number() {
     let read = |code: &str, raw: &str| {
         let local = normalise_in(code.parse().expect("a country"), IdType::IdNumber, raw, 1).ok();
-        assert_eq!(local, normalise(IdType::IdNumber, &format!("{code} {raw}"), 1).ok());
+        assert_eq!(
+            local,
+            normalise(IdType::IdNumber, &format!("{code} {raw}"), 1).ok()
+        );
         local
     };
-    for raw in ["1990-03-12", "21/3/1990", "03.21.1990", "324567.81", "324.567,8", "990,000,001.25"]
-    {
+    for raw in [
+        "1990-03-12",
+        "21/3/1990",
+        "03.21.1990",
+        "324567.81",
+        "324.567,8",
+        "990,000,001.25",
+    ] {
         for code in ["KEN", "NGA", "PHL"] {
             assert_eq!(read(code, raw), None, "{code} {raw}");
         }
@@ -131,11 +164,23 @@ fn a_date_or_an_amount_is_nobodys_number() {
 #[test]
 fn a_phone_of_the_wrong_length_is_refused_outside_china() {
     let is_valid = |home, raw| normalise_in(home, IdType::Phone, raw, 1).is_ok();
-    for raw in ["+25470000002", "+2547000000022", "+91910000001", "+6281200012", "+52550000001"] {
-        assert!(!is_valid(Country::KENYA, raw) && is_valid(Country::CHINA, raw), "{raw}");
+    for raw in [
+        "+25470000002",
+        "+2547000000022",
+        "+91910000001",
+        "+6281200012",
+        "+52550000001",
+    ] {
+        assert!(
+            !is_valid(Country::KENYA, raw) && is_valid(Country::CHINA, raw),
+            "{raw}"
+        );
     }
     assert!(!is_valid(Country::KENYA, "070000002"));
-    assert!(is_valid(Country::KENYA, "+254 20 990002"), "landlines can be shorter");
+    assert!(
+        is_valid(Country::KENYA, "+254 20 990002"),
+        "landlines can be shorter"
+    );
 }
 
 #[test]
@@ -143,20 +188,35 @@ fn only_some_chinese_landlines_may_be_foreign_mobiles() {
     for raw in ["0812-0000-0012", "(0803) 000 0001", "09100000001"] {
         assert!(may_be_foreign_mobile(raw), "{raw}");
     }
-    for raw in ["13912345678", "021-99000001", "+6281200000012", "006281200000012", "0700000002"] {
+    for raw in [
+        "13912345678",
+        "021-99000001",
+        "+6281200000012",
+        "006281200000012",
+        "0700000002",
+    ] {
         assert!(!may_be_foreign_mobile(raw), "{raw}");
     }
 }
 
 #[test]
 fn local_numbers_in_free_text_are_not_taken_for_chinese_ones() {
-    let nik = (10..20).map(|it| format!("51990115039000{it}")).find(|it| has_card_check_digit(it));
+    let nik = (10..20)
+        .map(|it| format!("51990115039000{it}"))
+        .find(|it| has_card_check_digit(it));
     for text in [nik.expect("one digit fits").as_str(), "Rp 15000000000"] {
         assert!(find_identifier(text).is_some(), "{text}");
         assert_eq!(find_identifier_in(Country::INDONESIA, text), None, "{text}");
     }
-    for text in ["card 5555555555554444", "+8613912345678", "CHN 11010519491231002X"] {
-        assert!(homes().all(|home| find_identifier_in(home, text).is_some()), "{text}");
+    for text in [
+        "card 5555555555554444",
+        "+8613912345678",
+        "CHN 11010519491231002X",
+    ] {
+        assert!(
+            homes().all(|home| find_identifier_in(home, text).is_some()),
+            "{text}"
+        );
     }
 }
 

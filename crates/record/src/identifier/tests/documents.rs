@@ -109,10 +109,18 @@ fn residence_permits() {
 #[test]
 fn what_has_an_identity_number_is_one_person() {
     // Permanent residence cards since 2023, and residence permits of Hong Kong, Macao and Taiwan residents.
-    for raw in ["932682198501010017", "810000199408230021", "830000199901010018"] {
+    for raw in [
+        "932682198501010017",
+        "810000199408230021",
+        "830000199901010018",
+    ] {
         let known = normalise(IdType::IdNumber, raw, 1);
         assert!(known.is_ok(), "{raw}");
-        for id_type in [IdType::ResidencePermit, IdType::TravelPermit, IdType::Passport] {
+        for id_type in [
+            IdType::ResidencePermit,
+            IdType::TravelPermit,
+            IdType::Passport,
+        ] {
             assert_eq!(normalise(id_type, raw, RULES), known, "{id_type} {raw}");
         }
     }

@@ -25,11 +25,15 @@ impl<'a> Assembly<'a> {
     pub(super) fn new(file: &'a EvidenceFile, members: &'a BTreeSet<MemberId>) -> Self {
         // Lines of non-members name subjects too: nothing is known of them, and that is an answer.
         let subjects = file.lines.iter().map(|line| subject_of(file, line));
-        let mut lines: Vec<_> =
-            subjects.enumerate().filter_map(|(index, subject)| Some((subject?, index))).collect();
+        let mut lines: Vec<_> = subjects
+            .enumerate()
+            .filter_map(|(index, subject)| Some((subject?, index)))
+            .collect();
         lines.sort_unstable_by(|one, other| {
             let position = |index: usize| file.lines[index].position();
-            one.0.cmp(other.0).then_with(|| position(one.1).cmp(&position(other.1)))
+            one.0
+                .cmp(other.0)
+                .then_with(|| position(one.1).cmp(&position(other.1)))
         });
         let mut this = Self {
             file,
@@ -39,7 +43,11 @@ impl<'a> Assembly<'a> {
             releases: BTreeMap::new(),
             recalls: Vec::new(),
         };
-        for line in file.lines.iter().filter(|line| members.contains(&line.issuer)) {
+        for line in file
+            .lines
+            .iter()
+            .filter(|line| members.contains(&line.issuer))
+        {
             this.add_reference(line);
         }
         this
@@ -50,7 +58,10 @@ impl<'a> Assembly<'a> {
             Kind::Withdraw { target, cause } => {
                 let is_own = |index: &usize| self.file.lines[*index].issuer == line.issuer;
                 if let Some(target) = self.file.index_of(target).filter(is_own) {
-                    self.withdrawals.entry(target).or_default().add(line.time, Some(*cause));
+                    self.withdrawals
+                        .entry(target)
+                        .or_default()
+                        .add(line.time, Some(*cause));
                 }
             }
             Kind::Recall(recall) => self.recalls.push((line.position(), recall)),
@@ -68,7 +79,11 @@ impl<'a> Assembly<'a> {
         let mut subject = SubjectEvidence::default();
         let SubjectEvidence { evidence, ids } = &mut subject;
         let (mut flags, mut activities) = (BTreeMap::new(), BTreeMap::new());
-        let lines = || indices.iter().map(|index| (*index, &self.file.lines[*index]));
+        let lines = || {
+            indices
+                .iter()
+                .map(|index| (*index, &self.file.lines[*index]))
+        };
         for (index, line) in lines() {
             match &line.kind {
                 Kind::Flag(flag) => {
@@ -79,7 +94,9 @@ impl<'a> Assembly<'a> {
                 Kind::Activity(activity) => {
                     activities.insert(&activity.id, ids.activities.len());
                     ids.activities.push(activity.id.clone());
-                    evidence.activities.push(self.activity(index, line.position(), activity));
+                    evidence
+                        .activities
+                        .push(self.activity(index, line.position(), activity));
                 }
                 _ => {}
             }
@@ -91,7 +108,11 @@ impl<'a> Assembly<'a> {
                     if let Some(place) = activities.get(flag) {
                         evidence.activities[*place].disputes.push(position);
                     } else if let Some(place) = flags.get(flag) {
-                        evidence.disputes.push(Dispute { position, flag: *place, ground: *ground });
+                        evidence.disputes.push(Dispute {
+                            position,
+                            flag: *place,
+                            ground: *ground,
+                        });
                     }
                 }
                 Kind::Resolve { flag, outcome } => {
@@ -100,7 +121,9 @@ impl<'a> Assembly<'a> {
                         continue;
                     }
                     if let Some(place) = activities.get(flag) {
-                        evidence.activities[*place].answers.push((position, *outcome));
+                        evidence.activities[*place]
+                            .answers
+                            .push((position, *outcome));
                     } else if let Some(place) = flags.get(flag) {
                         evidence.resolves.push(Resolve {
                             position,
@@ -111,17 +134,28 @@ impl<'a> Assembly<'a> {
                 }
                 Kind::Cure { kind, case, .. } => {
                     let withdrawn_at = self.withdrawal(index).withdrawn_at;
-                    let cure = Cure { position, kind: *kind, case: case.clone(), withdrawn_at };
+                    let cure = Cure {
+                        position,
+                        kind: *kind,
+                        case: case.clone(),
+                        withdrawn_at,
+                    };
                     evidence.cures.push(cure);
                 }
-                Kind::Receipt { measure, caused_by, .. } => {
+                Kind::Receipt {
+                    measure, caused_by, ..
+                } => {
                     let known = caused_by.iter().filter_map(|id| flags.get(id).copied());
                     let ground = if caused_by.is_empty() {
                         ReceiptBasis::Unnamed
                     } else {
                         ReceiptBasis::Flags(known.collect())
                     };
-                    evidence.receipts.push(Receipt { position, measure: *measure, ground });
+                    evidence.receipts.push(Receipt {
+                        position,
+                        measure: *measure,
+                        ground,
+                    });
                 }
                 _ => {}
             }
@@ -138,12 +172,21 @@ impl<'a> Assembly<'a> {
         for (at, recall) in &self.recalls {
             if at.member == position.member
                 && *at > position
-                && recalls(recall, position.time, flag.reason, flag.rule_version.as_deref())
+                && recalls(
+                    recall,
+                    position.time,
+                    flag.reason,
+                    flag.rule_version.as_deref(),
+                )
             {
                 withdrawal.add(at.time, None);
             }
         }
-        let releases = self.releases.get(&index).into_iter().flat_map(BTreeMap::values);
+        let releases = self
+            .releases
+            .get(&index)
+            .into_iter()
+            .flat_map(BTreeMap::values);
         Flag {
             position,
             id_type: flag.id_type,
@@ -155,7 +198,11 @@ impl<'a> Assembly<'a> {
             observed_at: flag.observed_at,
             expires_at: flag.expires_at,
             origin: flag.origin,
-            hold: if flag.held { Hold::Held(releases.copied().collect()) } else { Hold::Free },
+            hold: if flag.held {
+                Hold::Held(releases.copied().collect())
+            } else {
+                Hold::Free
+            },
             withdrawn_at: withdrawal.withdrawn_at,
             retracted_at: withdrawal.retracted_at,
             repaid_at: withdrawal.repaid_at,
@@ -164,7 +211,11 @@ impl<'a> Assembly<'a> {
 
     /// The activity, without its disputes and answers.
     fn activity(&self, index: usize, position: Position, activity: &ActivityLine) -> Activity {
-        let Withdrawal { withdrawn_at, retracted_at, .. } = self.withdrawal(index);
+        let Withdrawal {
+            withdrawn_at,
+            retracted_at,
+            ..
+        } = self.withdrawal(index);
         Activity {
             position,
             id_type: activity.id_type,

@@ -62,17 +62,24 @@ impl Fields {
             // The line is one of many: its own "line 1" would mislead.
             let text = error.to_string();
             let text = text.split(" at line ").next().unwrap_or(&text).to_owned();
-            format!("column {}: {text}, expected one JSON object a line", error.column())
+            format!(
+                "column {}: {text}, expected one JSON object a line",
+                error.column()
+            )
         })
     }
 
     pub(super) fn optional(&mut self, name: &'static str) -> Option<Field> {
         let index = self.left.iter().position(|(other, _)| other == name)?;
-        Some(Field { name, value: self.left.swap_remove(index).1 })
+        Some(Field {
+            name,
+            value: self.left.swap_remove(index).1,
+        })
     }
 
     pub(super) fn require(&mut self, name: &'static str) -> Taken<Field> {
-        self.optional(name).ok_or_else(|| format!("{name:?}: required, but not given"))
+        self.optional(name)
+            .ok_or_else(|| format!("{name:?}: required, but not given"))
     }
 
     pub(super) fn finish(self, kind: &str) -> Taken<()> {
@@ -104,7 +111,11 @@ impl Field {
 
     /// Nothing where the value is null.
     pub(super) fn nullable(self) -> Option<Self> {
-        if self.value.is_null() { None } else { Some(self) }
+        if self.value.is_null() {
+            None
+        } else {
+            Some(self)
+        }
     }
 
     pub(super) fn text(&self) -> Taken<&str> {
@@ -138,7 +149,9 @@ impl Field {
     }
 
     pub(super) fn boolean(&self) -> Taken<bool> {
-        self.value.as_bool().ok_or_else(|| self.unexpected("true or false"))
+        self.value
+            .as_bool()
+            .ok_or_else(|| self.unexpected("true or false"))
     }
 
     pub(super) fn whole(&self, least: u8, most: u8) -> Taken<u8> {
@@ -154,11 +167,21 @@ impl Field {
             return Err(self.unexpected("a list of ids"));
         };
         if values.len() > MAX_LIST {
-            return Err(
-                self.error(format!("expected at most {MAX_LIST} entries, got {}", values.len()))
-            );
+            return Err(self.error(format!(
+                "expected at most {MAX_LIST} entries, got {}",
+                values.len()
+            )));
         }
-        values.iter().map(|value| Field { name: self.name, value: value.clone() }.name()).collect()
+        values
+            .iter()
+            .map(|value| {
+                Field {
+                    name: self.name,
+                    value: value.clone(),
+                }
+                .name()
+            })
+            .collect()
     }
 }
 
@@ -169,9 +192,13 @@ impl Field {
 pub fn time_with_offset(text: &str) -> Result<Time, BadTime> {
     let shifted = || {
         let (local, offset) = text.split_at_checked(text.len().checked_sub("+08:00".len())?)?;
-        let &[sign @ (b'+' | b'-'), h1, h2, b':', m1, m2] = offset.as_bytes() else { return None };
+        let &[sign @ (b'+' | b'-'), h1, h2, b':', m1, m2] = offset.as_bytes() else {
+            return None;
+        };
         let number = |tens: u8, ones: u8| {
-            Some(i64::from(char::from(tens).to_digit(10)? * 10 + char::from(ones).to_digit(10)?))
+            Some(i64::from(
+                char::from(tens).to_digit(10)? * 10 + char::from(ones).to_digit(10)?,
+            ))
         };
         let hours = number(h1, h2).filter(|it| *it < 24)?;
         let micros = (hours * 60 + number(m1, m2).filter(|it| *it < 60)?) * 60_000_000;

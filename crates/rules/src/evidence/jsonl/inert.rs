@@ -25,7 +25,10 @@ impl EvidenceFile {
             } else {
                 format!("{} is no member", line.issuer)
             };
-            Some(InertLine { number: line.number, why })
+            Some(InertLine {
+                number: line.number,
+                why,
+            })
         };
         self.lines.iter().filter_map(inert).collect()
     }

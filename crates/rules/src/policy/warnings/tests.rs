@@ -15,7 +15,11 @@ const SOUND: &str = "
 
 fn found(text: &str) -> String {
     let policy = Policy::from_toml("p.toml", text).expect(text);
-    warnings(&policy).iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+    warnings(&policy)
+        .iter()
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 #[test]
@@ -46,20 +50,32 @@ fn each_warning_about_activity_has_its_cause() {
             "lenders = 7",
             "activity: rule 1 adds nothing: it asks for 7 lenders with APPLIED, and a rule of REVIEW for 6",
         ),
-        ("lenders = 4", "lenders = 6", "activity: rule 1 adds nothing"),
+        (
+            "lenders = 4",
+            "lenders = 6",
+            "activity: rule 1 adds nothing",
+        ),
         (
             "lenders = 4",
             "lenders = 2",
             "activity: rule 1 is met by everybody who compares two offers",
         ),
-        ("lenders = 6", "lenders = 6000", "activity: rule 2 is never met: it takes 6000 lenders"),
+        (
+            "lenders = 6",
+            "lenders = 6000",
+            "activity: rule 2 is never met: it takes 6000 lenders",
+        ),
         (
             "within = \"7d\"\nlenders = 6",
             "within = \"0d\"\nlenders = 6",
             "activity: rule 2 is never met: within is 0",
         ),
         // Fewer lenders within a shorter time are another matter.
-        ("within = \"7d\"\nlenders = 6", "within = \"1d\"\nlenders = 3", ""),
+        (
+            "within = \"7d\"\nlenders = 6",
+            "within = \"1d\"\nlenders = 3",
+            "",
+        ),
         (
             "kind = \"APPLIED\"\nwithin = \"7d\"\nlenders = 6",
             "kind = \"GRANTED\"\nwithin = \"7d\"\nlenders = 2",
@@ -95,7 +111,10 @@ fn what_stands_in_for_a_measure_that_waits_should_be_milder_to_a_borrower() {
     let zero_limit = "measure.FREEZE: while it waits for a person, ZERO_LIMIT applies";
     assert_eq!(found(&lock), "");
     assert!(found(&(lock.clone() + &waits("FREEZE"))).starts_with(zero_limit));
-    assert_eq!(found(&(lock.clone() + &waits("FREEZE") + &waits("ZERO_LIMIT"))), "");
+    assert_eq!(
+        found(&(lock.clone() + &waits("FREEZE") + &waits("ZERO_LIMIT"))),
+        ""
+    );
     // Where nothing graver waits, it makes no difference.
     assert_eq!(
         found(&(SOUND.to_owned() + &waits("FREEZE"))),
@@ -122,20 +141,44 @@ fn each_warning_has_its_cause() {
             "ceiling = \"REVIEW\"",
             "measure.LOCK: rule 1 is never met: no flag",
         ),
-        ("issuers = 2", "issuers = 2\npeer_permille = 1", "never met: it asks for peers"),
+        (
+            "issuers = 2",
+            "issuers = 2\npeer_permille = 1",
+            "never met: it asks for peers",
+        ),
         ("points = 100", "points = 80", ""),
         ("issuers = 2", "issuers = 0", ""),
-        ("points = 100\n    issuers = 2", "points = 80", "by the flags of one group alone"),
+        (
+            "points = 100\n    issuers = 2",
+            "points = 80",
+            "by the flags of one group alone",
+        ),
         ("points = 100", "points = 1000000", "it takes 12500 groups"),
         (
             "version = 1",
             "version = 1\nwitness_points = 101",
             "witness_points: 101 is above issuer_cap (100)",
         ),
-        ("version = 1", "version = 1\nwitness_points = 90", "fewer than witness_points (90)"),
-        ("version = 1", "version = 1\nissuer_cap = 0", "issuer_cap: 0"),
-        ("version = 1", "version = 1\nnotice_delay = \"1s\"", "notice_delay: 1s is less"),
-        ("version = 1", "version = 1\npeers = [\"a\"]", "peers: they are named"),
+        (
+            "version = 1",
+            "version = 1\nwitness_points = 90",
+            "fewer than witness_points (90)",
+        ),
+        (
+            "version = 1",
+            "version = 1\nissuer_cap = 0",
+            "issuer_cap: 0",
+        ),
+        (
+            "version = 1",
+            "version = 1\nnotice_delay = \"1s\"",
+            "notice_delay: 1s is less",
+        ),
+        (
+            "version = 1",
+            "version = 1\npeers = [\"a\"]",
+            "peers: they are named",
+        ),
         ("LOW = 10", "LOW = 30", "fall with rising severity"),
         (
             "ceiling = \"LOCK\"",
@@ -147,7 +190,11 @@ fn each_warning_has_its_cause() {
             "ceiling = \"LOCK\"\ndecay = [{ after = \"200d\", percent = 1 }]",
             "does not live to the step after 200d",
         ),
-        ("measure.LOCK", "measure.CLOSE", "CLOSE always waits for a person"),
+        (
+            "measure.LOCK",
+            "measure.CLOSE",
+            "CLOSE always waits for a person",
+        ),
         (
             "issuers = 2",
             "issuers = 2\n[[measure.LOCK.rule]]\npoints = 200\nissuers = 2",
@@ -167,6 +214,9 @@ fn each_warning_has_its_cause() {
         let text = SOUND.replace(replace, with);
         let found = found(&text);
         assert!(found.contains(expected), "{with}: {found:?}");
-        assert!(!expected.is_empty() || found.is_empty(), "{with}: {found:?}");
+        assert!(
+            !expected.is_empty() || found.is_empty(),
+            "{with}: {found:?}"
+        );
     }
 }

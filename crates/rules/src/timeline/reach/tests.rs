@@ -27,7 +27,13 @@ fn member(number: u8) -> MemberId {
 
 fn position(number: u8, micros: u32) -> Position {
     let time = Time::from_micros(micros.into()).expect("in range");
-    Position { time, member: member(number), feed: FeedNumber(1), sequence: 1, index: 0 }
+    Position {
+        time,
+        member: member(number),
+        feed: FeedNumber(1),
+        sequence: 1,
+        index: 0,
+    }
 }
 
 fn flag(number: u8, micros: u32, severity: Severity, confidence: u8) -> Flag {
@@ -54,25 +60,49 @@ fn flag(number: u8, micros: u32, severity: Severity, confidence: u8) -> Flag {
 fn a_rule_is_within_reach_from_its_very_points_and_witnesses_on() {
     // 50 points, of which the first is trusted twice as much and the second half.
     let evidence = Evidence {
-        flags: vec![flag(1, 1, Severity::High, 100), flag(2, 2, Severity::High, 100)],
+        flags: vec![
+            flag(1, 1, Severity::High, 100),
+            flag(2, 2, Severity::High, 100),
+        ],
         ..Evidence::default()
     };
-    for (points, issuers, within) in
-        [(124, 2, true), (125, 2, true), (126, 2, false), (125, 3, false), (0, 1, true)]
-    {
+    for (points, issuers, within) in [
+        (124, 2, true),
+        (125, 2, true),
+        (126, 2, false),
+        (125, 3, false),
+        (0, 1, true),
+    ] {
         let policies = policy(points, issuers, 0, "ignore");
-        assert_eq!(can_announce(&policies, &evidence), within, "{points} of {issuers}");
+        assert_eq!(
+            can_announce(&policies, &evidence),
+            within,
+            "{points} of {issuers}"
+        );
     }
-    assert!(!can_announce(&policy(1, 0, 0, "ignore"), &Evidence::default()));
+    assert!(!can_announce(
+        &policy(1, 0, 0, "ignore"),
+        &Evidence::default()
+    ));
 }
 
 #[test]
 fn peers_alone_can_bring_a_measure_about_where_they_count() {
-    let receipt =
-        Receipt { position: position(1, 1), measure: Measure::Lock, ground: ReceiptBasis::Unnamed };
-    let evidence = Evidence { receipts: vec![receipt], ..Evidence::default() };
+    let receipt = Receipt {
+        position: position(1, 1),
+        measure: Measure::Lock,
+        ground: ReceiptBasis::Unnamed,
+    };
+    let evidence = Evidence {
+        receipts: vec![receipt],
+        ..Evidence::default()
+    };
     for (counts, within) in [("count", true), ("ignore", false)] {
-        assert_eq!(can_announce(&policy(0, 0, 500, counts), &evidence), within, "{counts}");
+        assert_eq!(
+            can_announce(&policy(0, 0, 500, counts), &evidence),
+            within,
+            "{counts}"
+        );
     }
 }
 

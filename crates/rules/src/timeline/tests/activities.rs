@@ -39,7 +39,12 @@ const THREE: &str =
 #[test]
 fn lenders_are_counted_while_activities_are_young() {
     check(&[
-        ("three lenders", AS_IT_IS, THREE, "1.2 OBSERVE a+b+c, 3 NONE a+b+c"),
+        (
+            "three lenders",
+            AS_IT_IS,
+            THREE,
+            "1.2 OBSERVE a+b+c, 3 NONE a+b+c",
+        ),
         (
             "a fourth within three days; of the milder rule nothing is told then",
             AS_IT_IS,
@@ -69,7 +74,10 @@ fn lenders_are_counted_while_activities_are_young() {
 
 #[test]
 fn groups_and_journeys_are_one_lender() {
-    let grouped = ("exit_percent", "groups = [[\"acme\", \"beta\"]]\nexit_percent");
+    let grouped = (
+        "exit_percent",
+        "groups = [[\"acme\", \"beta\"]]\nexit_percent",
+    );
     check(&[
         ("two members of a group", grouped, THREE, ""),
         (
@@ -84,7 +92,12 @@ fn groups_and_journeys_are_one_lender() {
 #[test]
 fn who_is_not_trusted_and_what_is_too_weak_is_not_counted() {
     check(&[
-        ("trust", ("exit_percent", "trust.acme = 0\nexit_percent"), THREE, ""),
+        (
+            "trust",
+            ("exit_percent", "trust.acme = 0\nexit_percent"),
+            THREE,
+            "",
+        ),
         (
             "trust",
             ("exit_percent", "trust.acme = 1\nexit_percent"),
@@ -93,7 +106,10 @@ fn who_is_not_trusted_and_what_is_too_weak_is_not_counted() {
         ),
         (
             "a phone's ceiling is below the measure",
-            ("exit_percent", "id_type.PHONE.ceiling = \"OBSERVE\"\nexit_percent"),
+            (
+                "exit_percent",
+                "id_type.PHONE.ceiling = \"OBSERVE\"\nexit_percent",
+            ),
             "1 acme activity a APPLIED id_type=PHONE\n 1 beta activity b APPLIED\n 1 ceto activity c APPLIED\n 1 dora activity d APPLIED",
             "1 OBSERVE a+b+c+d, 3 NONE a+b+c+d",
         ),
@@ -128,8 +144,16 @@ fn an_objection_is_settled_once_and_for_all() {
             "3 ceto dispute d a",
             "8",
         ),
-        ("upheld", "3 ceto dispute d a\n 4 acme resolve a UPHELD", "4"),
-        ("corrected", "3 ceto dispute d a\n 4 acme resolve a CORRECTED", "4"),
+        (
+            "upheld",
+            "3 ceto dispute d a\n 4 acme resolve a UPHELD",
+            "4",
+        ),
+        (
+            "corrected",
+            "3 ceto dispute d a\n 4 acme resolve a CORRECTED",
+            "4",
+        ),
         (
             "rejected, for good",
             "3 ceto dispute d a\n 4 acme resolve a REJECTED\n 5 ceto dispute e a",
@@ -140,17 +164,33 @@ fn an_objection_is_settled_once_and_for_all() {
             "3 ceto dispute d a\n 4 acme resolve a REJECTED\n 5 acme resolve a UPHELD",
             "11",
         ),
-        ("at the deadline it is too late", "3 ceto dispute d a\n 8 acme resolve a REJECTED", "8"),
-        ("nobody else answers", "3 ceto dispute d a\n 4 beta resolve a UPHELD", "8"),
+        (
+            "at the deadline it is too late",
+            "3 ceto dispute d a\n 8 acme resolve a REJECTED",
+            "8",
+        ),
+        (
+            "nobody else answers",
+            "3 ceto dispute d a\n 4 beta resolve a UPHELD",
+            "8",
+        ),
         (
             "an answer before the objection is none",
             "2 acme resolve a UPHELD\n 3 ceto dispute d a",
             "8",
         ),
-        ("the lender itself may note the objection", "3 acme dispute d a", "8"),
+        (
+            "the lender itself may note the objection",
+            "3 acme dispute d a",
+            "8",
+        ),
     ] {
         let expected = format!("1 REDUCE_LIMIT a+b, {expected} NONE a+b");
-        assert_eq!(example(&policy(), &granted(rest)).transitions(), expected, "{what}");
+        assert_eq!(
+            example(&policy(), &granted(rest)).transitions(),
+            expected,
+            "{what}"
+        );
     }
 }
 
@@ -170,7 +210,9 @@ fn a_receipt_that_names_only_activities_never_counts() {
 #[test]
 fn a_policy_counts_from_its_own_instant_on() {
     let story = "1 acme activity a GRANTED\n 2 beta activity b GRANTED";
-    let switched = example(POLICY, story).then("4", &policy()).then("6", POLICY);
+    let switched = example(POLICY, story)
+        .then("4", &policy())
+        .then("6", POLICY);
     assert_eq!(switched.transitions(), "4 REDUCE_LIMIT a+b, 6 NONE a+b");
     assert_eq!(switched.timeline().until(day("4")), Some(day("6")));
 }
@@ -180,12 +222,20 @@ fn under_version_3_one_lender_reached_through_several_journeys_counts_once() {
     let story = "1 beta activity a APPLIED\n 1.1 acme activity b APPLIED journey=x
         1.2 acme activity c APPLIED journey=y\n 1.3 ceto activity d APPLIED";
     for (version, lenders, until, transitions) in [
-        ("version = 2", 4, "3.1", "1.2 OBSERVE a+b+c, 1.3 REVIEW a+b+c+d, 4 NONE a+b+c+d"),
+        (
+            "version = 2",
+            4,
+            "3.1",
+            "1.2 OBSERVE a+b+c, 1.3 REVIEW a+b+c+d, 4 NONE a+b+c+d",
+        ),
         ("version = 3", 3, "3", "1.3 OBSERVE a+b+c+d, 3 NONE a+b+c+d"),
     ] {
         let example = example(&policy().replace("version = 2", version), story);
         assert_eq!(example.transitions(), transitions);
         let shown = crate::timeline::explain(&example.setting(), &example.evidence, day("2"));
-        assert_eq!((shown.counts.lenders, shown.activities[0].until), (lenders, Some(day(until))));
+        assert_eq!(
+            (shown.counts.lenders, shown.activities[0].until),
+            (lenders, Some(day(until)))
+        );
     }
 }

@@ -6,8 +6,16 @@ use super::story::{POLICY, example};
 fn check(cases: &[(&str, &str, &str, &str)]) {
     let newer = POLICY.replace("version = 1", "version = 2");
     for (what, story, one, two) in cases {
-        assert_eq!(example(POLICY, story).transitions(), *one, "version 1: {what}");
-        assert_eq!(example(&newer, story).transitions(), *two, "version 2: {what}");
+        assert_eq!(
+            example(POLICY, story).transitions(),
+            *one,
+            "version 1: {what}"
+        );
+        assert_eq!(
+            example(&newer, story).transitions(),
+            *two,
+            "version 2: {what}"
+        );
     }
 }
 
@@ -64,7 +72,10 @@ fn what_was_replaced_stays_replaced_when_the_policy_changes() {
     let newer = POLICY.replace("version = 1", "version = 2");
     let story =
         "1 acme flag a HIGH case=L1\n 2 acme flag b LOW case=L2\n 5 acme flag c LOW case=L3";
-    assert_eq!(example(POLICY, story).then("4", &newer).transitions(), "1 REVIEW a, 15 NONE c");
+    assert_eq!(
+        example(POLICY, story).then("4", &newer).transitions(),
+        "1 REVIEW a, 15 NONE c"
+    );
     assert_eq!(
         example(&newer, story).then("4", POLICY).transitions(),
         "1 REVIEW a, 15 NONE c",

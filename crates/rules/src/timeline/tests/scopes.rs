@@ -36,8 +36,18 @@ fn a_dispute_affects_the_scope_that_it_had_when_it_opened() {
         ([3, 3], "", "25", "ended counts"),
         ([3, 3], "4 acme resolve a UPHELD", "5", "ended counts"),
         ([3, 3], "4 acme resolve b UPHELD", "5", "open counts"),
-        ([3, 3], "4 acme resolve a REJECTED\n 5 beta dispute e b", "5", "rests open"),
-        ([3, 3], "3 beta dispute e b\n 4 acme resolve b CORRECTED", "5", "open counts"),
+        (
+            [3, 3],
+            "4 acme resolve a REJECTED\n 5 beta dispute e b",
+            "5",
+            "rests open",
+        ),
+        (
+            [3, 3],
+            "3 beta dispute e b\n 4 acme resolve b CORRECTED",
+            "5",
+            "open counts",
+        ),
         (
             [3, 3],
             "4 acme flag c HIGH case=L1\n 4 acme flag e HIGH",
@@ -45,22 +55,42 @@ fn a_dispute_affects_the_scope_that_it_had_when_it_opened() {
             "ended counts open counts",
         ),
         ([2, 3], "4 acme resolve b UPHELD", "5", "ended ended"),
-        ([2, 3], "4 acme resolve a REJECTED\n 5 beta dispute e b", "5", "rests rests"),
+        (
+            [2, 3],
+            "4 acme resolve a REJECTED\n 5 beta dispute e b",
+            "5",
+            "rests rests",
+        ),
         ([3, 2], "4 beta dispute e b", "5", "open counts"),
-        ([3, 2], "4 acme resolve a REJECTED\n 5 beta dispute e b", "5", "rests counts"),
+        (
+            [3, 2],
+            "4 acme resolve a REJECTED\n 5 beta dispute e b",
+            "5",
+            "rests counts",
+        ),
     ] {
-        assert_eq!(states(&two_loans(versions, more), on), expected, "{versions:?} {more}");
+        assert_eq!(
+            states(&two_loans(versions, more), on),
+            expected,
+            "{versions:?} {more}"
+        );
     }
 }
 
 #[test]
 fn a_closed_dispute_tells_which_cases_the_borrower_named() {
     let upheld = |names_case| {
-        vec![ClosedDispute { at: day("4"), outcome: Some(Outcome::Upheld), names_case }]
+        vec![ClosedDispute {
+            at: day("4"),
+            outcome: Some(Outcome::Upheld),
+            names_case,
+        }]
     };
-    for (version, more, expected) in
-        [(3, "", vec![]), (2, "", upheld(false)), (2, "3 beta dispute e b", upheld(true))]
-    {
+    for (version, more, expected) in [
+        (3, "", vec![]),
+        (2, "", upheld(false)),
+        (2, "3 beta dispute e b", upheld(true)),
+    ] {
         let example = two_loans([version; 2], &format!("4 acme resolve a UPHELD\n{more}"));
         let closed =
             |flag, on| closed_disputes(&example.setting(), &example.evidence, flag, day(on));

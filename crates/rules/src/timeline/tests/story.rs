@@ -74,7 +74,11 @@ pub(super) fn day_of(at: Time) -> String {
 /// One line of an example as a line of an evidence file.
 fn json(line: &str) -> String {
     let mut words = line.split_whitespace();
-    let mut next = || words.next().unwrap_or_else(|| panic!("{line:?} is too short"));
+    let mut next = || {
+        words
+            .next()
+            .unwrap_or_else(|| panic!("{line:?} is too short"))
+    };
     let (time, issuer, verb) = (day(next()), next(), next());
     let mut text = format!("{{\"issuer\":\"{issuer}\",\"time\":\"{time}\"");
     let field = |text: &mut String, name: &str, value: &str| {
@@ -111,9 +115,11 @@ fn json(line: &str) -> String {
         };
     }
     let defaults: &[(&str, &str)] = match verb {
-        "flag" | "echo" => {
-            &[("reason", "\"OVERDUE\""), ("applied_measure", "\"CLOSE\""), ("confidence", "100")]
-        }
+        "flag" | "echo" => &[
+            ("reason", "\"OVERDUE\""),
+            ("applied_measure", "\"CLOSE\""),
+            ("confidence", "100"),
+        ],
         "withdraw" => &[("cause", "\"ERROR\"")],
         "recall" => &[
             ("from", "null"),
@@ -149,8 +155,12 @@ pub(super) struct Example {
 
 pub(super) fn example(policy: &str, story: &str) -> Example {
     let policy = Policy::from_toml("policy.toml", policy).expect("a good policy");
-    let lines: Vec<String> =
-        story.lines().map(str::trim).filter(|line| !line.is_empty()).map(json).collect();
+    let lines: Vec<String> = story
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .map(json)
+        .collect();
     let file = EvidenceFile::parse("story", &lines.join("\n")).expect("a good story");
     let members = file.issuers();
     let mut subject = file.subjects(&members).remove("s").unwrap_or_default();
@@ -177,7 +187,11 @@ impl Example {
     }
 
     pub(super) fn setting(&self) -> EvaluationContext<'_> {
-        EvaluationContext { policies: &self.policies, members: &self.members, view: self.view }
+        EvaluationContext {
+            policies: &self.policies,
+            members: &self.members,
+            view: self.view,
+        }
     }
 
     pub(super) fn timeline(&self) -> Timeline {
@@ -195,7 +209,10 @@ impl Example {
     }
 
     pub(super) fn effective(&self) -> String {
-        let changes = self.timeline().effective_changes(&self.policies).into_iter();
+        let changes = self
+            .timeline()
+            .effective_changes(&self.policies)
+            .into_iter();
         changes
             .map(|(at, measure)| format!("{} {measure}", day_of(at)))
             .collect::<Vec<_>>()

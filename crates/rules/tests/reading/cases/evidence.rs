@@ -65,7 +65,11 @@ pub(super) fn lines(mut random: Random, members: &'static [&'static str]) -> Vec
         }
     }
     // The order of lines matters only where issuer and time are equal.
-    let Writer { mut random, mut lines, .. } = writer;
+    let Writer {
+        mut random,
+        mut lines,
+        ..
+    } = writer;
     for last in (1..lines.len()).rev() {
         let other = random.between(0, last);
         if random.one_in(2) {
@@ -81,29 +85,45 @@ impl Writer {
     }
 
     fn one_of(&mut self, members: &[&str]) -> String {
-        let issuer = if self.random.one_in(30) { OUTSIDER } else { self.random.pick(members) };
+        let issuer = if self.random.one_in(30) {
+            OUTSIDER
+        } else {
+            self.random.pick(members)
+        };
         issuer.to_owned()
     }
 
     /// The issuer of what a line names, or now and then somebody who may not speak of it.
     fn issuer_of(&mut self, named: &str) -> String {
-        if self.random.one_in(10) { self.issuer() } else { named.to_owned() }
+        if self.random.one_in(10) {
+            self.issuer()
+        } else {
+            named.to_owned()
+        }
     }
 
     /// Some earlier flag or, for a third of those who may name one, an activity.
     fn flag_or_activity(&mut self) -> (String, String, Time) {
         let activity = !self.activities.is_empty() && self.random.one_in(3);
-        let list = if activity { &self.activities } else { &self.flags };
+        let list = if activity {
+            &self.activities
+        } else {
+            &self.flags
+        };
         let named = &list[self.random.between(0, list.len() - 1)];
         (named.id.clone(), named.issuer.clone(), named.time)
     }
 
     fn id_type(&mut self) -> &'static str {
-        self.random.pick(&["ID_NUMBER", "ID_NUMBER", "ID_NUMBER", "PHONE"])
+        self.random
+            .pick(&["ID_NUMBER", "ID_NUMBER", "ID_NUMBER", "PHONE"])
     }
 
     fn flag(&mut self) {
-        let (id, issuer) = (format!("f{}", self.flags.len() + 1), self.one_of(self.flaggers));
+        let (id, issuer) = (
+            format!("f{}", self.flags.len() + 1),
+            self.one_of(self.flaggers),
+        );
         let time = self.random.instant();
         let random = &mut self.random;
         let mut flag = json!({
@@ -175,8 +195,11 @@ impl Writer {
         let issuer = self.issuer();
         let mut caused_by = Vec::new();
         for _ in 0..self.random.pick(&[0, 0, 1, 2]) {
-            let id =
-                if self.random.one_in(6) { "elsewhere".into() } else { self.flag_or_activity().0 };
+            let id = if self.random.one_in(6) {
+                "elsewhere".into()
+            } else {
+                self.flag_or_activity().0
+            };
             if !caused_by.contains(&id) {
                 caused_by.push(id);
             }
@@ -249,8 +272,10 @@ impl Writer {
             "kind": "dispute", "id": id, "flag": flag, "issuer": issuer, "time": time.to_string(),
         });
         if self.random.one_in(2) {
-            dispute["ground"] =
-                self.random.pick(&["NOT_MINE", "REPAID", "WRONG_DETAILS", "OTHER"]).into();
+            dispute["ground"] = self
+                .random
+                .pick(&["NOT_MINE", "REPAID", "WRONG_DETAILS", "OTHER"])
+                .into();
         }
         self.lines.push(dispute);
     }
@@ -268,7 +293,9 @@ impl Writer {
     fn release(&mut self) {
         let held: Vec<usize> = (0..self.flags.len())
             .filter(|index| {
-                self.lines.iter().any(|it| it["id"] == *self.flags[*index].id && it["held"] == true)
+                self.lines
+                    .iter()
+                    .any(|it| it["id"] == *self.flags[*index].id && it["held"] == true)
             })
             .collect();
         if held.is_empty() {

@@ -13,8 +13,15 @@ const MEMBERS: [&str; 5] = ["acme", "bolt", "coin", "dusk", "east"];
 const REASONS: [&str; 3] = ["OVERDUE", "FRAUD_SUSPECTED", "IDENTITY_STALE"];
 const VICTIM: &str = "IDENTITY_THEFT_VICTIM";
 const CURES: [&str; 2] = ["REPAID", "IDENTITY_VERIFIED"];
-const MEASURES: [&str; 7] =
-    ["OBSERVE", "REVIEW", "REDUCE_LIMIT", "ZERO_LIMIT", "FREEZE", "LOCK", "CLOSE"];
+const MEASURES: [&str; 7] = [
+    "OBSERVE",
+    "REVIEW",
+    "REDUCE_LIMIT",
+    "ZERO_LIMIT",
+    "FREEZE",
+    "LOCK",
+    "CLOSE",
+];
 
 /// What `interlock policy eval` is given.
 #[derive(Debug, Clone)]
@@ -39,7 +46,12 @@ impl Case {
         let evidence = evidence::lines(Random::new(!seed), members);
         let view = random.one_in(3).then(|| random.pick(members).to_owned());
         let members = members.iter().map(|&member| member.to_owned()).collect();
-        Self { policies, evidence, members, view }
+        Self {
+            policies,
+            evidence,
+            members,
+            view,
+        }
     }
 
     /// The same case without a policy, or without some lines; many of these are no good ones.
@@ -51,7 +63,10 @@ impl Case {
             smaller.push(case);
         }
         for evidence in shorter(&self.evidence) {
-            smaller.push(Self { evidence, ..self.clone() });
+            smaller.push(Self {
+                evidence,
+                ..self.clone()
+            });
         }
         for (index, (_, text)) in self.policies.iter().enumerate() {
             let lines: Vec<String> = text.lines().map(str::to_owned).collect();
@@ -82,6 +97,11 @@ impl fmt::Display for Case {
             writeln!(f, "--- policy from {from}\n{text}")?;
         }
         writeln!(f, "--- evidence\n{}", self.evidence.join("\n"))?;
-        write!(f, "--- members {}, as {:?}", self.members.join(","), self.view)
+        write!(
+            f,
+            "--- members {}, as {:?}",
+            self.members.join(","),
+            self.view
+        )
     }
 }

@@ -6,7 +6,9 @@ use super::random::Random;
 use super::{CURES, MEASURES, REASONS, VICTIM};
 
 /// Measures that a ceiling should often allow.
-const HIGH: [&str; 7] = ["LOCK", "CLOSE", "LOCK", "CLOSE", "CLOSE", "FREEZE", "REVIEW"];
+const HIGH: [&str; 7] = [
+    "LOCK", "CLOSE", "LOCK", "CLOSE", "CLOSE", "FREEZE", "REVIEW",
+];
 
 pub(super) fn text(random: &mut Random, members: &[&str]) -> String {
     let mut text = String::new();
@@ -32,7 +34,11 @@ pub(super) fn text(random: &mut Random, members: &[&str]) -> String {
 }
 
 fn quoted(names: &[&str]) -> String {
-    names.iter().map(|name| format!("\"{name}\"")).collect::<Vec<_>>().join(", ")
+    names
+        .iter()
+        .map(|name| format!("\"{name}\""))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 fn head(
@@ -43,7 +49,11 @@ fn head(
 ) -> std::fmt::Result {
     writeln!(text, "version = {version}")?;
     if random.one_in(3) {
-        writeln!(text, "notice_delay = \"{}\"", random.pick(&["1us", "5s", "10d", "20d"]))?;
+        writeln!(
+            text,
+            "notice_delay = \"{}\"",
+            random.pick(&["1us", "5s", "10d", "20d"])
+        )?;
     }
     if random.one_in(3) {
         writeln!(text, "issuer_cap = {}", random.pick(&[10, 50, 80, 200]))?;
@@ -65,7 +75,11 @@ fn head(
     }
     if random.one_in(3) {
         let (one, other) = members.split_at(random.between(1, members.len()));
-        let groups = if random.one_in(2) { vec![one] } else { vec![one, other] };
+        let groups = if random.one_in(2) {
+            vec![one]
+        } else {
+            vec![one, other]
+        };
         let groups: Vec<_> = groups
             .into_iter()
             .filter(|group| !group.is_empty())
@@ -74,7 +88,11 @@ fn head(
         writeln!(text, "groups = [{}]", groups.join(", "))?;
     }
     if random.one_in(2) {
-        writeln!(text, "dispute_deadline = \"{}\"", random.pick(&["10d", "30d"]))?;
+        writeln!(
+            text,
+            "dispute_deadline = \"{}\"",
+            random.pick(&["10d", "30d"])
+        )?;
     }
     if random.one_in(2) {
         writeln!(text, "dispute_rest = \"{}\"", random.pick(&["10d", "30d"]))?;
@@ -97,7 +115,11 @@ fn trust_and_ceilings(
         }
     }
     if random.one_in(2) {
-        writeln!(text, "[id_type.PHONE]\nceiling = \"{}\"", random.pick(&MEASURES))?;
+        writeln!(
+            text,
+            "[id_type.PHONE]\nceiling = \"{}\"",
+            random.pick(&MEASURES)
+        )?;
     }
     Ok(())
 }
@@ -110,8 +132,16 @@ fn reason(text: &mut String, reason: &str, random: &mut Random) -> std::fmt::Res
         text,
         "points = {{ LOW = {low}, MEDIUM = {medium}, HIGH = {high}, CRITICAL = {critical} }}"
     )?;
-    writeln!(text, "max_life = \"{}\"", random.pick(&["10d", "30d", "60d", "60d", "180d"]))?;
-    let ceilings = if reason == VICTIM { &MEASURES[..2] } else { &HIGH };
+    writeln!(
+        text,
+        "max_life = \"{}\"",
+        random.pick(&["10d", "30d", "60d", "60d", "180d"])
+    )?;
+    let ceilings = if reason == VICTIM {
+        &MEASURES[..2]
+    } else {
+        &HIGH
+    };
     writeln!(text, "ceiling = \"{}\"", random.pick(ceilings))?;
     if random.one_in(10) {
         writeln!(text, "propagates = false")?;
@@ -120,7 +150,13 @@ fn reason(text: &mut String, reason: &str, random: &mut Random) -> std::fmt::Res
         writeln!(text, "disputed_ceiling = \"{}\"", random.pick(&MEASURES))?;
     }
     if random.one_in(2) {
-        let steps = random.some(&[("10d", 90), ("20d", 70), ("30d", 50), ("50d", 10), ("60d", 0)]);
+        let steps = random.some(&[
+            ("10d", 90),
+            ("20d", 70),
+            ("30d", 50),
+            ("50d", 10),
+            ("60d", 0),
+        ]);
         let steps = steps
             .iter()
             .map(|(after, percent)| format!("{{ after = \"{after}\", percent = {percent} }}"));
@@ -163,10 +199,22 @@ fn cures(text: &mut String, random: &mut Random) -> std::fmt::Result {
 
 fn activity(text: &mut String, random: &mut Random) -> std::fmt::Result {
     for _ in 0..random.between(0, 3) {
-        writeln!(text, "[[activity]]\nkind = \"{}\"", random.pick(&["APPLIED", "GRANTED"]))?;
-        writeln!(text, "within = \"{}\"", random.pick(&["10d", "20d", "30d", "60d"]))?;
+        writeln!(
+            text,
+            "[[activity]]\nkind = \"{}\"",
+            random.pick(&["APPLIED", "GRANTED"])
+        )?;
+        writeln!(
+            text,
+            "within = \"{}\"",
+            random.pick(&["10d", "20d", "30d", "60d"])
+        )?;
         writeln!(text, "lenders = {}", random.pick(&[2, 2, 3]))?;
-        writeln!(text, "measure = \"{}\"", random.pick(&["OBSERVE", "REVIEW", "REDUCE_LIMIT"]))?;
+        writeln!(
+            text,
+            "measure = \"{}\"",
+            random.pick(&["OBSERVE", "REVIEW", "REDUCE_LIMIT"])
+        )?;
     }
     Ok(())
 }

@@ -10,7 +10,10 @@ use crate::policy::{Entry, Measure};
 impl<'a> Subject<'a> {
     pub(super) fn activities(&self) -> impl Iterator<Item = &'a Statement<Activity>> + use<'a> {
         let name = self.name;
-        self.evidence.activities.iter().filter(move |activity| activity.subject == name)
+        self.evidence
+            .activities
+            .iter()
+            .filter(move |activity| activity.subject == name)
     }
 
     /// When an activity ends by its issuer's withdrawal, or by an objection.
@@ -63,19 +66,29 @@ impl<'a> Subject<'a> {
             .collect();
         let issuers: BTreeSet<_> = counted.iter().map(|it| policy.group(&it.issuer)).collect();
         let enough_issuers = policy.version < 3 || issuers.len() >= entry.lenders;
-        if groups.len() >= entry.lenders && enough_issuers { counted } else { Vec::new() }
+        if groups.len() >= entry.lenders && enough_issuers {
+            counted
+        } else {
+            Vec::new()
+        }
     }
 
     /// The greatest measure of an entry that is met.
     pub(super) fn measure_of_activity(&self, t: Time) -> Measure {
         let entries = self.policy(t).activity.iter();
         let met = entries.filter(|entry| !self.counted(entry, t).is_empty());
-        met.map(|entry| entry.measure).max().unwrap_or(Measure::None)
+        met.map(|entry| entry.measure)
+            .max()
+            .unwrap_or(Measure::None)
     }
 
     /// The activities that met entries of at least `measure` count.
     pub(super) fn counted_for(&self, measure: Measure, t: Time) -> Vec<&'a Statement<Activity>> {
-        let entries = self.policy(t).activity.iter().filter(|entry| entry.measure >= measure);
+        let entries = self
+            .policy(t)
+            .activity
+            .iter()
+            .filter(|entry| entry.measure >= measure);
         entries.flat_map(|entry| self.counted(entry, t)).collect()
     }
 }

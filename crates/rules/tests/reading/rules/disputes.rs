@@ -50,7 +50,10 @@ impl<'a> Subject<'a> {
 
     /// All objections whose scope contains `flag`, one after the other.
     pub(super) fn objections(&self, flag: &Statement<Flag>) -> Vec<Objection<'a>> {
-        let names_it = |id: &str| self.flag(id).is_some_and(|named| named.has_identity_of(flag));
+        let names_it = |id: &str| {
+            self.flag(id)
+                .is_some_and(|named| named.has_identity_of(flag))
+        };
         let mut objections: Vec<Objection<'a>> = Vec::new();
         for dispute in &self.evidence.disputes {
             if !names_it(&dispute.flag) || !self.may_object(dispute, &flag.issuer) {
@@ -69,17 +72,23 @@ impl<'a> Subject<'a> {
                     && resolve.time < deadline
             });
             let closed = answer.map_or(deadline, |answer| answer.time);
-            objections.push(Objection { opened: dispute, closed, answer });
+            objections.push(Objection {
+                opened: dispute,
+                closed,
+                answer,
+            });
         }
         objections.retain(|objection| self.in_scope(objection.opened, &flag.id));
         objections
     }
 
     fn in_scope(&self, dispute: &Statement<Dispute>, id: &str) -> bool {
-        self.flag(&dispute.flag).zip(self.flag(id)).is_some_and(|(named, flag)| {
-            named.has_identity_of(flag)
-                && (self.policy(dispute.time).version < 3 || named.case == flag.case)
-        })
+        self.flag(&dispute.flag)
+            .zip(self.flag(id))
+            .is_some_and(|(named, flag)| {
+                named.has_identity_of(flag)
+                    && (self.policy(dispute.time).version < 3 || named.case == flag.case)
+            })
     }
 
     fn overlap(&self, one: &Statement<Dispute>, other: &Statement<Dispute>) -> bool {
@@ -98,6 +107,8 @@ impl<'a> Subject<'a> {
     }
 
     pub(super) fn is_disputed(&self, flag: &Statement<Flag>, t: Time) -> bool {
-        self.objections(flag).iter().any(|objection| objection.is_open(t))
+        self.objections(flag)
+            .iter()
+            .any(|objection| objection.is_open(t))
     }
 }

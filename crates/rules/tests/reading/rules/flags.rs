@@ -26,13 +26,18 @@ impl<'a> Subject<'a> {
                 && flag.order < recall.order
                 && recall.from.is_none_or(|from| from <= flag.time)
                 && recall.to.is_none_or(|to| flag.time < to)
-                && recall.reason.as_ref().is_none_or(|reason| *reason == flag.reason)
+                && recall
+                    .reason
+                    .as_ref()
+                    .is_none_or(|reason| *reason == flag.reason)
                 && (recall.rule_version.is_none() || recall.rule_version == flag.rule_version)
         });
         let withdrawals = withdrawals.map(|withdrawal| withdrawal.time);
         let recalls = recalls.map(|recall| recall.time);
         let objections = self.objections(flag);
-        let objections = objections.iter().filter_map(|objection| objection.ends(flag));
+        let objections = objections
+            .iter()
+            .filter_map(|objection| objection.ends(flag));
         withdrawals.chain(recalls).chain(objections).collect()
     }
 
@@ -55,11 +60,15 @@ impl<'a> Subject<'a> {
 
     /// A flag that came after an UPHELD counts only with a later observation.
     fn counts(&self, flag: &Statement<Flag>) -> bool {
-        !self.objections(flag).iter().filter_map(|objection| objection.answer).any(|answer| {
-            answer.outcome == Outcome::Upheld
-                && answer.order < flag.order
-                && flag.observed_at() <= answer.time
-        })
+        !self
+            .objections(flag)
+            .iter()
+            .filter_map(|objection| objection.answer)
+            .any(|answer| {
+                answer.outcome == Outcome::Upheld
+                    && answer.order < flag.order
+                    && flag.observed_at() <= answer.time
+            })
     }
 
     /// When the hold of a flag ends: with the first release from outside the issuer's group.
@@ -81,7 +90,9 @@ impl<'a> Subject<'a> {
     /// The points of a flag that keeps this percentage of them after cures.
     pub(super) fn points_if_cured(&self, flag: &Statement<Flag>, t: Time, cured: u64) -> u64 {
         let policy = self.policy(t);
-        let Some(reason) = policy.reason.get(&flag.reason) else { return 0 };
+        let Some(reason) = policy.reason.get(&flag.reason) else {
+            return 0;
+        };
         if !self.is_live(flag, t) || self.is_held(flag, t) || flag.is_echo() {
             return 0;
         }
@@ -93,7 +104,10 @@ impl<'a> Subject<'a> {
     /// The percentage that cures leave: the smallest of those in force.
     pub(super) fn cured(&self, flag: &Statement<Flag>, t: Time) -> u64 {
         let cures = self.cures(t).into_iter();
-        cures.filter_map(|cure| self.percent_left(flag, cure, t)).min().unwrap_or(100)
+        cures
+            .filter_map(|cure| self.percent_left(flag, cure, t))
+            .min()
+            .unwrap_or(100)
     }
 
     /// The cures in force.
@@ -105,8 +119,14 @@ impl<'a> Subject<'a> {
                     && withdrawal.time <= t
             })
         };
-        let cures = self.evidence.cures.iter().filter(|cure| cure.subject == self.name);
-        cures.filter(|cure| cure.time <= t && !is_withdrawn(cure)).collect()
+        let cures = self
+            .evidence
+            .cures
+            .iter()
+            .filter(|cure| cure.subject == self.name);
+        cures
+            .filter(|cure| cure.time <= t && !is_withdrawn(cure))
+            .collect()
     }
 
     /// The percentage that a flag keeps after this cure, if the cure touches it.
@@ -127,7 +147,9 @@ impl<'a> Subject<'a> {
 
     pub(super) fn supports(&self, flag: &Statement<Flag>, measure: Measure, t: Time) -> bool {
         let policy = self.policy(t);
-        let Some(reason) = policy.reason.get(&flag.reason) else { return false };
+        let Some(reason) = policy.reason.get(&flag.reason) else {
+            return false;
+        };
         self.points(flag, t) > 0
             && measure <= reason.ceiling
             && policy.id_type_allows(&flag.id_type, measure)

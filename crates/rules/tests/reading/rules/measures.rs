@@ -35,12 +35,19 @@ impl Subject<'_> {
         }
         let is_taken_back = self.taken_back(flag).contains(&t);
         let is_disputed = !self.policy(t).dispute_allows(&flag.reason, measure)
-            && self.objections(flag).iter().any(|it| it.opened.time == t && it.is_open(t));
-        let is_cured = self.cures(t).into_iter().filter(|cure| cure.time == t).any(|cure| {
-            self.percent_left(flag, cure, t).is_some_and(|percent| {
-                self.points_if_cured(flag, before, percent) < self.points(flag, before)
-            })
-        });
+            && self
+                .objections(flag)
+                .iter()
+                .any(|it| it.opened.time == t && it.is_open(t));
+        let is_cured = self
+            .cures(t)
+            .into_iter()
+            .filter(|cure| cure.time == t)
+            .any(|cure| {
+                self.percent_left(flag, cure, t).is_some_and(|percent| {
+                    self.points_if_cured(flag, before, percent) < self.points(flag, before)
+                })
+            });
         is_taken_back || is_disputed || is_cured
     }
 
@@ -56,10 +63,15 @@ impl Subject<'_> {
     /// Whether any rule of `measure` is met, where each asks for this many points.
     fn is_met(&self, measure: Measure, t: Time, points: impl Fn(&Rule) -> u64) -> bool {
         let policy = self.policy(t);
-        let Some(rules) = policy.measure.get(&measure) else { return false };
+        let Some(rules) = policy.measure.get(&measure) else {
+            return false;
+        };
         let groups = self.points_of_groups(measure, t);
         let sum: u64 = groups.values().sum();
-        let witnesses = groups.values().filter(|sum| **sum >= policy.witness_points).count();
+        let witnesses = groups
+            .values()
+            .filter(|sum| **sum >= policy.witness_points)
+            .count();
         let permille = self.peer_permille(measure, t);
         rules.rule.iter().any(|rule| {
             sum >= points(rule)
@@ -74,14 +86,19 @@ impl Subject<'_> {
         let policy = self.policy(t);
         let mut weightiest = BTreeMap::new();
         for flag in self.flags().filter(|flag| self.supports(flag, measure, t)) {
-            let points = weightiest.entry((&*flag.issuer, &*flag.reason)).or_insert(0);
+            let points = weightiest
+                .entry((&*flag.issuer, &*flag.reason))
+                .or_insert(0);
             *points = self.points(flag, t).max(*points);
         }
         let mut groups = BTreeMap::new();
         for ((issuer, _), points) in weightiest {
             *groups.entry(policy.group(issuer)).or_insert(0) += points;
         }
-        groups.into_iter().map(|(group, sum)| (group, sum.min(policy.issuer_cap))).collect()
+        groups
+            .into_iter()
+            .map(|(group, sum)| (group, sum.min(policy.issuer_cap)))
+            .collect()
     }
 
     fn peer_permille(&self, measure: Measure, t: Time) -> u64 {

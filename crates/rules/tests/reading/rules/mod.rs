@@ -33,7 +33,10 @@ impl<'a> Subject<'a> {
 
     fn flags(&self) -> impl Iterator<Item = &'a Statement<Flag>> + use<'a> {
         let name = self.name;
-        self.evidence.flags.iter().filter(move |flag| flag.subject == name)
+        self.evidence
+            .flags
+            .iter()
+            .filter(move |flag| flag.subject == name)
     }
 
     fn flag(&self, id: &str) -> Option<&'a Statement<Flag>> {

@@ -28,14 +28,27 @@ impl<'a> Subject<'a> {
             let to = next.max(self.measure_of_activity(at));
             if to > announced {
                 let because = self.because_up(next, to, at);
-                transitions.push(Transition { at, from: announced, to, because });
+                transitions.push(Transition {
+                    at,
+                    from: announced,
+                    to,
+                    because,
+                });
             } else if to < announced {
                 let because = self.because_down(flagged, announced, at);
-                transitions.push(Transition { at, from: announced, to, because });
+                transitions.push(Transition {
+                    at,
+                    from: announced,
+                    to,
+                    because,
+                });
             }
             (flagged, announced) = (next, to);
         }
-        Timeline { subject: self, transitions }
+        Timeline {
+            subject: self,
+            transitions,
+        }
     }
 
     /// Every instant at which something changes or may change.
@@ -51,7 +64,12 @@ impl<'a> Subject<'a> {
             }
             for reason in policies().filter_map(|policy| policy.reason.get(&flag.reason)) {
                 all.insert(flag.observed_at() + reason.max_life);
-                all.extend(reason.decay.iter().map(|step| flag.observed_at() + step.after));
+                all.extend(
+                    reason
+                        .decay
+                        .iter()
+                        .map(|step| flag.observed_at() + step.after),
+                );
             }
         }
         for activity in self.activities() {
@@ -61,7 +79,12 @@ impl<'a> Subject<'a> {
             all.extend(entries.map(|entry| activity.observed_at() + entry.within));
         }
         all.extend(self.evidence.releases.iter().map(|release| release.time));
-        all.extend(self.evidence.withdrawals.iter().map(|withdrawal| withdrawal.time));
+        all.extend(
+            self.evidence
+                .withdrawals
+                .iter()
+                .map(|withdrawal| withdrawal.time),
+        );
         all.extend(self.evidence.cures.iter().map(|cure| cure.time));
         all.extend(self.evidence.receipts.iter().map(|receipt| receipt.time));
         all
@@ -99,19 +122,30 @@ impl<'a> Subject<'a> {
 
 impl Timeline<'_> {
     pub(crate) fn announced(&self, t: Time) -> Measure {
-        let last = self.transitions.iter().rfind(|transition| transition.at <= t);
+        let last = self
+            .transitions
+            .iter()
+            .rfind(|transition| transition.at <= t);
         last.map_or(Measure::None, |transition| transition.to)
     }
 
     /// The least measure announced from the notice delay before `t` to `t`.
     pub(crate) fn effective(&self, t: Time) -> Measure {
         let from = t - self.subject.policy(t).notice_delay;
-        let within = self.transitions.iter().filter(|it| from < it.at && it.at <= t);
-        within.map(|transition| transition.to).fold(self.announced(from), Measure::min)
+        let within = self
+            .transitions
+            .iter()
+            .filter(|it| from < it.at && it.at <= t);
+        within
+            .map(|transition| transition.to)
+            .fold(self.announced(from), Measure::min)
     }
 
     /// When the announced measure next changes.
     pub(crate) fn until(&self, t: Time) -> Option<Time> {
-        self.transitions.iter().find(|transition| transition.at > t).map(|next| next.at)
+        self.transitions
+            .iter()
+            .find(|transition| transition.at > t)
+            .map(|next| next.at)
     }
 }

@@ -31,7 +31,10 @@ impl Table<'_> {
         }
         let most = MAX_RECEIPTS_PER_PLATFORM * self.seats.len();
         if self.receipts.len() >= most {
-            return Err(NoConvergence { borrower: self.plan.borrower, at: now });
+            return Err(NoConvergence {
+                borrower: self.plan.borrower,
+                at: now,
+            });
         }
         let first_hand = own >= by_decision;
         self.lock(platform, now, measure, first_hand);
@@ -49,10 +52,23 @@ impl Table<'_> {
         };
         let seat = &mut self.seats[platform as usize];
         seat.receipted = (position.time, measure);
-        let delay = self.world.scenario.delays.of(platform).gossip.draw(&mut seat.dice);
+        let delay = self
+            .world
+            .scenario
+            .delays
+            .of(platform)
+            .gossip
+            .draw(&mut seat.dice);
         let arrives = position.time.plus(delay);
-        self.queue.push(Reverse((arrives, Event::Arrives(self.receipts.len()))));
-        self.receipts.push(ReceiptSent { platform, position, measure, flags, lock: seat.lock });
+        self.queue
+            .push(Reverse((arrives, Event::Arrives(self.receipts.len()))));
+        self.receipts.push(ReceiptSent {
+            platform,
+            position,
+            measure,
+            flags,
+            lock: seat.lock,
+        });
         Ok(())
     }
 
@@ -62,7 +78,12 @@ impl Table<'_> {
         if measure < self.world.scenario.watch {
             seat.lock = None;
         } else if seat.lock.is_none() {
-            let tip = seat.tipped.get(seat.put_by).copied().flatten().filter(|_| !first_hand);
+            let tip = seat
+                .tipped
+                .get(seat.put_by)
+                .copied()
+                .flatten()
+                .filter(|_| !first_hand);
             let before = tip.map(|lock| &self.locks[lock]);
             let begun = LockOrigin {
                 at: now,
@@ -86,7 +107,10 @@ impl Table<'_> {
 
     /// The platform's own flags up to `now`, the latest first.
     fn own_flags(&self, platform: u32, now: Time) -> Vec<StatementId> {
-        let mine = self.plan.flags().filter(|(act, _)| act.platform == platform);
+        let mine = self
+            .plan
+            .flags()
+            .filter(|(act, _)| act.platform == platform);
         let mut ids: Vec<StatementId> = mine
             .filter(|(act, _)| act.placed.position.time <= now)
             .map(|(act, _)| act.placed.id)

@@ -23,7 +23,10 @@ impl Table<'_> {
             }
         }
         self.ids = ids;
-        self.evidence = Evidence { receipts, ..evidence };
+        self.evidence = Evidence {
+            receipts,
+            ..evidence
+        };
     }
 
     /// A receipt has reached everybody; returns whose it is.
@@ -53,7 +56,9 @@ impl Table<'_> {
         for platform in all {
             let schedule = self.eyes.schedule_of[platform as usize];
             let asked = PeerRule::at(&self.eyes.asked[schedule], now);
-            let counts = counts.entry(schedule).or_insert_with(|| crowd.counts(asked));
+            let counts = counts
+                .entry(schedule)
+                .or_insert_with(|| crowd.counts(asked));
             let met = crowd.met(asked, counts, platform);
             let seat = &mut self.seats[platform as usize];
             let always = self.asking != Evaluation::WhereItMatters;
@@ -67,8 +72,12 @@ impl Table<'_> {
     /// Lets platforms decide anew; returns those that have something to do now.
     pub(super) fn decide(&mut self, now: Time, deciding: &BTreeSet<u32>) -> Vec<u32> {
         // Platforms whose receipts nobody has seen yet see the same where all see all.
-        let spoken: BTreeSet<_> =
-            self.evidence.receipts.iter().map(|receipt| receipt.position.member).collect();
+        let spoken: BTreeSet<_> = self
+            .evidence
+            .receipts
+            .iter()
+            .map(|receipt| receipt.position.member)
+            .collect();
         let mut shared: BTreeMap<usize, Timeline> = BTreeMap::new();
         let mut acting = Vec::new();
         for platform in deciding.iter().copied() {
@@ -103,18 +112,33 @@ impl Table<'_> {
     fn decided(&mut self, platform: u32, timeline: &Timeline, now: Time) -> bool {
         let schedule = &self.eyes.schedules[self.eyes.schedule_of[platform as usize]];
         let measure = timeline.effective(schedule, now);
-        let next = timeline.effective_changes(schedule).into_iter().find(|(at, _)| *at > now);
+        let next = timeline
+            .effective_changes(schedule)
+            .into_iter()
+            .find(|(at, _)| *at > now);
         if let Some((at, _)) = next {
             self.queue.push(Reverse((at, Event::Turns(platform))));
         }
         let watch = self.world.scenario.watch;
         let alone = measure_at(self.seats[platform as usize].alone, now);
         let by_receipts = measure >= watch && alone < watch;
-        let tip = if by_receipts { self.tip(platform, timeline, now) } else { None };
+        let tip = if by_receipts {
+            self.tip(platform, timeline, now)
+        } else {
+            None
+        };
         let seat = &mut self.seats[platform as usize];
         let steps = &timeline.transitions;
-        if let Some(step) = steps.iter().rev().find(|step| step.at <= now && step.to > step.from) {
-            let ids = step.because.iter().take(MAX_LIST).map(|index| self.ids.flags[*index]);
+        if let Some(step) = steps
+            .iter()
+            .rev()
+            .find(|step| step.at <= now && step.to > step.from)
+        {
+            let ids = step
+                .because
+                .iter()
+                .take(MAX_LIST)
+                .map(|index| self.ids.flags[*index]);
             seat.ground = ids.collect();
         }
         if let Some(step) = steps.iter().rev().find(|step| step.at <= now) {
@@ -126,8 +150,11 @@ impl Table<'_> {
         }
         push(&mut seat.decided, Change { at: now, measure });
         seat.tipped.push(tip);
-        seat.enforcement.decided(self.world, self.plan, platform, Change { at: now, measure });
-        let Some(at) = seat.enforcement.next() else { return false };
+        seat.enforcement
+            .decided(self.world, self.plan, platform, Change { at: now, measure });
+        let Some(at) = seat.enforcement.next() else {
+            return false;
+        };
         if at > now {
             self.queue.push(Reverse((at, Event::Acts(platform))));
         }
@@ -139,7 +166,10 @@ impl Table<'_> {
         let watch = self.world.scenario.watch;
         let locks = |step: &&Transition| step.at <= now && step.from < watch && watch <= step.to;
         let announced = timeline.transitions.iter().rev().find(locks)?.at;
-        let asked = PeerRule::at(&self.eyes.asked[self.eyes.schedule_of[platform as usize]], now);
+        let asked = PeerRule::at(
+            &self.eyes.asked[self.eyes.schedule_of[platform as usize]],
+            now,
+        );
         let known = self.evidence.receipts.iter().rev();
         let mut others = known
             .filter(|receipt| receipt.position.time <= announced)

@@ -9,7 +9,13 @@ fn told_when(asking: Evaluation, scenario: &Scenario, seed: u64) -> Vec<Stories>
     let world = World::new(scenario, seed).expect("a graph");
     let eyes = world.eyes.as_ref().expect("receipts count");
     let plans = (0..scenario.borrowers.count).map(|borrower| {
-        Plan::of(scenario, &world.members, seed, borrower, &HeldStatements::nothing())
+        Plan::of(
+            scenario,
+            &world.members,
+            seed,
+            borrower,
+            &HeldStatements::nothing(),
+        )
     });
     plans
         .filter(|plan| !plan.acts.is_empty())
@@ -30,7 +36,10 @@ fn asking_where_it_matters_is_asking_always() {
     let base = ["borrowers.count=250", "platforms.count=12"];
     let cases: [&[&str]; 6] = [
         &["policy.measure.LOCK.rule.1.peer_permille=150"],
-        &["policy.measure.LOCK.rule.1.peer_permille=150", "platforms.receipts=unnamed"],
+        &[
+            "policy.measure.LOCK.rule.1.peer_permille=150",
+            "platforms.receipts=unnamed",
+        ],
         // Many are still within the notice delay when others act.
         &[
             "policy.measure.LOCK.rule.1.peer_permille=100",
@@ -54,10 +63,15 @@ fn asking_where_it_matters_is_asking_always() {
         ],
     ];
     for case in cases {
-        let settings: Vec<_> =
-            base.iter().chain(case).map(|text| text.parse().expect("a setting")).collect();
-        let scenario =
-            Shipped::named("herding").expect("shipped").read(&settings).expect("good settings");
+        let settings: Vec<_> = base
+            .iter()
+            .chain(case)
+            .map(|text| text.parse().expect("a setting"))
+            .collect();
+        let scenario = Shipped::named("herding")
+            .expect("shipped")
+            .read(&settings)
+            .expect("good settings");
         let sparing = told_when(Evaluation::WhereItMatters, &scenario, 5);
         let always = told_when(Evaluation::Always, &scenario, 5);
         assert!(sparing.len() > 5);

@@ -35,7 +35,9 @@ pub fn write_parquet(
     let schema = Type::group_type_builder("row")
         .with_fields(fields.collect::<Result<Vec<TypePtr>>>()?)
         .build()?;
-    let properties = WriterProperties::builder().set_created_by("interlock".to_owned()).build();
+    let properties = WriterProperties::builder()
+        .set_created_by("interlock".to_owned())
+        .build();
     let mut file = SerializedFileWriter::new(to, Arc::new(schema), Arc::new(properties))?;
     let mut group = file.next_row_group()?;
     for (_, cells) in columns {
@@ -50,8 +52,10 @@ pub fn write_parquet(
                 writer.write_batch(&values, None, None)?;
             }
             (ColumnWriter::DoubleColumnWriter(writer), Cells::Maybe(values)) => {
-                let there: Vec<i16> =
-                    values.iter().map(|value| i16::from(value.is_some())).collect();
+                let there: Vec<i16> = values
+                    .iter()
+                    .map(|value| i16::from(value.is_some()))
+                    .collect();
                 let values: Vec<f64> = values.into_iter().flatten().collect();
                 writer.write_batch(&values, Some(&there), None)?;
             }
@@ -66,20 +70,32 @@ pub fn write_parquet(
 
 fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
     let text = |of: &dyn Fn(&Row) -> String| {
-        Cells::Text(rows.iter().map(|row| ByteArray::from(of(row).into_bytes())).collect())
+        Cells::Text(
+            rows.iter()
+                .map(|row| ByteArray::from(of(row).into_bytes()))
+                .collect(),
+        )
     };
     let mut columns = vec![
-        (FIRST_COLUMNS[0].to_owned(), text(&|row| row.scenario.clone())),
+        (
+            FIRST_COLUMNS[0].to_owned(),
+            text(&|row| row.scenario.clone()),
+        ),
         (
             FIRST_COLUMNS[1].to_owned(),
             Cells::Whole(rows.iter().map(|row| i64::from(row.run)).collect()),
         ),
         // A seed has 64 bits and no sign: as text it is what was given.
-        (FIRST_COLUMNS[2].to_owned(), text(&|row| row.seed.to_string())),
+        (
+            FIRST_COLUMNS[2].to_owned(),
+            text(&|row| row.seed.to_string()),
+        ),
     ];
     for (index, key) in keys.iter().enumerate() {
         let value = |row: &Row| {
-            row.settings.get(index).map_or(String::new(), |setting| setting.value.clone())
+            row.settings
+                .get(index)
+                .map_or(String::new(), |setting| setting.value.clone())
         };
         columns.push((format!("{SETTING_PREFIX}{key}"), text(&value)));
     }
@@ -103,7 +119,11 @@ fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
 
 fn field(name: &str, cells: &Cells) -> Result<TypePtr> {
     let (physical, repetition, logical) = match cells {
-        Cells::Text(_) => (Physical::BYTE_ARRAY, Repetition::REQUIRED, Some(LogicalType::String)),
+        Cells::Text(_) => (
+            Physical::BYTE_ARRAY,
+            Repetition::REQUIRED,
+            Some(LogicalType::String),
+        ),
         Cells::Whole(_) => (Physical::INT64, Repetition::REQUIRED, None),
         Cells::Maybe(_) => (Physical::DOUBLE, Repetition::OPTIONAL, None),
     };

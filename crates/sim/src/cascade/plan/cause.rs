@@ -82,7 +82,9 @@ impl Script<'_> {
 
     /// With `together_ppm`, the lenders other than `seers` may notice the `nth` episode too.
     fn notice_together(&mut self, episode: &Episode<'_>, nth: u64, seers: &[u32]) {
-        let Some(ppm) = episode.cause.together_ppm else { return };
+        let Some(ppm) = episode.cause.together_ppm else {
+            return;
+        };
         let key = (u64::from(episode.number) << 32) | nth;
         let mut dice = dice(self.seed, Stream::Together, self.borrower.into(), key);
         if happens(&mut dice, ppm) {
@@ -96,7 +98,11 @@ impl Script<'_> {
         for (from, stage) in &episode.stages {
             let until = episode.stage_end(*from);
             if *from < until {
-                self.plan.truths.push(Truth { from: *from, until, deserves: stage.deserves });
+                self.plan.truths.push(Truth {
+                    from: *from,
+                    until,
+                    deserves: stage.deserves,
+                });
             }
         }
     }
@@ -112,7 +118,11 @@ impl Script<'_> {
             };
             let amount = draws.amount.draw(dice);
             if let Some(platform) = platform.filter(|_| at <= self.scenario.end()) {
-                self.plan.draws.push(Draw { at, platform, amount });
+                self.plan.draws.push(Draw {
+                    at,
+                    platform,
+                    amount,
+                });
             }
         }
     }
@@ -120,11 +130,15 @@ impl Script<'_> {
     /// One platform's flags of an episode, and what becomes of them.
     fn flags(&mut self, episode: &Episode<'_>, platform: u32, dice: &mut Dice) {
         let cause = episode.cause;
-        let over = cause.recalled.map(|recalled| self.scenario.start.plus(recalled.at));
+        let over = cause
+            .recalled
+            .map(|recalled| self.scenario.start.plus(recalled.at));
         let mut flagged = false;
         for (begun, stage) in &episode.stages {
             let asked = self.asked.iter().find(|(asked, _)| *asked == platform);
-            let at = asked.map_or(*begun, |(_, at)| *at.max(begun)).plus(cause.noticed.draw(dice));
+            let at = asked
+                .map_or(*begun, |(_, at)| *at.max(begun))
+                .plus(cause.noticed.draw(dice));
             let confidence = u8::try_from(cause.confidence.draw(dice)).unwrap_or(100);
             // Who paid is not flagged any more, and a fault that was recalled is over.
             let past = |end: Option<Time>| end.is_some_and(|end| end <= at);
@@ -146,14 +160,22 @@ impl Script<'_> {
         }
         if let (true, Some(at), Some(cured)) = (flagged, episode.cured_at, &cause.cured) {
             let case_ref = self.case_at(episode, at);
-            let cure = Cure { subject: tag(self.borrower), kind: cured.kind, case_ref };
+            let cure = Cure {
+                subject: tag(self.borrower),
+                kind: cured.kind,
+                case_ref,
+            };
             self.say(platform, at, Statement::Cure(cure), dice);
         }
     }
 
     /// The case of an episode, where the policy of that time tells cases apart.
     fn case_at(&self, episode: &Episode<'_>, at: Time) -> Option<String> {
-        self.scenario.policies.at(at).has_cases().then(|| episode.case.clone())
+        self.scenario
+            .policies
+            .at(at)
+            .has_cases()
+            .then(|| episode.case.clone())
     }
 
     fn raise(
@@ -185,10 +207,21 @@ impl Script<'_> {
         };
         let (index, id) = self.say(raised.platform, raised.at, Statement::Flag(flag), dice);
         let mistaken = raised.stage.applied > raised.stage.deserves;
-        let rightness = if mistaken { Rightness::Mistaken } else { Rightness::Right };
-        self.plan.acts[index].flag =
-            Some(FlagTruth { cause: episode.number, rightness, taken_back: None });
-        RaisedFlag { index, id, ..raised }
+        let rightness = if mistaken {
+            Rightness::Mistaken
+        } else {
+            Rightness::Right
+        };
+        self.plan.acts[index].flag = Some(FlagTruth {
+            cause: episode.number,
+            rightness,
+            taken_back: None,
+        });
+        RaisedFlag {
+            index,
+            id,
+            ..raised
+        }
     }
 
     /// What becomes of a flag: it is taken back, objected to, repeated by others.
@@ -235,13 +268,25 @@ impl Script<'_> {
         taken_back: Option<Time>,
         withdrawal: Option<(Time, WithdrawCause)>,
     ) {
-        let Some(every) = episode.cause.reported_every else { return };
-        let mut dice =
-            dice(self.seed, Stream::Reports, self.borrower.into(), first.platform.into());
-        let until = episode.stage_end(first.begun).min(taken_back.unwrap_or(Time::MAX));
+        let Some(every) = episode.cause.reported_every else {
+            return;
+        };
+        let mut dice = dice(
+            self.seed,
+            Stream::Reports,
+            self.borrower.into(),
+            first.platform.into(),
+        );
+        let until = episode
+            .stage_end(first.begun)
+            .min(taken_back.unwrap_or(Time::MAX));
         let mut at = first.at.plus(every);
         while at < until.min(self.scenario.end()) {
-            let report = RaisedFlag { at, begun: at, ..*first };
+            let report = RaisedFlag {
+                at,
+                begun: at,
+                ..*first
+            };
             let report = self.raise(episode, report, Origin::Own, &mut dice);
             self.take_back(report.index, taken_back);
             if let Some((withdrawn_at, cause)) = withdrawal {
@@ -252,7 +297,10 @@ impl Script<'_> {
     }
 
     fn withdraw(&mut self, raised: &RaisedFlag, at: Time, cause: WithdrawCause, dice: &mut Dice) {
-        let withdraw = Withdraw { statement: raised.id, cause };
+        let withdraw = Withdraw {
+            statement: raised.id,
+            cause,
+        };
         self.say(raised.platform, at, Statement::Withdraw(withdraw), dice);
     }
 
@@ -273,15 +321,35 @@ impl Script<'_> {
         let answered = happens(dice, disputed.answered_ppm);
         let answer = at.plus(disputed.answer.draw(dice));
         let upheld = happens(dice, disputed.upheld_ppm);
-        let other = self.plan.lenders.iter().copied().find(|lender| *lender != raised.platform);
+        let other = self
+            .plan
+            .lenders
+            .iter()
+            .copied()
+            .find(|lender| *lender != raised.platform);
         let all = self.scenario.platforms.count;
         let voice = other.or_else(|| (all > 1).then(|| (raised.platform + 1) % all))?;
-        self.say(voice, at, Statement::Dispute(Dispute { flag: raised.id, ground: None }), dice);
+        self.say(
+            voice,
+            at,
+            Statement::Dispute(Dispute {
+                flag: raised.id,
+                ground: None,
+            }),
+            dice,
+        );
         if !answered {
             return None;
         }
-        let outcome = if upheld { Outcome::Upheld } else { Outcome::Rejected };
-        let resolve = Resolve { flag: raised.id, outcome };
+        let outcome = if upheld {
+            Outcome::Upheld
+        } else {
+            Outcome::Rejected
+        };
+        let resolve = Resolve {
+            flag: raised.id,
+            outcome,
+        };
         self.say(raised.platform, answer, Statement::Resolve(resolve), dice);
         upheld.then_some(answer)
     }
@@ -306,7 +374,12 @@ impl Script<'_> {
                 EchoOrigin::Derived => Origin::Derived(source.id),
                 EchoOrigin::FirstHand => Origin::Copied,
             };
-            let copy = RaisedFlag { platform, at, begun: at, ..*source };
+            let copy = RaisedFlag {
+                platform,
+                at,
+                begun: at,
+                ..*source
+            };
             let copy = self.raise(episode, copy, origin, dice);
             if let (Some(end), Some(after)) = (end, echoed.withdrawn_after) {
                 let at = end.plus(after.draw(dice)).max(at);
@@ -318,7 +391,9 @@ impl Script<'_> {
 
     /// Every platform that raised flags of the cause recalls them.
     fn recall(&mut self, cause: &Cause, first: usize, dice: &mut Dice) {
-        let Some(recalled) = cause.recalled else { return };
+        let Some(recalled) = cause.recalled else {
+            return;
+        };
         let at = self.scenario.start.plus(recalled.at);
         let own = |statement: &Statement| matches!(statement, Statement::Flag(flag) if flag.rule_version.is_some());
         let mut platforms: Vec<u32> = self.plan.acts[first..]
@@ -356,7 +431,13 @@ impl<'a> Episode<'a> {
             }
             stages.push((at, *stage));
         }
-        Self { number, cause, case, stages, cured_at }
+        Self {
+            number,
+            cause,
+            case,
+            stages,
+            cured_at,
+        }
     }
 
     /// When the stage that began at `begun` ends.
@@ -369,7 +450,10 @@ impl<'a> Episode<'a> {
     /// Whether it has draws or real arrears, and is never cured.
     fn is_default(&self) -> bool {
         let is_in_arrears = self.cause.reason == Reason::Overdue
-            && self.stages.iter().any(|(_, stage)| stage.deserves > Measure::None);
+            && self
+                .stages
+                .iter()
+                .any(|(_, stage)| stage.deserves > Measure::None);
         self.cured_at.is_none() && (is_in_arrears || self.cause.draws.is_some())
     }
 }

@@ -16,11 +16,19 @@ impl Script<'_> {
     pub(super) fn apply(&mut self, number: u32, cause: &Cause, begin: Time) {
         self.asked.clear();
         let Some(group) = &cause.applies else { return };
-        let dice = dice(self.seed, Stream::Applications, self.borrower.into(), number.into());
+        let dice = dice(
+            self.seed,
+            Stream::Applications,
+            self.borrower.into(),
+            number.into(),
+        );
         let group = (number as usize, group);
         let mut applicant = Applicant::draw(self.scenario, self.borrower, group, begin, dice);
-        self.asked.extend(applicant.applications.iter().map(|it| (it.platform, it.at)));
-        applicant.applications.retain(|it| it.at <= self.scenario.end());
+        self.asked
+            .extend(applicant.applications.iter().map(|it| (it.platform, it.at)));
+        applicant
+            .applications
+            .retain(|it| it.at <= self.scenario.end());
         if !applicant.applications.is_empty() {
             self.plan.applicants.push(applicant);
         }
@@ -41,13 +49,22 @@ impl Plan {
                 self.record(seen);
             }
             self.answered.push((applicant, together));
-            self.acts.retain(|act| act.placed.position.time <= world.scenario.end());
+            self.acts
+                .retain(|act| act.placed.position.time <= world.scenario.end());
             self.acts.sort_by_key(|act| act.placed.position);
         }
         tally
     }
 
-    fn record(&mut self, Seen { platform, arrives, activity, end_arrives }: Seen) {
+    fn record(
+        &mut self,
+        Seen {
+            platform,
+            arrives,
+            activity,
+            end_arrives,
+        }: Seen,
+    ) {
         let (position, subject) = (activity.position, tag(self.borrower));
         let statement = Statement::Activity(Activity {
             subject,
@@ -59,8 +76,10 @@ impl Plan {
         });
         let id = self.push((platform, position, arrives), statement);
         if let Some((time, arrives)) = activity.withdrawn_at.zip(end_arrives) {
-            let repaid =
-                Statement::Withdraw(Withdraw { statement: id, cause: WithdrawCause::Repaid });
+            let repaid = Statement::Withdraw(Withdraw {
+                statement: id,
+                cause: WithdrawCause::Repaid,
+            });
             self.push((platform, Position { time, ..position }, arrives), repaid);
         }
     }
@@ -70,11 +89,29 @@ impl Plan {
         (platform, position, arrives): (u32, Position, Time),
         statement: Statement,
     ) -> StatementId {
-        let ordinal = self.acts.iter().map(|act| place(&act.placed.id).1 + 1).max().unwrap_or(0);
+        let ordinal = self
+            .acts
+            .iter()
+            .map(|act| place(&act.placed.id).1 + 1)
+            .max()
+            .unwrap_or(0);
         let id = statement_id(self.borrower, ordinal);
-        let position = Position { sequence: u64::from(ordinal) + 1, ..position };
-        let placed = PositionedStatement { position, id, statement, held: false };
-        self.acts.push(Act { placed, platform, arrives, flag: None });
+        let position = Position {
+            sequence: u64::from(ordinal) + 1,
+            ..position
+        };
+        let placed = PositionedStatement {
+            position,
+            id,
+            statement,
+            held: false,
+        };
+        self.acts.push(Act {
+            placed,
+            platform,
+            arrives,
+            flag: None,
+        });
         id
     }
 }

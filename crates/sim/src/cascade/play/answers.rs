@@ -40,17 +40,30 @@ pub(super) fn applied(
 ) -> (Vec<Change>, Vec<Answer>) {
     let policies = &world.kind(platform).schedule;
     let view = Perspective::Member(world.members[platform as usize]);
-    let setting = EvaluationContext { policies, members: &world.all, view };
+    let setting = EvaluationContext {
+        policies,
+        members: &world.all,
+        view,
+    };
     let scope = scope_row(&timeline(&setting, known.0), known.1, policies);
-    let mut dice =
-        dice(world.seed, Stream::Enforcement, u64::from(plan.borrower), u64::from(platform));
+    let mut dice = dice(
+        world.seed,
+        Stream::Enforcement,
+        u64::from(plan.borrower),
+        u64::from(platform),
+    );
     let mut local = LocalRow::default();
     let (mut applied, mut answers) = (Vec::new(), Vec::new());
     let mut waits: Option<Proposal> = None;
     let mut due: Option<Answer> = None;
     let mut now = world.scenario.start;
     loop {
-        let proposal = ApplyInputs { scope: &scope, policies, local: &local }.proposal(now);
+        let proposal = ApplyInputs {
+            scope: &scope,
+            policies,
+            local: &local,
+        }
+        .proposal(now);
         if proposal != waits {
             waits = proposal;
             due = proposal.map(|waits| drawn(world, plan, platform, (waits, now), &mut dice));
@@ -59,9 +72,23 @@ pub(super) fn applied(
             note(&answer, &mut local);
             answers.push(answer);
         }
-        let ground = ApplyInputs { scope: &scope, policies, local: &local };
-        push(&mut applied, Change { at: now, measure: ground.apply(now).measure });
-        let next = ground.next_change(now).into_iter().chain(due.map(|answer| answer.at)).min();
+        let ground = ApplyInputs {
+            scope: &scope,
+            policies,
+            local: &local,
+        };
+        push(
+            &mut applied,
+            Change {
+                at: now,
+                measure: ground.apply(now).measure,
+            },
+        );
+        let next = ground
+            .next_change(now)
+            .into_iter()
+            .chain(due.map(|answer| answer.at))
+            .min();
         match next.filter(|next| *next <= world.scenario.end()) {
             Some(next) => now = next,
             None => return (applied, answers),
@@ -78,7 +105,14 @@ fn drawn(
     dice: &mut Dice,
 ) -> Answer {
     let (at, confirms) = answer(world, plan, Change { at: now, measure }, dice);
-    Answer { at, platform, borrower: plan.borrower, measure, since, confirms }
+    Answer {
+        at,
+        platform,
+        borrower: plan.borrower,
+        measure,
+        since,
+        confirms,
+    }
 }
 
 /// Keeps an answer as a node does.
@@ -91,9 +125,15 @@ fn note(answer: &Answer, local: &mut LocalRow) {
     };
     let (measure, seen_since) = (answer.measure, Some(answer.since));
     let act = if answer.confirms {
-        ManualAction::Confirm { measure, seen_since }
+        ManualAction::Confirm {
+            measure,
+            seen_since,
+        }
     } else {
-        ManualAction::Refuse { measure, seen_since }
+        ManualAction::Refuse {
+            measure,
+            seen_since,
+        }
     };
     act.keep(row, local);
 }

@@ -28,7 +28,12 @@ pub(super) fn lay_out(scenario: &Scenario, plans: &mut [Plan]) -> Vec<Line> {
         order.extend(plan.acts.iter().enumerate().map(|(which, act)| {
             let position = act.placed.position;
             // What names another statement was written after it.
-            (position.time, plan.borrower, position.sequence, (whose, which))
+            (
+                position.time,
+                plan.borrower,
+                position.sequence,
+                (whose, which),
+            )
         }));
     }
     order.sort_unstable();
@@ -76,7 +81,11 @@ impl UsedTimes {
         let named = named(borrower, &act.placed.statement);
         let named = named.iter().filter_map(|id| self.times.get(id)).max();
         let before = self.last.get(&act.platform).max(named);
-        let at = act.placed.position.time.max(before.map_or(Time::MIN, |at| at.plus(ONE_MICRO)));
+        let at = act
+            .placed
+            .position
+            .time
+            .max(before.map_or(Time::MIN, |at| at.plus(ONE_MICRO)));
         self.last.insert(act.platform, at);
         self.times.insert(act.placed.id, at);
         at
@@ -96,14 +105,18 @@ fn named(borrower: u32, statement: &Statement) -> Vec<StatementId> {
 
 /// The statement whose record a statement releases: a plan has one in each.
 fn released(borrower: u32, statement: &Statement) -> Option<StatementId> {
-    let Statement::Release(release) = statement else { return None };
+    let Statement::Release(release) = statement else {
+        return None;
+    };
     let ordinal = u32::try_from(release.sequence.checked_sub(1)?).ok()?;
     Some(statement_id(borrower, ordinal))
 }
 
 /// Has the breaker look again, at the new times.
 fn hold(scenario: &Scenario, plans: &mut [Plan], lines: &mut [Line]) {
-    let Some(breaker) = &scenario.platforms.breaker else { return };
+    let Some(breaker) = &scenario.platforms.breaker else {
+        return;
+    };
     let held = HeldStatements::of(breaker, plans.iter().flat_map(seen).collect());
     let holds = |id: &StatementId| {
         let (borrower, ordinal) = place(id);

@@ -14,7 +14,11 @@ const BLANK: &str = "version = 1\n";
 pub(super) fn of(world: &World<'_>) -> Vec<Option<String>> {
     let scenario = world.scenario;
     let given = |platform: u32| {
-        let its = scenario.platforms.overlays.iter().find(|some| some.members.contains(&platform));
+        let its = scenario
+            .platforms
+            .overlays
+            .iter()
+            .find(|some| some.members.contains(&platform));
         its.map(|some| some.overlay.text().to_owned())
     };
     let graph = matches!(scenario.platforms.follows, Follows::Graph(_));

@@ -4,7 +4,9 @@ use super::{Column, Value, has_losses, share};
 
 macro_rules! gain {
     ($name:literal, $field:ident, $unit:literal, $about:literal) => {
-        Column::new($name, $unit, $about, |tally, _| Value::Count(tally.gain.$field))
+        Column::new($name, $unit, $about, |tally, _| {
+            Value::Count(tally.gain.$field)
+        })
     };
 }
 
@@ -17,17 +19,47 @@ pub(super) const COLUMNS: &[Column] = &[
     )
     .resting_on(|tally| tally.gain.bad_people)
     .modelled_if(has_losses),
-    gain!("amount_prevented", prevented, "currency", "the same as an amount")
-        .resting_on(|tally| tally.gain.bad_people)
-        .modelled_if(has_losses),
-    gain!("bad_persons", bad_people, "persons", "borrowers with money at risk")
-        .modelled_if(has_losses),
-    gain!("bad_attempts", bad_attempts, "attempts", "their draws and applications")
-        .modelled_if(has_losses),
-    gain!("bad_warned", bad_warned, "attempts", "of those, the ones that met REVIEW or more")
-        .modelled_if(has_losses),
-    gain!("good_troubled", good_troubled, "persons", "good borrowers who met REVIEW or more"),
-    gain!("good_questioned", good_questioned, "persons", "good borrowers who met REVIEW"),
+    gain!(
+        "amount_prevented",
+        prevented,
+        "currency",
+        "the same as an amount"
+    )
+    .resting_on(|tally| tally.gain.bad_people)
+    .modelled_if(has_losses),
+    gain!(
+        "bad_persons",
+        bad_people,
+        "persons",
+        "borrowers with money at risk"
+    )
+    .modelled_if(has_losses),
+    gain!(
+        "bad_attempts",
+        bad_attempts,
+        "attempts",
+        "their draws and applications"
+    )
+    .modelled_if(has_losses),
+    gain!(
+        "bad_warned",
+        bad_warned,
+        "attempts",
+        "of those, the ones that met REVIEW or more"
+    )
+    .modelled_if(has_losses),
+    gain!(
+        "good_troubled",
+        good_troubled,
+        "persons",
+        "good borrowers who met REVIEW or more"
+    ),
+    gain!(
+        "good_questioned",
+        good_questioned,
+        "persons",
+        "good borrowers who met REVIEW"
+    ),
     gain!(
         "wrongful_measures",
         wrongful_measures,
@@ -41,7 +73,12 @@ pub(super) const COLUMNS: &[Column] = &[
         "people who would have paid, but were cut off and defaulted"
     )
     .modelled_if(|scenario| scenario.cut_off.is_some()),
-    gain!("induced_amount", induced_amount, "currency", "what those defaults cost")
-        .resting_on(|tally| tally.gain.induced_defaults)
-        .modelled_if(|scenario| scenario.cut_off.is_some()),
+    gain!(
+        "induced_amount",
+        induced_amount,
+        "currency",
+        "what those defaults cost"
+    )
+    .resting_on(|tally| tally.gain.induced_defaults)
+    .modelled_if(|scenario| scenario.cut_off.is_some()),
 ];

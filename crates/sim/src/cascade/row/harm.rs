@@ -6,10 +6,20 @@ use super::{Column, HOUR_MICROS, Value, days, has_losses, scaled, share};
 
 macro_rules! most_severe {
     ($name:literal, $measure:ident, deserved) => {
-        most_severe!($name, $measure, 0, "most severe measure at other lenders, deserved")
+        most_severe!(
+            $name,
+            $measure,
+            0,
+            "most severe measure at other lenders, deserved"
+        )
     };
     ($name:literal, $measure:ident, undeserved) => {
-        most_severe!($name, $measure, 1, "most severe measure at other lenders, undeserved")
+        most_severe!(
+            $name,
+            $measure,
+            1,
+            "most severe measure at other lenders, undeserved"
+        )
     };
     ($name:literal, $measure:ident, $side:literal, $about:literal) => {
         Column::new($name, "persons", $about, |tally, _| {

@@ -24,8 +24,13 @@ type Of = fn(&crate::cascade::LoanTally) -> u64;
 pub(super) const COLUMNS: &[Column] = &[
     PLATFORMS,
     BORROWERS,
-    loans!("applications", "applications", "applications, at all lenders", applications)
-        .modelled_if(Scenario::has_applications),
+    loans!(
+        "applications",
+        "applications",
+        "applications, at all lenders",
+        applications
+    )
+    .modelled_if(Scenario::has_applications),
     loans!("ring_persons", "persons", "people who never pay back", ring).modelled_if(has_ring),
     loans!(
         "ring_lent_alone",
@@ -35,9 +40,14 @@ pub(super) const COLUMNS: &[Column] = &[
     )
     .resting_on(|tally| tally.loans.ring)
     .modelled_if(has_ring),
-    loans!("ring_lent", "currency", "lent to them in the consortium", together.lent)
-        .resting_on(|tally| tally.loans.ring)
-        .modelled_if(has_ring),
+    loans!(
+        "ring_lent",
+        "currency",
+        "lent to them in the consortium",
+        together.lent
+    )
+    .resting_on(|tally| tally.loans.ring)
+    .modelled_if(has_ring),
     permille!(
         "ring_prevented",
         "share of that money that the consortium kept",
@@ -54,9 +64,14 @@ pub(super) const COLUMNS: &[Column] = &[
     )
     .resting_on(|tally| tally.loans.ring)
     .modelled_if(has_ring),
-    loans!("ring_unrefused", "currency", "the same in the consortium", together.before_refusal)
-        .resting_on(|tally| tally.loans.ring)
-        .modelled_if(has_ring),
+    loans!(
+        "ring_unrefused",
+        "currency",
+        "the same in the consortium",
+        together.before_refusal
+    )
+    .resting_on(|tally| tally.loans.ring)
+    .modelled_if(has_ring),
     loans!(
         "ring_borrowers_alone",
         "persons",
@@ -64,8 +79,13 @@ pub(super) const COLUMNS: &[Column] = &[
         alone.borrowers
     )
     .modelled_if(has_ring),
-    loans!("ring_borrowers", "persons", "the same in the consortium", together.borrowers)
-        .modelled_if(has_ring),
+    loans!(
+        "ring_borrowers",
+        "persons",
+        "the same in the consortium",
+        together.borrowers
+    )
+    .modelled_if(has_ring),
     loans!("honest_persons", "persons", "people who pay back", honest)
         .modelled_if(has_honest_applicants),
     loans!(

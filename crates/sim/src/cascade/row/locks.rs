@@ -13,8 +13,10 @@ macro_rules! count {
 
 macro_rules! lag {
     ($name:literal, $list:ident, $quantile:literal, $about:literal) => {
-        Column::new($name, "h", $about, |tally, _| scaled(&tally.$list, $quantile, HOUR_MICROS))
-            .resting_on(|tally| tally.$list.len() as u64)
+        Column::new($name, "h", $about, |tally, _| {
+            scaled(&tally.$list, $quantile, HOUR_MICROS)
+        })
+        .resting_on(|tally| tally.$list.len() as u64)
     };
 }
 
@@ -39,8 +41,18 @@ pub(super) const COLUMNS: &[Column] = &[
         "flags",
         "flags that say more than the borrower deserves"
     ),
-    count!("flags_derived", flags_derived, "flags", "flags that repeat others and say so"),
-    count!("flags_held", flags_held, "flags", "flags that the breaker held"),
+    count!(
+        "flags_derived",
+        flags_derived,
+        "flags",
+        "flags that repeat others and say so"
+    ),
+    count!(
+        "flags_held",
+        flags_held,
+        "flags",
+        "flags that the breaker held"
+    ),
     count!(
         "flags_taken_back",
         flags_taken_back,
@@ -48,7 +60,12 @@ pub(super) const COLUMNS: &[Column] = &[
         "mistaken flags that their platform took back"
     ),
     count!("disputes", disputes, "statements", "objections"),
-    count!("persons_flagged", persons_flagged, "persons", "borrowers that were flagged"),
+    count!(
+        "persons_flagged",
+        persons_flagged,
+        "persons",
+        "borrowers that were flagged"
+    ),
     count!(
         "persons_flagged_mistaken",
         persons_flagged_mistaken,
@@ -119,13 +136,19 @@ pub(super) const COLUMNS: &[Column] = &[
         |tally, _| mean_permille(&tally.shares_ppm),
     )
     .resting_on(|tally| tally.persons_flagged_mistaken),
-    Column::new("wrongful_share_p95", "per mille", "the same, 95 % quantile", |tally, _| {
-        scaled(&tally.shares_ppm, 0.95, 1_000.0)
-    })
+    Column::new(
+        "wrongful_share_p95",
+        "per mille",
+        "the same, 95 % quantile",
+        |tally, _| scaled(&tally.shares_ppm, 0.95, 1_000.0),
+    )
     .resting_on(|tally| tally.persons_flagged_mistaken),
-    Column::new("wrongful_share_max", "per mille", "the same, the greatest", |tally, _| {
-        scaled(&tally.shares_ppm, 1.0, 1_000.0)
-    })
+    Column::new(
+        "wrongful_share_max",
+        "per mille",
+        "the same, the greatest",
+        |tally, _| scaled(&tally.shares_ppm, 1.0, 1_000.0),
+    )
     .resting_on(|tally| tally.persons_flagged_mistaken),
     Column::new(
         "collective_true",
@@ -145,7 +168,12 @@ pub(super) const COLUMNS: &[Column] = &[
         0.5,
         "from the first flag until a deserved lock was collective: median"
     ),
-    lag!("collective_wrongful_p50", collective_wrongful, 0.5, "the same of undeserved locks"),
+    lag!(
+        "collective_wrongful_p50",
+        collective_wrongful,
+        0.5,
+        "the same of undeserved locks"
+    ),
     count!(
         "locks_triggered",
         locks_triggered,
@@ -179,9 +207,12 @@ pub(super) const COLUMNS: &[Column] = &[
         },
     )
     .resting_on(|tally| tally.generations.iter().sum()),
-    Column::new("locks_per_flag", "locks per flag", "locks, for each flag", |tally, _| {
-        ratio(tally.locks_true + tally.locks_wrongful, tally.flags)
-    })
+    Column::new(
+        "locks_per_flag",
+        "locks per flag",
+        "locks, for each flag",
+        |tally, _| ratio(tally.locks_true + tally.locks_wrongful, tally.flags),
+    )
     .resting_on(|tally| tally.flags),
     lag!(
         "reopened_p50",
@@ -198,11 +229,21 @@ pub(super) const COLUMNS: &[Column] = &[
         "persons",
         "borrowers still locked at the end though every mistaken flag was taken back"
     ),
-    count!("draws", draws, "draws", "times that borrowers tried to draw what would be lost")
-        .modelled_if(Scenario::has_draws),
-    count!("amount_tried", amount_tried, "currency", "what they tried to draw")
-        .resting_on(|tally| tally.gain.bad_people)
-        .modelled_if(has_losses),
+    count!(
+        "draws",
+        draws,
+        "draws",
+        "times that borrowers tried to draw what would be lost"
+    )
+    .modelled_if(Scenario::has_draws),
+    count!(
+        "amount_tried",
+        amount_tried,
+        "currency",
+        "what they tried to draw"
+    )
+    .resting_on(|tally| tally.gain.bad_people)
+    .modelled_if(has_losses),
     count!(
         "amount_contained",
         amount_contained,
@@ -211,9 +252,12 @@ pub(super) const COLUMNS: &[Column] = &[
     )
     .resting_on(|tally| tally.gain.bad_people)
     .modelled_if(has_losses),
-    Column::new("contained", "per mille", "share of fraud losses contained", |tally, _| {
-        share(tally.amount_contained, tally.amount_tried, 1_000.0)
-    })
+    Column::new(
+        "contained",
+        "per mille",
+        "share of fraud losses contained",
+        |tally, _| share(tally.amount_contained, tally.amount_tried, 1_000.0),
+    )
     .resting_on(|tally| tally.gain.bad_people)
     .modelled_if(has_losses),
     gravest!("gravest_observe", 1),

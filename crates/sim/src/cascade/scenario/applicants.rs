@@ -77,7 +77,11 @@ pub(super) fn applicants(item: &Item<'_>, platforms: u32, horizon: Span) -> Read
                 read.name
             )));
         }
-        let last = read.onset.most.micros().saturating_add(read.within.most.micros());
+        let last = read
+            .onset
+            .most
+            .micros()
+            .saturating_add(read.within.most.micros());
         if last > horizon.micros() {
             return Err(entry.error(format!(
                 "expected the last application within the horizon of {horizon}, got {} after the start and {} more",
@@ -85,7 +89,12 @@ pub(super) fn applicants(item: &Item<'_>, platforms: u32, horizon: Span) -> Read
             )));
         }
         if let Some(line) = read.line
-            && read.onset.most.micros().saturating_add(line.after.most.micros()) > horizon.micros()
+            && read
+                .onset
+                .most
+                .micros()
+                .saturating_add(line.after.most.micros())
+                > horizon.micros()
         {
             let message = format!("expected the last drawdown within the horizon of {horizon}");
             return Err(entry.error(message));
@@ -103,7 +112,13 @@ fn group(table: &mut Table<'_>, platforms: u32) -> Read<Applicants> {
     let count = small(&table.require("count")?, 0..=MAX_BORROWERS)?;
     let onset = spread(&table.require("onset")?)?;
     let line = table.optional("line", |item| item.table(credit_line))?;
-    Ok(Applicants { name, count, onset, line, ..applying(table, platforms)? })
+    Ok(Applicants {
+        name,
+        count,
+        onset,
+        line,
+        ..applying(table, platforms)?
+    })
 }
 
 fn credit_line(table: &mut Table<'_>) -> Read<CreditLine> {
@@ -122,7 +137,9 @@ pub(super) fn applying(table: &mut Table<'_>, platforms: u32) -> Read<Applicants
         count: 0,
         onset: Spread::fixed(Span::ZERO),
         lenders: lenders(&table.require("lenders")?, most)?,
-        within: table.optional("within", spread)?.unwrap_or(Spread::fixed(Span::ZERO)),
+        within: table
+            .optional("within", spread)?
+            .unwrap_or(Spread::fixed(Span::ZERO)),
         marketplace_ppm: table
             .optional("marketplace_ppm", |item| item.whole(0..=PPM))?
             .unwrap_or(0),
@@ -136,7 +153,9 @@ pub(super) fn applying(table: &mut Table<'_>, platforms: u32) -> Read<Applicants
 /// How many lenders somebody asks: a number, two for the least and the most, or weighted numbers.
 fn lenders(item: &Item<'_>, most: u64) -> Read<Vec<(u64, u64)>> {
     let entries = item.list(MAX_WEIGHTED).unwrap_or_default();
-    let weighted = entries.first().is_some_and(|first| first.whole(0..=u64::MAX >> 1).is_err());
+    let weighted = entries
+        .first()
+        .is_some_and(|first| first.whole(0..=u64::MAX >> 1).is_err());
     if !weighted {
         let Numbers { least, most } = numbers(item, 1..=most)?;
         return Ok((least..=most).map(|count| (count, 1)).collect());
@@ -183,17 +202,28 @@ pub(super) fn asked_platforms(
         overlays: overlays(table, count, files)?,
         breaker: None,
         reduced_ppm: reduced_ppm.unwrap_or(0),
-        checks_payout: table.optional("checks_payout", Item::boolean)?.unwrap_or(false),
-        checks_drawdowns: table.optional("checks_drawdowns", Item::boolean)?.unwrap_or(false),
+        checks_payout: table
+            .optional("checks_payout", Item::boolean)?
+            .unwrap_or(false),
+        checks_drawdowns: table
+            .optional("checks_drawdowns", Item::boolean)?
+            .unwrap_or(false),
     })
 }
 
 /// All people who apply, as the borrowers of the scenario.
 pub(super) fn everybody(item: &Item<'_>, groups: &[Applicants]) -> Read<Borrowers> {
     let all: u64 = groups.iter().map(|group| u64::from(group.count)).sum();
-    let count = u32::try_from(all).ok().filter(|_| (1..=MAX_BORROWERS).contains(&all));
+    let count = u32::try_from(all)
+        .ok()
+        .filter(|_| (1..=MAX_BORROWERS).contains(&all));
     let count = count.ok_or_else(|| {
-        item.error(format!("expected 1 to {MAX_BORROWERS} people in all, got {all}"))
+        item.error(format!(
+            "expected 1 to {MAX_BORROWERS} people in all, got {all}"
+        ))
     })?;
-    Ok(Borrowers { count, lenders: Lenders::Drawn(Vec::new()) })
+    Ok(Borrowers {
+        count,
+        lenders: Lenders::Drawn(Vec::new()),
+    })
 }

@@ -34,9 +34,9 @@ impl Borrowers {
     pub(super) fn most_lenders(&self) -> u64 {
         match &self.lenders {
             Lenders::Drawn(numbers) => numbers.iter().map(|(count, _)| *count).max(),
-            Lenders::Given(lending) => {
-                (0..self.count).map(|borrower| lending.lenders_of(borrower).len() as u64).max()
-            }
+            Lenders::Given(lending) => (0..self.count)
+                .map(|borrower| lending.lenders_of(borrower).len() as u64)
+                .max(),
         }
         .unwrap_or(0)
     }
@@ -49,7 +49,10 @@ pub(super) fn borrowers(
 ) -> Read<Borrowers> {
     if let Some(item) = table.take("loans") {
         let lending = loans(&item, platforms, files)?;
-        return Ok(Borrowers { count: lending.borrowers(), lenders: Lenders::Given(lending) });
+        return Ok(Borrowers {
+            count: lending.borrowers(),
+            lenders: Lenders::Given(lending),
+        });
     }
     let count = small(&table.require("count")?, 1..=MAX_BORROWERS)?;
     let list = table.require("lenders")?;
@@ -63,7 +66,10 @@ pub(super) fn borrowers(
     if numbers.is_empty() {
         return Err(list.error("expected at least one entry like { count = 1, weight = 1 }"));
     }
-    Ok(Borrowers { count, lenders: Lenders::Drawn(numbers) })
+    Ok(Borrowers {
+        count,
+        lenders: Lenders::Drawn(numbers),
+    })
 }
 
 /// Who lends to whom, from a file: each edge goes from a platform to a borrower. Borrowers have any names,

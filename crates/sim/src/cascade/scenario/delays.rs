@@ -44,8 +44,15 @@ impl Delays {
 impl Default for Delays {
     fn default() -> Self {
         let react = Spread::fixed(DEFAULT_REACT);
-        let usual = Delay { gossip: Spread::fixed(DEFAULT_GOSSIP), react, reopen: react };
-        Self { usual, differing: BTreeMap::new() }
+        let usual = Delay {
+            gossip: Spread::fixed(DEFAULT_GOSSIP),
+            react,
+            reopen: react,
+        };
+        Self {
+            usual,
+            differing: BTreeMap::new(),
+        }
     }
 }
 

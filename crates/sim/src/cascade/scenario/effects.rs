@@ -32,7 +32,8 @@ pub struct CutOff {
 impl Scenario {
     /// The chance that a request for proof stops someone who will not repay, in parts per million.
     pub fn proof_stops_ppm(&self) -> u64 {
-        self.effects.map_or(self.review.confirms_true_ppm, |it| it.proof_stops_ppm)
+        self.effects
+            .map_or(self.review.confirms_true_ppm, |it| it.proof_stops_ppm)
     }
 
     /// Whether a lender asks for proof before it pays. With [`MeasureEffects`], a reduced limit includes the
@@ -46,7 +47,9 @@ impl Scenario {
         match measure {
             Measure::None | Measure::Observe | Measure::Review => amount,
             Measure::ReduceLimit => {
-                let ppm = self.effects.map_or(self.platforms.reduced_ppm, |it| it.reduced_ppm);
+                let ppm = self
+                    .effects
+                    .map_or(self.platforms.reduced_ppm, |it| it.reduced_ppm);
                 // At most `MAX_AMOUNT * PPM`, which fits.
                 amount * ppm / PPM
             }

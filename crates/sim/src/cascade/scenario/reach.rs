@@ -9,28 +9,51 @@ impl Scenario {
     /// An upper bound on the measures at a platform that has not flagged the borrower itself.
     pub fn reach(&self) -> Measure {
         let of_policy = |policy: &Policy| {
-            let overlaid =
-                self.platforms.overlays.iter().map(|it| self.reach_of(&it.overlay.over(policy)));
+            let overlaid = self
+                .platforms
+                .overlays
+                .iter()
+                .map(|it| self.reach_of(&it.overlay.over(policy)));
             overlaid.fold(self.reach_of(policy), Measure::max)
         };
-        self.policies.all().map(of_policy).max().unwrap_or(Measure::None)
+        self.policies
+            .all()
+            .map(of_policy)
+            .max()
+            .unwrap_or(Measure::None)
     }
 
     fn reach_of(&self, policy: &Policy) -> Measure {
         let supported = if self.counts_receipts() {
             Some(Measure::Close)
         } else {
-            self.causes.iter().filter_map(|cause| supported(cause, policy)).max()
+            self.causes
+                .iter()
+                .filter_map(|cause| supported(cause, policy))
+                .max()
         };
-        let with_rules = Measure::ALL.iter().copied().filter(|it| !policy.rules_of(*it).is_empty());
+        let with_rules = Measure::ALL
+            .iter()
+            .copied()
+            .filter(|it| !policy.rules_of(*it).is_empty());
         let by_flags = with_rules.filter(|it| Some(*it) <= supported);
         let by_activity = policy.activities.iter().filter(|_| self.has_applications());
-        by_flags.chain(by_activity.map(|rule| rule.measure)).max().unwrap_or(Measure::None)
+        by_flags
+            .chain(by_activity.map(|rule| rule.measure))
+            .max()
+            .unwrap_or(Measure::None)
     }
 }
 
 /// The most severe measure that a cause's flags support at other platforms.
 fn supported(cause: &Cause, policy: &Policy) -> Option<Measure> {
-    policy.reasons.get(&cause.reason).filter(|it| it.propagates && cause.seen_ppm > 0)?;
-    cause.stages.iter().map(|it| policy.supported(cause.reason, cause.id_type, it.applied)).max()
+    policy
+        .reasons
+        .get(&cause.reason)
+        .filter(|it| it.propagates && cause.seen_ppm > 0)?;
+    cause
+        .stages
+        .iter()
+        .map(|it| policy.supported(cause.reason, cause.id_type, it.applied))
+        .max()
 }

@@ -61,8 +61,10 @@ impl Scenario {
         settings: &[Setting],
         load: &Load<'_>,
     ) -> Read<Self> {
-        let (policy, own): (Vec<Setting>, Vec<Setting>) =
-            settings.iter().cloned().partition(|setting| setting.key.starts_with(POLICY_PREFIX));
+        let (policy, own): (Vec<Setting>, Vec<Setting>) = settings
+            .iter()
+            .cloned()
+            .partition(|setting| setting.key.starts_with(POLICY_PREFIX));
         let policy: Vec<Setting> = policy
             .into_iter()
             .map(|setting| Setting {
@@ -96,7 +98,9 @@ impl Files<'_> {
 
     fn note(&self, (name, text): (&str, &str), settings: &[Setting]) -> Read<(String, String)> {
         let text = settings::apply(name, text, settings)?;
-        self.texts.borrow_mut().push((name.to_owned(), text.clone()));
+        self.texts
+            .borrow_mut()
+            .push((name.to_owned(), text.clone()));
         Ok((name.to_owned(), text))
     }
 
@@ -112,23 +116,38 @@ impl Files<'_> {
 fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
     table.require("version")?.whole(FORMAT..=FORMAT)?;
     let name = table.require("name")?.text()?.to_owned();
-    let about = table.take("about").map(|item| item.text()).transpose()?.unwrap_or("").to_owned();
+    let about = table
+        .take("about")
+        .map(|item| item.text())
+        .transpose()?
+        .unwrap_or("")
+        .to_owned();
     let start: Time = match table.take("start") {
         Some(item) => item.parse()?,
         None => DEFAULT_START.parse().map_err(|error| table.error(error))?,
     };
     let horizon = span(&table.require("horizon")?, Span::from_secs(1))?;
     let applicants_item = table.take("applicants");
-    let topic = if applicants_item.is_some() { Topic::Loans } else { Topic::Locks };
+    let topic = if applicants_item.is_some() {
+        Topic::Loans
+    } else {
+        Topic::Locks
+    };
     let (watch, collective_permille) = match topic {
         Topic::Locks => {
             let permille = table.optional("collective_permille", |item| item.whole(1..=1_000))?;
-            (watch(table)?, permille.unwrap_or(DEFAULT_COLLECTIVE_PERMILLE))
+            (
+                watch(table)?,
+                permille.unwrap_or(DEFAULT_COLLECTIVE_PERMILLE),
+            )
         }
         Topic::Loans => (Measure::Lock, DEFAULT_COLLECTIVE_PERMILLE),
     };
     let mut policies = Schedule::constant(files.policy(&table.require("policy")?)?);
-    if let Some(item) = table.take("later_policy").filter(|_| files.replacement.is_none()) {
+    if let Some(item) = table
+        .take("later_policy")
+        .filter(|_| files.replacement.is_none())
+    {
         for item in item.list(MAX_LATER_POLICIES)? {
             policies = later(&item, policies, start, files)?;
         }
@@ -140,7 +159,10 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
     })?;
     if let Some(breaker) = &platforms.breaker {
         let release_k = breaker.release_k;
-        policies = policies.map(|policy| Policy { release_k, ..policy.clone() });
+        policies = policies.map(|policy| Policy {
+            release_k,
+            ..policy.clone()
+        });
     }
     let (borrowers, applicants) = match applicants_item {
         None => {
@@ -156,9 +178,13 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         }
     };
     let delays = table
-        .optional("delays", |item| item.table(|table| delays(table, platforms.count, topic)))?
+        .optional("delays", |item| {
+            item.table(|table| delays(table, platforms.count, topic))
+        })?
         .unwrap_or_default();
-    let review = table.optional("review", |item| item.table(review))?.unwrap_or_default();
+    let review = table
+        .optional("review", |item| item.table(review))?
+        .unwrap_or_default();
     let causes = match topic {
         Topic::Locks => causes(table, platforms.count, borrowers.most_lenders(), horizon)?,
         Topic::Loans => Vec::new(),
@@ -169,7 +195,9 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         about,
         start,
         horizon,
-        runs: table.optional("runs", |item| small(item, 1..=MAX_RUNS))?.unwrap_or(1),
+        runs: table
+            .optional("runs", |item| small(item, 1..=MAX_RUNS))?
+            .unwrap_or(1),
         scope: EvidenceScope::Shared,
         effects,
         cut_off: table.optional("cut_off", |item| item.table(cut_off))?,
@@ -187,7 +215,9 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
 }
 
 fn watch(table: &mut Table<'_>) -> Read<Measure> {
-    let Some(item) = table.take("watch") else { return Ok(Measure::Lock) };
+    let Some(item) = table.take("watch") else {
+        return Ok(Measure::Lock);
+    };
     match item.parse()? {
         Measure::None => Err(item.error("expected a measure above NONE")),
         measure => Ok(measure),
@@ -199,7 +229,9 @@ fn later(item: &Item<'_>, policies: Schedule, start: Time, files: &Files<'_>) ->
         let after = table.require("after")?;
         let from = start.plus(span(&after, Span::ZERO)?);
         let policy = files.policy(&table.require("policy")?)?;
-        policies.then(from, policy).map_err(|error| after.error(error))
+        policies
+            .then(from, policy)
+            .map_err(|error| after.error(error))
     })
 }
 
@@ -221,7 +253,10 @@ fn causes(
         }
         causes.push(read);
     }
-    let most: u64 = causes.iter().map(|it| statements(it, platforms, most_lenders, horizon)).sum();
+    let most: u64 = causes
+        .iter()
+        .map(|it| statements(it, platforms, most_lenders, horizon))
+        .sum();
     if most > MAX_STATEMENTS {
         return Err(table.error(format!(
             "expected causes that lead to at most {MAX_STATEMENTS} statements about one borrower, got {most}"
@@ -234,7 +269,9 @@ fn causes(
 pub(super) fn span(item: &Item<'_>, least: Span) -> Read<Span> {
     let span: Span = item.parse()?;
     if span < least {
-        return Err(item.error(format!("expected a duration of at least {least}, got {span}")));
+        return Err(item.error(format!(
+            "expected a duration of at least {least}, got {span}"
+        )));
     }
     Ok(span)
 }

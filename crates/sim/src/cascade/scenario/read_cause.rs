@@ -17,7 +17,10 @@ const MAX_NAME_BYTES: usize = 64;
 const MAX_DRAWS: u64 = 1_024;
 /// The greatest amount of a draw.
 pub(super) const MAX_AMOUNT: u64 = 1_000_000_000_000;
-const CERTAIN: Numbers = Numbers { least: 100, most: 100 };
+const CERTAIN: Numbers = Numbers {
+    least: 100,
+    most: 100,
+};
 const ONCE: Numbers = Numbers { least: 1, most: 1 };
 
 pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
@@ -39,8 +42,12 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
         noticed: table.optional("noticed", spread)?.unwrap_or(now),
         reported_every: table.optional("reported_every", |item| span(item, Span::from_days(1)))?,
         reason: table.require("reason")?.parse()?,
-        confidence: table.optional("confidence", |item| numbers(item, 1..=100))?.unwrap_or(CERTAIN),
-        id_type: table.optional("id_type", Item::parse)?.unwrap_or(IdType::IdNumber),
+        confidence: table
+            .optional("confidence", |item| numbers(item, 1..=100))?
+            .unwrap_or(CERTAIN),
+        id_type: table
+            .optional("id_type", Item::parse)?
+            .unwrap_or(IdType::IdNumber),
         expires: table.optional("expires", |item| span(item, Span::from_secs(1)))?,
         lasts: table.optional("lasts", |item| span(item, Span::ZERO))?,
         stages: stages(&table.require("stages")?)?,
@@ -48,10 +55,13 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
         recalled: table.optional("recalled", |item| item.table(recalled))?,
         cured: table.optional("cured", |item| item.table(cured))?,
         disputed: table.optional("disputed", |item| item.table(disputed))?,
-        echoed: table.optional("echoed", |item| item.table(|table| echoed(table, platforms)))?,
+        echoed: table.optional("echoed", |item| {
+            item.table(|table| echoed(table, platforms))
+        })?,
         draws: table.optional("draws", |item| item.table(draws))?,
-        applies: table
-            .optional("applies", |item| item.table(|table| applying(table, platforms)))?,
+        applies: table.optional("applies", |item| {
+            item.table(|table| applying(table, platforms))
+        })?,
     };
     if read.episodes.most > 1 && read.applies.is_some() {
         return Err(table.error("episodes: expected one for a cause with `applies`"));
@@ -72,7 +82,10 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
 
 /// The most statements that a cause can lead to about one borrower.
 pub(super) fn statements(cause: &Cause, platforms: u32, most_lenders: u64, horizon: Span) -> u64 {
-    let asked = cause.applies.as_ref().map(|_| MAX_ASKED.min(platforms.into()));
+    let asked = cause
+        .applies
+        .as_ref()
+        .map(|_| MAX_ASKED.min(platforms.into()));
     let most_lenders = asked.unwrap_or(most_lenders);
     let number = |seers: Observers| match seers {
         Observers::Lenders => most_lenders,
@@ -83,17 +96,27 @@ pub(super) fn statements(cause: &Cause, platforms: u32, most_lenders: u64, horiz
     // The flag, its withdrawal, recall, cure, objection and answer, two releases, and the echoes.
     let of_a_flag = 8 + echoes;
     // Each repeated report, its withdrawal and two releases.
-    let repeats = cause.reported_every.map_or(0, |every| 4 * (horizon.micros() / every.micros()));
+    let repeats = cause
+        .reported_every
+        .map_or(0, |every| 4 * (horizon.micros() / every.micros()));
     let of_a_seer = cause.stages.len() as u64 * of_a_flag + repeats.unsigned_abs();
-    let seers = if cause.together_ppm.is_some() { most_lenders } else { number(cause.seers) };
+    let seers = if cause.together_ppm.is_some() {
+        most_lenders
+    } else {
+        number(cause.seers)
+    };
     // An application, a loan and its repayment at each lender.
-    (cause.episodes.most * seers).saturating_mul(of_a_seer).saturating_add(3 * asked.unwrap_or(0))
+    (cause.episodes.most * seers)
+        .saturating_mul(of_a_seer)
+        .saturating_add(3 * asked.unwrap_or(0))
 }
 
 pub(super) fn name(item: &Item<'_>) -> Read<String> {
     let text = item.text()?;
     let fits = (1..=MAX_NAME_BYTES).contains(&text.len())
-        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+        && text
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
     if !fits {
         return Err(item.error(format!(
             "expected a name of 1 to {MAX_NAME_BYTES} letters, digits, hyphens and underscores"
@@ -156,7 +179,10 @@ fn withdrawn(table: &mut Table<'_>) -> Read<Withdrawals> {
 }
 
 fn recalled(table: &mut Table<'_>) -> Read<Recalls> {
-    Ok(Recalls { at: table.require("at")?.parse()?, cause: table.require("cause")?.parse()? })
+    Ok(Recalls {
+        at: table.require("at")?.parse()?,
+        cause: table.require("cause")?.parse()?,
+    })
 }
 
 fn cured(table: &mut Table<'_>) -> Read<Cures> {
@@ -178,7 +204,10 @@ fn disputed(table: &mut Table<'_>) -> Read<Disputes> {
 }
 
 fn echoed(table: &mut Table<'_>, platforms: u32) -> Read<Echoes> {
-    let choices = [("derived", EchoOrigin::Derived), ("first-hand", EchoOrigin::FirstHand)];
+    let choices = [
+        ("derived", EchoOrigin::Derived),
+        ("first-hand", EchoOrigin::FirstHand),
+    ];
     let declared = table.choice("declared", &choices)?;
     Ok(Echoes {
         by: seers(&table.require("by")?, platforms)?,
@@ -191,7 +220,10 @@ fn echoed(table: &mut Table<'_>, platforms: u32) -> Read<Echoes> {
 }
 
 fn draws(table: &mut Table<'_>) -> Read<Drawdowns> {
-    let places = [("platforms", DrawsAt::Platforms), ("lenders", DrawsAt::Lenders)];
+    let places = [
+        ("platforms", DrawsAt::Platforms),
+        ("lenders", DrawsAt::Lenders),
+    ];
     Ok(Drawdowns {
         at: table.choice("at", &places)?.unwrap_or(DrawsAt::Platforms),
         count: numbers(&table.require("count")?, 1..=MAX_DRAWS)?,

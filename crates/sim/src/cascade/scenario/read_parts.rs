@@ -24,7 +24,11 @@ const DEFAULT_REVIEW: Span = Span::from_days(1);
 impl Default for Review {
     fn default() -> Self {
         let after = Spread::fixed(DEFAULT_REVIEW);
-        Self { after, confirms_true_ppm: PPM, confirms_false_ppm: 0 }
+        Self {
+            after,
+            confirms_true_ppm: PPM,
+            confirms_false_ppm: 0,
+        }
     }
 }
 
@@ -32,8 +36,10 @@ pub(super) fn platforms(table: &mut Table<'_>, files: &Files<'_>) -> Read<Platfo
     let count = small(&table.require("count")?, 1..=MAX_PLATFORMS)?;
     let follows = table.optional("follows", |item| follows(item, count, files))?;
     let sizes = sizes(table)?;
-    let receipts =
-        table.choice("receipts", &[("named", Receipts::Named), ("unnamed", Receipts::Unnamed)])?;
+    let receipts = table.choice(
+        "receipts",
+        &[("named", Receipts::Named), ("unnamed", Receipts::Unnamed)],
+    )?;
     let overlays = overlays(table, count, files)?;
     Ok(Platforms {
         count,
@@ -142,7 +148,9 @@ fn given(item: &Item<'_>, file: &str, text: &str, count: u32) -> Read<Vec<(u32, 
     for name in &names {
         platforms.push(platform(name, count).ok_or_else(|| {
             let (first, last) = (member(count, 0), member(count, count - 1));
-            item.error(format!("expected a graph of platforms {first} to {last}, got {name:?}"))
+            item.error(format!(
+                "expected a graph of platforms {first} to {last}, got {name:?}"
+            ))
         })?);
     }
     let mut edges = Vec::new();
@@ -162,7 +170,10 @@ fn overlay(
 ) -> Read<OverlayFor> {
     let (name, text) = files.text(&table.require("file")?, MAX_POLICY_BYTES, &[])?;
     let overlay = Overlay::parse(&name, &text)?;
-    Ok(OverlayFor { overlay, members: members(table, count, taken)? })
+    Ok(OverlayFor {
+        overlay,
+        members: members(table, count, taken)?,
+    })
 }
 
 /// For which group of platforms a table is: for the next `count` that no earlier table has taken, or for
@@ -203,7 +214,11 @@ pub(super) fn members(
 fn breaker(table: &mut Table<'_>) -> Read<Breaker> {
     let releases = table.choice(
         "releases",
-        &[("none", Releases::None), ("true", Releases::True), ("all", Releases::All)],
+        &[
+            ("none", Releases::None),
+            ("true", Releases::True),
+            ("all", Releases::All),
+        ],
     )?;
     let release_k = table.optional("release_k", |item| small(item, 1..=MAX_PLATFORMS))?;
     Ok(Breaker {
@@ -244,7 +259,10 @@ pub(super) fn spread(item: &Item<'_>) -> Read<Spread> {
     let [least, most] = ends.as_slice() else {
         return Err(item.error("expected two durations, the least and the most"));
     };
-    let spread = Spread { least: least.parse()?, most: most.parse()? };
+    let spread = Spread {
+        least: least.parse()?,
+        most: most.parse()?,
+    };
     if spread.most < spread.least {
         return Err(most.error(format!("expected at least {}", spread.least)));
     }
@@ -255,12 +273,18 @@ pub(super) fn spread(item: &Item<'_>) -> Read<Spread> {
 pub(super) fn numbers(item: &Item<'_>, range: std::ops::RangeInclusive<u64>) -> Read<Numbers> {
     let Ok(ends) = item.list(2) else {
         let number = item.whole(range)?;
-        return Ok(Numbers { least: number, most: number });
+        return Ok(Numbers {
+            least: number,
+            most: number,
+        });
     };
     let [least, most] = ends.as_slice() else {
         return Err(item.error("expected two whole numbers, the least and the most"));
     };
-    let numbers = Numbers { least: least.whole(range.clone())?, most: most.whole(range)? };
+    let numbers = Numbers {
+        least: least.whole(range.clone())?,
+        most: most.whole(range)?,
+    };
     if numbers.most < numbers.least {
         return Err(most.error(format!("expected at least {}", numbers.least)));
     }
@@ -272,7 +296,9 @@ pub(super) fn platform_of(item: &Item<'_>, count: u32) -> Read<u32> {
     let name = item.text()?;
     platform(name, count).ok_or_else(|| {
         let (first, last) = (member(count, 0), member(count, count - 1));
-        item.error(format!("expected a platform from {first} to {last}, got {name:?}"))
+        item.error(format!(
+            "expected a platform from {first} to {last}, got {name:?}"
+        ))
     })
 }
 

@@ -26,12 +26,17 @@ impl FromStr for Setting {
     type Err = BadSetting;
 
     fn from_str(text: &str) -> Result<Self, BadSetting> {
-        let (key, value) = text.split_once('=').ok_or_else(|| BadSetting(text.to_owned()))?;
+        let (key, value) = text
+            .split_once('=')
+            .ok_or_else(|| BadSetting(text.to_owned()))?;
         let (key, value) = (key.trim(), value.trim());
         if key.is_empty() || value.is_empty() || key.split('.').any(str::is_empty) {
             return Err(BadSetting(text.to_owned()));
         }
-        Ok(Self { key: key.to_owned(), value: value.to_owned() })
+        Ok(Self {
+            key: key.to_owned(),
+            value: value.to_owned(),
+        })
     }
 }
 
@@ -71,7 +76,13 @@ fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
     let mut item = root;
     let steps: Vec<&str> = key.split('.').collect();
     for (index, step) in steps.iter().enumerate() {
-        let way = || if index == 0 { "the file".to_owned() } else { steps[..index].join(".") };
+        let way = || {
+            if index == 0 {
+                "the file".to_owned()
+            } else {
+                steps[..index].join(".")
+            }
+        };
         let last = index + 1 == steps.len();
         item = match item {
             Item::ArrayOfTables(tables) => {
@@ -84,7 +95,10 @@ fn place<'a>(root: &'a mut Item, key: &str) -> Result<&'a mut Item, String> {
                 let count = tables.len();
                 let table = found.and_then(|number| tables.get_mut(number));
                 let table = table.ok_or_else(|| {
-                    format!("expected one of the {count} entries of {}, got {step:?}", way())
+                    format!(
+                        "expected one of the {count} entries of {}, got {step:?}",
+                        way()
+                    )
                 })?;
                 if last {
                     return Err(format!("expected a key of {}.{step}", way()));

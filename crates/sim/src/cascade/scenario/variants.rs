@@ -40,7 +40,10 @@ impl Scenario {
     pub fn assuming(&self, assumption: Assumption) -> Option<Self> {
         let mut changed = self.clone();
         let mut is_modelled = false;
-        let causes = changed.causes.iter_mut().filter(|it| it.share_ppm > 0 && it.seen_ppm > 0);
+        let causes = changed
+            .causes
+            .iter_mut()
+            .filter(|it| it.share_ppm > 0 && it.seen_ppm > 0);
         match assumption {
             Assumption::ProofStopsPpm(ppm) => {
                 match &mut changed.effects {
@@ -53,8 +56,10 @@ impl Scenario {
             Assumption::NoticePercent(percent) => {
                 for cause in causes {
                     let Spread { least, most } = cause.noticed;
-                    cause.noticed =
-                        Spread { least: scaled(least, percent), most: scaled(most, percent) };
+                    cause.noticed = Spread {
+                        least: scaled(least, percent),
+                        most: scaled(most, percent),
+                    };
                     is_modelled |= most > Span::ZERO;
                 }
             }
@@ -71,5 +76,8 @@ impl Scenario {
 
 fn scaled(span: Span, percent: u64) -> Span {
     let micros = i128::from(span.micros()) * i128::from(percent) / 100;
-    i64::try_from(micros).ok().and_then(Span::from_micros).unwrap_or(Span::MAX)
+    i64::try_from(micros)
+        .ok()
+        .and_then(Span::from_micros)
+        .unwrap_or(Span::MAX)
 }

@@ -16,18 +16,29 @@ fn issuers() -> BTreeSet<String> {
 }
 
 fn reading(purpose: Purpose<'_>) -> Reading<'_> {
-    Reading { said: SAID, offset: UtcOffset::default(), purpose }
+    Reading {
+        said: SAID,
+        offset: UtcOffset::default(),
+        purpose,
+    }
 }
 
 fn parsed(text: &[u8]) -> Result<Events, FileErrors> {
     let issuers = issuers();
-    let purpose =
-        Purpose::Sending { id_type: None, issuers: &issuers, countries: &[Country::CHINA] };
+    let purpose = Purpose::Sending {
+        id_type: None,
+        issuers: &issuers,
+        countries: &[Country::CHINA],
+    };
     read("e.csv", text.to_vec(), &reading(purpose)).map(|file| file.events)
 }
 
 fn looked_at(text: &str) -> Result<EventFile, FileErrors> {
-    read("e.csv", text.as_bytes().to_vec(), &reading(Purpose::LookingAt))
+    read(
+        "e.csv",
+        text.as_bytes().to_vec(),
+        &reading(Purpose::LookingAt),
+    )
 }
 
 #[test]
@@ -36,12 +47,31 @@ fn columns_come_in_any_order_and_the_rest_is_ignored() {
         7,s1,add,a,2026-01-01T00:00:00Z,LOW,\n\
         7,s1,del,a,2026-01-01T00:00:01Z,,55\n";
     let events = parsed(text.as_bytes()).expect("all is well");
-    let [add, del] = &events["a"][..] else { panic!("two events") };
+    let [add, del] = &events["a"][..] else {
+        panic!("two events")
+    };
     assert_eq!(
         (add.line, add.op, add.said),
-        (2, Op::Add, FlagContent { severity: Severity::Low, ..SAID })
+        (
+            2,
+            Op::Add,
+            FlagContent {
+                severity: Severity::Low,
+                ..SAID
+            }
+        )
     );
-    assert_eq!((del.line, del.op, del.said), (3, Op::Del, FlagContent { confidence: 55, ..SAID }));
+    assert_eq!(
+        (del.line, del.op, del.said),
+        (
+            3,
+            Op::Del,
+            FlagContent {
+                confidence: 55,
+                ..SAID
+            }
+        )
+    );
 }
 
 #[test]
@@ -50,31 +80,66 @@ fn every_mistake_is_named_by_line() {
     let good = "2026-01-02T00:00:00Z,a,add,s1,,\n";
     for (bad, expected) in [
         ("1/2/2026,a,add,s1,,", "time: expected the year first"),
-        ("2026-01-02T00:00:00Z,b,add,s1,,", "issuer: \"b\" has no node"),
-        ("2026-01-02T00:00:00Z,a,put,s1,,", "op: expected add, del or repay"),
+        (
+            "2026-01-02T00:00:00Z,b,add,s1,,",
+            "issuer: \"b\" has no node",
+        ),
+        (
+            "2026-01-02T00:00:00Z,a,put,s1,,",
+            "op: expected add, del or repay",
+        ),
         ("2026-01-02T00:00:00Z,a,add,,,", "subject: expected a value"),
-        ("2026-01-02T00:00:00Z,a,add,1.1E+17,,", "subject: a spreadsheet has rounded"),
-        ("2026-01-02T00:00:00Z,a,add,11010519491231002X,,", "subject: this looks like a ID_NUMBER"),
-        ("2026-01-02T00:00:00Z,a,add,s1,LATE,", "reason: expected one of OVERDUE"),
-        ("2026-01-02T00:00:00Z,a,add,s1,,101", "confidence: expected a whole number from 1 to 100"),
-        ("2026-01-02T00:00:00Z,a,add,s1,", "expected 6 fields as in the header, got 5"),
+        (
+            "2026-01-02T00:00:00Z,a,add,1.1E+17,,",
+            "subject: a spreadsheet has rounded",
+        ),
+        (
+            "2026-01-02T00:00:00Z,a,add,11010519491231002X,,",
+            "subject: this looks like a ID_NUMBER",
+        ),
+        (
+            "2026-01-02T00:00:00Z,a,add,s1,LATE,",
+            "reason: expected one of OVERDUE",
+        ),
+        (
+            "2026-01-02T00:00:00Z,a,add,s1,,101",
+            "confidence: expected a whole number from 1 to 100",
+        ),
+        (
+            "2026-01-02T00:00:00Z,a,add,s1,",
+            "expected 6 fields as in the header, got 5",
+        ),
     ] {
         let text = format!("{header}{good}{bad}\n{good}{bad}\n");
         let errors = parsed(text.as_bytes()).expect_err(bad);
         let lines: Vec<u32> = errors.listed.iter().map(|error| error.line).collect();
         assert_eq!(lines, [3, 5], "{errors}");
-        assert!(errors.to_string().starts_with(&format!("e.csv:3: {expected}")), "{errors}");
+        assert!(
+            errors
+                .to_string()
+                .starts_with(&format!("e.csv:3: {expected}")),
+            "{errors}"
+        );
     }
 }
 
 #[test]
 fn events_that_are_looked_at_need_no_node_and_have_their_batch() {
     let looked_at = |line: &str| {
-        looked_at(&format!("time,issuer,op,subject,batch\n2026-01-01T00:00:00Z,{line}\n"))
+        looked_at(&format!(
+            "time,issuer,op,subject,batch\n2026-01-01T00:00:00Z,{line}\n"
+        ))
     };
-    for (line, batch) in [("b,add,s1,5630", 5_630), ("b,add,s1,\"5,630\"", 5_630), ("b,add,s1,", 1)]
-    {
-        assert_eq!(looked_at(line).expect(line).events["b"][0].batch, batch, "{line}");
+    for (line, batch) in [
+        ("b,add,s1,5630", 5_630),
+        ("b,add,s1,\"5,630\"", 5_630),
+        ("b,add,s1,", 1),
+    ] {
+        assert_eq!(
+            looked_at(line).expect(line).events["b"][0].batch,
+            batch,
+            "{line}"
+        );
     }
     for (line, expected) in [
         ("b,add,s1,-1", "e.csv:2: batch: expected a whole number"),
@@ -93,7 +158,11 @@ fn one_issuer_and_one_person_are_one_however_they_are_written() {
         2026-01-03T00:00:00Z,ACME,Add,'110105491231002\n";
     let events = looked_at(text).expect("all is well").events;
     assert_eq!(events.keys().collect::<Vec<_>>(), ["Acme"]);
-    assert!(events["Acme"].iter().all(|event| event.subject == "11010519491231002X"));
+    assert!(
+        events["Acme"]
+            .iter()
+            .all(|event| event.subject == "11010519491231002X")
+    );
 }
 
 #[test]
@@ -135,11 +204,21 @@ fn what_the_file_does_not_say_is_told() {
 
 #[test]
 fn rounded_identity_numbers_are_found_where_there_are_many() {
-    let people = ["110105194912310000", "110105194912310000", "110105194912310000"];
-    let rows = people.map(|person| format!("2026-01-01,a,add,{person}\n")).concat();
-    let error =
-        looked_at(&format!("time,issuer,op,subject\n{rows}")).expect_err("rounded").to_string();
-    assert!(error.starts_with("e.csv:2: subject: 3 of 3 numbers end in 000"), "{error}");
+    let people = [
+        "110105194912310000",
+        "110105194912310000",
+        "110105194912310000",
+    ];
+    let rows = people
+        .map(|person| format!("2026-01-01,a,add,{person}\n"))
+        .concat();
+    let error = looked_at(&format!("time,issuer,op,subject\n{rows}"))
+        .expect_err("rounded")
+        .to_string();
+    assert!(
+        error.starts_with("e.csv:2: subject: 3 of 3 numbers end in 000"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -147,7 +226,10 @@ fn a_wrong_header_and_an_empty_file_are_refused() {
     for (text, expected) in [
         ("", "\"time\" is missing"),
         ("time,issuer,subject\n", "\"op\" is missing"),
-        ("time,time,issuer,op,subject\n", "expected one column \"time\""),
+        (
+            "time,time,issuer,op,subject\n",
+            "expected one column \"time\"",
+        ),
         ("time,issuer,op,subject\n", "expected at least one event"),
     ] {
         let error = parsed(text.as_bytes()).expect_err(text);
@@ -164,7 +246,11 @@ fn holds_of_any(text: &[u8]) {
         issuers: &issuers,
         countries: &[Country::CHINA],
     };
-    let last = text.iter().filter(|byte| matches!(byte, b'\n' | b'\r')).count() + 2;
+    let last = text
+        .iter()
+        .filter(|byte| matches!(byte, b'\n' | b'\r'))
+        .count()
+        + 2;
     for purpose in [sending, Purpose::LookingAt] {
         match read("e.csv", text.to_vec(), &reading(purpose)) {
             Ok(file) => {
@@ -225,7 +311,11 @@ fn subjects_are_read_in_the_countries_of_the_nodes() {
         (&both[..], Some(IdType::Phone), "+6281200000012", true),
     ] {
         let text = format!("time,issuer,op,subject\n2026-01-01T00:00:00Z,a,add,{subject}\n");
-        let purpose = Purpose::Sending { id_type, issuers: &issuers, countries };
+        let purpose = Purpose::Sending {
+            id_type,
+            issuers: &issuers,
+            countries,
+        };
         assert_eq!(
             read("e.csv", text.into_bytes(), &reading(purpose)).is_ok(),
             is_valid,

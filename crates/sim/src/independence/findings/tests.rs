@@ -14,7 +14,11 @@ fn flags() -> Vec<(String, u64, Time)> {
     for member in 0..5_u64 {
         for number in 0..100 {
             let hour = dice.below(170 * 24).cast_signed();
-            let subject = if number < 20 { number } else { member * 1_000 + number };
+            let subject = if number < 20 {
+                number
+            } else {
+                member * 1_000 + number
+            };
             let mut flag = |member: u64, hour: i64| {
                 let at = Time::from_micros(hour * HOUR_MICROS).expect("in range");
                 flags.push((format!("m{member}"), subject, at));
@@ -41,13 +45,20 @@ fn the_order_in_which_flags_come_does_not_matter() {
     let forwards = report(flags().into_iter());
     let backwards = report(flags().into_iter().rev());
     assert_eq!(forwards.findings, backwards.findings);
-    assert_eq!(forwards.groups(), [BTreeSet::from(["m0".to_owned(), "m1".to_owned()])]);
+    assert_eq!(
+        forwards.groups(),
+        [BTreeSet::from(["m0".to_owned(), "m1".to_owned()])]
+    );
     assert_eq!(forwards.findings.len(), 20);
 }
 
 #[test]
 fn without_others_it_is_unclear_whether_somebody_follows() {
-    let three = report(flags().into_iter().filter(|(issuer, ..)| issuer.as_str() < "m3"));
+    let three = report(
+        flags()
+            .into_iter()
+            .filter(|(issuer, ..)| issuer.as_str() < "m3"),
+    );
     let verdicts: BTreeMap<_, _> = three
         .findings
         .iter()
@@ -78,14 +89,33 @@ fn each_limit_counts() {
     };
     assert!(is_too_faithful(&found));
     let explained_permille = MIN_EXPLAINED_PERMILLE - 1;
-    assert!(!is_too_faithful(&Finding { explained_permille, ..found.clone() }));
+    assert!(!is_too_faithful(&Finding {
+        explained_permille,
+        ..found.clone()
+    }));
     let first_permille = MIN_FIRST_PERMILLE - 1;
-    assert!(!is_too_faithful(&Finding { first_permille, ..found.clone() }));
+    assert!(!is_too_faithful(&Finding {
+        first_permille,
+        ..found.clone()
+    }));
     let probability = SIGNIFICANCE * 1.001;
-    assert!(!is_too_faithful(&Finding { probability, ..found.clone() }));
+    assert!(!is_too_faithful(&Finding {
+        probability,
+        ..found.clone()
+    }));
 
-    let enough = Comparison { flags: MIN_FLAGS, occasions: MIN_OCCASIONS, ..Default::default() };
+    let enough = Comparison {
+        flags: MIN_FLAGS,
+        occasions: MIN_OCCASIONS,
+        ..Default::default()
+    };
     assert!(is_enough(&enough));
-    assert!(!is_enough(&Comparison { flags: MIN_FLAGS - 1, ..enough.clone() }));
-    assert!(!is_enough(&Comparison { occasions: MIN_OCCASIONS - 1, ..enough }));
+    assert!(!is_enough(&Comparison {
+        flags: MIN_FLAGS - 1,
+        ..enough.clone()
+    }));
+    assert!(!is_enough(&Comparison {
+        occasions: MIN_OCCASIONS - 1,
+        ..enough
+    }));
 }

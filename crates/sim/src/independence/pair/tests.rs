@@ -37,7 +37,11 @@ fn a_flag_is_led_by_one_before_it_within_the_limit() {
         // The source is active all the while.
         let source = [(1, 0), (8, -2 * LIMIT), (9, 2 * LIMIT)];
         let pair = compared(&[(1, after)], &source);
-        assert_eq!((pair.flags, pair.led, pair.trailed), (1, led, trailed), "{after} later");
+        assert_eq!(
+            (pair.flags, pair.led, pair.trailed),
+            (1, led, trailed),
+            "{after} later"
+        );
     }
 }
 
@@ -45,10 +49,16 @@ fn a_flag_is_led_by_one_before_it_within_the_limit() {
 fn what_the_source_could_not_have_led_is_not_compared() {
     let source = [(1, 0), (2, 10)];
     for (at, compared_flags) in [(-1, 0), (0, 1), (10 + LIMIT, 1), (11 + LIMIT, 0)] {
-        assert_eq!(compared(&[(7, at)], &source).flags, compared_flags, "at {at}");
+        assert_eq!(
+            compared(&[(7, at)], &source).flags,
+            compared_flags,
+            "at {at}"
+        );
     }
     // A subject that the source imported says nothing, nor does one that the follower imported.
-    let import: Vec<(u64, i64)> = (0..=super::super::MAX_OCCASION_FLAGS).map(|s| (s, 1)).collect();
+    let import: Vec<(u64, i64)> = (0..=super::super::MAX_OCCASION_FLAGS)
+        .map(|s| (s, 1))
+        .collect();
     let own = [(1, HOUR), (2_000, HOUR)];
     assert_eq!(compared(&own, &import).flags, 1);
     assert_eq!(compared(&import, &[(1, 0), (9_999, LIMIT)]).flags, 0);
@@ -57,8 +67,9 @@ fn what_the_source_could_not_have_led_is_not_compared() {
 #[test]
 fn lags_are_told_by_quartiles() {
     let source: Vec<(u64, i64)> = (0..8).map(|subject| (subject, 0)).collect();
-    let follower: Vec<(u64, i64)> =
-        (0u64..8).map(|subject| (subject, 1 + subject.cast_signed())).collect();
+    let follower: Vec<(u64, i64)> = (0u64..8)
+        .map(|subject| (subject, 1 + subject.cast_signed()))
+        .collect();
     let lags = compared(&follower, &source).lags.expect("all are led");
     let micros = [lags.lower_quartile, lags.median, lags.upper_quartile].map(Span::micros);
     assert_eq!(micros, [3, 5, 7]);
@@ -69,9 +80,16 @@ fn lags_are_told_by_quartiles() {
 fn chance_is_the_average_over_all_orders() {
     // Three occasions in one span; by hand: s1 is led at the 2nd and 3rd place, s2 at the 3rd.
     let source = [(1, HOUR), (2, 2 * HOUR), (9, 0)];
-    let follower = [(2, HOUR / 2), (1, HOUR + HOUR / 2), (3, 2 * HOUR + HOUR / 2)];
+    let follower = [
+        (2, HOUR / 2),
+        (1, HOUR + HOUR / 2),
+        (3, 2 * HOUR + HOUR / 2),
+    ];
     let pair = compared(&follower, &source);
-    assert_eq!((pair.occasions, pair.led, pair.led_occasions), (3, 1, WHOLE));
+    assert_eq!(
+        (pair.occasions, pair.led, pair.led_occasions),
+        (3, 1, WHOLE)
+    );
     assert_eq!(pair.led_by_chance, 2 * WHOLE / 3 + WHOLE / 3);
 }
 
@@ -93,9 +111,14 @@ fn shuffling_gives_what_is_computed() {
     }
     let pair = compared(&follower, &source);
     let mut occasions: BTreeMap<i64, Vec<(u64, i64)>> = BTreeMap::new();
-    for (subject, at) in follower.iter().filter(|(_, at)| at.div_euclid(SHUFFLE_SPAN.micros()) == 0)
+    for (subject, at) in follower
+        .iter()
+        .filter(|(_, at)| at.div_euclid(SHUFFLE_SPAN.micros()) == 0)
     {
-        occasions.entry(occasion(*at)).or_default().push((*subject, *at));
+        occasions
+            .entry(occasion(*at))
+            .or_default()
+            .push((*subject, *at));
     }
     let mut places: Vec<i64> = occasions
         .values()
@@ -111,12 +134,23 @@ fn shuffling_gives_what_is_computed() {
             places.swap(last, other);
         }
         for ((flags, start), place) in occasions.values().zip(&starts).zip(&places) {
-            let moved = flags.iter().map(|(subject, at)| (subject, at - start + place));
-            led += moved.filter(|(subject, at)| leads(first[subject], *at)).count() as u64;
+            let moved = flags
+                .iter()
+                .map(|(subject, at)| (subject, at - start + place));
+            led += moved
+                .filter(|(subject, at)| leads(first[subject], *at))
+                .count() as u64;
         }
     }
     let average = led * 1_000 / rounds;
     let computed = pair.led_by_chance / (WHOLE / 1_000);
-    assert!(computed.abs_diff(average) * 50 <= computed, "computed {computed}, drawn {average}");
-    assert!(pair.led * 1_000 > computed * 2, "and the data are far from it: {}", pair.led);
+    assert!(
+        computed.abs_diff(average) * 50 <= computed,
+        "computed {computed}, drawn {average}"
+    );
+    assert!(
+        pair.led * 1_000 > computed * 2,
+        "and the data are far from it: {}",
+        pair.led
+    );
 }

@@ -18,13 +18,24 @@ fn gains(text: &str, settings: &[&str]) -> [GainTally; 2] {
 }
 
 fn shipped(name: &str, settings: &[&str]) -> Scenario {
-    let settings: Vec<Setting> = settings.iter().map(|it| it.parse().expect("a setting")).collect();
-    Shipped::named(name).expect("it is shipped").read(&settings).expect("it is valid")
+    let settings: Vec<Setting> = settings
+        .iter()
+        .map(|it| it.parse().expect("a setting"))
+        .collect();
+    Shipped::named(name)
+        .expect("it is shipped")
+        .read(&settings)
+        .expect("it is valid")
 }
 
 #[test]
 fn monthly_reports_end_with_their_reason() {
-    for end in [UPHELD, WITHDRAWN, CURED, "cause.0.recalled={at='70d',cause='ERROR'}"] {
+    for end in [
+        UPHELD,
+        WITHDRAWN,
+        CURED,
+        "cause.0.recalled={at='70d',cause='ERROR'}",
+    ] {
         for tally in tallies(FLAGGED, &[DRAWS, "cause.0.draws.within=71d", MONTHLY, end]) {
             assert_eq!((tally.flags, tally.gain.prevented), (3 * 20, 0), "{end}");
         }
@@ -40,11 +51,29 @@ fn monthly_reports_end_with_their_reason() {
 
 #[test]
 fn trying_again_does_not_get_past_a_request_for_proof() {
-    let settings = [DRAWS, REVIEW, "cause.0.draws.count=97", "effects.proof_stops_ppm=500000"];
-    let [_, Tally { gain, amount_contained, .. }] = tallies(FLAGGED, &settings);
+    let settings = [
+        DRAWS,
+        REVIEW,
+        "cause.0.draws.count=97",
+        "effects.proof_stops_ppm=500000",
+    ];
+    let [
+        _,
+        Tally {
+            gain,
+            amount_contained,
+            ..
+        },
+    ] = tallies(FLAGGED, &settings);
     assert!(gain.prevented > 0 && gain.lost > 0, "{gain:?}");
-    assert_eq!((gain.prevented % 9_700, amount_contained), (0, gain.prevented));
-    assert_eq!((gain.bad_people, gain.bad_attempts, gain.bad_warned), (20, 1_940, 1_940));
+    assert_eq!(
+        (gain.prevented % 9_700, amount_contained),
+        (0, gain.prevented)
+    );
+    assert_eq!(
+        (gain.bad_people, gain.bad_attempts, gain.bad_warned),
+        (20, 1_940, 1_940)
+    );
 }
 
 #[test]
@@ -54,13 +83,25 @@ fn costs_count_only_undeserved_measures_at_the_borrowers_own_lenders() {
     };
     let high = "cause.0.stages=[{severity='HIGH',applied='FREEZE',deserves='NONE'}]";
     assert_eq!(costs(FLAGGED, &[high]), [(20, 0, 20); 2]);
-    assert_eq!(costs(FLAGGED, &[high, TWO_LENDERS]), [(20, 0, 20), (20, 20, 20)]);
-    assert_eq!(costs(FLAGGED, &[high, TWO_LENDERS, "delays.react=400d"]), [(20, 0, 20); 2]);
+    assert_eq!(
+        costs(FLAGGED, &[high, TWO_LENDERS]),
+        [(20, 0, 20), (20, 20, 20)]
+    );
+    assert_eq!(
+        costs(FLAGGED, &[high, TWO_LENDERS, "delays.react=400d"]),
+        [(20, 0, 20); 2]
+    );
     assert_eq!(costs(FLAGGED, &[high, DRAWS]), [(0, 0, 20); 2]);
     // A deserved measure that decays after its reason has ended is no new measure.
-    assert_eq!(costs(FLAGGED, &[TWO_LENDERS, "cause.0.lasts=1d"]), [(0, 0, 0); 2]);
+    assert_eq!(
+        costs(FLAGGED, &[TWO_LENDERS, "cause.0.lasts=1d"]),
+        [(0, 0, 0); 2]
+    );
     // A lender freezes the account that its loan has just opened.
-    assert_eq!(costs(FLAGGED, &[high, APPLIES, "cause.0.noticed=1d"])[0], (20, 0, 20));
+    assert_eq!(
+        costs(FLAGGED, &[high, APPLIES, "cause.0.noticed=1d"])[0],
+        (20, 0, 20)
+    );
     let honest = "applicants.0.repays=30d";
     assert_eq!(costs(RING, &[honest]), [(0, 0, 0), (20, 20, 0)]);
     assert_eq!(costs(RING, &[honest, RING_HALF]), [(0, 0, 0), (20, 0, 120)]);
@@ -82,9 +123,20 @@ fn only_people_who_would_have_paid_default_and_only_after_an_unbroken_period() {
         (&[CURED], 20),
         (&[DRAWS, "cause.0.reason=FRAUD_SUSPECTED"], 0),
         // The lender's own freeze refuses the only application.
-        (&[MISTAKE, APPLIES, "platforms.count=1", "cut_off.after=400d"], 20),
+        (
+            &[MISTAKE, APPLIES, "platforms.count=1", "cut_off.after=400d"],
+            20,
+        ),
         (&[MISTAKE, APPLIES, TWO_LENDERS], 0),
-        (&[MISTAKE, APPLIES, "cause.0.applies.repays=never", "platforms.count=1"], 0),
+        (
+            &[
+                MISTAKE,
+                APPLIES,
+                "cause.0.applies.repays=never",
+                "platforms.count=1",
+            ],
+            0,
+        ),
     ];
     for (settings, people) in cases {
         let found = gains(FLAGGED, settings).map(|it| (it.induced_defaults, it.induced_amount));
@@ -95,26 +147,46 @@ fn only_people_who_would_have_paid_default_and_only_after_an_unbroken_period() {
 #[test]
 fn a_check_at_payout_asks_for_proof_and_reduces_the_loan() {
     // Nine offers are collected first, and the last five meet the reduced limit.
-    let late = [RING_HALF, "applicants.0.takes=9", "policy.activity.1.lenders=20"];
+    let late = [
+        RING_HALF,
+        "applicants.0.takes=9",
+        "policy.activity.1.lenders=20",
+    ];
     let lost = |more: &[&str]| gains(RING, &[&late[..], more].concat())[1].lost / 20;
     let checks = "platforms.checks_payout=true";
-    assert_eq!([lost(&[]), lost(&[checks]), lost(&[checks, PROOF_WORKS])], [900, 650, 400]);
+    assert_eq!(
+        [lost(&[]), lost(&[checks]), lost(&[checks, PROOF_WORKS])],
+        [900, 650, 400]
+    );
 }
 
 #[test]
 fn a_larger_loan_after_a_refusal_counts_against_the_loss_prevented() {
-    let settings = [PROOF_WORKS, "applicants.0.takes=1", "applicants.0.amount=[1,1000]"];
+    let settings = [
+        PROOF_WORKS,
+        "applicants.0.takes=1",
+        "applicants.0.amount=[1,1000]",
+    ];
     let [_, Tally { gain, loans, .. }] = tallies(RING, &settings);
-    assert_eq!(gain.prevented, loans.alone.lent.saturating_sub(loans.together.lent));
+    assert_eq!(
+        gain.prevented,
+        loans.alone.lent.saturating_sub(loans.together.lent)
+    );
     let applies = "cause.0.applies={lenders=10,within='1d',amount=[1,1000],takes=1,repays='never'}";
     let [_, tally] = tallies(FLAGGED, &[PROOF_WORKS, applies, "cause.0.seen_ppm=0"]);
-    assert_eq!([tally.amount_contained, tally.harm.amount_contained], [tally.gain.prevented; 2]);
+    assert_eq!(
+        [tally.amount_contained, tally.harm.amount_contained],
+        [tally.gain.prevented; 2]
+    );
 }
 
 #[test]
 fn a_loan_refused_on_the_lenders_own_flag_is_not_prevented_elsewhere() {
     for tally in tallies(FLAGGED, &[APPLIES, "cause.0.applies.repays=never"]) {
-        assert_eq!((tally.gain.prevented, tally.harm.amount_contained), (2_000, 0));
+        assert_eq!(
+            (tally.gain.prevented, tally.harm.amount_contained),
+            (2_000, 0)
+        );
     }
 }
 
@@ -123,7 +195,11 @@ fn a_lender_alone_gets_no_copies_receipts_or_flags_from_others() {
     let copied =
         "cause.0.echoed={by='platforms',share_ppm=100000,after='1h',declared='first-hand'}";
     let breaker = "platforms.breaker={flags=1,window='1d'}";
-    let varied = ["cause.0.episodes=2", "cause.0.every=9d", "cause.0.draws.amount=[1,1000]"];
+    let varied = [
+        "cause.0.episodes=2",
+        "cause.0.every=9d",
+        "cause.0.draws.amount=[1,1000]",
+    ];
     let [alone, sharing] = tallies(FLAGGED, &[[DRAWS, copied, breaker], varied].concat());
     assert_eq!((alone.flags, alone.flags_held), (40, 0));
     assert!(sharing.flags > 40 && sharing.flags_held > 0);
@@ -137,7 +213,10 @@ fn a_lender_alone_gets_no_copies_receipts_or_flags_from_others() {
 
 #[test]
 fn one_platform_gains_nothing_by_sharing() {
-    let settings = ["platforms.count=1", "borrowers.lenders=[{count=1,weight=1}]"];
+    let settings = [
+        "platforms.count=1",
+        "borrowers.lenders=[{count=1,weight=1}]",
+    ];
     for name in ["account-takeover", "missed-payments"] {
         let [alone, sharing] = alone_and_sharing(&shipped(name, &settings));
         assert_eq!(alone.gain, sharing.gain, "{name}");
@@ -146,11 +225,17 @@ fn one_platform_gains_nothing_by_sharing() {
 
 #[test]
 fn shipped_scenarios_with_effects_have_losses_costs_and_several_runs() {
-    for scenario in SHIPPED.iter().map(|it| shipped(it.name, &[])).filter(|it| it.effects.is_some())
+    for scenario in SHIPPED
+        .iter()
+        .map(|it| shipped(it.name, &[]))
+        .filter(|it| it.effects.is_some())
     {
         let [alone, sharing] = alone_and_sharing(&scenario).map(|it| it.gain);
         let name = &scenario.name;
-        assert!(scenario.runs > 1 && sharing.lost > 0 && sharing.good_troubled > 0, "{name}");
+        assert!(
+            scenario.runs > 1 && sharing.lost > 0 && sharing.good_troubled > 0,
+            "{name}"
+        );
         assert_eq!(alone.at_risk, sharing.at_risk, "{name}");
         assert!(alone.prevented <= sharing.prevented, "{name}");
     }
@@ -158,8 +243,11 @@ fn shipped_scenarios_with_effects_have_losses_costs_and_several_runs() {
 
 #[test]
 fn an_assumption_is_changed_only_where_it_is_modelled() {
-    let (proof, notice, together) =
-        (Assumption::ProofStopsPpm(7), Assumption::NoticePercent(25), Assumption::TogetherPpm(9));
+    let (proof, notice, together) = (
+        Assumption::ProofStopsPpm(7),
+        Assumption::NoticePercent(25),
+        Assumption::TogetherPpm(9),
+    );
     let stated = [DRAWS, TOGETHER, "cause.0.noticed=['4h','8h']"];
     let scenario = read(FLAGGED, &stated).expect("it is valid");
     for (assumption, setting) in [
@@ -170,14 +258,25 @@ fn an_assumption_is_changed_only_where_it_is_modelled() {
         let changed = scenario.assuming(assumption).expect("it is modelled");
         let set = read(FLAGGED, &[&stated[..], &[setting]].concat()).expect("it is valid");
         assert_eq!((changed.effects, changed.causes), (set.effects, set.causes));
-        assert!(read(FLAGGED, &[]).expect("it is valid").assuming(assumption).is_none());
+        assert!(
+            read(FLAGGED, &[])
+                .expect("it is valid")
+                .assuming(assumption)
+                .is_none()
+        );
     }
     let proof_of = |name, settings: &[&str]| {
-        shipped(name, settings).assuming(proof).as_ref().map(Scenario::proof_stops_ppm)
+        shipped(name, settings)
+            .assuming(proof)
+            .as_ref()
+            .map(Scenario::proof_stops_ppm)
     };
     assert_eq!(proof_of("loan-stacking", &[]), Some(7));
     assert_eq!(proof_of("frozen-account", &[]), None);
-    assert_eq!(proof_of("frozen-account", &[PROOF_WORKS, "effects.reduced_ppm=0"]), Some(7));
+    assert_eq!(
+        proof_of("frozen-account", &[PROOF_WORKS, "effects.reduced_ppm=0"]),
+        Some(7)
+    );
 }
 
 #[test]
@@ -185,14 +284,38 @@ fn contradictory_or_unbounded_settings_are_refused() {
     let daily = "cause.0.reported_every=1d";
     let cases: [(&str, &[&str], &str); 9] = [
         (FLAGGED, &["runs=0"], "runs: expected"),
-        (FLAGGED, &["effects={reduced_ppm=0}"], "effects.proof_stops_ppm: required"),
-        (FLAGGED, &["cut_off.defaults_ppm=1000001"], "cut_off.defaults_ppm: expected"),
+        (
+            FLAGGED,
+            &["effects={reduced_ppm=0}"],
+            "effects.proof_stops_ppm: required",
+        ),
+        (
+            FLAGGED,
+            &["cut_off.defaults_ppm=1000001"],
+            "cut_off.defaults_ppm: expected",
+        ),
         (FLAGGED, &["cause.0.reported_every=0s"], "at least 1d"),
-        (FLAGGED, &[daily, "horizon=10000d", TWO_LENDERS, TOGETHER], "got 80016"),
-        (FLAGGED, &[TOGETHER, "cause.0.seers=lenders"], "together_ppm: expected only"),
-        (FLAGGED, &[DRAWS, "cause.0.draws.at=home"], "draws.at: expected"),
+        (
+            FLAGGED,
+            &[daily, "horizon=10000d", TWO_LENDERS, TOGETHER],
+            "got 80016",
+        ),
+        (
+            FLAGGED,
+            &[TOGETHER, "cause.0.seers=lenders"],
+            "together_ppm: expected only",
+        ),
+        (
+            FLAGGED,
+            &[DRAWS, "cause.0.draws.at=home"],
+            "draws.at: expected",
+        ),
         (FLAGGED, &[DRAWS, APPLIES], "for a cause with `applies`"),
-        (RING, &["platforms.reduced_ppm=0"], "expected only effects.reduced_ppm"),
+        (
+            RING,
+            &["platforms.reduced_ppm=0"],
+            "expected only effects.reduced_ppm",
+        ),
     ];
     for (text, settings, expected) in cases {
         let error = read(text, settings).expect_err(expected).to_string();

@@ -11,7 +11,12 @@ use crate::trial::shape::ConsortiumKind;
 /// lock stands. The check once held that against the engine.
 #[test]
 fn what_is_taken_back_in_a_void_record_counts_again() {
-    let kind = ConsortiumKind { witnesses: 2, group: 1, hostile: 1, policy_version: 1 };
+    let kind = ConsortiumKind {
+        witnesses: 2,
+        group: 1,
+        hostile: 1,
+        policy_version: 1,
+    };
     let mut network = Network::new(kind.consortium(5), Faults::NONE, 1);
     let members = network.members();
     let (honest, liar) = (&members[..4], members[4]);
@@ -22,16 +27,33 @@ fn what_is_taken_back_in_a_void_record_counts_again() {
     let flag = |subject| Statement::Flag(hard_flag(SubjectTag([subject; 32]), now));
     network.publish(honest[0], vec![flag(1)], None);
 
-    let mut signer =
-        RawSigner::new(network.consortium(), FeedId { member: liar, number: FIRST_FEED });
+    let mut signer = RawSigner::new(
+        network.consortium(),
+        FeedId {
+            member: liar,
+            number: FIRST_FEED,
+        },
+    );
     let first = signer.sign(now, &[flag(1)]);
     let mut other = signer.clone();
-    let back = Withdraw { statement: statement_id(&first.id(), 0), cause: WithdrawCause::Error };
+    let back = Withdraw {
+        statement: statement_id(&first.id(), 0),
+        cause: WithdrawCause::Error,
+    };
     let withdrawn = signer.sign(later, &[Statement::Withdraw(back)]);
     let instead = other.sign(later, &[flag(2)]);
-    for (member, second) in honest.iter().zip([&withdrawn, &instead, &withdrawn, &instead]) {
+    for (member, second) in honest
+        .iter()
+        .zip([&withdrawn, &instead, &withdrawn, &instead])
+    {
         let records = vec![first.clone(), second.clone()];
-        network.inject(*member, vec![Input::Records { from: liar, records }]);
+        network.inject(
+            *member,
+            vec![Input::Records {
+                from: liar,
+                records,
+            }],
+        );
     }
     network.run(Span::from_secs(10));
 
@@ -44,7 +66,11 @@ fn what_is_taken_back_in_a_void_record_counts_again() {
     };
     for member in honest {
         let mut tally = Tally::default();
-        assert_eq!(check(network.ledger(*member), &case, &mut tally), Ok(()), "{member}");
+        assert_eq!(
+            check(network.ledger(*member), &case, &mut tally),
+            Ok(()),
+            "{member}"
+        );
         assert_eq!(tally.of(State::Locked), 1, "{member}");
     }
 }

@@ -36,7 +36,11 @@ impl Reviewer {
     fn new(shape: &Shape<'_>, settings: LocalSettings) -> Self {
         let mut lone = Lone::new(Consortium::new(shape), feed(3, 1));
         set(&mut lone, settings.clone());
-        Self { lone, settings, people: Vec::new() }
+        Self {
+            lone,
+            settings,
+            people: Vec::new(),
+        }
     }
 
     fn input(&mut self, input: Input) {
@@ -45,7 +49,8 @@ impl Reviewer {
     }
 
     fn register(&mut self, people: Vec<CustomerDraft>) {
-        self.people.extend(people.iter().map(|it| it.reference.clone()));
+        self.people
+            .extend(people.iter().map(|it| it.reference.clone()));
         self.input(Input::write(1, adding(people)));
     }
 
@@ -72,7 +77,10 @@ impl Reviewer {
     }
 
     fn apply(&mut self, draft: &SignedCharter) {
-        self.input(Input::ApplyCharter { ticket: 1, charter: draft.clone() });
+        self.input(Input::ApplyCharter {
+            ticket: 1,
+            charter: draft.clone(),
+        });
         assert_eq!(self.lone.replica.charters().newest().text, draft.document);
     }
 
@@ -90,52 +98,87 @@ impl Reviewer {
             now: self.lone.now,
         };
         let draft = Charter::parse("draft", &draft.document).expect("a valid draft");
-        node.review(&draft, &mut ReviewBudget { bytes, may_continue: &mut may_continue })
+        node.review(
+            &draft,
+            &mut ReviewBudget {
+                bytes,
+                may_continue: &mut may_continue,
+            },
+        )
     }
 
     fn review(&self, draft: &SignedCharter) -> CharterReview {
-        self.try_review(draft, usize::MAX, || true).expect("the draft can be applied")
+        self.try_review(draft, usize::MAX, || true)
+            .expect("the draft can be applied")
     }
 
     /// What look-ups answer now.
     fn measures(&self) -> Measures {
-        let policies = &self.settings.policies(self.lone.replica.charters().policies());
+        let policies = &self
+            .settings
+            .policies(self.lone.replica.charters().policies());
         let measure = |reference: &str| {
             let person = Profile::read(&self.lone.ledger, &[], Some(reference), 1).expect("memory");
             let tags = person.tags.iter().map(|rows| {
                 let local = person.local(rows, &self.settings);
-                ApplyInputs { scope: rows.scope(), policies, local: &local }
-                    .apply(self.lone.now)
-                    .measure
+                ApplyInputs {
+                    scope: rows.scope(),
+                    policies,
+                    local: &local,
+                }
+                .apply(self.lone.now)
+                .measure
             });
             tags.max().expect("the customer is registered")
         };
-        self.people.iter().map(|it| (it.clone(), measure(it))).collect()
+        self.people
+            .iter()
+            .map(|it| (it.clone(), measure(it)))
+            .collect()
     }
 
     /// The measures before and after the brake is released.
     fn release_brake(&mut self) -> [Measures; 2] {
         let before = self.measures();
-        self.input(Input::write(1, WriteRequest::new(Write::ReleaseBrake, person())));
+        self.input(Input::write(
+            1,
+            WriteRequest::new(Write::ReleaseBrake, person()),
+        ));
         [before, self.measures()]
     }
 }
 
 /// A customer with an identity number, and then any phones.
 fn customer(reference: &str, tags: &[SubjectTag]) -> CustomerDraft {
-    let identifiers = tags.iter().enumerate().map(|(index, tag)| CustomerIdentifier {
-        id_type: Some(if index == 0 { IdType::IdNumber } else { IdType::Phone }),
-        tags: vec![(1, *tag)],
-    });
+    let identifiers = tags
+        .iter()
+        .enumerate()
+        .map(|(index, tag)| CustomerIdentifier {
+            id_type: Some(if index == 0 {
+                IdType::IdNumber
+            } else {
+                IdType::Phone
+            }),
+            tags: vec![(1, *tag)],
+        });
     let (reference, identifiers) = (reference.to_owned(), identifiers.collect());
-    CustomerDraft { reference, group: String::new(), identifiers, epoch: 1, peppers: Vec::new() }
+    CustomerDraft {
+        reference,
+        group: String::new(),
+        identifiers,
+        epoch: 1,
+        peppers: Vec::new(),
+    }
 }
 
 /// Ends the first member's feed at one of its records.
 fn end_feed(text: &str, last: &VerifiedRecord) -> String {
     let key = format!("key = \"{}\"\n", feed_key(0, 1).public());
     let (sequence, id) = (last.header().sequence, last.id());
-    text.replace(&key, &format!("{key}last = {{ sequence = {sequence}, id = \"{id}\" }}\n"))
+    text.replace(
+        &key,
+        &format!("{key}last = {{ sequence = {sequence}, id = \"{id}\" }}\n"),
+    )
 }
 
 fn moves(from: &Measures, to: &Measures) -> MeasureMoves {
@@ -163,6 +206,9 @@ fn checked_review([mut without, mut with]: [Reviewer; 2], draft: &SignedCharter)
     }
     let (anyway, [mut held, released]) = (without.release_brake(), with.release_brake());
     held.retain(|it, measure| (anyway[0][it], anyway[1][it]) != (*measure, released[it]));
-    assert_eq!(review.after_notice.braked.groups, moves(&held, &released).groups);
+    assert_eq!(
+        review.after_notice.braked.groups,
+        moves(&held, &released).groups
+    );
     review
 }

@@ -33,27 +33,49 @@ const EDITS: [(&str, &str); 10] = [
 ];
 
 fn with_customers(dice: &mut Dice) -> Reviewer {
-    let policy = if dice.permille(400) { reviewed() } else { POLICY.to_owned() };
+    let policy = if dice.permille(400) {
+        reviewed()
+    } else {
+        POLICY.to_owned()
+    };
     let quota = dice.permille(400).then_some((12, "60s"));
-    let brake = BrakeSettings { customers: 1, within: secs(dice.weighted(&[(1, 1), (60, 1)])) };
+    let brake = BrakeSettings {
+        customers: 1,
+        within: secs(dice.weighted(&[(1, 1), (60, 1)])),
+    };
     let settings = LocalSettings {
-        overlay: dice.permille(300).then(|| Overlay::parse("overlay", OVERLAY).expect("valid")),
+        overlay: dice
+            .permille(300)
+            .then(|| Overlay::parse("overlay", OVERLAY).expect("valid")),
         groups: BTreeMap::from([("good".to_owned(), Measure::Review)]),
         brake: dice.permille(600).then_some(brake),
         ..LocalSettings::default()
     };
-    let mut node = Reviewer::new(&Shape { policy: &policy, quota, ..Shape::default() }, settings);
+    let mut node = Reviewer::new(
+        &Shape {
+            policy: &policy,
+            quota,
+            ..Shape::default()
+        },
+        settings,
+    );
     let people = (0..8).map(|number| {
         let (reference, document) = (format!("C-{number}"), subject(number));
         match number {
             0 | 1 => customer(&reference, &[document, subject(8)]),
             2 => customer(&reference, &[document, subject(9)]),
-            7 => CustomerDraft { group: "good".to_owned(), ..customer(&reference, &[document]) },
+            7 => CustomerDraft {
+                group: "good".to_owned(),
+                ..customer(&reference, &[document])
+            },
             _ => customer(&reference, &[document]),
         }
     });
     node.register(people.collect());
-    node.input(Input::write(1, adding(vec![customer("C-3b", &[subject(3)])])));
+    node.input(Input::write(
+        1,
+        adding(vec![customer("C-3b", &[subject(3)])]),
+    ));
     node
 }
 
@@ -64,7 +86,12 @@ fn add_evidence(node: &mut Reviewer, dice: &mut Dice) -> Vec<VerifiedRecord> {
     let (mut ids, mut records) = (Vec::new(), Vec::new());
     for turn in 0..24_usize {
         let now = at(5_000 + 250 * turn as i64);
-        let topics = Topics { subjects: SUBJECTS, statements: &ids, feeds: &feeds, rules: 1 };
+        let topics = Topics {
+            subjects: SUBJECTS,
+            statements: &ids,
+            feeds: &feeds,
+            rules: 1,
+        };
         let mut statements = vec![flag(dice.below(SUBJECTS.into()) as u8, now)];
         statements.extend((0..2).map(|_| statement(dice, &topics, now)));
         statements.retain(|it| it.encode().is_ok());
@@ -83,11 +110,23 @@ fn act(node: &mut Reviewer, dice: &mut Dice) {
         let measure = dice.weighted(&[(Measure::Freeze, 1), (Measure::Lock, 1)]);
         let action = match dice.below(5) {
             0 => ManualAction::Override { measure, until },
-            1 => ManualAction::Exempt { greatest: Measure::Review, until },
-            2 => ManualAction::Refuse { measure, seen_since: None },
-            _ => ManualAction::Confirm { measure, seen_since: None },
+            1 => ManualAction::Exempt {
+                greatest: Measure::Review,
+                until,
+            },
+            2 => ManualAction::Refuse {
+                measure,
+                seen_since: None,
+            },
+            _ => ManualAction::Confirm {
+                measure,
+                seen_since: None,
+            },
         };
-        node.input(Input::write(1, ActRequest::new(subject(number).into(), action, person())));
+        node.input(Input::write(
+            1,
+            ActRequest::new(subject(number).into(), action, person()),
+        ));
     }
 }
 
@@ -115,7 +154,10 @@ fn scenario(seed: u64) -> (Reviewer, SignedCharter) {
             let rivals =
                 ["# a\n", "# b\n"].map(|it| node.draft(from, |text| edited(text, dice) + it));
             for rival in rivals {
-                node.input(Input::Charters { from: member(0), charters: vec![rival] });
+                node.input(Input::Charters {
+                    from: member(0),
+                    charters: vec![rival],
+                });
             }
             let ids = node.lone.replica.charters().next_resolves();
             let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
@@ -124,11 +166,18 @@ fn scenario(seed: u64) -> (Reviewer, SignedCharter) {
         _ => {}
     }
     let draft = node.draft(from, |text| {
-        let mut text = edited(resolves + &text.replace(MISTYPED_LOCK_RULE, LOCK_RULE), dice);
+        let mut text = edited(
+            resolves + &text.replace(MISTYPED_LOCK_RULE, LOCK_RULE),
+            dice,
+        );
         if is_superseding {
             text = text.replace("rules = 1", "rules = 4");
         }
-        if dice.permille(400) { end_feed(&text, &records[dice.below(8) as usize]) } else { text }
+        if dice.permille(400) {
+            end_feed(&text, &records[dice.below(8) as usize])
+        } else {
+            text
+        }
     });
     (node, draft)
 }
@@ -141,7 +190,10 @@ fn a_review_equals_the_measures_that_follow() {
         let [(without, draft), (with, _)] = [seed; 2].map(scenario);
         let review = checked_review([without, with], &draft);
         assert_eq!(review.accounts, 9);
-        assert_eq!(review.caveats == [ReviewCaveat::RecordsMissing], seed % 4 == 2);
+        assert_eq!(
+            review.caveats == [ReviewCaveat::RecordsMissing],
+            seed % 4 == 2
+        );
         let last = &review.after_notice;
         let cases = [
             ("at once", !review.now.moves.groups.is_empty()),

@@ -36,7 +36,11 @@ fn vote_among_faults(network: &mut Network, dice: &mut Dice, warnings: Warnings)
     for turn in 1..=40 {
         let at = dice.below(4) as u32;
         match dice.below(8) {
-            0 => network.partition(&(0..4).map(|it| (member(it), dice.below(2) as u32)).collect()),
+            0 => network.partition(
+                &(0..4)
+                    .map(|it| (member(it), dice.below(2) as u32))
+                    .collect(),
+            ),
             1 => network.restart(member(at)),
             2 => network.exchange_drafts(),
             3 | 4 => network.offer_drafts(member(at), member(dice.below(4) as u32)),
@@ -59,14 +63,29 @@ fn vote_among_faults(network: &mut Network, dice: &mut Dice, warnings: Warnings)
 /// Lets the nodes converge, and returns whether each raises the alert for a conflict.
 fn alerts(network: &mut Network) -> Vec<bool> {
     network.run(secs(30));
-    let charters: Vec<_> =
-        network.members().into_iter().map(|at| network.replica(at).charters()).collect();
-    assert!(charters.iter().all(|it| it.known_digest() == charters[0].known_digest()));
-    charters.iter().map(|it| !it.unresolved().is_empty()).collect()
+    let charters: Vec<_> = network
+        .members()
+        .into_iter()
+        .map(|at| network.replica(at).charters())
+        .collect();
+    assert!(
+        charters
+            .iter()
+            .all(|it| it.known_digest() == charters[0].known_digest())
+    );
+    charters
+        .iter()
+        .map(|it| !it.unresolved().is_empty())
+        .collect()
 }
 
 fn resolve(network: &mut Network) {
-    assert!(network.members().iter().all(|at| network.open_drafts(*at).is_empty()));
+    assert!(
+        network
+            .members()
+            .iter()
+            .all(|at| network.open_drafts(*at).is_empty())
+    );
     let ids = network.replica(member(0)).charters().next_resolves();
     let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
     adopt(network, |text| format!("resolves = {ids:?}\n{text}"));
@@ -76,7 +95,9 @@ fn resolve(network: &mut Network) {
 fn trial(seed: u64, rules: u32, warnings: Warnings) {
     println!("seed {seed}, rules {rules}, {warnings:?}");
     let mut network = start();
-    adopt(&mut network, |text| text.replace("rules = 1", &format!("rules = {rules}")));
+    adopt(&mut network, |text| {
+        text.replace("rules = 1", &format!("rules = {rules}"))
+    });
     for proposer in PROPOSERS {
         let next = draft(&network, &format!("{seed} from {proposer}"));
         publish(&mut network, proposer, &next);
@@ -85,7 +106,10 @@ fn trial(seed: u64, rules: u32, warnings: Warnings) {
 
     network.partition(&BTreeMap::from([(member(2), 1), (member(3), 1)]));
     let applied = PROPOSERS.map(|proposer| {
-        let is_complete = listed(&network, 1, proposer).quorums.iter().all(Signers::suffice);
+        let is_complete = listed(&network, 1, proposer)
+            .quorums
+            .iter()
+            .all(Signers::suffice);
         assert_eq!(apply(&mut network, proposer).is_ok(), is_complete);
         is_complete
     });
@@ -117,9 +141,14 @@ fn every_conflict_raises_the_alert_and_is_resolved_by_another_vote() {
 #[test]
 fn with_a_quorum_of_two_in_three_one_restored_voter_can_cause_a_conflict_that_is_resolved() {
     for rules in [3, 4] {
-        let shape = Shape { members: 3, ..Shape::default() };
+        let shape = Shape {
+            members: 3,
+            ..Shape::default()
+        };
         let mut network = Network::new(Consortium::new(&shape), Faults::NONE, 1);
-        adopt(&mut network, |text| text.replace("rules = 1", &format!("rules = {rules}")));
+        adopt(&mut network, |text| {
+            text.replace("rules = 1", &format!("rules = {rules}"))
+        });
         let backup = network.ledger(member(1)).clone();
         for (proposer, cut_off) in [(0, 2), (2, 0)] {
             network.partition(&BTreeMap::from([(member(cut_off), 1)]));
@@ -128,7 +157,11 @@ fn with_a_quorum_of_two_in_three_one_restored_voter_can_cause_a_conflict_that_is
             publish(&mut network, proposer, &next);
             let voter = network.replica(member(1));
             let gaps = voter.mailbox().gaps(member(1), voter.charters(), |_| true);
-            assert_eq!(gaps.unreachable, [member(cut_off)], "this is the voter's only warning");
+            assert_eq!(
+                gaps.unreachable,
+                [member(cut_off)],
+                "this is the voter's only warning"
+            );
             for at in [proposer, 1] {
                 vote_if_listed(&mut network, at, proposer, Warnings::Heeded);
             }

@@ -20,9 +20,16 @@ fn it_holds_the_freeze_that_stands_in_for_a_lock() {
     for group in ["", "capped"] {
         let mut lender = office(Some(2));
         (1..=10).for_each(|person| add_debtor(&mut lender, person, group, 95));
-        let frozen =
-            |lender: &Lender| (1..=10).filter(|it| lender.applied_to(*it) == Freeze).count();
-        assert_eq!((frozen(&lender), lender.lone.replica.brake().waiting), (2, 8), "{group}");
+        let frozen = |lender: &Lender| {
+            (1..=10)
+                .filter(|it| lender.applied_to(*it) == Freeze)
+                .count()
+        };
+        assert_eq!(
+            (frozen(&lender), lender.lone.replica.brake().waiting),
+            (2, 8),
+            "{group}"
+        );
 
         assert_eq!(
             moves(&lender.effect_of(by_li(Write::ReleaseBrake)).people),
@@ -30,7 +37,11 @@ fn it_holds_the_freeze_that_stands_in_for_a_lock() {
         );
         assert_eq!(lender.waits(by_li(Write::ReleaseBrake)), None);
         lender.settle();
-        assert_eq!((frozen(&lender), lender.lone.replica.brake().waiting), (10, 0), "{group}");
+        assert_eq!(
+            (frozen(&lender), lender.lone.replica.brake().waiting),
+            (10, 0),
+            "{group}"
+        );
     }
 }
 
@@ -45,5 +56,8 @@ fn releasing_it_does_not_overturn_an_earlier_refusal() {
     lender.settle();
     lender.report(of(2, overdue(66, 19)));
     lender.settle();
-    assert_eq!([1, 2, 3].map(|it| lender.applied_to(it)), [Freeze, Review, Freeze]);
+    assert_eq!(
+        [1, 2, 3].map(|it| lender.applied_to(it)),
+        [Freeze, Review, Freeze]
+    );
 }

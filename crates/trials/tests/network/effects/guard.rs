@@ -34,16 +34,27 @@ fn a_registration_waits_if_it_changes_whom_or_how_far_a_report_by_reference_rest
         ("C-5", &[(IdNumber, 5)], false),
     ] {
         let write = register(vec![customer(reference, "", identifiers)]);
-        assert_eq!(lender.waits(by_li(write)).is_some(), waits, "{reference}: {identifiers:?}");
+        assert_eq!(
+            lender.waits(by_li(write)).is_some(),
+            waits,
+            "{reference}: {identifiers:?}"
+        );
     }
     for reference in ["C-5", "C-6"] {
         let mut with_tag = customer(reference, "", &[(IdNumber, 5), (IdNumber, 1)]);
         with_tag.identifiers[1].id_type = None;
-        assert!(lender.waits(by_li(register(vec![with_tag]))).is_some(), "{reference}");
+        assert!(
+            lender.waits(by_li(register(vec![with_tag]))).is_some(),
+            "{reference}"
+        );
     }
     for (reference, waits) in [("C-1", true), ("unknown", false)] {
         let removal = CustomersChange::Remove(vec![reference.to_owned()], Actor::node());
-        assert_eq!(lender.waits(by_li(Write::Customers(removal))).is_some(), waits, "{reference}");
+        assert_eq!(
+            lender.waits(by_li(Write::Customers(removal))).is_some(),
+            waits,
+            "{reference}"
+        );
     }
 }
 
@@ -57,8 +68,17 @@ fn one_person_cannot_close_a_fraud_case_ahead_of_its_severe_flag() {
         day(19),
     );
     let statement = lender.publish(mild.clone()).statements[0];
-    for write in [mild, Statement::Withdraw(Withdraw { statement, cause: WithdrawCause::Repaid })] {
-        assert!(lender.waits(lender.by_li(write.clone())).is_some(), "{write:?}");
+    for write in [
+        mild,
+        Statement::Withdraw(Withdraw {
+            statement,
+            cause: WithdrawCause::Repaid,
+        }),
+    ] {
+        assert!(
+            lender.waits(lender.by_li(write.clone())).is_some(),
+            "{write:?}"
+        );
     }
 }
 
@@ -69,11 +89,30 @@ fn overturning_a_refusal_takes_two_people() {
     lender.settle();
     let (measure, seen_since) = (Lock, None);
     for (act, expected) in [
-        (ManualAction::Refuse { measure, seen_since }, vec![]),
-        (ManualAction::Confirm { measure, seen_since }, vec![(Freeze, Lock, 1)]),
+        (
+            ManualAction::Refuse {
+                measure,
+                seen_since,
+            },
+            vec![],
+        ),
+        (
+            ManualAction::Confirm {
+                measure,
+                seen_since,
+            },
+            vec![(Freeze, Lock, 1)],
+        ),
     ] {
-        let action = Action::Take { target: subject(1).into(), act, unchanged_since: None };
-        let id = lender.waits(by_li(Write::Action { action, token: Some("li".to_owned()) }));
+        let action = Action::Take {
+            target: subject(1).into(),
+            act,
+            unchanged_since: None,
+        };
+        let id = lender.waits(by_li(Write::Action {
+            action,
+            token: Some("li".to_owned()),
+        }));
         assert_eq!(lender.applied_to(1), Freeze);
         assert_eq!(lender.approve_as_shown(id.expect("it waits")), expected);
     }

@@ -42,12 +42,17 @@ fn pending_recall() -> (Lender, u64) {
         reason: None,
         cause: WithdrawCause::Error,
     };
-    let id = lender.waits(lender.by_li(Statement::Recall(recall))).expect("it waits");
+    let id = lender
+        .waits(lender.by_li(Statement::Recall(recall)))
+        .expect("it waits");
     (lender, id)
 }
 
 fn start(lender: &mut Lender, request: WriteRequest) -> UnfinishedEffectCount {
-    let request = WriteRequest { counting: EffectCountMode::ByCaller, ..request };
+    let request = WriteRequest {
+        counting: EffectCountMode::ByCaller,
+        ..request
+    };
     let step = lender.step(vec![Input::write(1, request)]);
     assert!(step.signed.is_none());
     let unfinished = step.effects.into_iter().find_map(|effect| match effect {
@@ -63,11 +68,19 @@ fn it_is_counted_in_full_although_the_feed_has_grown_meanwhile() {
     let UnfinishedEffectCount { request, job } = start(&mut lender, approval(id));
     lender.publish(case_flag(1, "later", Severity::High, day(19)));
     let counting = job(&lender.lone.ledger, lender.now, &mut || true).expect("memory");
-    let request = WriteRequest { counting, ..request };
+    let request = WriteRequest {
+        counting,
+        ..request
+    };
     assert_eq!(lender.waits(request), None);
     let audited = lender.audit_log().into_iter().find(|it| it.act == "RECALL");
-    let effect = audited.and_then(|it| it.facts?.effect).expect("it is audited");
-    assert_eq!((moves(&effect), effect.is_partial), (vec![(Freeze, Measure::None, 1_499)], false));
+    let effect = audited
+        .and_then(|it| it.facts?.effect)
+        .expect("it is audited");
+    assert_eq!(
+        (moves(&effect), effect.is_partial),
+        (vec![(Freeze, Measure::None, 1_499)], false)
+    );
 }
 
 #[test]
@@ -75,7 +88,10 @@ fn a_partial_count_needs_the_approval_of_a_partial_count() {
     let (mut lender, id) = pending_recall();
     let mut shown = lender.effect_of(approval(id)).people;
     assert!(std::mem::take(&mut shown.is_partial));
-    assert_eq!(lender.approve_effect(id, &shown), Err(ActionError::EffectChanged(id)));
+    assert_eq!(
+        lender.approve_effect(id, &shown),
+        Err(ActionError::EffectChanged(id))
+    );
     lender.approve_as_shown(id);
 }
 
@@ -91,7 +107,11 @@ fn a_write_that_the_snapshot_refuses_is_not_counted_as_affecting_nobody() {
 fn the_preview_of_an_approval_yields_to_other_writes_but_that_of_one_flag_does_not() {
     let flag = drafts(vec![case_flag(1, "L-1", Severity::High, day(10))]).into();
     let is_bulk = |request: WriteRequest| {
-        WriteRequest { mode: WriteMode::Preview, ..request }.is_bulk_preview()
+        WriteRequest {
+            mode: WriteMode::Preview,
+            ..request
+        }
+        .is_bulk_preview()
     };
     assert_eq!([approval(1), flag].map(is_bulk), [true, false]);
 }
@@ -109,14 +129,26 @@ fn the_preview_of_a_large_brake_reads_one_batch_and_its_job_counts_all() {
     (0..10).for_each(|_| lender.settle());
     assert_eq!(lender.lone.replica.brake().waiting, 1_499);
 
-    let preview = WriteRequest { mode: WriteMode::Preview, ..by_li(Write::ReleaseBrake) };
+    let preview = WriteRequest {
+        mode: WriteMode::Preview,
+        ..by_li(Write::ReleaseBrake)
+    };
     let step = lender.step(vec![Input::write(1, preview.clone())]);
-    let changes = &response(&step, 1).preview.as_ref().expect("it is a preview").changes;
+    let changes = &response(&step, 1)
+        .preview
+        .as_ref()
+        .expect("it is a preview")
+        .changes;
     assert_eq!(changes.all(Column::Revisits).count(), 1_025);
 
     let UnfinishedEffectCount { request, job } = start(&mut lender, preview);
     let counting = job(&lender.lone.ledger, lender.now, &mut || true).expect("memory");
-    let effect = lender.effect_of(WriteRequest { counting, ..request }).people;
+    let effect = lender
+        .effect_of(WriteRequest {
+            counting,
+            ..request
+        })
+        .people;
     assert_eq!(
         (moves(&effect), effect.is_partial),
         (vec![(Measure::Review, Freeze, 1_499)], false)

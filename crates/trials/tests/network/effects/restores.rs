@@ -37,7 +37,12 @@ fn pending_restore() -> (Lender, StatementId, u64) {
     lender.publish(case_flag(1, "L-1", Severity::Critical, day(19)));
     lender.settle();
     let drafts = drafts(vec![recall(from), earlier]);
-    let id = lender.waits(by_li(Write::Statements { drafts, is_audited: true })).expect("it waits");
+    let id = lender
+        .waits(by_li(Write::Statements {
+            drafts,
+            is_audited: true,
+        }))
+        .expect("it waits");
     (lender, replaced, id)
 }
 
@@ -45,7 +50,10 @@ fn pending_restore() -> (Lender, StatementId, u64) {
 fn a_recall_and_its_restore_are_one_request_that_lifts_no_justified_freeze() {
     let (mut lender, _, id) = pending_restore();
     assert_eq!(lender.approve_as_shown(id), [(Lock, Freeze, 1)]);
-    assert_eq!((lender.flags(1), lender.applied_to(1)), (vec![Severity::High], Freeze));
+    assert_eq!(
+        (lender.flags(1), lender.applied_to(1)),
+        (vec![Severity::High], Freeze)
+    );
 }
 
 #[test]
@@ -82,14 +90,35 @@ fn a_direct_restore_skips_flags_that_have_ended_since_they_were_selected() {
         lender.publish(withdraw(*id));
     }
     let drafts = drafts([&[recall(from)][..], &earlier].concat());
-    let request = WriteRequest::new(Write::Statements { drafts, is_audited: true }, named("li"));
+    let request = WriteRequest::new(
+        Write::Statements {
+            drafts,
+            is_audited: true,
+        },
+        named("li"),
+    );
     let step = lender.step(vec![Input::write(1, request)]);
-    let skipped = StatementOutcome::NoEffect { why: NoEffect::TakenBack, stands: None };
-    assert_eq!(done(&step, 1).outcomes, [InEffect, skipped, skipped, InEffect, InEffect]);
+    let skipped = StatementOutcome::NoEffect {
+        why: NoEffect::TakenBack,
+        stands: None,
+    };
+    assert_eq!(
+        done(&step, 1).outcomes,
+        [InEffect, skipped, skipped, InEffect, InEffect]
+    );
     lender.settle();
-    assert_eq!([1, 2].map(|it| lender.applied_to(it)), [Measure::None, Freeze]);
-    let audited = lender.audit_log().into_iter().filter(|it| it.act == "FLAG_RAISED");
-    assert_eq!(audited.map(|it| it.subject()).collect::<Vec<_>>(), [Some(subject(2))]);
+    assert_eq!(
+        [1, 2].map(|it| lender.applied_to(it)),
+        [Measure::None, Freeze]
+    );
+    let audited = lender
+        .audit_log()
+        .into_iter()
+        .filter(|it| it.act == "FLAG_RAISED");
+    assert_eq!(
+        audited.map(|it| it.subject()).collect::<Vec<_>>(),
+        [Some(subject(2))]
+    );
 }
 
 #[test]
@@ -99,18 +128,29 @@ fn a_restore_of_several_records_warns_of_exactly_the_measures_that_it_interrupts
         let of = |person| ["L-1", "L-2"].map(|case| case_flag(person, case, severity, observed_at));
         (1..=150).flat_map(of).collect()
     };
-    lender.step(vec![Input::publish(1, drafts(flags(Severity::High, day(10))), None)]);
+    lender.step(vec![Input::publish(
+        1,
+        drafts(flags(Severity::High, day(10))),
+        None,
+    )]);
     lender.settle();
     let from = lender.now;
-    lender.step(vec![Input::publish(1, drafts(flags(Severity::Critical, day(19))), None)]);
+    lender.step(vec![Input::publish(
+        1,
+        drafts(flags(Severity::Critical, day(19))),
+        None,
+    )]);
     lender.settle();
 
     let restore = drafts([vec![recall(from)], flags(Severity::High, day(10))].concat());
     let effect = lender.effect_of(restore.clone().into());
     assert_eq!(moves(&effect.people), [(Lock, Freeze, 150)]);
     assert_eq!(effect.warnings, vec![EffectWarning::Interrupted; 22]);
-    let unrestricted =
-        |lender: &Lender| (1..=150).filter(|it| lender.applied_to(*it) < Freeze).count();
+    let unrestricted = |lender: &Lender| {
+        (1..=150)
+            .filter(|it| lender.applied_to(*it) < Freeze)
+            .count()
+    };
     lender.step(vec![Input::publish(1, restore, None)]);
     lender.step(vec![Input::Tick]);
     assert_eq!(unrestricted(&lender), 22);
@@ -129,14 +169,21 @@ fn an_expired_flag_and_a_withdrawn_echo_are_not_restored() {
         ..flag.clone()
     });
     let derived_from = lender.publish(expiring.clone()).statements;
-    let echo = Statement::Flag(Flag { subject: subject(2), derived_from, ..flag });
+    let echo = Statement::Flag(Flag {
+        subject: subject(2),
+        derived_from,
+        ..flag
+    });
     let id = lender.publish(echo.clone()).statements[0];
     lender.publish(withdraw(id));
     let from = lender.now;
     lender.publish(case_flag(1, "L-1", Severity::Critical, day(19)));
     lender.settle();
-    let step =
-        lender.step(vec![Input::publish(1, drafts(vec![recall(from), expiring, echo]), None)]);
+    let step = lender.step(vec![Input::publish(
+        1,
+        drafts(vec![recall(from), expiring, echo]),
+        None,
+    )]);
     let skipped = [NoEffect::Expired, NoEffect::TakenBack]
         .map(|why| StatementOutcome::NoEffect { why, stands: None });
     assert_eq!(done(&step, 1).outcomes[1..], skipped);
@@ -150,8 +197,15 @@ fn a_rule_that_has_used_up_the_daily_limit_of_a_subject_can_be_recalled() {
     let from = lender.now;
     let faulty = (0..MAX_FLAGS_ON_SUBJECT_A_DAY - 1)
         .map(|it| case_flag(1, &format!("L-{it}"), Severity::Low, day(19)));
-    done(&lender.step(vec![Input::publish(1, drafts(faulty.collect()), None)]), 1);
-    let step = lender.step(vec![Input::publish(1, drafts(vec![recall(from), earlier]), None)]);
+    done(
+        &lender.step(vec![Input::publish(1, drafts(faulty.collect()), None)]),
+        1,
+    );
+    let step = lender.step(vec![Input::publish(
+        1,
+        drafts(vec![recall(from), earlier]),
+        None,
+    )]);
     assert_eq!(done(&step, 1).outcomes, [InEffect; 2]);
 }
 
@@ -164,7 +218,17 @@ fn an_erased_flag_is_not_restored_in_place_of_another_of_its_date() {
     let from = lender.now;
     lender.publish(case_flag(1, "L-1", Severity::Critical, day(19)));
     lender.now = day(25);
-    lender.publish(Statement::Erase(Erase { statement, ground: EraseGround::Error }));
-    let step = lender.step(vec![Input::publish(1, drafts(vec![recall(from), earlier]), None)]);
-    assert!(matches!(done(&step, 1).outcomes[1], StatementOutcome::NoEffect { .. }));
+    lender.publish(Statement::Erase(Erase {
+        statement,
+        ground: EraseGround::Error,
+    }));
+    let step = lender.step(vec![Input::publish(
+        1,
+        drafts(vec![recall(from), earlier]),
+        None,
+    )]);
+    assert!(matches!(
+        done(&step, 1).outcomes[1],
+        StatementOutcome::NoEffect { .. }
+    ));
 }

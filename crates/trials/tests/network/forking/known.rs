@@ -41,7 +41,9 @@ impl Known {
         let mut evidence = BTreeMap::new();
         for (subject, row) in all(Column::Evidence) {
             let tag = SubjectTag::from_slice(&subject).expect("a tag");
-            let mut said = EvidenceRow::from_bytes(tag, &row).expect("a row").statements;
+            let mut said = EvidenceRow::from_bytes(tag, &row)
+                .expect("a row")
+                .statements;
             said.retain(|row| !is_void(row.feed_id(), row.position.sequence));
             if !said.is_empty() {
                 evidence.insert(subject, said);
@@ -49,14 +51,29 @@ impl Known {
         }
         let mut plans = BTreeMap::new();
         for (subject, row) in all(Column::Decisions) {
-            let scope = DecisionRow::decode(&row).expect("a row").consortium.unwrap_or_default();
-            let plan: Vec<_> = scope.transitions.iter().map(|step| (step.at, step.to)).collect();
+            let scope = DecisionRow::decode(&row)
+                .expect("a row")
+                .consortium
+                .unwrap_or_default();
+            let plan: Vec<_> = scope
+                .transitions
+                .iter()
+                .map(|step| (step.at, step.to))
+                .collect();
             if !plan.is_empty() {
                 plans.insert(subject, plan);
             }
         }
         // A void place that a member has not reached yet says nothing of what it knows.
-        let voids = void_from.into_iter().map(|(feed, from)| (feed.to_string(), from)).collect();
-        Self { voids, lines, evidence, plans }
+        let voids = void_from
+            .into_iter()
+            .map(|(feed, from)| (feed.to_string(), from))
+            .collect();
+        Self {
+            voids,
+            lines,
+            evidence,
+            plans,
+        }
     }
 }

@@ -8,7 +8,13 @@ use interlock_trials::consortium::{Consortium, Shape, feed};
 use crate::network::world::{Lone, RawSigner, at, flag};
 
 fn names(sequence: u64, id: RecordId) -> Statement {
-    Statement::Seen(Seen { heads: vec![SeenHead { feed: feed(0, 1), sequence, id }] })
+    Statement::Seen(Seen {
+        heads: vec![SeenHead {
+            feed: feed(0, 1),
+            sequence,
+            id,
+        }],
+    })
 }
 
 /// Everything that members have named.
@@ -20,13 +26,17 @@ fn named(lone: &Lone) -> Vec<(Vec<u8>, Vec<u8>)> {
 fn a_head_that_later_ones_displaced_is_back_once_those_do_not_count() {
     let consortium = Consortium::new(&Shape::default());
     let mut signer = RawSigner::new(&consortium, feed(0, 1));
-    let line: Vec<VerifiedRecord> =
-        (1..=20).map(|number| signer.sign(at(number), &[flag(1, at(0))])).collect();
+    let line: Vec<VerifiedRecord> = (1..=20)
+        .map(|number| signer.sign(at(number), &[flag(1, at(0))]))
+        .collect();
     // It names a record that nobody has, and then so many on the line that the first counts no longer.
     let mut signer = RawSigner::new(&consortium, feed(1, 1));
     let mut said = vec![signer.sign(at(30), &[names(3, RecordId([7; 32]))])];
     let mut fork = None;
-    for (number, record) in (31..).zip(&line).take(usize::try_from(MAX_HEADS_NAMED).expect("few")) {
+    for (number, record) in (31..)
+        .zip(&line)
+        .take(usize::try_from(MAX_HEADS_NAMED).expect("few"))
+    {
         if said.len() == 4 {
             fork = Some(signer.clone().sign(at(90), &[flag(2, at(0))]));
         }
@@ -47,7 +57,12 @@ fn a_head_that_later_ones_displaced_is_back_once_those_do_not_count() {
     let began_anew = told(&mut Lone::reopen);
     assert_eq!(remembers, began_anew);
     let mut early = Lone::new(Consortium::new(&Shape::default()), feed(3, 1));
-    for record in line.iter().chain(&said[..5]).chain([&fork]).chain(&said[5..]) {
+    for record in line
+        .iter()
+        .chain(&said[..5])
+        .chain([&fork])
+        .chain(&said[5..])
+    {
         early.take(at(100), &[record]);
     }
     assert_eq!(named(&early), remembers, "or the fork is known before");

@@ -42,14 +42,19 @@ impl Accept {
             sequence: self.sequence,
             idempotency_key,
         };
-        self.consent.ask_about(async || self.preview(request(String::new())).await).await?;
+        self.consent
+            .ask_about(async || self.preview(request(String::new())).await)
+            .await?;
         self.write.publish(output, request, Client::release).await
     }
 
     /// What the record holds, how many groups have accepted it, and the effect of accepting it.
     async fn preview(&self, release: v1::ReleaseRequest) -> Result<String, Failure> {
         let node = self.write.connect().await?;
-        let action = v1::PreviewActionRequest { release: Some(release), ..Default::default() };
+        let action = v1::PreviewActionRequest {
+            release: Some(release),
+            ..Default::default()
+        };
         Ok(match node.held_record(self.feed, self.sequence).await? {
             Some(record) => format!(
                 "Record {} of {} has {}. Of {} that must accept it, {} did.\neffect if no further group accepts it: {}",
@@ -60,7 +65,10 @@ impl Accept {
                 record.released_by.len(),
                 previewed(&node.effect_of(&action).await)
             ),
-            None => format!("The breaker holds no record {} of {}.", self.sequence, self.feed),
+            None => format!(
+                "The breaker holds no record {} of {}.",
+                self.sequence, self.feed
+            ),
         })
     }
 }

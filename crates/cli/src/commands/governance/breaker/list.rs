@@ -37,7 +37,10 @@ pub(crate) struct List {
 
 impl List {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let member = self.member.map(|member| member.to_string()).unwrap_or_default();
+        let member = self
+            .member
+            .map(|member| member.to_string())
+            .unwrap_or_default();
         let request = v1::ListHeldRequest {
             describe_sequence: 0,
             member,
@@ -64,7 +67,11 @@ impl Render for HeldPage {
                 row.sequence.to_string(),
                 row.flags.to_string(),
                 row.needed.to_string(),
-                if released.is_empty() { "-".to_owned() } else { released },
+                if released.is_empty() {
+                    "-".to_owned()
+                } else {
+                    released
+                },
             ]);
         }
         write!(f, "{table}")?;

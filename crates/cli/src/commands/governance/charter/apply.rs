@@ -102,21 +102,37 @@ struct Applied {
 
 impl Apply {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (node, chain, SignedDraft { charter, signatures, proposer }) = self.load().await?;
+        let (
+            node,
+            chain,
+            SignedDraft {
+                charter,
+                signatures,
+                proposer,
+            },
+        ) = self.load().await?;
         let previous = previous(&chain, &charter)?;
-        let idle = signatures.iter().filter_map(|it| why_ignored(previous, &charter, it)).collect();
+        let idle = signatures
+            .iter()
+            .filter_map(|it| why_ignored(previous, &charter, it))
+            .collect();
         let signed = Signers::of(previous, &charter, &signatures);
         let consortium = Some(chain.charters.consortium());
         let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &charter, consortium, ask).await;
         if chain.version(charter.id()).is_none() {
-            newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
+            newer_rules
+                .as_ref()
+                .map_or(Ok(()), |newer| newer.check(self.outdated))?;
             self.late.check_counter(previous, &charter)?;
         }
         let id = charter.id();
         let held_before = chain.charters.chain().iter().any(|held| held.id() == id);
         warn_of_policy(&charter);
-        let document = SignedCharter { document: charter.text.clone(), signatures };
+        let document = SignedCharter {
+            document: charter.text.clone(),
+            signatures,
+        };
         // None if the node knows the version already, or will say why it is invalid.
         let result = chain.charters.with("charter", &document).ok().flatten();
         // Nodes up to 0.3.0 do not check this themselves.
@@ -124,7 +140,9 @@ impl Apply {
             Some(result) if resolves_unreadable(&node, &result, &charter).await => Some(Ok(())),
             result => result.map(|result| chain.charters.may_advance_to(&result)),
         };
-        let VoidCheck { voided, is_refused, .. } = if advance == Some(Ok(())) {
+        let VoidCheck {
+            voided, is_refused, ..
+        } = if advance == Some(Ok(())) {
             note_superseding(previous, &charter);
             warn_of_departures(previous, &charter);
             warn_of_discarded(&chain.charters, &charter);
@@ -177,8 +195,14 @@ impl Apply {
         let chain = Chain::fetch(&node).await?;
         let draft = SignedDraft::collect(&node, &chain, name, from_files).await?;
         if chain.version(draft.charter.id()).is_none() {
-            warn_of_early_pepper(Some(&chain.charters), &draft.charter, None, &self.node.option());
-            self.late.check(Some(previous(&chain, &draft.charter)?), &draft.charter)?;
+            warn_of_early_pepper(
+                Some(&chain.charters),
+                &draft.charter,
+                None,
+                &self.node.option(),
+            );
+            self.late
+                .check(Some(previous(&chain, &draft.charter)?), &draft.charter)?;
         }
         Ok((node, chain, draft))
     }
@@ -192,12 +216,21 @@ impl Apply {
         signed: &[Signers; 2],
     ) -> anyhow::Result<VoidCheck> {
         let report = |check: &VoidCheck| {
-            let text = format!("version {} would void {}", next.version, check.voided.shown());
+            let text = format!(
+                "version {} would void {}",
+                next.version,
+                check.voided.shown()
+            );
             text.lines().for_each(say);
         };
         warn_if_cut_off(node).await;
         warn_of_competition(node, next).await;
-        let check = self.voiding.check(node, previous, next).await?.with_effects(node).await;
+        let check = self
+            .voiding
+            .check(node, previous, next)
+            .await?
+            .with_effects(node)
+            .await;
         if !check.voided.records.is_empty() {
             report(&check);
         }
@@ -221,15 +254,23 @@ impl Apply {
 /// Whether `next` resolves a conflict with a version that the node cannot read, and so does not list.
 async fn resolves_unreadable(node: &Client, result: &Charters, next: &Charter) -> bool {
     result.newest().id() == next.id()
-        && next.resolves.iter().any(|id| result.known().all(|it| it.id() != *id))
+        && next
+            .resolves
+            .iter()
+            .any(|id| result.known().all(|it| it.id() != *id))
         && node.status().await.is_ok_and(|status| {
-            status.unreadable_charter.is_some_and(|it| it.version == next.version)
+            status
+                .unreadable_charter
+                .is_some_and(|it| it.version == next.version)
         })
 }
 
 /// What the version changes, and who has signed it.
 fn preview(previous: &Charter, next: &Charter, signed: &[Signers; 2]) -> String {
-    let mut lines = vec![format!("Version {} will hold for every member:", next.version)];
+    let mut lines = vec![format!(
+        "Version {} will hold for every member:",
+        next.version
+    )];
     lines.extend(changes(previous, next).iter().map(ToString::to_string));
     lines.extend(signed.iter().map(ToString::to_string));
     lines.join("\n")
@@ -248,7 +289,10 @@ async fn send(
     match node.call(&request).await {
         Ok(response) => Ok(Ok(response.version)),
         Err(Error::Refused { refusal, .. })
-            if matches!(refusal.code, Code::FailedPrecondition | Code::InvalidArgument) =>
+            if matches!(
+                refusal.code,
+                Code::FailedPrecondition | Code::InvalidArgument
+            ) =>
         {
             Ok(Err(localised(&refusal.to_string())))
         }
@@ -278,14 +322,22 @@ impl fmt::Display for Applied {
         if let Some(newer) = &self.newer_rules {
             write!(f, "{newer}")?;
         }
-        let Self { version, hash, newest, .. } = self;
+        let Self {
+            version,
+            hash,
+            newest,
+            ..
+        } = self;
         match &self.refused {
             _ if self.holds => {
                 write!(f, "version {version} holds, hash {hash}")?;
                 self.next(f)
             }
             Some(why) => {
-                write!(f, "version {version} is refused: {why}; version {newest} holds")?;
+                write!(
+                    f,
+                    "version {version} is refused: {why}; version {newest} holds"
+                )?;
                 self.next(f)
             }
             None => write!(
@@ -306,7 +358,11 @@ impl Applied {
             let join =
                 |member: &MemberId| format!("\n  {member} runs: interlock join --dir {member}");
             let joining: String = self.new_members.iter().map(join).collect();
-            return if joining.is_empty() { Ok(()) } else { write!(f, "\n\nnext:{joining}") };
+            return if joining.is_empty() {
+                Ok(())
+            } else {
+                write!(f, "\n\nnext:{joining}")
+            };
         }
         if self.refused.as_deref() == Some(WOULD_VOID) {
             return write!(

@@ -11,7 +11,8 @@ use crate::times::{self, Moment};
 
 /// `WHO=WHAT`, both as they stand.
 fn halves<'a>(text: &'a str, expected: &str) -> Result<(&'a str, &'a str), String> {
-    text.split_once('=').ok_or_else(|| format!("expected {expected}, got {text:?}"))
+    text.split_once('=')
+        .ok_or_else(|| format!("expected {expected}, got {text:?}"))
 }
 
 /// Something said of a member: `MEMBER=WHAT`.
@@ -28,7 +29,10 @@ fn of<T>(
 ) -> Result<Of<T>, String> {
     let (member, what) = halves(text, expected)?;
     let member = member.parse().map_err(|error| format!("{error}"))?;
-    Ok(Of { member, what: read(what)? })
+    Ok(Of {
+        member,
+        what: read(what)?,
+    })
 }
 
 /// `MEMBER=TEXT`.
@@ -58,7 +62,11 @@ impl FromStr for NewFeed {
             Some((key, quota)) => (key, Some(quota.parse()?)),
             None => (rest, None),
         };
-        Ok(Self { feed: term::feed(feed)?, key: public_key(key)?, quota })
+        Ok(Self {
+            feed: term::feed(feed)?,
+            key: public_key(key)?,
+            quota,
+        })
     }
 }
 
@@ -82,20 +90,32 @@ impl FromStr for Retirement {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let Some((feed, last)) = text.split_once('=') else {
-            return Ok(Self { feed: term::feed(text)?, last: None });
+            return Ok(Self {
+                feed: term::feed(text)?,
+                last: None,
+            });
         };
         let last = match last.split_once(':') {
-            None if last == "0" => Some(Last { sequence: 0, id: None }),
+            None if last == "0" => Some(Last {
+                sequence: 0,
+                id: None,
+            }),
             None => None,
             Some((sequence, id)) => match (sequence.parse::<u64>(), id.parse()) {
-                (Ok(sequence), Ok(id)) if sequence > 0 => Some(Last { sequence, id: Some(id) }),
+                (Ok(sequence), Ok(id)) if sequence > 0 => Some(Last {
+                    sequence,
+                    id: Some(id),
+                }),
                 _ => None,
             },
         };
         let last = last.ok_or_else(|| {
             format!("expected MEMBER/FEED=SEQUENCE:RECORD-ID, or =0 for none, got {text:?}")
         })?;
-        Ok(Self { feed: term::feed(feed)?, last: Some(last) })
+        Ok(Self {
+            feed: term::feed(feed)?,
+            last: Some(last),
+        })
     }
 }
 
@@ -111,8 +131,15 @@ impl FromStr for FeedQuota {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (feed, quota) = halves(text, "MEMBER/FEED=FLAGS/WINDOW or MEMBER/FEED=none")?;
-        let quota = if quota == "none" { None } else { Some(quota.parse()?) };
-        Ok(Self { feed: term::feed(feed)?, quota })
+        let quota = if quota == "none" {
+            None
+        } else {
+            Some(quota.parse()?)
+        };
+        Ok(Self {
+            feed: term::feed(feed)?,
+            quota,
+        })
     }
 }
 
@@ -139,13 +166,19 @@ impl FromStr for FeedAllowance {
         let (flags, window) = rest.split_once(':').ok_or_else(wrong)?;
         let flags = flags.parse().map_err(|_| wrong())?;
         // Times have colons of their own: only one place leaves a time on either side.
-        let mut cuts =
-            window.match_indices(':').map(|(cut, _)| (&window[..cut], &window[cut + 1..]));
+        let mut cuts = window
+            .match_indices(':')
+            .map(|(cut, _)| (&window[..cut], &window[cut + 1..]));
         let both = cuts.find_map(|(from, until)| {
             Some((times::from_then(from).ok()?, times::until(until).ok()?))
         });
         let (from, until) = both.ok_or_else(wrong)?;
-        Ok(Self { feed: term::feed(feed)?, flags, from, until })
+        Ok(Self {
+            feed: term::feed(feed)?,
+            flags,
+            from,
+            until,
+        })
     }
 }
 
@@ -166,7 +199,11 @@ impl FromStr for Trusteeship {
             .split_once(':')
             .ok_or_else(|| format!("expected GONE/FEED=TRUSTEE:KEY, got {text:?}"))?;
         let trustee = trustee.parse().map_err(|error| format!("{error}"))?;
-        Ok(Self { feed: term::feed(feed)?, trustee, key: public_key(key)? })
+        Ok(Self {
+            feed: term::feed(feed)?,
+            trustee,
+            key: public_key(key)?,
+        })
     }
 }
 
@@ -189,7 +226,10 @@ impl LimitChange {
             return Ok(toml_edit::value(self.value.as_str()));
         }
         let count = self.value.parse::<i64>().map_err(|_| {
-            Failure::usage(format!("--limit {}: expected a count, got {:?}", self.key, self.value))
+            Failure::usage(format!(
+                "--limit {}: expected a count, got {:?}",
+                self.key, self.value
+            ))
         })?;
         Ok(toml_edit::value(count))
     }
@@ -204,7 +244,10 @@ impl FromStr for LimitChange {
             let all = [&SPANS[..], &COUNTS[..]].concat().join(", ");
             return Err(format!("expected one of {all}, got {key:?}"));
         }
-        Ok(Self { key: key.to_owned(), value: value.to_owned() })
+        Ok(Self {
+            key: key.to_owned(),
+            value: value.to_owned(),
+        })
     }
 }
 
@@ -215,9 +258,18 @@ mod tests {
     #[test]
     fn an_allowance_is_read_with_times_of_either_kind() {
         for (text, from) in [
-            ("acme/1=500:2026-01-01T00:00:00Z:2026-01-02T00:00:00Z", "2026-01-01T00:00:00Z"),
-            ("acme/1=500:2026-01-01T00:00:00.5Z:+2h", "2026-01-01T00:00:00.5Z"),
-            ("acme/1=500:2026-01-01T08:00:00+08:00:2026-01-02 18:30", "2026-01-01T00:00:00Z"),
+            (
+                "acme/1=500:2026-01-01T00:00:00Z:2026-01-02T00:00:00Z",
+                "2026-01-01T00:00:00Z",
+            ),
+            (
+                "acme/1=500:2026-01-01T00:00:00.5Z:+2h",
+                "2026-01-01T00:00:00.5Z",
+            ),
+            (
+                "acme/1=500:2026-01-01T08:00:00+08:00:2026-01-02 18:30",
+                "2026-01-01T00:00:00Z",
+            ),
         ] {
             let allowance: FeedAllowance = text.parse().expect(text);
             let from = Moment::Exact(from.parse().expect(from));
@@ -225,8 +277,17 @@ mod tests {
         }
         let both: FeedAllowance = "acme/1=5:+0s:+1h".parse().expect("it is well formed");
         assert_eq!(both.from, Moment::Ahead(interlock_record::Span::ZERO));
-        for text in ["acme/1=5", "acme/1=5:+1h", "acme/1=x:+0s:+1h", "acme=5:+0s:+1h", "acme/1"] {
-            assert!(text.parse::<FeedAllowance>().is_err(), "{text:?} must be refused");
+        for text in [
+            "acme/1=5",
+            "acme/1=5:+1h",
+            "acme/1=x:+0s:+1h",
+            "acme=5:+0s:+1h",
+            "acme/1",
+        ] {
+            assert!(
+                text.parse::<FeedAllowance>().is_err(),
+                "{text:?} must be refused"
+            );
         }
     }
 
@@ -235,10 +296,25 @@ mod tests {
         let id = "ab".repeat(32);
         let read = |text: &str| text.parse::<Retirement>().map(|end| end.last);
         assert_eq!(read("acme/1"), Ok(None));
-        assert_eq!(read("acme/1=0"), Ok(Some(Last { sequence: 0, id: None })));
-        let last = read(&format!("acme/1=7:{id}")).expect("well formed").expect("given");
-        assert_eq!((last.sequence, last.id.map(|id| id.to_string())), (7, Some(id.clone())));
-        for text in ["acme/1=7".to_owned(), format!("acme/1=0:{id}"), "acme/1=7:ab".to_owned()] {
+        assert_eq!(
+            read("acme/1=0"),
+            Ok(Some(Last {
+                sequence: 0,
+                id: None
+            }))
+        );
+        let last = read(&format!("acme/1=7:{id}"))
+            .expect("well formed")
+            .expect("given");
+        assert_eq!(
+            (last.sequence, last.id.map(|id| id.to_string())),
+            (7, Some(id.clone()))
+        );
+        for text in [
+            "acme/1=7".to_owned(),
+            format!("acme/1=0:{id}"),
+            "acme/1=7:ab".to_owned(),
+        ] {
             assert!(read(&text).is_err(), "{text:?} must be refused");
         }
     }

@@ -51,7 +51,11 @@ impl CounterChanges {
             let why = format!("--counter-from: {} has passed", LocalTime(from));
             return Err(Failure::bad_input(why).into());
         }
-        let key_check = self.counter_key.as_deref().map(read_key_check).transpose()?;
+        let key_check = self
+            .counter_key
+            .as_deref()
+            .map(read_key_check)
+            .transpose()?;
         let terms = match (
             key_check.or(kept.map(|it| it.key_check)),
             from.or(kept.map(|it| it.from)),
@@ -80,17 +84,26 @@ pub(super) fn read_key_check(file: &Path) -> anyhow::Result<Digest> {
 
 /// The keys and values of a charter's `[counter]`.
 pub(super) fn table_of(terms: CounterTerms) -> [(&'static str, String); 2] {
-    [("key_check", terms.key_check.to_string()), ("from", terms.from.to_string())]
+    [
+        ("key_check", terms.key_check.to_string()),
+        ("from", terms.from.to_string()),
+    ]
 }
 
 /// Whether `next` names a counter key that `previous` does not.
 pub(super) fn has_new_key(previous: &Charter, next: &Charter) -> bool {
-    next.counter.is_some_and(|new| previous.counter.is_none_or(|it| it.key_check != new.key_check))
+    next.counter.is_some_and(|new| {
+        previous
+            .counter
+            .is_none_or(|it| it.key_check != new.key_check)
+    })
 }
 
 /// Says what the members must do about a draft's counter.
 pub(super) fn note_counter(previous: &Charter, next: &Charter) {
-    let Some(from) = next.counter_from() else { return };
+    let Some(from) = next.counter_from() else {
+        return;
+    };
     let (is_pending, from) = (Some(from) > next.issued_at, LocalTime(from));
     if has_new_key(previous, next) {
         say(&format!(
@@ -120,17 +133,27 @@ pub(super) fn problems(next: &Charter, status: &v1::GetStatusResponse) -> Vec<St
             "this node cannot check the counter: use an upgraded node that has [counter], or add that table with wait_for_charter = true and restart".to_owned(),
         ];
     };
-    if next.counter.is_some_and(|it| configured.key_check != it.key_check.0) {
+    if next
+        .counter
+        .is_some_and(|it| configured.key_check != it.key_check.0)
+    {
         problems.push("the version names another counter key than this node has".to_owned());
     }
-    for v1::CounterInstance { address, newest_rules, problem } in &configured.instances {
+    for v1::CounterInstance {
+        address,
+        newest_rules,
+        problem,
+    } in &configured.instances
+    {
         if !problem.is_empty() {
             problems.push(format!(
                 "the counter at {address} cannot be checked ({})",
                 printable(problem)
             ));
         } else if *newest_rules < next.rules {
-            problems.push(format!("the counter at {address} knows only rules {newest_rules}"));
+            problems.push(format!(
+                "the counter at {address} knows only rules {newest_rules}"
+            ));
         }
     }
     problems

@@ -62,7 +62,11 @@ impl Diff {
         warn_of_policy(new);
         note_superseding(old, new);
         let changes = changes(old, new);
-        output.result(&Difference { from: old.version, to: new.version, changes })?;
+        output.result(&Difference {
+            from: old.version,
+            to: new.version,
+            changes,
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -97,6 +101,8 @@ impl fmt::Display for Change {
 impl fmt::Display for Difference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "version {} -> {}", self.from, self.to)?;
-        self.changes.iter().try_for_each(|change| write!(f, "\n{change}"))
+        self.changes
+            .iter()
+            .try_for_each(|change| write!(f, "\n{change}"))
     }
 }

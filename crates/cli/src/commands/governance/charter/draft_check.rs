@@ -10,7 +10,9 @@ use crate::exit::Failure;
 pub(super) fn check_draft(chain: &Chain, draft: &Charter) -> Result<(), Failure> {
     let version = draft.version;
     if chain.version(draft.id()).is_some() {
-        return Err(Failure::bad_input(format!("version {version} has already been applied")));
+        return Err(Failure::bad_input(format!(
+            "version {version} has already been applied"
+        )));
     }
     chain.charters.with_draft(draft.clone()).map_err(|error| {
         Failure::bad_input(format!("version {version} would be refused: {error}"))

@@ -19,7 +19,9 @@ const EXAMPLES: usize = 3;
 
 pub(super) async fn fetch(node: &Client, draft: &Charter) -> Result<CharterReviewView, Error> {
     let spinner = ProgressBar::new_spinner().with_message("evaluating the draft");
-    let review = node.review_charter(draft.text.clone(), |_| spinner.tick()).await;
+    let review = node
+        .review_charter(draft.text.clone(), |_| spinner.tick())
+        .await;
     spinner.finish_and_clear();
     review
 }
@@ -55,7 +57,11 @@ impl Render for CharterReviewView {
         for caveat in &self.caveats {
             write!(f, "\nnote: {}", printable(&caveat.message))?;
         }
-        if self.readiness.ready { Ok(()) } else { write!(f, "\nwarning: {}", self.readiness) }
+        if self.readiness.ready {
+            Ok(())
+        } else {
+            write!(f, "\nwarning: {}", self.readiness)
+        }
     }
 }
 
@@ -81,11 +87,17 @@ fn write_customers(f: &mut fmt::Formatter<'_>, review: &CharterReviewView) -> fm
     let stages = [
         ("as soon as it is applied".to_owned(), &review.now),
         (
-            format!("on the effective date, {}", time_or_dash(review.effective.at)),
+            format!(
+                "on the effective date, {}",
+                time_or_dash(review.effective.at)
+            ),
             &review.effective,
         ),
         (
-            format!("after the notice delay, {}", time_or_dash(review.after_notice.at)),
+            format!(
+                "after the notice delay, {}",
+                time_or_dash(review.after_notice.at)
+            ),
             &review.after_notice,
         ),
     ];
@@ -121,7 +133,13 @@ fn write_effect(f: &mut fmt::Formatter<'_>, effect: &CustomerEffectView) -> fmt:
     write_totals(f, &effect.moves, EXAMPLES)?;
     write_kept(f, &effect.kept, EXAMPLES)?;
     let titles = ["APPLIED", "WAITING"];
-    write_captioned(f, "waiting for your confirmation", titles, &effect.unconfirmed, EXAMPLES)?;
+    write_captioned(
+        f,
+        "waiting for your confirmation",
+        titles,
+        &effect.unconfirmed,
+        EXAMPLES,
+    )?;
     write_captioned(f, "held by your brake", titles, &effect.braked, EXAMPLES)
 }
 
@@ -145,7 +163,12 @@ mod tests {
             (true, false, "would engage"),
             (true, true, "even without the draft"),
         ] {
-            let rise = v1::PolicyMove { from, to, count: 7, examples: Vec::new() };
+            let rise = v1::PolicyMove {
+                from,
+                to,
+                count: 7,
+                examples: Vec::new(),
+            };
             let moves = brake_engaged.then_some(rise).into_iter().collect();
             let customers = Some(v1::CustomerEffect {
                 moves,
@@ -156,7 +179,10 @@ mod tests {
             let review = CharterReviewView::from(v1::CharterReview {
                 accounts: 9,
                 has_brake: true,
-                if_effective_today: Some(v1::PolicyToday { customers, ..Default::default() }),
+                if_effective_today: Some(v1::PolicyToday {
+                    customers,
+                    ..Default::default()
+                }),
                 ..Default::default()
             });
             let text = review.shown().to_string();

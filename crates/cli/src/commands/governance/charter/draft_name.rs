@@ -46,7 +46,9 @@ impl FromStr for HashPrefix {
         if is_hexadecimal && (MIN_DIGITS..=MAX_DIGITS).contains(&text.len()) {
             return Ok(Self(text.to_ascii_lowercase()));
         }
-        Err(format!("expected a draft's hash, or at least its first {MIN_DIGITS} digits"))
+        Err(format!(
+            "expected a draft's hash, or at least its first {MIN_DIGITS} digits"
+        ))
     }
 }
 

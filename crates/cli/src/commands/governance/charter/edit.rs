@@ -36,8 +36,14 @@ impl NextDocument {
 
     /// Sets one of the limits.
     pub(super) fn set_limit(&mut self, key: &str, item: Item) -> Result<(), Failure> {
-        let limits = self.0.as_table_mut().entry("limits").or_insert_with(toml_edit::table);
-        let limits = limits.as_table_like_mut().ok_or_else(|| not("limits", "a table"))?;
+        let limits = self
+            .0
+            .as_table_mut()
+            .entry("limits")
+            .or_insert_with(toml_edit::table);
+        let limits = limits
+            .as_table_like_mut()
+            .ok_or_else(|| not("limits", "a table"))?;
         limits.insert(key, item);
         Ok(())
     }
@@ -115,7 +121,10 @@ impl NextDocument {
 
     /// Records that a feed's end is meant to void any later records.
     pub(super) fn mark_deliberate_end(&mut self, feed: FeedId) -> Result<(), Failure> {
-        let last = self.feed(feed)?.get_mut("last").and_then(Item::as_value_mut);
+        let last = self
+            .feed(feed)?
+            .get_mut("last")
+            .and_then(Item::as_value_mut);
         let last = last.ok_or_else(|| not("last", "an inline table"))?;
         last.decor_mut().set_suffix(format!(" {DELIBERATE_END}"));
         Ok(())
@@ -126,14 +135,18 @@ impl NextDocument {
         let mut feeds = tables(self.member(feed.member)?, "feed")?.iter_mut();
         let named =
             |table: &&mut Table| table.get("number").and_then(Item::as_integer) == Some(number);
-        feeds.find(named).ok_or_else(|| unnamed(&format!("feed {feed}")))
+        feeds
+            .find(named)
+            .ok_or_else(|| unnamed(&format!("feed {feed}")))
     }
 
     fn member(&mut self, id: MemberId) -> Result<&mut Table, Failure> {
         let mut members = tables(self.0.as_table_mut(), "member")?.iter_mut();
         let named =
             |table: &&mut Table| table.get("id").and_then(Item::as_str) == Some(id.as_str());
-        members.find(named).ok_or_else(|| unnamed(&format!("member {id}")))
+        members
+            .find(named)
+            .ok_or_else(|| unnamed(&format!("member {id}")))
     }
 
     /// The text.
@@ -177,12 +190,15 @@ fn set(table: &mut Table, key: &str, item: Item) {
 
 /// A list of tables, however it was written.
 fn tables<'a>(table: &'a mut Table, key: &str) -> Result<&'a mut ArrayOfTables, Failure> {
-    let item = table.get_mut(key).ok_or_else(|| not(key, "a list of tables"))?;
+    let item = table
+        .get_mut(key)
+        .ok_or_else(|| not(key, "a list of tables"))?;
     if !item.is_array_of_tables() {
         let list = std::mem::take(item).into_array_of_tables();
         *item = list.map_or_else(|item| item, Item::ArrayOfTables);
     }
-    item.as_array_of_tables_mut().ok_or_else(|| not(key, "a list of tables"))
+    item.as_array_of_tables_mut()
+        .ok_or_else(|| not(key, "a list of tables"))
 }
 
 /// An empty line before a table that is added.
@@ -204,14 +220,19 @@ fn unplaced(table: &mut Table) {
 /// A quota in the document.
 pub(super) fn quota_item(quota: &QuotaLine) -> Result<Item, Failure> {
     let flags = i64::try_from(quota.flags).map_err(|_| not("quota", "fewer flags"))?;
-    Ok(inline([("flags", flags.into()), ("window", quota.window.to_string().into())]))
+    Ok(inline([
+        ("flags", flags.into()),
+        ("window", quota.window.to_string().into()),
+    ]))
 }
 
 /// The end of a feed in the document.
 pub(super) fn last_item(last: Last) -> Result<Item, Failure> {
     let sequence = i64::try_from(last.sequence).map_err(|_| not("last", "a sequence number"))?;
     let id = last.id.map(|id| ("id", id.to_string().into()));
-    Ok(inline([("sequence", sequence.into())].into_iter().chain(id)))
+    Ok(inline(
+        [("sequence", sequence.into())].into_iter().chain(id),
+    ))
 }
 
 /// A table in one line.
@@ -240,7 +261,10 @@ mod tests {
     }
 
     fn feed(member: &str, number: u32) -> FeedId {
-        FeedId { member: member.parse().expect("an id"), number: FeedNumber(number) }
+        FeedId {
+            member: member.parse().expect("an id"),
+            number: FeedNumber(number),
+        }
     }
 
     fn two() -> String {
@@ -258,7 +282,9 @@ mod tests {
         let text = next.text();
         let charter =
             Charter::parse("next.toml", &text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-        charter.may_follow(previous).unwrap_or_else(|error| panic!("{error}\n{text}"));
+        charter
+            .may_follow(previous)
+            .unwrap_or_else(|error| panic!("{error}\n{text}"));
         charter
     }
 
@@ -278,16 +304,26 @@ mod tests {
     fn what_is_added_belongs_to_its_member() {
         let previous = charter(&two());
         let mut next = NextDocument::after(&previous).expect("a document");
-        let last = Last { sequence: 0, id: None };
-        next.set_feed(feed("a", 1), "last", Some(last_item(last).expect("small"))).expect("named");
-        next.add_feed(feed("a", 2), &[("key", value(key(3)))]).expect("named");
+        let last = Last {
+            sequence: 0,
+            id: None,
+        };
+        next.set_feed(feed("a", 1), "last", Some(last_item(last).expect("small")))
+            .expect("named");
+        next.add_feed(feed("a", 2), &[("key", value(key(3)))])
+            .expect("named");
         let line = format!("c=h:3={},quota=5/1h", key(4));
-        next.add_member(&line.parse().expect("a member")).expect("a document");
+        next.add_member(&line.parse().expect("a member"))
+            .expect("a document");
         next.set_limit("retention", value("10d")).expect("a table");
         let after = finished(next, &previous);
         let feeds = |member: &str| after.members[&member.parse().expect("an id")].feeds.len();
         assert_eq!((feeds("a"), feeds("b"), feeds("c")), (2, 1, 1));
-        assert!(after.feed(feed("a", 1)).is_some_and(|feed| feed.last.is_some()));
+        assert!(
+            after
+                .feed(feed("a", 1))
+                .is_some_and(|feed| feed.last.is_some())
+        );
         assert_eq!(after.limits.retention.to_string(), "10d");
         // And once more, from what was written.
         let next = NextDocument::after(&after).expect("a document");
@@ -302,8 +338,10 @@ mod tests {
         );
         let previous = charter(&inline);
         let mut next = NextDocument::after(&previous).expect("a document");
-        next.add_feed(feed("a", 2), &[("key", value(key(3)))]).expect("named");
-        next.set_member("a".parse().expect("an id"), "group", value("g")).expect("named");
+        next.add_feed(feed("a", 2), &[("key", value(key(3)))])
+            .expect("named");
+        next.set_member("a".parse().expect("an id"), "group", value("g"))
+            .expect("named");
         let after = finished(next, &previous);
         let member = &after.members[&"a".parse().expect("an id")];
         assert_eq!((member.feeds.len(), member.group.as_str()), (2, "g"));
@@ -323,7 +361,9 @@ mod tests {
     #[test]
     fn who_is_not_named_cannot_be_changed() {
         let mut next = NextDocument::after(&charter(&two())).expect("a document");
-        let error = next.set_feed(feed("a", 9), "quota", None).expect_err("no such feed");
+        let error = next
+            .set_feed(feed("a", 9), "quota", None)
+            .expect_err("no such feed");
         assert_eq!(error.to_string(), "the charter does not name feed a/9");
     }
 }

@@ -51,9 +51,17 @@ impl Export {
 
 impl fmt::Display for Exported {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, consortium, versions, newest } = self;
+        let Self {
+            file,
+            consortium,
+            versions,
+            newest,
+        } = self;
         let versions = counted(*versions, "version");
         let file = file.display();
-        write!(f, "{versions} of consortium {consortium}, version {newest} holds: in {file}")
+        write!(
+            f,
+            "{versions} of consortium {consortium}, version {newest} holds: in {file}"
+        )
     }
 }

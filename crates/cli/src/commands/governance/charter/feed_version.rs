@@ -23,15 +23,32 @@ pub(in crate::commands) fn with_feed(
     let issued_at = now();
     let wanted = effective_from.from(issued_at);
     next.set("issued_at", value(issued_at.to_string()));
-    next.set("effective_from", value(wanted.max(earliest_after(previous)).to_string()));
-    if let Some(LastHead { sequence, id: record }) = feed.last {
-        next.set_feed(id, "last", Some(last_item(Last { sequence, id: record })?))?;
+    next.set(
+        "effective_from",
+        value(wanted.max(earliest_after(previous)).to_string()),
+    );
+    if let Some(LastHead {
+        sequence,
+        id: record,
+    }) = feed.last
+    {
+        next.set_feed(
+            id,
+            "last",
+            Some(last_item(Last {
+                sequence,
+                id: record,
+            })?),
+        )?;
     } else {
         let mut keys = vec![("key", value(feed.key.to_string()))];
         if let Some(Quota { flags, window }) = feed.quota {
             keys.push(("quota", quota_item(&QuotaLine { flags, window })?));
         }
-        keys.extend(feed.trustee.map(|trustee| ("trustee", value(trustee.as_str()))));
+        keys.extend(
+            feed.trustee
+                .map(|trustee| ("trustee", value(trustee.as_str()))),
+        );
         next.add_feed(id, &keys)?;
     }
     Charter::parse("the draft", &next.text()).map_err(|error| {

@@ -18,7 +18,12 @@ pub(super) fn with_hints(
     let text = if draft.only_admits_members(previous) {
         format!("{ADMISSION}{}\n{}", draft.id(), draft.text)
     } else if draft.pepper_epoch > replaced.pepper_epoch {
-        format!("{}{}\n{}", pepper_prefix(&draft), draft.version, without(PEPPER, &draft.text))
+        format!(
+            "{}{}\n{}",
+            pepper_prefix(&draft),
+            draft.version,
+            without(PEPPER, &draft.text)
+        )
     } else {
         return Ok(draft);
     };
@@ -51,9 +56,14 @@ fn pepper_prefix(draft: &Charter) -> String {
 }
 
 fn value<'a>(prefix: &str, draft: &'a Charter) -> Option<&'a str> {
-    draft.text.lines().find_map(|line| line.strip_prefix(prefix))
+    draft
+        .text
+        .lines()
+        .find_map(|line| line.strip_prefix(prefix))
 }
 
 fn without(prefix: &str, text: &str) -> String {
-    text.split_inclusive('\n').filter(|line| !line.starts_with(prefix)).collect()
+    text.split_inclusive('\n')
+        .filter(|line| !line.starts_with(prefix))
+        .collect()
 }

@@ -55,7 +55,11 @@ pub(crate) struct Init {
     /// A member: ID=HOST:PORT=PUBLICKEY, followed by any of these, separated by commas:
     /// group=GROUP, name=NAME, contact=TEXT, `borrower_contact=TEXT`, quota=FLAGS/WINDOW,
     /// governance=KEY, recovery=KEY; may be repeated.
-    #[arg(long = "member", value_name = "MEMBER", required_unless_present = "member_files")]
+    #[arg(
+        long = "member",
+        value_name = "MEMBER",
+        required_unless_present = "member_files"
+    )]
     members: Vec<MemberLine>,
     /// Members, each as the .member file that its `interlock init` wrote.
     #[arg(long = "member-file", value_name = "FILE", num_args = 1..)]
@@ -159,27 +163,59 @@ impl Init {
     }
 
     fn document(self) -> anyhow::Result<String> {
-        let policy = (self.policy.display().to_string(), read_policy_text(&self.policy)?);
+        let policy = (
+            self.policy.display().to_string(),
+            read_policy_text(&self.policy)?,
+        );
         let pepper = read_secret(&self.pepper)?;
-        let key_check = self.counter_key.as_deref().map(read_key_check).transpose()?;
+        let key_check = self
+            .counter_key
+            .as_deref()
+            .map(read_key_check)
+            .transpose()?;
         if key_check == Some(CounterKey::new(&pepper).check()) {
             say(
                 "warning: --pepper and --counter-key are the same secret. Generate a separate key with `interlock counter key`",
             );
         }
-        let counter = key_check.map(|key_check| CounterTerms { key_check, from: now() });
-        let Self { name, mut members, member_files, quorum, release_k, max_clock_skew, .. } = self;
+        let counter = key_check.map(|key_check| CounterTerms {
+            key_check,
+            from: now(),
+        });
+        let Self {
+            name,
+            mut members,
+            member_files,
+            quorum,
+            release_k,
+            max_clock_skew,
+            ..
+        } = self;
         for file in &member_files {
             members.push(MemberLine::read(file)?);
         }
-        FirstCharter { name, counter, members, quorum, release_k, max_clock_skew }
-            .text((&policy.0, &policy.1), &pepper)
+        FirstCharter {
+            name,
+            counter,
+            members,
+            quorum,
+            release_k,
+            max_clock_skew,
+        }
+        .text((&policy.0, &policy.1), &pepper)
     }
 }
 
 impl FirstCharter {
     pub(in crate::commands) const fn new(name: String, members: Vec<MemberLine>) -> Self {
-        Self { name, counter: None, members, quorum: None, release_k: None, max_clock_skew: None }
+        Self {
+            name,
+            counter: None,
+            members,
+            quorum: None,
+            release_k: None,
+            max_clock_skew: None,
+        }
     }
 
     /// The document, with the policy of this file and text.
@@ -201,7 +237,11 @@ impl FirstCharter {
             format: CHARTER_FORMAT,
             name: self.name,
             version: FIRST_VERSION,
-            rules: if self.counter.is_some() { COUNTER_RULES } else { DEFAULT_CHARTER_RULES },
+            rules: if self.counter.is_some() {
+                COUNTER_RULES
+            } else {
+                DEFAULT_CHARTER_RULES
+            },
             nonce: Digest(nonce),
             quorum: self.quorum,
             release_k: self.release_k,
@@ -244,7 +284,10 @@ mod tests {
         }
         let member = |(seed, member): (u8, &&str)| {
             let key = SigningKey::from_seed([seed; 32]).public();
-            member.replace('K', &key.to_string()).parse().expect("a member")
+            member
+                .replace('K', &key.to_string())
+                .parse()
+                .expect("a member")
         };
         Init {
             name: "north".to_owned(),
@@ -269,7 +312,10 @@ mod tests {
         let charter = Charter::parse("charter.toml", &text).expect("it is a charter");
         assert_eq!((charter.members.len(), charter.release_k), (3, 1));
         let again = init(dir.path(), POLICY, &members).expect("all is well");
-        assert_ne!(text, again, "two consortia with the same members have ids of their own");
+        assert_ne!(
+            text, again,
+            "two consortia with the same members have ids of their own"
+        );
     }
 
     #[test]
@@ -279,7 +325,10 @@ mod tests {
         write_secret(&key, &Secret::new([7; 32])).expect("the directory is writable");
         let text = init(dir.path(), "version = 3\n", &["a=h:1=K"]).expect("a valid policy");
         let charter = Charter::parse("charter.toml", &text).expect("it is a charter");
-        assert_eq!(charter.counter.map(|it| it.key_check), read_key_check(&key).ok());
+        assert_eq!(
+            charter.counter.map(|it| it.key_check),
+            read_key_check(&key).ok()
+        );
     }
 
     #[test]
@@ -287,6 +336,9 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let policy = POLICY.replace("points = 3", "points = -3");
         let error = init(dir.path(), &policy, &["a=h:1=K"]).expect_err("a wrong policy");
-        assert!(format!("{error:#}").contains("policy.toml:7: "), "{error:#}");
+        assert!(
+            format!("{error:#}").contains("policy.toml:7: "),
+            "{error:#}"
+        );
     }
 }

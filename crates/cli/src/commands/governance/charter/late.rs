@@ -41,11 +41,16 @@ impl Late {
     pub(super) fn check_counter(self, previous: &Charter, next: &Charter) -> Result<(), Failure> {
         let now = now();
         if previous.counter_is_undone_by(next, now) {
-            return Err(Failure::bad_input(NotASuccessor::CounterStarted.to_string()));
+            return Err(Failure::bad_input(
+                NotASuccessor::CounterStarted.to_string(),
+            ));
         }
         let is_new =
             |from: Time| Some(from) != previous.counter_from() && Some(from) >= next.issued_at;
-        match next.counter_from().filter(|from| is_new(*from) && *from < now && !self.late) {
+        match next
+            .counter_from()
+            .filter(|from| is_new(*from) && *from < now && !self.late)
+        {
             None => Ok(()),
             Some(from) => Err(Failure::bad_input(format!(
                 "the counter's starting time, {}, has passed: members without its settings would refuse application checks at once. Propose a later --counter-from, or use --late",
@@ -66,7 +71,11 @@ pub(super) fn warn_if_late(previous: &Charter, draft: &Charter) {
 
 /// The `--late` option for a suggested command, with a leading space; empty if it is not needed.
 pub(super) fn late_option(previous: Option<&Charter>, draft: &Charter) -> &'static str {
-    if missed_date(previous, draft).is_some() { " --late" } else { "" }
+    if missed_date(previous, draft).is_some() {
+        " --late"
+    } else {
+        ""
+    }
 }
 
 /// The draft's date, if it has passed and matters. Without the previous version, its hint decides.

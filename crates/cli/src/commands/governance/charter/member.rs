@@ -62,7 +62,11 @@ impl MemberLine {
             address,
             governance_key: None,
             recovery_key: None,
-            feed: [FeedLine { number: FIRST_FEED, key, quota: None }],
+            feed: [FeedLine {
+                number: FIRST_FEED,
+                key,
+                quota: None,
+            }],
         }
     }
 
@@ -71,7 +75,10 @@ impl MemberLine {
         let text = read_text(file)?;
         toml::from_str(&text).map_err(|error| {
             // The whole error would quote a line, and the file may be a secret key.
-            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+            let before = error
+                .span()
+                .and_then(|span| text.get(..span.start))
+                .unwrap_or_default();
             let why = format!(
                 "{}:{}: expected the .member file that `interlock init` wrote, unchanged: {}",
                 file.display(),
@@ -92,9 +99,14 @@ impl fmt::Display for MemberLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [FeedLine { key, quota, .. }] = &self.feed;
         write!(f, "{}={}={key}", self.id, self.address)?;
-        let keys = [("governance", self.governance_key), ("recovery", self.recovery_key)];
+        let keys = [
+            ("governance", self.governance_key),
+            ("recovery", self.recovery_key),
+        ];
         let keys = keys.map(|(name, key)| (name, key.map(|key| key.to_string())));
-        let quota = quota.as_ref().map(|quota| format!("{}/{}", quota.flags, quota.window));
+        let quota = quota
+            .as_ref()
+            .map(|quota| format!("{}/{}", quota.flags, quota.window));
         let texts = [
             ("name", &self.name),
             ("group", &self.group),
@@ -141,7 +153,8 @@ impl FromStr for MemberLine {
 
 /// A public key as `interlock key generate` prints it.
 pub(super) fn public_key(text: &str) -> Result<PublicKey, String> {
-    text.parse().map_err(|error| format!("{error}, got {text:?}"))
+    text.parse()
+        .map_err(|error| format!("{error}, got {text:?}"))
 }
 
 impl FromStr for QuotaLine {
@@ -149,7 +162,10 @@ impl FromStr for QuotaLine {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let quota = text.split_once('/').and_then(|(flags, window)| {
-            Some(Self { flags: flags.parse().ok()?, window: window.parse().ok()? })
+            Some(Self {
+                flags: flags.parse().ok()?,
+                window: window.parse().ok()?,
+            })
         });
         quota.ok_or_else(|| format!("expected a quota like 500/1h, got {text:?}"))
     }
@@ -169,11 +185,17 @@ mod tests {
     fn a_member_is_read_with_group_and_quota() {
         let text = format!("acme=127.0.0.1:7001={},group=g,quota=500/1h", key());
         let member: MemberLine = text.parse().expect("it is well formed");
-        assert_eq!((member.id.as_str(), member.address.as_str()), ("acme", "127.0.0.1:7001"));
+        assert_eq!(
+            (member.id.as_str(), member.address.as_str()),
+            ("acme", "127.0.0.1:7001")
+        );
         assert_eq!(member.group.as_deref(), Some("g"));
         assert_eq!(member.to_string(), text);
         let quota = member.feed[0].quota.as_ref().expect("it has one");
-        assert_eq!((quota.flags, quota.window), (500, "1h".parse().expect("a span")));
+        assert_eq!(
+            (quota.flags, quota.window),
+            (500, "1h".parse().expect("a span"))
+        );
     }
 
     #[test]
@@ -182,9 +204,18 @@ mod tests {
             ("acme".to_owned(), "expected ID=HOST:PORT=PUBLICKEY"),
             ("acme=h:1=00".to_owned(), "expected a public key"),
             (format!("a b=h:1={}", key()), "expected a member id"),
-            (format!("acme=h:1={},quota=5", key()), "expected a quota like"),
-            (format!("acme=h:1={},governance=12", key()), "expected a public key"),
-            (format!("acme=h:1={},colour=red", key()), "got \"colour=red\""),
+            (
+                format!("acme=h:1={},quota=5", key()),
+                "expected a quota like",
+            ),
+            (
+                format!("acme=h:1={},governance=12", key()),
+                "expected a public key",
+            ),
+            (
+                format!("acme=h:1={},colour=red", key()),
+                "got \"colour=red\"",
+            ),
         ] {
             let error = text.parse::<MemberLine>().expect_err(&text);
             assert!(error.contains(expected), "{error}");

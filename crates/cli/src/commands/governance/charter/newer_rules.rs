@@ -56,7 +56,10 @@ pub(super) struct RulesSupport {
 impl RulesSupport {
     pub(super) async fn ask(node: &Client) -> Result<Self, Failure> {
         let members = node.known_rules().await?;
-        Ok(Self { members, status: Box::new(node.call(&v1::GetStatusRequest {}).await?) })
+        Ok(Self {
+            members,
+            status: Box::new(node.call(&v1::GetStatusRequest {}).await?),
+        })
     }
 }
 
@@ -72,16 +75,23 @@ impl NewerRules {
         if next.rules <= previous.rules && !counter::has_new_key(previous, next) {
             return None;
         }
-        let answer = ask().await.map_err(|failure| failure.to_string()).and_then(|known| {
-            let is_other = consortium.is_some_and(|id| known.members.consortium != id.0);
-            if is_other {
-                Err("the node belongs to another consortium".to_owned())
-            } else {
-                Ok(known)
-            }
-        });
+        let answer = ask()
+            .await
+            .map_err(|failure| failure.to_string())
+            .and_then(|known| {
+                let is_other = consortium.is_some_and(|id| known.members.consortium != id.0);
+                if is_other {
+                    Err("the node belongs to another consortium".to_owned())
+                } else {
+                    Ok(known)
+                }
+            });
         let (known, counter_problems, not_asked) = match answer {
-            Ok(known) => (known.members.newest, counter::problems(next, &known.status), None),
+            Ok(known) => (
+                known.members.newest,
+                counter::problems(next, &known.status),
+                None,
+            ),
             Err(why) => (BTreeMap::new(), Vec::new(), Some(why)),
         };
         let mut this = Self {
@@ -93,7 +103,11 @@ impl NewerRules {
             not_asked,
             counter_problems,
         };
-        for member in next.members.keys().filter(|member| next.has_active_feed(**member)) {
+        for member in next
+            .members
+            .keys()
+            .filter(|member| next.has_active_feed(**member))
+        {
             match known.get(member.as_str()) {
                 Some(newest) if *newest >= next.rules => {}
                 Some(newest) => drop(this.outdated.insert(*member, *newest)),
@@ -126,9 +140,13 @@ impl NewerRules {
         let mut parts = Vec::new();
         if !self.outdated.is_empty() {
             let members = self.outdated.iter();
-            let members: Vec<String> =
-                members.map(|(member, newest)| format!("{member} (up to {newest})")).collect();
-            parts.push(format!("these members' programs do not know them: {}", members.join(", ")));
+            let members: Vec<String> = members
+                .map(|(member, newest)| format!("{member} (up to {newest})"))
+                .collect();
+            parts.push(format!(
+                "these members' programs do not know them: {}",
+                members.join(", ")
+            ));
         }
         if !self.unheard.is_empty() {
             let members: Vec<&str> = self.unheard.iter().map(MemberId::as_str).collect();
@@ -196,21 +214,33 @@ mod tests {
         let consortium = ConsortiumId(previous.id().0);
         let ask = async || {
             let heard = heard.map_err(Failure::bad_input)?;
-            let newest = heard.iter().map(|(member, newest)| ((*member).to_owned(), *newest));
-            let members =
-                KnownRules { consortium: consortium.0.to_vec(), newest: newest.collect() };
-            Ok(RulesSupport { members, status: Box::default() })
+            let newest = heard
+                .iter()
+                .map(|(member, newest)| ((*member).to_owned(), *newest));
+            let members = KnownRules {
+                consortium: consortium.0.to_vec(),
+                newest: newest.collect(),
+            };
+            Ok(RulesSupport {
+                members,
+                status: Box::default(),
+            })
         };
         let raised = NewerRules::of(&previous, &next, Some(consortium), ask).await;
         raised.expect("the rules are newer")
     }
 
-    const STRICT: Outdated = Outdated { allow_outdated: false };
+    const STRICT: Outdated = Outdated {
+        allow_outdated: false,
+    };
 
     #[tokio::test]
     async fn whoever_cannot_follow_is_named_unless_that_is_meant() {
         let raised = raised(Ok(&[("a", 2), ("b", 1)])).await;
-        let refused = raised.check(STRICT).expect_err("two may not follow").to_string();
+        let refused = raised
+            .check(STRICT)
+            .expect_err("two may not follow")
+            .to_string();
         for part in [
             "do not know them: b (up to 1);",
             "new rules: c (the node has not heard them since its start).",
@@ -218,7 +248,13 @@ mod tests {
         ] {
             assert!(refused.contains(part), "{part} in {refused}");
         }
-        assert!(raised.check(Outdated { allow_outdated: true }).is_ok());
+        assert!(
+            raised
+                .check(Outdated {
+                    allow_outdated: true
+                })
+                .is_ok()
+        );
     }
 
     #[tokio::test]
@@ -246,10 +282,20 @@ mod tests {
         let previous = charter();
         let mut next = previous.clone();
         next.rules = 2;
-        let members = KnownRules { consortium: vec![7; 32], ..KnownRules::default() };
-        let other = async || Ok(RulesSupport { members, status: Box::default() });
+        let members = KnownRules {
+            consortium: vec![7; 32],
+            ..KnownRules::default()
+        };
+        let other = async || {
+            Ok(RulesSupport {
+                members,
+                status: Box::default(),
+            })
+        };
         let consortium = Some(ConsortiumId(previous.id().0));
-        let raised = NewerRules::of(&previous, &next, consortium, other).await.expect("newer");
+        let raised = NewerRules::of(&previous, &next, consortium, other)
+            .await
+            .expect("newer");
         assert_eq!(raised.unheard.len(), 3);
         let why = raised.not_asked.as_deref();
         assert_eq!(why, Some("the node belongs to another consortium"));
@@ -265,15 +311,25 @@ mod tests {
         let instances = vec![instance("new:1", 4), instance("old:1", 3)];
         let mut status = v1::GetStatusResponse {
             counter: Some(v1::CounterStatus::default()),
-            configured_counter: Some(v1::ConfiguredCounter { key_check: Vec::new(), instances }),
+            configured_counter: Some(v1::ConfiguredCounter {
+                key_check: Vec::new(),
+                instances,
+            }),
             ..Default::default()
         };
         let mut next = charter();
         assert_eq!(counter::problems(&next, &status).len(), 0);
         next.rules = 4;
-        assert_eq!(counter::problems(&next, &status), ["the counter at old:1 knows only rules 3"]);
+        assert_eq!(
+            counter::problems(&next, &status),
+            ["the counter at old:1 knows only rules 3"]
+        );
         // An instance that answered earlier may have been rolled back since.
-        status.configured_counter.as_mut().expect("a counter").instances[0]
+        status
+            .configured_counter
+            .as_mut()
+            .expect("a counter")
+            .instances[0]
             .problem
             .push_str("down");
         assert_eq!(
@@ -286,6 +342,10 @@ mod tests {
     async fn nobody_is_asked_where_the_rules_stay_the_same() {
         let charter = charter();
         let ask = async || panic!("there is nothing to ask");
-        assert!(NewerRules::of(&charter, &charter, None, ask).await.is_none());
+        assert!(
+            NewerRules::of(&charter, &charter, None, ask)
+                .await
+                .is_none()
+        );
     }
 }

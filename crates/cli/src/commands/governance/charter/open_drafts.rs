@@ -80,7 +80,11 @@ impl OpenDrafts {
         Ok(Some(Self {
             member: listed.member,
             drafts: listed.drafts.into_iter().map(OpenDraft::from).collect(),
-            overtaken_drafts: listed.overtaken_drafts.into_iter().map(OpenDraft::from).collect(),
+            overtaken_drafts: listed
+                .overtaken_drafts
+                .into_iter()
+                .map(OpenDraft::from)
+                .collect(),
             problems: DeliveryProblems {
                 members_needing_files: listed.members_needing_files,
                 unreachable_members: listed.unreachable_members,
@@ -91,14 +95,21 @@ impl OpenDrafts {
 
     /// The draft with this document. If several members have published it, prefers this node's.
     pub(super) fn with_document(&self, document: &str) -> Option<&OpenDraft> {
-        self.drafts.iter().filter(|it| it.document == document).min_by_key(|it| !it.own)
+        self.drafts
+            .iter()
+            .filter(|it| it.document == document)
+            .min_by_key(|it| !it.own)
     }
 
     /// The only draft whose hash begins with `prefix`.
     pub(super) fn find(&self, prefix: &HashPrefix) -> Result<&OpenDraft, Failure> {
         let matching = || self.drafts.iter().filter(|it| prefix.matches(&it.hash));
         let draft = matching().min_by_key(|it| !it.own).ok_or_else(|| {
-            if let Some(draft) = self.overtaken_drafts.iter().find(|it| prefix.matches(&it.hash)) {
+            if let Some(draft) = self
+                .overtaken_drafts
+                .iter()
+                .find(|it| prefix.matches(&it.hash))
+            {
                 return Failure::bad_input(draft.overtaken_notice());
             }
             Failure::bad_input(format!(
@@ -116,8 +127,14 @@ impl OpenDrafts {
     }
 
     fn table(&self) -> Table {
-        let mut table =
-            Table::new(&["DRAFT", "VERSION", "PROPOSER", "SIGNED BY", "STATE", "EXPIRES"]);
+        let mut table = Table::new(&[
+            "DRAFT",
+            "VERSION",
+            "PROPOSER",
+            "SIGNED BY",
+            "STATE",
+            "EXPIRES",
+        ]);
         for draft in &self.drafts {
             table.row([
                 short(&draft.hash),
@@ -146,8 +163,11 @@ impl DeliveryProblems {
     /// Warns that the list of competing drafts may be incomplete.
     /// Returns the members whose drafts this node may not know.
     pub(super) fn warn_of_unseen_drafts(&self) -> Vec<String> {
-        let mut members =
-            [&self.unreachable_members[..], &self.members_with_unreadable_drafts].concat();
+        let mut members = [
+            &self.unreachable_members[..],
+            &self.members_with_unreadable_drafts,
+        ]
+        .concat();
         members.sort();
         members.dedup();
         if !members.is_empty() {
@@ -230,7 +250,11 @@ impl OpenDraft {
 }
 
 fn names(members: &[String]) -> String {
-    if members.is_empty() { "nobody".to_owned() } else { printable(&abridged(members)) }
+    if members.is_empty() {
+        "nobody".to_owned()
+    } else {
+        printable(&abridged(members))
+    }
 }
 
 impl fmt::Display for OpenDrafts {
@@ -285,10 +309,15 @@ mod tests {
                 ..Default::default()
             })
         });
-        let open = OpenDrafts { drafts: drafts.into(), ..OpenDrafts::default() };
+        let open = OpenDrafts {
+            drafts: drafts.into(),
+            ..OpenDrafts::default()
+        };
         let find = |text: &str| {
             let prefix: HashPrefix = text.parse()?;
-            open.find(&prefix).map(|draft| draft.own).map_err(|error| error.to_string())
+            open.find(&prefix)
+                .map(|draft| draft.own)
+                .map_err(|error| error.to_string())
         };
         assert_eq!((find("ABCD01"), find("abcd02")), (Ok(true), Ok(false)));
         for (text, expected) in [
@@ -297,7 +326,10 @@ mod tests {
             ("abc", "first 4 digits"),
             ("v2.json", "first 4 digits"),
         ] {
-            assert!(find(text).is_err_and(|error| error.contains(expected)), "{text}");
+            assert!(
+                find(text).is_err_and(|error| error.contains(expected)),
+                "{text}"
+            );
         }
     }
 }

@@ -33,7 +33,11 @@ pub(super) fn warn_of_early_pepper(
     if is_new == Some(false) || !draft.is_too_soon_for_pepper(now()) {
         return;
     }
-    let condition = if is_new.is_none() { "if it is new in this version, " } else { "" };
+    let condition = if is_new.is_none() {
+        "if it is new in this version, "
+    } else {
+        ""
+    };
     let when = match draft.effective_from {
         Some(from) if from > now() => format!("at {}, in less than two days", LocalTime(from)),
         _ => "as soon as this version is applied".to_owned(),

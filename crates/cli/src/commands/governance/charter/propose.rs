@@ -213,15 +213,23 @@ impl Propose {
         );
         let ask = async || RulesSupport::ask(&self.node.connect().await?).await;
         let newer_rules = NewerRules::of(&previous, &charter, known.consortium(), ask).await;
-        newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
-        let node = if self.publish { Some(self.node.connect().await?) } else { None };
+        newer_rules
+            .as_ref()
+            .map_or(Ok(()), |newer| newer.check(self.outdated))?;
+        let node = if self.publish {
+            Some(self.node.connect().await?)
+        } else {
+            None
+        };
         if let Some(file) = &self.out {
             write_public(file, &charter.text)?;
         }
         self.warn(&known, &charter);
         let mut proposed = Proposed::new(&previous, &charter, newer_rules);
         for request in &requests {
-            proposed.joining.insert(request.member.id, request.fingerprint()?);
+            proposed
+                .joining
+                .insert(request.member.id, request.fingerprint()?);
         }
         if let Some(node) = &node {
             let published = publish(node, &self.node, &previous, &charter).await;
@@ -232,7 +240,10 @@ impl Propose {
                 None => error,
             })?);
         }
-        output.result(&Proposed { file: self.out, ..proposed })?;
+        output.result(&Proposed {
+            file: self.out,
+            ..proposed
+        })?;
         Ok(Exit::Done)
     }
 
@@ -265,21 +276,36 @@ impl Propose {
             })?;
             let alive = named.feeds.iter().filter(|(_, feed)| feed.last.is_none());
             let feeds = alive.filter(|(_, feed)| feed.trustee.is_none());
-            open.extend(feeds.map(|(number, _)| FeedId { member: *member, number: *number }));
+            open.extend(feeds.map(|(number, _)| FeedId {
+                member: *member,
+                number: *number,
+            }));
         }
         open.retain(|feed| !ends.contains_key(feed));
         if open.is_empty() {
             return Ok(ends);
         }
-        let heads = self.node.connect().await?.call(&v1::GetStatusRequest {}).await?.frontier;
+        let heads = self
+            .node
+            .connect()
+            .await?
+            .call(&v1::GetStatusRequest {})
+            .await?
+            .frontier;
         for feed in open {
             let head = heads.iter().find(|head| {
                 head.member == feed.member.as_str() && FeedNumber(head.feed) == feed.number
             });
-            let last = head.map_or(Last { sequence: 0, id: None }, |head| Last {
-                sequence: head.sequence,
-                id: RecordId::from_slice(&head.head),
-            });
+            let last = head.map_or(
+                Last {
+                    sequence: 0,
+                    id: None,
+                },
+                |head| Last {
+                    sequence: head.sequence,
+                    id: RecordId::from_slice(&head.head),
+                },
+            );
             ends.insert(feed, last);
         }
         Ok(ends)
@@ -314,7 +340,10 @@ impl MemberChanges {
             next.add_feed(new.feed, &keys)?;
         }
         for Trusteeship { feed, trustee, key } in &self.trustee {
-            let keys = [("key", value(key.to_string())), ("trustee", value(trustee.as_str()))];
+            let keys = [
+                ("key", value(key.to_string())),
+                ("trustee", value(trustee.as_str())),
+            ];
             next.add_feed(*feed, &keys)?;
         }
         for FeedQuota { feed, quota } in &self.quota {
@@ -322,7 +351,11 @@ impl MemberChanges {
             next.set_feed(*feed, "quota", quota)?;
         }
         for allowance in &self.allow {
-            next.set_feed(allowance.feed, "allowance", Some(allowance_item(allowance)?))?;
+            next.set_feed(
+                allowance.feed,
+                "allowance",
+                Some(allowance_item(allowance)?),
+            )?;
         }
         self.describe(next)
     }
@@ -337,9 +370,10 @@ impl MemberChanges {
                 next.set_member(text.member, key, value(text.what.as_str()))?;
             }
         }
-        for (key, keys) in
-            [("governance_key", &self.governance_key), ("recovery_key", &self.recovery_key)]
-        {
+        for (key, keys) in [
+            ("governance_key", &self.governance_key),
+            ("recovery_key", &self.recovery_key),
+        ] {
             for new in keys {
                 next.set_member(new.member, key, value(new.what.to_string()))?;
             }
@@ -361,11 +395,17 @@ impl CommonChanges {
         }
         if let Some(file) = &self.pepper {
             let pepper = Pepper::from_bytes(*read_secret(file)?);
-            next.set("pepper_epoch", value(schedule::next_pepper_epoch(known, pepper.check())));
+            next.set(
+                "pepper_epoch",
+                value(schedule::next_pepper_epoch(known, pepper.check())),
+            );
             next.set("pepper_check", value(pepper.check().to_string()));
         }
-        let numbers =
-            [("rules", self.rules), ("quorum", self.quorum), ("release_k", self.release_k)];
+        let numbers = [
+            ("rules", self.rules),
+            ("quorum", self.quorum),
+            ("release_k", self.release_k),
+        ];
         for (key, number) in numbers {
             if let Some(number) = number {
                 next.set(key, value(i64::from(number)));
@@ -395,5 +435,7 @@ fn rivals(known: &CharterFile) -> Result<Item, Failure> {
     let rivals = rivals.filter(|ids| !ids.is_empty()).ok_or_else(|| {
         Failure::bad_input("--resolves: there are no conflicting versions to resolve")
     })?;
-    Ok(value(rivals.iter().map(ToString::to_string).collect::<Array>()))
+    Ok(value(
+        rivals.iter().map(ToString::to_string).collect::<Array>(),
+    ))
 }

@@ -70,18 +70,41 @@ impl Proposed {
 
     fn voting_steps(&self, f: &mut fmt::Formatter<'_>, published: &Publication) -> fmt::Result {
         let (hash, version) = (short(&self.hash), self.version);
-        let state = if published.changed { "is published" } else { "was already published" };
-        writeln!(f, "draft {hash} of version {version} {state}{}", published.problems)?;
-        writeln!(f, "\nnext:\n  {} sign it. Each starts at its own node with:", self.signers)?;
-        writeln!(f, "    interlock charter review {hash} --out v{version}.json")?;
+        let state = if published.changed {
+            "is published"
+        } else {
+            "was already published"
+        };
+        writeln!(
+            f,
+            "draft {hash} of version {version} {state}{}",
+            published.problems
+        )?;
+        writeln!(
+            f,
+            "\nnext:\n  {} sign it. Each starts at its own node with:",
+            self.signers
+        )?;
+        writeln!(
+            f,
+            "    interlock charter review {hash} --out v{version}.json"
+        )?;
         let node = &published.node_option;
         writeln!(f, "  then apply it at this node{}:", self.deadline)?;
-        write!(f, "    interlock charter apply {hash}{}{node}", self.late_option)
+        write!(
+            f,
+            "    interlock charter apply {hash}{}{node}",
+            self.late_option
+        )
     }
 }
 
 fn deadline(previous: &Charter, draft: &Charter) -> String {
-    match draft.effective_from.filter(|from| *from >= now()).map(LocalTime) {
+    match draft
+        .effective_from
+        .filter(|from| *from >= now())
+        .map(LocalTime)
+    {
         Some(from) if draft.pepper_epoch > previous.pepper_epoch => {
             format!(", in time for every lender to install the pepper before {from}")
         }
@@ -109,7 +132,10 @@ pub(in crate::commands) fn file_steps(
         "    interlock charter sign {file} --member ID --key GOVERNANCE.KEY --out {signature}{late}"
     )?;
     writeln!(f, "  then apply it, with one --signature for each:")?;
-    write!(f, "    interlock charter apply {file} --signature {signature}{late}{node}")
+    write!(
+        f,
+        "    interlock charter apply {file} --signature {signature}{late}{node}"
+    )
 }
 
 impl fmt::Display for Proposed {
@@ -121,7 +147,10 @@ impl fmt::Display for Proposed {
             write!(f, "{newer}")?;
         }
         for (member, fingerprint) in &self.joining {
-            writeln!(f, "ask {member} whether the fingerprint of its request is {fingerprint}")?;
+            writeln!(
+                f,
+                "ask {member} whether the fingerprint of its request is {fingerprint}"
+            )?;
         }
         let [before, own] = &self.quorum;
         if let Some(file) = &self.file {
@@ -135,9 +164,14 @@ impl fmt::Display for Proposed {
         )?;
         match (&self.published, &self.file) {
             (Some(published), _) => self.voting_steps(f, published),
-            (None, Some(file)) => {
-                file_steps(f, &quoted(file), self.version, &self.signers, self.late_option, "")
-            }
+            (None, Some(file)) => file_steps(
+                f,
+                &quoted(file),
+                self.version,
+                &self.signers,
+                self.late_option,
+                "",
+            ),
             (None, None) => Ok(()),
         }
     }

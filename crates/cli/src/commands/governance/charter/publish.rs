@@ -65,12 +65,18 @@ impl Publish {
         let previous = known.newest();
         let ask = async || RulesSupport::ask(&node).await;
         let newer_rules = NewerRules::of(previous, &draft, known.consortium(), ask).await;
-        newer_rules.as_ref().map_or(Ok(()), |newer| newer.check(self.outdated))?;
+        newer_rules
+            .as_ref()
+            .map_or(Ok(()), |newer| newer.check(self.outdated))?;
         warn_of_policy(&draft);
         warn_if_distant(&draft);
         let published = Some(publish(&node, &self.node, previous, &draft).await?);
         let proposed = Proposed::new(previous, &draft, newer_rules);
-        output.result(&Proposed { file: Some(self.file), published, ..proposed })?;
+        output.result(&Proposed {
+            file: Some(self.file),
+            published,
+            ..proposed
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -83,7 +89,9 @@ pub(super) async fn publish(
     draft: &Charter,
 ) -> anyhow::Result<Publication> {
     let open = OpenDrafts::fetch(node).await?;
-    let request = v1::PublishDraftRequest { document: draft.text.clone().into_bytes() };
+    let request = v1::PublishDraftRequest {
+        document: draft.text.clone().into_bytes(),
+    };
     let changed = node.call(&request).await?.changed;
     warn_if_late(previous, draft);
     for rival in open.drafts.iter().filter(|it| it.document != draft.text) {
@@ -100,5 +108,9 @@ pub(super) async fn publish(
             ));
         }
     }
-    Ok(Publication { changed, problems: open.problems, node_option: arguments.option() })
+    Ok(Publication {
+        changed,
+        problems: open.problems,
+        node_option: arguments.option(),
+    })
 }

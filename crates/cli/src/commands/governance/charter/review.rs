@@ -80,7 +80,9 @@ struct ReviewedDraft<'a> {
 
 impl Review {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let Some(argument) = &self.draft else { return self.list(output).await };
+        let Some(argument) = &self.draft else {
+            return self.list(output).await;
+        };
         let name = DraftName::read(argument)?;
         let node = self.node.connect().await?;
         let (draft, open) = match name {
@@ -129,9 +131,11 @@ impl Review {
             file: self.out.as_ref(),
             next_step: match published {
                 Some(published) => self.voting_step(published, &open.member, late, &option),
-                None => {
-                    unpublished_step(&quoted(self.out.as_ref().unwrap_or(argument)), late, &option)
-                }
+                None => unpublished_step(
+                    &quoted(self.out.as_ref().unwrap_or(argument)),
+                    late,
+                    &option,
+                ),
             },
         })?;
         Ok(Exit::Done)
@@ -156,7 +160,11 @@ impl Review {
     /// An identical file is left as it is, so that the command can be repeated.
     fn save(&self, draft: &Charter, chain: &Chain) -> anyhow::Result<()> {
         let Some(file) = &self.out else { return Ok(()) };
-        let text = if self.plain { draft.text.clone() } else { DraftFile::encode(draft, chain)? };
+        let text = if self.plain {
+            draft.text.clone()
+        } else {
+            DraftFile::encode(draft, chain)?
+        };
         if file.is_file() && interlock_files::read_to_string(file).is_ok_and(|saved| saved == text)
         {
             return Ok(());
@@ -173,11 +181,19 @@ impl Review {
     }
 
     fn voting_step(&self, draft: &OpenDraft, member: &str, late: &str, node: &str) -> String {
-        let Some(file) = &self.out else { return draft.next_step(node) };
+        let Some(file) = &self.out else {
+            return draft.next_step(node);
+        };
         let (who, member) = if self.plain {
-            ("send the file to each member that needs it, which runs", "ID")
+            (
+                "send the file to each member that needs it, which runs",
+                "ID",
+            )
         } else {
-            ("if you agree, sign it on the machine with your governance key", member)
+            (
+                "if you agree, sign it on the machine with your governance key",
+                member,
+            )
         };
         let signature = format!("{member}.v{}.sig", draft.version);
         format!(
@@ -210,9 +226,16 @@ fn fingerprints(
     draft: &Charter,
 ) -> anyhow::Result<BTreeMap<MemberId, Option<String>>> {
     let document: toml::Table = draft.text.parse()?;
-    let entries = document.get("member").and_then(toml::Value::as_array).into_iter().flatten();
+    let entries = document
+        .get("member")
+        .and_then(toml::Value::as_array)
+        .into_iter()
+        .flatten();
     let consortium = chain.charters.consortium();
-    let new_members = draft.members.keys().filter(|id| !chain.charters.member_ids().contains(*id));
+    let new_members = draft
+        .members
+        .keys()
+        .filter(|id| !chain.charters.member_ids().contains(*id));
     let mut fingerprints: BTreeMap<MemberId, Option<String>> =
         new_members.map(|id| (*id, None)).collect();
     for entry in entries {
@@ -235,7 +258,10 @@ impl fmt::Display for ReviewedDraft<'_> {
         writeln!(f, "hash {}\n", self.hash)?;
         match &self.review {
             Some(review) => writeln!(f, "{}", review.shown())?,
-            None => self.changes.iter().try_for_each(|change| writeln!(f, "{change}"))?,
+            None => self
+                .changes
+                .iter()
+                .try_for_each(|change| writeln!(f, "{change}"))?,
         }
         if let Some(newer) = &self.newer_rules {
             write!(f, "{newer}")?;
@@ -257,7 +283,9 @@ impl fmt::Display for ReviewedDraft<'_> {
             Some(draft) => write!(f, "\nsignatures, as {} reports them:", draft.proposer)?,
             None => write!(f, "\nsignatures, not counting any in files:")?,
         }
-        self.signed.iter().try_for_each(|signers| write!(f, "\n  {signers}"))?;
+        self.signed
+            .iter()
+            .try_for_each(|signers| write!(f, "\n  {signers}"))?;
         if let Some(draft) = self.published.filter(|it| it.vote_undelivered) {
             write!(f, "\n  {} has not confirmed your vote yet", draft.proposer)?;
         }

@@ -18,7 +18,9 @@ const AT_ONCE: &str = "Changes of members, feeds and keys, such as --suspend and
 
 /// The earliest `effective_from` of the version after `previous`.
 pub(super) fn earliest_after(previous: &Charter) -> Time {
-    previous.effective_from.map_or(Time::MIN, |from| from.plus(STEP))
+    previous
+        .effective_from
+        .map_or(Time::MIN, |from| from.plus(STEP))
 }
 
 /// The `effective_from` of a proposal, given `--effective-from`.
@@ -27,7 +29,10 @@ pub(super) fn choose(
     previous: &Charter,
     issued_at: Time,
 ) -> Result<Time, Failure> {
-    let (version, pending) = (previous.version, previous.effective_from.unwrap_or(Time::MIN));
+    let (version, pending) = (
+        previous.version,
+        previous.effective_from.unwrap_or(Time::MIN),
+    );
     let Some(asked) = asked.map(|asked| asked.from(issued_at)) else {
         let usual = issued_at.plus(NOTICE);
         if usual > pending {
@@ -57,7 +62,12 @@ pub(super) fn choose(
 /// The known versions that take effect at some time, earliest first.
 pub(super) fn scheduled(known: &CharterFile) -> Vec<&Charter> {
     match known {
-        CharterFile::Chain(chain) => chain.charters.scheduled().iter().map(AsRef::as_ref).collect(),
+        CharterFile::Chain(chain) => chain
+            .charters
+            .scheduled()
+            .iter()
+            .map(AsRef::as_ref)
+            .collect(),
         CharterFile::Document(charter) => vec![charter.as_ref()],
     }
 }
@@ -70,7 +80,10 @@ pub(super) fn superseding(
     issued_at: Time,
 ) -> Result<Time, Failure> {
     let version = known.newest().version;
-    let dates = scheduled(known).into_iter().rev().filter_map(|it| it.effective_from);
+    let dates = scheduled(known)
+        .into_iter()
+        .rev()
+        .filter_map(|it| it.effective_from);
     let mut pending = dates.filter(|from| *from > issued_at);
     let Some(last) = pending.next() else {
         return Err(Failure::bad_input(format!(
@@ -84,7 +97,10 @@ pub(super) fn superseding(
     }
     match asked.map(|asked| asked.from(issued_at)) {
         // A version that merely queued behind another has inherited its terms, so both must go.
-        None => Ok(pending.fold(last, |from, it| if it.plus(STEP) >= from { it } else { from })),
+        None => Ok(pending.fold(
+            last,
+            |from, it| if it.plus(STEP) >= from { it } else { from },
+        )),
         Some(asked) if (issued_at..=last).contains(&asked) => Ok(asked),
         Some(_) => Err(Failure::bad_input(format!(
             "--effective-from: with --supersede, expected a time between now and version {version}'s effective_from, {}",
@@ -96,12 +112,19 @@ pub(super) fn superseding(
 /// The displaced versions whose epochs a draft with this pepper should skip. Stored loans, and
 /// customers at nodes up to 0.3.0, record only the epoch of their tags.
 fn with_displaced_peppers(known: &CharterFile, pepper_check: Digest) -> Vec<&Charter> {
-    let CharterFile::Chain(chain) = known else { return Vec::new() };
+    let CharterFile::Chain(chain) = known else {
+        return Vec::new();
+    };
     let charters = &chain.charters;
     charters
         .discarded()
         .iter()
-        .filter(|it| charters.chain().iter().all(|held| held.pepper_check != it.pepper_check))
+        .filter(|it| {
+            charters
+                .chain()
+                .iter()
+                .all(|held| held.pepper_check != it.pepper_check)
+        })
         // Under older rules, a resolution may repeat a rotation with its epoch.
         .filter(|it| it.rules >= SUPERSEDE_RULES || it.pepper_check != pepper_check)
         .map(AsRef::as_ref)
@@ -139,7 +162,11 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
     let mut earlier = scheduled(known);
     earlier.retain(|it| it.effective_from < next.effective_from);
     if epoch > previous.pepper_epoch {
-        if is_superseding && earlier.iter().any(|it| it.pepper_check == next.pepper_check) {
+        if is_superseding
+            && earlier
+                .iter()
+                .any(|it| it.pepper_check == next.pepper_check)
+        {
             return Err(Failure::bad_input(
                 "--pepper: an earlier epoch has this pepper, and a rotation cannot be cancelled. Generate a new pepper to replace the pending one",
             ));
@@ -163,7 +190,10 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
         .rfind(|it| it.effective_from <= next.issued_at)
         .is_some_and(|current| current.pepper_epoch < epoch);
     if is_pending && epoch == previous.pepper_epoch {
-        for (member, _) in previous.active().filter(|(id, _)| next.active().all(|it| it.0 != *id)) {
+        for (member, _) in previous
+            .active()
+            .filter(|(id, _)| next.active().all(|it| it.0 != *id))
+        {
             say(&format!(
                 "warning: {member} may already have fetched the pending pepper of epoch {epoch}. To replace that pepper, add --pepper"
             ));
@@ -175,7 +205,9 @@ pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Fa
 /// Says what a version holds up, if it takes effect far ahead.
 pub(super) fn warn_if_distant(charter: &Charter) {
     if charter.rules < SUPERSEDE_RULES
-        && let Some(from) = charter.effective_from.filter(|from| *from > now().plus(DISTANT))
+        && let Some(from) = charter
+            .effective_from
+            .filter(|from| *from > now().plus(DISTANT))
     {
         say(&format!(
             "warning: version {} takes effect at {}, and cannot be cancelled once it is applied, except with --supersede under rules {SUPERSEDE_RULES}. Until then, no later version can change the policy, limits, quotas or the pepper, not even a leaked one. {AT_ONCE}",

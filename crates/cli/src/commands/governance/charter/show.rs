@@ -74,7 +74,10 @@ struct CounterRow {
 
 impl From<CounterTerms> for CounterRow {
     fn from(terms: CounterTerms) -> Self {
-        Self { key_check: terms.key_check.to_string(), from: LocalTime(terms.from) }
+        Self {
+            key_check: terms.key_check.to_string(),
+            from: LocalTime(terms.from),
+        }
     }
 }
 
@@ -143,14 +146,22 @@ fn versions(chain: &Chain) -> Vec<VersionRow> {
     known.sort_by_key(|charter| (charter.version, charter.id()));
     let row = |charter: &&Charter| {
         let [signed, signed_own] = chain.signed_by(charter).unwrap_or_default();
-        let holds = chain.charters.chain().iter().any(|held| held.id() == charter.id());
+        let holds = chain
+            .charters
+            .chain()
+            .iter()
+            .any(|held| held.id() == charter.id());
         VersionRow {
             version: charter.version,
             hash: charter.id().to_string(),
             effective_from: charter.effective_from.map(LocalTime),
             holds,
             superseded: holds
-                && chain.charters.scheduled().iter().all(|it| it.id() != charter.id()),
+                && chain
+                    .charters
+                    .scheduled()
+                    .iter()
+                    .all(|it| it.id() != charter.id()),
             signed,
             signed_own,
         }
@@ -187,7 +198,11 @@ impl CharterView {
                 .iter()
                 .map(|(id, member)| MemberRow::of(*id, member))
                 .collect(),
-            feeds: charter.members.iter().flat_map(|(id, member)| feeds(*id, member)).collect(),
+            feeds: charter
+                .members
+                .iter()
+                .flat_map(|(id, member)| feeds(*id, member))
+                .collect(),
             versions: Vec::new(),
             rivals: Vec::new(),
         }
@@ -215,7 +230,9 @@ fn feeds(id: MemberId, member: &Member) -> impl Iterator<Item = FeedRow> + '_ {
         member: id,
         feed: number.0,
         key: feed.key.to_string(),
-        quota: feed.quota.map(|quota| format!("{}/{}", quota.flags, quota.window)),
+        quota: feed
+            .quota
+            .map(|quota| format!("{}/{}", quota.flags, quota.window)),
         allowance: feed.allowance.map(|allowance| {
             let (from, until) = (LocalTime(allowance.from), LocalTime(allowance.until));
             format!("{} from {from} to {until}", allowance.flags)
@@ -244,7 +261,11 @@ impl fmt::Display for CharterView {
             )?;
         }
         writeln!(f, "name      {}", self.name)?;
-        let role = if self.version == 1 { " (of version 1: the consortium's id)" } else { "" };
+        let role = if self.version == 1 {
+            " (of version 1: the consortium's id)"
+        } else {
+            ""
+        };
         writeln!(f, "hash      {}{role}", self.hash)?;
         if let Some(consortium) = self.consortium.as_ref().filter(|id| **id != self.hash) {
             writeln!(f, "of        consortium {consortium}")?;
@@ -263,7 +284,12 @@ impl fmt::Display for CharterView {
             counted(self.groups, "group"),
             self.release_k
         )?;
-        writeln!(f, "pepper    epoch {}, check {}", self.pepper_epoch, short(&self.pepper_check))?;
+        writeln!(
+            f,
+            "pepper    epoch {}, check {}",
+            self.pepper_epoch,
+            short(&self.pepper_check)
+        )?;
         if let Some(CounterRow { key_check, from }) = &self.counter {
             writeln!(f, "counter   from {from}, key check {}", short(key_check))?;
         }
@@ -277,13 +303,24 @@ impl fmt::Display for CharterView {
             self.disputes_a_day
         )?;
         write!(f, "{}\n{}", self.member_table(), self.feed_table())?;
-        if self.versions.is_empty() { Ok(()) } else { write!(f, "\n{}", self.version_table()) }
+        if self.versions.is_empty() {
+            Ok(())
+        } else {
+            write!(f, "\n{}", self.version_table())
+        }
     }
 }
 
 impl CharterView {
     fn member_table(&self) -> Table {
-        let titles = ["MEMBER", "GROUP", "STATUS", "ADDRESS", "GOVERNANCE KEY", "RECOVERY KEY"];
+        let titles = [
+            "MEMBER",
+            "GROUP",
+            "STATUS",
+            "ADDRESS",
+            "GOVERNANCE KEY",
+            "RECOVERY KEY",
+        ];
         let mut table = Table::new(&titles);
         let key = |key: &Option<String>| key.as_deref().map_or_else(|| "-".to_owned(), short);
         for row in &self.members {
@@ -300,7 +337,15 @@ impl CharterView {
     }
 
     fn feed_table(&self) -> Table {
-        let titles = ["MEMBER", "FEED", "QUOTA", "ALLOWANCE", "ENDED AT", "TRUSTEE", "KEY"];
+        let titles = [
+            "MEMBER",
+            "FEED",
+            "QUOTA",
+            "ALLOWANCE",
+            "ENDED AT",
+            "TRUSTEE",
+            "KEY",
+        ];
         let mut table = Table::new(&titles).right(&["FEED"]);
         for row in &self.feeds {
             let ended = row.last.as_deref().map(|last| match last.split_once(':') {
@@ -321,10 +366,20 @@ impl CharterView {
     }
 
     fn version_table(&self) -> Table {
-        let titles = ["VERSION", "HASH", "POLICY FROM", "HOLDS", "SIGNED BY GROUPS"];
+        let titles = [
+            "VERSION",
+            "HASH",
+            "POLICY FROM",
+            "HOLDS",
+            "SIGNED BY GROUPS",
+        ];
         let mut table = Table::new(&titles).right(&["VERSION"]);
         for row in &self.versions {
-            let signed: Vec<&str> = row.signed.union(&row.signed_own).map(String::as_str).collect();
+            let signed: Vec<&str> = row
+                .signed
+                .union(&row.signed_own)
+                .map(String::as_str)
+                .collect();
             table.row([
                 row.version.to_string(),
                 short(&row.hash),
@@ -334,7 +389,11 @@ impl CharterView {
                     or_dash(row.effective_from.as_ref())
                 },
                 if row.holds { "yes" } else { "no" }.to_owned(),
-                if row.version == 1 { "-".to_owned() } else { signed.join(", ") },
+                if row.version == 1 {
+                    "-".to_owned()
+                } else {
+                    signed.join(", ")
+                },
             ]);
         }
         table

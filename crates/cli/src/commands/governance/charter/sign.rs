@@ -82,7 +82,10 @@ struct VerifiedChanges {
 
 impl Sign {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let DraftFile { draft: charter, chain } = DraftFile::read(&self.file)?;
+        let DraftFile {
+            draft: charter,
+            chain,
+        } = DraftFile::read(&self.file)?;
         let named = charter.members.get(&self.member).ok_or_else(|| {
             Failure::bad_input(format!(
                 "{} does not name member {}",
@@ -109,7 +112,9 @@ impl Sign {
             (Role::Governance, named.governance_key)
         };
         let signature = CharterSignature::new(self.member, role, &key, &charter.text);
-        let verified = chain.map(|chain| verify(&chain, &charter, &signature)).transpose()?;
+        let verified = chain
+            .map(|chain| verify(&chain, &charter, &signature))
+            .transpose()?;
         let entry = serde_json::to_string(&SignatureEntry::from(&signature))?;
         write_public(&self.out, &format!("{entry}\n"))?;
         output.result(&Signed {
@@ -138,31 +143,65 @@ fn verify(
     check_draft(chain, draft)?;
     let (previous, member) = (chain.charters.newest().as_ref(), signature.member);
     if let Some(why) = why_ignored(previous, draft, signature) {
-        return Err(Failure::bad_input(format!("--key: the signature would not count: {why}")));
+        return Err(Failure::bad_input(format!(
+            "--key: the signature would not count: {why}"
+        )));
     }
-    let key = |charter: &Charter| charter.members.get(&member).and_then(|it| it.governance_key);
-    if key(previous).zip(key(draft)).is_some_and(|(old, new)| old != new) {
+    let key = |charter: &Charter| {
+        charter
+            .members
+            .get(&member)
+            .and_then(|it| it.governance_key)
+    };
+    if key(previous)
+        .zip(key(draft))
+        .is_some_and(|(old, new)| old != new)
+    {
         say(&format!(
             "note: this version replaces the governance key of {member}. To count in both quorums, sign and vote twice: with the new key, and with the old key or --recovery"
         ));
     }
     let consortium = chain.charters.consortium().to_string();
-    Ok(VerifiedChanges { consortium, changes: changes(previous, draft) })
+    Ok(VerifiedChanges {
+        consortium,
+        changes: changes(previous, draft),
+    })
 }
 
 impl fmt::Display for Signed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, member, role, version, hash, document, late_option, .. } = self;
-        if let Some(VerifiedChanges { consortium, changes }) = &self.verified {
-            writeln!(f, "verified the earlier versions of consortium {consortium}")?;
+        let Self {
+            file,
+            member,
+            role,
+            version,
+            hash,
+            document,
+            late_option,
+            ..
+        } = self;
+        if let Some(VerifiedChanges {
+            consortium,
+            changes,
+        }) = &self.verified
+        {
+            writeln!(
+                f,
+                "verified the earlier versions of consortium {consortium}"
+            )?;
             writeln!(
                 f,
                 "the draft follows version {}. This machine cannot tell whether that is the newest",
                 version - 1
             )?;
-            changes.iter().try_for_each(|change| writeln!(f, "{change}"))?;
+            changes
+                .iter()
+                .try_for_each(|change| writeln!(f, "{change}"))?;
         }
-        write!(f, "{member} signed version {version}, hash {hash}, with its {role} key")?;
+        write!(
+            f,
+            "{member} signed version {version}, hash {hash}, with its {role} key"
+        )?;
         write!(f, "\nthe signature is in {}", file.display())?;
         if !self.named && self.verified.is_none() {
             write!(
@@ -173,11 +212,17 @@ impl fmt::Display for Signed {
         writeln!(f, "\n\nnext:")?;
         let (document, file) = (quoted(document), quoted(file));
         if self.verified.is_some() {
-            writeln!(f, "  if you did not expect these changes, delete the signature")?;
+            writeln!(
+                f,
+                "  if you did not expect these changes, delete the signature"
+            )?;
         }
         writeln!(f, "  to vote for a published draft, run this at your node:")?;
         writeln!(f, "    interlock charter vote {file}")?;
-        writeln!(f, "  for a draft that came as a file, send the signature to whoever runs:")?;
+        writeln!(
+            f,
+            "  for a draft that came as a file, send the signature to whoever runs:"
+        )?;
         write!(
             f,
             "    interlock charter apply {document} --signature {file} --signature OTHER.sig{late_option}"

@@ -13,7 +13,9 @@ pub(super) const DIFFERENT_LINE_ENDINGS: &str = "it is a signature of a copy wit
 pub(super) fn read_signature(file: &Path) -> anyhow::Result<CharterSignature> {
     let entry: SignatureEntry = serde_json::from_str(&read_text(file)?).map_err(|error| {
         let name = file.display();
-        Failure::bad_input(format!("{name}: expected a signature of `charter sign`: {error}"))
+        Failure::bad_input(format!(
+            "{name}: expected a signature of `charter sign`: {error}"
+        ))
     })?;
     Ok(entry.into())
 }
@@ -34,7 +36,11 @@ pub(super) fn why_ignored(
     } else {
         "it is not a signature of this very document"
     };
-    Some(format!("{} ({}): {why}", signature.member, signature.role.name()))
+    Some(format!(
+        "{} ({}): {why}",
+        signature.member,
+        signature.role.name()
+    ))
 }
 
 /// The document as an editor or a mail program of another system would save it.

@@ -40,7 +40,11 @@ impl SignedDraft {
                 let listed = OpenDrafts::fetch_if_supported(node).await;
                 match drafts_if_needed(listed, from_files.len())?.with_document(&charter.text) {
                     Some(draft) => Self::published(draft, from_files),
-                    None => Ok(Self { charter: *charter, signatures: from_files, proposer: None }),
+                    None => Ok(Self {
+                        charter: *charter,
+                        signatures: from_files,
+                        proposer: None,
+                    }),
                 }
             }
         }
@@ -61,16 +65,29 @@ impl SignedDraft {
                 signatures.push(collected);
             }
         }
-        Ok(Self { charter: draft.charter()?, signatures, proposer: Some(draft.proposer.clone()) })
+        Ok(Self {
+            charter: draft.charter()?,
+            signatures,
+            proposer: Some(draft.proposer.clone()),
+        })
     }
 
     /// An applied draft is no longer listed, but the command must be safe to repeat.
     fn already_applied(chain: &Chain, prefix: &HashPrefix) -> Option<Self> {
-        let mut matching = chain.charters.known().filter(|it| prefix.matches(&it.id().to_string()));
-        let (Some(charter), None) = (matching.next(), matching.next()) else { return None };
+        let mut matching = chain
+            .charters
+            .known()
+            .filter(|it| prefix.matches(&it.id().to_string()));
+        let (Some(charter), None) = (matching.next(), matching.next()) else {
+            return None;
+        };
         let signed = chain.signed.iter().find(|it| it.document == charter.text)?;
         let signatures = signed.signatures.clone();
-        Some(Self { charter: Charter::clone(charter), signatures, proposer: None })
+        Some(Self {
+            charter: Charter::clone(charter),
+            signatures,
+            proposer: None,
+        })
     }
 }
 
@@ -81,7 +98,9 @@ fn drafts_if_needed(
 ) -> Result<OpenDrafts, Failure> {
     match listed {
         Err(error) if signature_files > 0 => {
-            say(&format!("warning: cannot add any votes to the signature files: {error}"));
+            say(&format!(
+                "warning: cannot add any votes to the signature files: {error}"
+            ));
             Ok(OpenDrafts::default())
         }
         listed => Ok(listed?.unwrap_or_default()),

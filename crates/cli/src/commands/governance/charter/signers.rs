@@ -29,7 +29,9 @@ pub(super) fn abridged(names: &[impl Borrow<str>]) -> String {
 
 /// The groups that can sign for a version: one of their members has a governance key.
 fn able(charter: &Charter) -> BTreeSet<&str> {
-    let members = charter.active().filter(|(_, member)| member.governance_key.is_some());
+    let members = charter
+        .active()
+        .filter(|(_, member)| member.governance_key.is_some());
     members.map(|(_, member)| member.group.as_str()).collect()
 }
 
@@ -70,8 +72,11 @@ pub(in crate::commands) fn with_member(
         next.set("quorum", value(majority));
     }
     Charter::parse("the charter", &next.text()).map_err(|error| {
-        Failure::bad_input(format!("the members would have to refuse this: {}", error.message))
-            .into()
+        Failure::bad_input(format!(
+            "the members would have to refuse this: {}",
+            error.message
+        ))
+        .into()
     })
 }
 

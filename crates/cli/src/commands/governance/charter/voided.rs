@@ -45,7 +45,9 @@ impl Voided {
         let newest = chain.charters.newest();
         let named = chain.charters.known().flat_map(|charter| charter.feeds());
         let displaced: BTreeSet<_> = named.filter(|feed| newest.feed(*feed).is_none()).collect();
-        let mut ends = newest.retired_feeds().chain(displaced.into_iter().map(|it| (it, 0)));
+        let mut ends = newest
+            .retired_feeds()
+            .chain(displaced.into_iter().map(|it| (it, 0)));
         if let Some(feed) = self.repaid {
             let (_, last) = ends.find(|it| it.0 == feed).ok_or_else(|| {
                 Failure::bad_input(format!("{feed} is not a retired feed at this node"))
@@ -56,7 +58,11 @@ impl Voided {
             let (mut next, before) = (Some(last), count);
             while let Some(after) = next {
                 let page = node.list_voided(feed, after).await?;
-                next = page.records.last().filter(|_| page.more).map(|it| it.sequence);
+                next = page
+                    .records
+                    .last()
+                    .filter(|_| page.more)
+                    .map(|it| it.sequence);
                 for record in &page.records {
                     output.result(&record.shown())?;
                     count += 1;
@@ -104,7 +110,10 @@ async fn evaluate(node: &Client, feed: FeedId, last: u64) -> Result<v1::VoidedEf
     };
     let effect = node.call(&request).await?.effect;
     effect.ok_or_else(|| {
-        Failure::new(Exit::Refused, "this node is too old to evaluate voided records")
+        Failure::new(
+            Exit::Refused,
+            "this node is too old to evaluate voided records",
+        )
     })
 }
 
@@ -160,9 +169,18 @@ impl fmt::Display for Effect {
             0 if !self.partial => "nobody".to_owned(),
             count => people(count),
         };
-        write!(f, "without these records of {feed}, the measure rises for {at_least}{rising}")?;
+        write!(
+            f,
+            "without these records of {feed}, the measure rises for {at_least}{rising}"
+        )?;
         for rise in &self.rises {
-            write!(f, "\n  {} -> {}: {}", rise.from, rise.to, people(rise.people))?;
+            write!(
+                f,
+                "\n  {} -> {}: {}",
+                rise.from,
+                rise.to,
+                people(rise.people)
+            )?;
         }
         if self.repaid_flags + self.repaid_loans > 0 {
             write!(
@@ -209,7 +227,9 @@ impl VoidCheck {
     /// Adds the effect on borrowers, which takes much longer than listing the records.
     pub(super) async fn with_effects(mut self, node: &Client) -> Self {
         for &(feed, last) in &self.feed_ends {
-            self.voided.effects.extend(Effect::fetch(node, feed, last).await);
+            self.voided
+                .effects
+                .extend(Effect::fetch(node, feed, last).await);
         }
         self
     }
@@ -242,7 +262,9 @@ impl Voiding {
                 }
                 // A listing must not hold up the revocation of a stolen key.
                 Err(error @ (Error::Refused { .. } | Error::TimedOut { .. })) if is_intended => {
-                    say(&format!("warning: cannot list the voided records of {feed}: {error}"));
+                    say(&format!(
+                        "warning: cannot list the voided records of {feed}: {error}"
+                    ));
                 }
                 Err(error) => {
                     return Err(anyhow::Error::new(Failure::from(error)).context(format!(
@@ -258,20 +280,32 @@ impl Voiding {
 impl Render for VoidReport {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let at_least = if self.more { "at least " } else { "" };
-        write!(f, "{at_least}{}:", counted(self.records.len(), "acknowledged record"))?;
+        write!(
+            f,
+            "{at_least}{}:",
+            counted(self.records.len(), "acknowledged record")
+        )?;
         for record in self.records.iter().take(MAX_SHOWN) {
             write!(f, "\n  {}", record.shown())?;
         }
         if self.records.len() > MAX_SHOWN {
             f.write_str("\n  ...")?;
         }
-        self.effects.iter().try_for_each(|effect| write!(f, "\n{effect}"))
+        self.effects
+            .iter()
+            .try_for_each(|effect| write!(f, "\n{effect}"))
     }
 }
 
 impl Render for VoidedRecordView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} record {}  {}", self.feed, self.sequence, time_or_dash(self.time))?;
+        write!(
+            f,
+            "{} record {}  {}",
+            self.feed,
+            self.sequence,
+            time_or_dash(self.time)
+        )?;
         let mut statements = self.statements.iter();
         statements.try_for_each(|(kind, count)| write!(f, "  {count} {}", printable(kind)))
     }

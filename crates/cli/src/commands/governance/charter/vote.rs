@@ -78,7 +78,9 @@ impl Vote {
         }
         let unchecked_members = open.problems.warn_of_unseen_drafts();
         if !signed_rivals.is_empty() || !unchecked_members.is_empty() {
-            self.consent.ask(format!("{} will receive the signature.", draft.proposer)).await?;
+            self.consent
+                .ask(format!("{} will receive the signature.", draft.proposer))
+                .await?;
         }
         let request = v1::VoteForDraftRequest {
             hash: draft.hash_bytes.clone(),
@@ -86,7 +88,9 @@ impl Vote {
             signature: Some((&signature).into()),
         };
         let changed = node.call(&request).await?.changed;
-        let after = OpenDrafts::fetch(&node).await.context("the vote is stored")?;
+        let after = OpenDrafts::fetch(&node)
+            .await
+            .context("the vote is stored")?;
         let is_same = |it: &&OpenDraft| it.hash == draft.hash && it.proposer == draft.proposer;
         let latest = after.drafts.iter().find(is_same);
         let option = self.node.option();
@@ -119,15 +123,26 @@ impl Vote {
         open: &'a OpenDrafts,
         signature: &CharterSignature,
     ) -> Result<&'a OpenDraft, Failure> {
-        let signed: Vec<&OpenDraft> =
-            open.drafts.iter().filter(|it| signature.is_valid(&it.document)).collect();
+        let signed: Vec<&OpenDraft> = open
+            .drafts
+            .iter()
+            .filter(|it| signature.is_valid(&it.document))
+            .collect();
         if signed.is_empty() {
-            let mut copies = open.drafts.iter().map(|it| with_swapped_line_endings(&it.document));
-            return Err(Failure::bad_input(if copies.any(|copy| signature.is_valid(&copy)) {
-                DIFFERENT_LINE_ENDINGS.to_owned()
-            } else {
-                format!("the signed document is not an open draft. {}", open.why_absent())
-            }));
+            let mut copies = open
+                .drafts
+                .iter()
+                .map(|it| with_swapped_line_endings(&it.document));
+            return Err(Failure::bad_input(
+                if copies.any(|copy| signature.is_valid(&copy)) {
+                    DIFFERENT_LINE_ENDINGS.to_owned()
+                } else {
+                    format!(
+                        "the signed document is not an open draft. {}",
+                        open.why_absent()
+                    )
+                },
+            ));
         }
         let chosen = match self.proposer {
             Some(proposer) => signed.iter().find(|it| it.proposer == proposer.as_str()),
@@ -145,12 +160,19 @@ impl Vote {
 
 /// Whether the draft replaces the key that signed, and its own quorum still needs the new one.
 fn lacks_new_key(draft: &OpenDraft, signature: &CharterSignature) -> bool {
-    let (Ok(charter), Some(quorum)) = (draft.charter(), draft.signed.last()) else { return false };
+    let (Ok(charter), Some(quorum)) = (draft.charter(), draft.signed.last()) else {
+        return false;
+    };
     !quorum.suffice()
-        && charter.members.get(&signature.member).is_some_and(|member| {
-            member.governance_key.is_some_and(|key| key != signature.key)
-                && quorum.missing.contains(member.group.as_str())
-        })
+        && charter
+            .members
+            .get(&signature.member)
+            .is_some_and(|member| {
+                member
+                    .governance_key
+                    .is_some_and(|key| key != signature.key)
+                    && quorum.missing.contains(member.group.as_str())
+            })
 }
 
 /// The competing drafts that the signer's group has signed. The node reports only its own group's.
@@ -166,26 +188,45 @@ async fn signed_rivals(
     let chain = Chain::fetch(node).await?;
     let charter = chain.charters.newest();
     let in_group = |member: &String| {
-        member.parse().is_ok_and(|member| charter.group_of(member) == charter.group_of(signer))
+        member
+            .parse()
+            .is_ok_and(|member| charter.group_of(member) == charter.group_of(signer))
     };
     let is_signed_rival =
         |it: &&OpenDraft| it.hash != draft.hash && it.signers.iter().any(in_group);
-    let rivals: BTreeSet<String> =
-        open.drafts.iter().filter(is_signed_rival).map(|it| it.hash.clone()).collect();
+    let rivals: BTreeSet<String> = open
+        .drafts
+        .iter()
+        .filter(is_signed_rival)
+        .map(|it| it.hash.clone())
+        .collect();
     Ok(rivals.into_iter().collect())
 }
 
 impl fmt::Display for CastVote<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { member, version, proposer, next_step, .. } = self;
-        let voted = if self.changed { "voted" } else { "has already voted" };
+        let Self {
+            member,
+            version,
+            proposer,
+            next_step,
+            ..
+        } = self;
+        let voted = if self.changed {
+            "voted"
+        } else {
+            "has already voted"
+        };
         let hash = short(self.hash);
         writeln!(
             f,
             "{member} {voted} for draft {hash} of version {version}, published by {proposer}"
         )?;
         if self.queued {
-            writeln!(f, "{proposer} is unreachable, so this node will deliver the vote later")?;
+            writeln!(
+                f,
+                "{proposer} is unreachable, so this node will deliver the vote later"
+            )?;
         }
         write!(f, "\nnext:\n{next_step}")
     }

@@ -29,7 +29,9 @@ pub(super) fn warn_of_other_versions(known: &CharterFile, next: &Charter) {
 
 /// Lists the pending changes that take effect earlier through `next`, which its own changes omit.
 fn note_brought_forward(charters: &Charters, next: &Charter) {
-    let Some(from) = next.effective_from else { return };
+    let Some(from) = next.effective_from else {
+        return;
+    };
     let own = changes(charters.newest(), next);
     for change in changes(charters.at(from), next) {
         if is_scheduled(&change.key) && !own.contains(&change) {
@@ -40,8 +42,12 @@ fn note_brought_forward(charters: &Charters, next: &Charter) {
 
 /// Whether a change of this key waits for the version's effective date.
 fn is_scheduled(key: &str) -> bool {
-    ["policy.", "limits.", "pepper_", "rules"].iter().any(|prefix| key.starts_with(prefix))
-        || key.split('.').any(|part| ["quota", "allowance", "group"].contains(&part))
+    ["policy.", "limits.", "pepper_", "rules"]
+        .iter()
+        .any(|prefix| key.starts_with(prefix))
+        || key
+            .split('.')
+            .any(|part| ["quota", "allowance", "group"].contains(&part))
 }
 
 /// Warns that a member's group has signed the competing drafts with these hashes.
@@ -57,7 +63,10 @@ pub(super) fn warn_of_signed_rivals(member: &str, rivals: &[String]) {
 /// Prints what `policy check` says about the version's policy.
 pub(super) fn warn_of_policy(charter: &Charter) {
     for warning in charter.policy_warnings() {
-        say(&format!("warning: the policy of version {}: {warning}", charter.version));
+        say(&format!(
+            "warning: the policy of version {}: {warning}",
+            charter.version
+        ));
     }
 }
 
@@ -140,7 +149,11 @@ pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) {
         }
         return;
     }
-    for unknown in next.resolves.iter().filter(|id| charters.known().all(|it| it.id() != **id)) {
+    for unknown in next
+        .resolves
+        .iter()
+        .filter(|id| charters.known().all(|it| it.id() != **id))
+    {
         say(&format!(
             "warning: this can discard version {} and its successors. That version is unknown here, so the changes that would be lost are not shown",
             short(&unknown.to_string())
@@ -167,7 +180,11 @@ pub(super) fn warn_of_discarded(charters: &Charters, next: &Charter) {
 /// Warns if the node has not heard enough peers to know the newest version. A token that may not
 /// read the status gets no warning.
 pub(super) async fn warn_if_cut_off(node: &Client) {
-    if node.status().await.is_ok_and(|status| !status.awaited_members.is_empty()) {
+    if node
+        .status()
+        .await
+        .is_ok_and(|status| !status.awaited_members.is_empty())
+    {
         say(
             "warning: this node has waited for other members since its start. If they have adopted another version, this one will conflict with it",
         );
@@ -177,9 +194,13 @@ pub(super) async fn warn_if_cut_off(node: &Client) {
 /// Warns of other versions that may be applied elsewhere at the same time as `next`. A node that
 /// cannot list drafts gives no warning.
 pub(super) async fn warn_of_competition(node: &Client, next: &Charter) {
-    let Ok(open) = OpenDrafts::fetch(node).await else { return };
-    for rival in
-        open.drafts.iter().filter(|it| !it.own && it.document != next.text && it.has_quorum())
+    let Ok(open) = OpenDrafts::fetch(node).await else {
+        return;
+    };
+    for rival in open
+        .drafts
+        .iter()
+        .filter(|it| !it.own && it.document != next.text && it.has_quorum())
     {
         say(&format!(
             "warning: the competing draft {} also has a quorum. Make sure that {} does not apply it, or the two will conflict",
@@ -207,5 +228,7 @@ pub(super) fn note_default_date(previous: &Charter, next: &Charter) {
 
 /// Compares the documents, because a parsed policy also lists the members.
 fn policies_differ(one: &Charter, other: &Charter) -> bool {
-    changes(one, other).iter().any(|change| change.key.starts_with("policy."))
+    changes(one, other)
+        .iter()
+        .any(|change| change.key.starts_with("policy."))
 }

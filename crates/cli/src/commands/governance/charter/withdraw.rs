@@ -50,7 +50,10 @@ impl Withdraw {
             ))
             .into());
         }
-        node.call(&v1::WithdrawDraftRequest { hash: draft.hash_bytes.clone() }).await?;
+        node.call(&v1::WithdrawDraftRequest {
+            hash: draft.hash_bytes.clone(),
+        })
+        .await?;
         output.result(&Withdrawn {
             version: draft.version,
             hash: &draft.hash,
@@ -62,9 +65,17 @@ impl Withdraw {
 
 impl fmt::Display for Withdrawn<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "draft {} of version {} is withdrawn", short(self.hash), self.version)?;
+        writeln!(
+            f,
+            "draft {} of version {} is withdrawn",
+            short(self.hash),
+            self.version
+        )?;
         if !self.signers.is_empty() {
-            writeln!(f, "copies of its signatures stay valid until another version is applied")?;
+            writeln!(
+                f,
+                "copies of its signatures stay valid until another version is applied"
+            )?;
         }
         write!(
             f,

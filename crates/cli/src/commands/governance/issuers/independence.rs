@@ -82,7 +82,11 @@ impl IndependenceView {
         let tells = |finding: &&Finding| {
             all || !matches!(finding.verdict, Verdict::Nothing | Verdict::TooFew)
         };
-        let too_few = report.findings.iter().filter(|one| one.verdict == Verdict::TooFew).count();
+        let too_few = report
+            .findings
+            .iter()
+            .filter(|one| one.verdict == Verdict::TooFew)
+            .count();
         let echoes = |issuer: &String| seen.counts.get(issuer).map_or(0, |count| count.echoes);
         let members = report.members.iter().map(|member| MemberView {
             member: member.issuer.clone(),
@@ -92,10 +96,19 @@ impl IndependenceView {
         });
         Self {
             members: members.collect(),
-            pairs: report.findings.iter().filter(tells).map(PairView::of).collect(),
+            pairs: report
+                .findings
+                .iter()
+                .filter(tells)
+                .map(PairView::of)
+                .collect(),
             tested: report.tested,
             too_few: too_few as u64,
-            groups: report.groups().into_iter().map(|group| group.into_iter().collect()).collect(),
+            groups: report
+                .groups()
+                .into_iter()
+                .map(|group| group.into_iter().collect())
+                .collect(),
             limits: Limits {
                 lag: rules::LAG_LIMIT,
                 min_flags: rules::MIN_FLAGS,
@@ -150,9 +163,14 @@ impl PairView {
     }
 
     fn lags(&self) -> String {
-        let quartiles =
-            [self.lag_median_us, self.lag_lower_quartile_us, self.lag_upper_quartile_us];
-        let [Some(median), Some(lower), Some(upper)] = quartiles else { return "-".to_owned() };
+        let quartiles = [
+            self.lag_median_us,
+            self.lag_lower_quartile_us,
+            self.lag_upper_quartile_us,
+        ];
+        let [Some(median), Some(lower), Some(upper)] = quartiles else {
+            return "-".to_owned();
+        };
         format!("{} ({} to {})", lag(median), lag(lower), lag(upper))
     }
 }
@@ -176,8 +194,10 @@ fn percent(permille: u64) -> String {
 impl fmt::Display for IndependenceView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.pairs.is_empty() {
-            let none =
-                worded("no member copies another", "no member follows another too faithfully");
+            let none = worded(
+                "no member copies another",
+                "no member follows another too faithfully",
+            );
             writeln!(f, "{none}")?;
         } else {
             writeln!(f, "{}", self.table())?;
@@ -247,12 +267,28 @@ fn write_locks(f: &mut fmt::Formatter<'_>, locks: &LocksView) -> fmt::Result {
             "; GROUPED counts as one witness",
             ", each member a witness, and with one witness each"
         ),
-        if groups.is_empty() { "nobody".to_owned() } else { groups.join("; ") }
+        if groups.is_empty() {
+            "nobody".to_owned()
+        } else {
+            groups.join("; ")
+        }
     )?;
-    let titles = ["WITNESSES", "EVER", "EVER GROUPED", "AT THE END", "AT THE END GROUPED"];
+    let titles = [
+        "WITNESSES",
+        "EVER",
+        "EVER GROUPED",
+        "AT THE END",
+        "AT THE END GROUPED",
+    ];
     let mut table = Table::new(&titles).right(&titles);
     for row in &locks.by_witnesses {
-        let counts = [row.witnesses, row.ever, row.ever_grouped, row.at_end, row.at_end_grouped];
+        let counts = [
+            row.witnesses,
+            row.ever,
+            row.ever_grouped,
+            row.at_end,
+            row.at_end_grouped,
+        ];
         table.row(counts.map(|count| count.to_string()));
     }
     writeln!(f, "{table}\n")

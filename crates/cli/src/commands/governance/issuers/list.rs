@@ -57,24 +57,44 @@ impl ListView {
                 echoes: count.echoes,
             }
         };
-        Self { issuers: issuers.into_iter().map(view).collect() }
+        Self {
+            issuers: issuers.into_iter().map(view).collect(),
+        }
     }
 }
 
 impl fmt::Display for ListView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let titles =
-            ["MEMBER", "NAME", "GROUP", "FEEDS", "RECORDS", "FLAGS", "ECHOES", "LAST RECORD"];
-        let mut table = Table::new(&titles).right(&["RECORDS", "FLAGS", "ECHOES"]).prose(&["NAME"]);
+        let titles = [
+            "MEMBER",
+            "NAME",
+            "GROUP",
+            "FEEDS",
+            "RECORDS",
+            "FLAGS",
+            "ECHOES",
+            "LAST RECORD",
+        ];
+        let mut table = Table::new(&titles)
+            .right(&["RECORDS", "FLAGS", "ECHOES"])
+            .prose(&["NAME"]);
         for issuer in &self.issuers {
-            let feeds: Vec<String> =
-                issuer.feeds.iter().map(|feed| feed.feed.to_string()).collect();
+            let feeds: Vec<String> = issuer
+                .feeds
+                .iter()
+                .map(|feed| feed.feed.to_string())
+                .collect();
             table.row([
                 issuer.member.clone(),
                 issuer.name.clone(),
                 issuer.group.clone(),
                 feeds.join(","),
-                issuer.feeds.iter().map(|feed| feed.sequence).sum::<u64>().to_string(),
+                issuer
+                    .feeds
+                    .iter()
+                    .map(|feed| feed.sequence)
+                    .sum::<u64>()
+                    .to_string(),
                 issuer.flags.to_string(),
                 issuer.echoes.to_string(),
                 or_dash(issuer.last_record_at.as_ref()),

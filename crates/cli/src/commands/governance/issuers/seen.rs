@@ -41,7 +41,8 @@ impl Seen {
             let count = seen.counts.entry(issuer.clone()).or_default();
             for event in events.iter().filter(|event| event.op == Op::Add) {
                 count.flags += 1;
-                seen.observed.flag(issuer, event.subject.as_bytes(), event.at, event.batch);
+                seen.observed
+                    .flag(issuer, event.subject.as_bytes(), event.at, event.batch);
             }
         }
         seen
@@ -87,7 +88,15 @@ impl Seen {
 pub(super) fn read(path: &Path) -> anyhow::Result<Events> {
     // What flags say plays no part.
     let offset = UtcOffset::default();
-    Ok(events::read(path, &Reading { said: SAID, offset, purpose: Purpose::LookingAt })?.events)
+    Ok(events::read(
+        path,
+        &Reading {
+            said: SAID,
+            offset,
+            purpose: Purpose::LookingAt,
+        },
+    )?
+    .events)
 }
 
 #[cfg(test)]
@@ -101,11 +110,34 @@ mod tests {
         let mut seen = Seen::default();
         for (issuer, echo) in [("acme", false), ("acme", true), ("bolt", true)] {
             let time = Some(interlock_wire::timestamp(interlock_record::Time::MIN));
-            seen.add(&v1::FlagTime { issuer: issuer.to_owned(), time, subject: vec![1], echo });
+            seen.add(&v1::FlagTime {
+                issuer: issuer.to_owned(),
+                time,
+                subject: vec![1],
+                echo,
+            });
         }
-        assert_eq!(seen.counts["acme"], Count { flags: 2, echoes: 1 });
-        assert_eq!(seen.counts["bolt"], Count { flags: 1, echoes: 1 });
+        assert_eq!(
+            seen.counts["acme"],
+            Count {
+                flags: 2,
+                echoes: 1
+            }
+        );
+        assert_eq!(
+            seen.counts["bolt"],
+            Count {
+                flags: 1,
+                echoes: 1
+            }
+        );
         let members = Report::of(&seen.observed).members;
-        assert_eq!(members.iter().map(|one| one.issuer.as_str()).collect::<Vec<_>>(), ["acme"]);
+        assert_eq!(
+            members
+                .iter()
+                .map(|one| one.issuer.as_str())
+                .collect::<Vec<_>>(),
+            ["acme"]
+        );
     }
 }

@@ -43,8 +43,9 @@ pub(super) fn groups(given: &[String], found: &[Vec<String>]) -> Result<Vec<Grou
     for text in given {
         let mut group = Group::new();
         for id in text.split(',') {
-            let id: MemberId =
-                id.parse().map_err(|error| Failure::usage(format!("--group {text}: {error}")))?;
+            let id: MemberId = id
+                .parse()
+                .map_err(|error| Failure::usage(format!("--group {text}: {error}")))?;
             if !grouped.insert(id) {
                 return Err(Failure::usage(format!(
                     "--group {text}: expected each member once, {id} is there twice"
@@ -53,7 +54,9 @@ pub(super) fn groups(given: &[String], found: &[Vec<String>]) -> Result<Vec<Grou
             group.insert(id);
         }
         if group.len() < 2 {
-            return Err(Failure::usage(format!("--group {text}: expected at least two members")));
+            return Err(Failure::usage(format!(
+                "--group {text}: expected at least two members"
+            )));
         }
         groups.push(group);
     }
@@ -69,8 +72,10 @@ pub(super) fn count(
     witnesses: &[u64],
     groups: &[Group],
 ) -> anyhow::Result<LocksView> {
-    if let Some(stranger) =
-        groups.iter().flatten().find(|member| !events.contains_key(member.as_str()))
+    if let Some(stranger) = groups
+        .iter()
+        .flatten()
+        .find(|member| !events.contains_key(member.as_str()))
     {
         return Err(Failure::usage(format!(
             "--group: expected issuers of the file, got {stranger}"

@@ -41,7 +41,13 @@ pub(crate) struct Report {
 impl Report {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (_, options) = self.counter.open()?;
-        match options.report(&Borrower { documents: self.document, shared: self.shared }).await {
+        match options
+            .report(&Borrower {
+                documents: self.document,
+                shared: self.shared,
+            })
+            .await
+        {
             Ok(report) => output.result(&report.shown()).map(|()| Exit::Done),
             Err(ReportError::Store(error)) => Err(error.into()),
             Err(error) => Err(Failure::bad_input(format!("{error}: see --shared")).into()),
@@ -54,14 +60,31 @@ impl Render for report::Report {
         write!(f, "Held by the counter at {}", time(self.at))?;
         let entries = self.entries.iter().map(|it| {
             let (lender, id_type) = (it.lender.name.clone(), or_dash(it.id_type.as_ref()));
-            [time(it.observed_at), lender, it.kind.to_owned(), id_type, short(&it.id), notes(it)]
+            [
+                time(it.observed_at),
+                lender,
+                it.kind.to_owned(),
+                id_type,
+                short(&it.id),
+                notes(it),
+            ]
         });
-        section(f, "Entries", ["TIME", "LENDER", "KIND", "IDENTIFIER", "ENTRY", "NOTES"], entries)?;
-        let defaults =
-            self.defaults.iter().map(|it| [time(it.at), it.lender.name.clone(), short(&it.entry)]);
+        section(
+            f,
+            "Entries",
+            ["TIME", "LENDER", "KIND", "IDENTIFIER", "ENTRY", "NOTES"],
+            entries,
+        )?;
+        let defaults = self
+            .defaults
+            .iter()
+            .map(|it| [time(it.at), it.lender.name.clone(), short(&it.entry)]);
         section(f, "Defaults", ["TIME", "LENDER", "ENTRY"], defaults)?;
         let disputes = self.disputes.iter().map(|it| {
-            let of = it.entry.as_deref().map_or_else(|| or_dash(it.id_type.as_ref()), short);
+            let of = it
+                .entry
+                .as_deref()
+                .map_or_else(|| or_dash(it.id_type.as_ref()), short);
             [
                 time(it.since),
                 it.lender.name.clone(),
@@ -70,9 +93,16 @@ impl Render for report::Report {
                 result(it, self.at),
             ]
         });
-        section(f, "Disputes", ["TIME", "OPENED BY", "OF", "GROUND", "RESULT"], disputes)?;
-        let questions =
-            self.questions.iter().map(|it| [time(it.at), it.lender.name.clone(), it.call.clone()]);
+        section(
+            f,
+            "Disputes",
+            ["TIME", "OPENED BY", "OF", "GROUND", "RESULT"],
+            disputes,
+        )?;
+        let questions = self
+            .questions
+            .iter()
+            .map(|it| [time(it.at), it.lender.name.clone(), it.call.clone()]);
         section(f, "Questions", ["TIME", "LENDER", "CALL"], questions)
     }
 }
@@ -95,13 +125,21 @@ fn section<const N: usize>(
 fn notes(entry: &Entry) -> String {
     let notes = [
         entry.answer.as_ref().map(|it| {
-            format!("answered: {}, {}", counted(it.lenders, "lender"), counted(it.loans, "loan"))
+            format!(
+                "answered: {}, {}",
+                counted(it.lenders, "lender"),
+                counted(it.loans, "loan")
+            )
         }),
-        entry.defaulted_at.map(|at| format!("in default since {}", time(at))),
+        entry
+            .defaulted_at
+            .map(|at| format!("in default since {}", time(at))),
         entry
             .closed_at
             .map(|at| format!("closed {} ({})", time(at), or_dash(entry.cause.as_ref()))),
-        entry.disproved_at.map(|at| format!("ended by a dispute {}", time(at))),
+        entry
+            .disproved_at
+            .map(|at| format!("ended by a dispute {}", time(at))),
     ];
     notes.into_iter().flatten().collect::<Vec<_>>().join("; ")
 }

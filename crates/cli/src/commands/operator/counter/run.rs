@@ -30,18 +30,24 @@ impl Run {
         log_to_stderr("info");
         harden(false)?;
         let runtime = tokio::runtime::Runtime::new().context("cannot start the runtime")?;
-        runtime.block_on(self.serve()).map_err(|error| match StartFailureKind::of(&error) {
-            Some(StartFailureKind::Lasting) => bad_input(&error),
-            _ if error.is::<BadCharter>() => bad_input(&error.context("cannot read the charter")),
-            _ => error,
-        })?;
+        runtime
+            .block_on(self.serve())
+            .map_err(|error| match StartFailureKind::of(&error) {
+                Some(StartFailureKind::Lasting) => bad_input(&error),
+                _ if error.is::<BadCharter>() => {
+                    bad_input(&error.context("cannot read the charter"))
+                }
+                _ => error,
+            })?;
         Ok(Exit::Done)
     }
 
     async fn serve(self) -> anyhow::Result<()> {
         let signals = stop_signal().context("cannot wait for signals")?;
         let config = self.counter.load()?;
-        let options = config.options_to_start().map_err(|error| bad_input(&error))?;
+        let options = config
+            .options_to_start()
+            .map_err(|error| bad_input(&error))?;
         let public_key = options.signer.public();
         let mut counter = Counter::start(options, &config.listen).await?;
         let monitor = counter.monitor(config.metrics.as_ref()).await?;

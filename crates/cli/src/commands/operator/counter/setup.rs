@@ -51,9 +51,16 @@ impl Key {
         if let Some(file) = &self.out {
             write_secret(file, &new_secret()?)?;
         }
-        let key_file = self.out.clone().or(self.check).expect("clap requires one of them");
+        let key_file = self
+            .out
+            .clone()
+            .or(self.check)
+            .expect("clap requires one of them");
         let key = secret(&key_file, SecretAccess::Group).map_err(|error| bad_input(&error))?;
-        output.result(&KeyView { key_file, key_check: CounterKey::new(&key).check() })?;
+        output.result(&KeyView {
+            key_file,
+            key_check: CounterKey::new(&key).check(),
+        })?;
         if let Some(file) = &self.out {
             output.hint(&format!(
                 "pass --counter-key {} to `interlock charter init` or `charter propose`. Never give the file to the counter's operator",
@@ -124,7 +131,10 @@ impl Init {
         let start = if self.counter.config == Path::new(DEFAULT_COUNTER_PATH) {
             "sudo systemctl enable --now interlock-counter".to_owned()
         } else {
-            format!("interlock counter run --config {}", quoted(&self.counter.config))
+            format!(
+                "interlock counter run --config {}",
+                quoted(&self.counter.config)
+            )
         };
         output.next_step(&start)?;
         Ok(Exit::Done)
@@ -134,7 +144,9 @@ impl Init {
 /// Nodes know one public key, so a second instance must not get a key of its own.
 async fn create_key(config: &Config) -> anyhow::Result<Options> {
     let (seed, file) = (new_secret()?, config.signing_key.display());
-    let options = config.options_with(&seed).map_err(|error| bad_input(&error))?;
+    let options = config
+        .options_with(&seed)
+        .map_err(|error| bad_input(&error))?;
     if options.is_initialised().await? {
         let why = format!(
             "{file} is missing, but the database already holds this counter: copy the key from another instance"
@@ -142,13 +154,18 @@ async fn create_key(config: &Config) -> anyhow::Result<Options> {
         return Err(Failure::bad_input(why).into());
     }
     write_secret(&config.signing_key, &seed)?;
-    say(&format!("Created {file}. Back it up, and copy it to the other instances."));
+    say(&format!(
+        "Created {file}. Back it up, and copy it to the other instances."
+    ));
     Ok(options)
 }
 
 impl fmt::Display for MemberSettings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { addresses, public_key } = self;
+        let Self {
+            addresses,
+            public_key,
+        } = self;
         writeln!(f, "[counter]\naddresses = {addresses:?}")?;
         write!(f, "public_key = \"{public_key}\"\nkey = \"counter.key\"")
     }

@@ -89,7 +89,9 @@ impl Denied {
             return;
         }
         for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
-            let Ok(found) = entry.metadata() else { continue };
+            let Ok(found) = entry.metadata() else {
+                continue;
+            };
             let rights = if found.is_dir() { ALL } else { READ_AND_WRITE };
             // The command is for the directory: it may have thousands of files.
             if self.note(user, directory, &found, rights) {
@@ -101,7 +103,9 @@ impl Denied {
     /// The directory in which the node makes a file, or that it has to make first.
     fn look_above(&mut self, user: &Account, path: &Path) {
         let directory = directory_of(path);
-        let found = directory.ancestors().find_map(|above| std::fs::metadata(above).ok());
+        let found = directory
+            .ancestors()
+            .find_map(|above| std::fs::metadata(above).ok());
         if found.is_some_and(|found| !user.may(ALL, &found)) {
             self.missing.insert(directory.to_owned());
         }
@@ -126,15 +130,21 @@ impl Denied {
         if !self.own.is_empty() {
             let list = paths(&without_inner(self.own));
             let what = msg!(doctor_file_mode, user = name, files = list);
-            report(what, Message::verbatim(users.as_node(&format!("chmod -R u+rwX {list}"))));
+            report(
+                what,
+                Message::verbatim(users.as_node(&format!("chmod -R u+rwX {list}"))),
+            );
         }
         if site.is_service() {
             // systemd makes them at each start.
             let made = [service::RUN, service::STATE];
-            self.missing.retain(|path| !made.iter().any(|made| path.starts_with(made)));
+            self.missing
+                .retain(|path| !made.iter().any(|made| path.starts_with(made)));
         }
-        let (own, shared): (Vec<_>, Vec<_>) =
-            self.missing.into_iter().partition(|directory| is_for_node_only(site, directory));
+        let (own, shared): (Vec<_>, Vec<_>) = self
+            .missing
+            .into_iter()
+            .partition(|directory| is_for_node_only(site, directory));
         if !own.is_empty() {
             let list = paths(&own);
             let what = msg!(doctor_directory_denied, user = name, directories = list);

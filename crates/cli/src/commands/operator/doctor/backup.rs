@@ -31,11 +31,20 @@ enum LatestBackup {
 
 pub(super) async fn check(node: &Client, site: &Site<'_>) -> Option<Finding> {
     let found = tokio::time::timeout(SEARCH_LIMIT, search(node, now().minus(BACKUP_WITHIN))).await;
-    finding(site, found.ok().and_then(Result::ok).unwrap_or(LatestBackup::Unknown))
+    finding(
+        site,
+        found
+            .ok()
+            .and_then(Result::ok)
+            .unwrap_or(LatestBackup::Unknown),
+    )
 }
 
 async fn search(node: &Client, since: Time) -> Result<LatestBackup, Error> {
-    let all = v1::WatchJournalRequest { until_now: true, ..Default::default() };
+    let all = v1::WatchJournalRequest {
+        until_now: true,
+        ..Default::default()
+    };
     let recent = v1::WatchJournalRequest {
         since: Some(timestamp(since)),
         kinds: vec!["BACKUP_MADE".to_owned()],
@@ -48,7 +57,12 @@ async fn search(node: &Client, since: Time) -> Result<LatestBackup, Error> {
     if let Some(at) = latest {
         return Ok(LatestBackup::MadeAt(at));
     }
-    let first = node.stream(&all).await?.next().await?.and_then(|entry| time(entry.recorded_at));
+    let first = node
+        .stream(&all)
+        .await?
+        .next()
+        .await?
+        .and_then(|entry| time(entry.recorded_at));
     Ok(if first.is_some_and(|at| at.0 < since) {
         LatestBackup::Overdue
     } else {

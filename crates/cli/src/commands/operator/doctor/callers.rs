@@ -15,9 +15,14 @@ pub(super) async fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {
 }
 
 fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let Some(path) = &site.config.api.certificate else { return };
+    let Some(path) = &site.config.api.certificate else {
+        return;
+    };
     // One cause gets one finding.
-    if findings.iter().any(|it| it.check == "API_CERTIFICATE" && it.state == State::Wrong) {
+    if findings
+        .iter()
+        .any(|it| it.check == "API_CERTIFICATE" && it.state == State::Wrong)
+    {
         return;
     }
     let file = quoted(path);
@@ -25,7 +30,10 @@ fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
         Ok(hosts) => {
             let what = msg!(doctor_certificate_valid, file, hosts = hosts.join(", "));
             findings.push(Finding::good("API_TLS", what));
-            findings.push(Finding::skipped("API_TLS_TRUST", msg!(doctor_certificate_trust)));
+            findings.push(Finding::skipped(
+                "API_TLS_TRUST",
+                msg!(doctor_certificate_trust),
+            ));
         }
         Err(error) => {
             let finding = Finding::wrong(
@@ -43,7 +51,10 @@ async fn check_provider(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let Some(sso) = &site.config.sso else { return };
     let issuer = &sso.issuer;
     if sso.keys_file.is_some() {
-        findings.push(Finding::skipped("SSO_PROVIDER", msg!(doctor_sso_keys_file, issuer)));
+        findings.push(Finding::skipped(
+            "SSO_PROVIDER",
+            msg!(doctor_sso_keys_file, issuer),
+        ));
         return;
     }
     match site.config.probe_identity_provider().await {

@@ -15,17 +15,27 @@ pub(super) fn check(versions: &[SignedCharter], findings: &mut Vec<Finding>) {
     if is_near(versions.len(), MAX_POLICIES) {
         findings.push(Finding::warning(
             "CHARTER_VERSIONS",
-            msg!(doctor_charter_versions, count = versions.len(), limit = MAX_POLICIES),
+            msg!(
+                doctor_charter_versions,
+                count = versions.len(),
+                limit = MAX_POLICIES
+            ),
             msg!(doctor_charter_versions_why),
             msg!(doctor_charter_limit_fix),
         ));
     }
-    let bytes: usize =
-        versions.iter().map(|it| it.document.len() + SIGNATURE_BYTES * it.signatures.len()).sum();
+    let bytes: usize = versions
+        .iter()
+        .map(|it| it.document.len() + SIGNATURE_BYTES * it.signatures.len())
+        .sum();
     if is_near(bytes, MAX_BUNDLE_BYTES) {
         findings.push(Finding::warning(
             "CHARTER_SIZE",
-            msg!(doctor_charter_size, size = bytes / MIB, limit = MAX_BUNDLE_BYTES / MIB),
+            msg!(
+                doctor_charter_size,
+                size = bytes / MIB,
+                limit = MAX_BUNDLE_BYTES / MIB
+            ),
             msg!(doctor_charter_size_why),
             msg!(doctor_charter_limit_fix),
         ));
@@ -50,10 +60,16 @@ mod tests {
             (48, MIB - 1, ""),
             (48, MIB, "the charter's versions take 48 of at most 64 MiB"),
         ] {
-            let version = SignedCharter { document: "#".repeat(bytes), signatures: Vec::new() };
+            let version = SignedCharter {
+                document: "#".repeat(bytes),
+                signatures: Vec::new(),
+            };
             let mut findings = Vec::new();
             check(&vec![version; count], &mut findings);
-            let text: String = findings.iter().map(|it| it.line(Language::English)).collect();
+            let text: String = findings
+                .iter()
+                .map(|it| it.line(Language::English))
+                .collect();
             assert_eq!(text, expected);
         }
     }

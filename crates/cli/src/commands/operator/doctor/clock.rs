@@ -46,7 +46,9 @@ pub(super) fn check_compared(
             msg!(doctor_clock_ahead, seconds)
         }
     });
-    let drifts = clock.ahead_micros.is_some_and(|ahead| ahead.unsigned_abs() >= DRIFTS_FROM);
+    let drifts = clock
+        .ahead_micros
+        .is_some_and(|ahead| ahead.unsigned_abs() >= DRIFTS_FROM);
     if !is_wrong && !drifts && clock.problem.is_empty() {
         findings.push(match offset {
             _ if owner == ClockOwner::Leader => {
@@ -58,7 +60,10 @@ pub(super) fn check_compared(
         return false;
     }
     let (what, remedy) = match owner {
-        ClockOwner::ThisNode => (offset.unwrap_or_else(|| msg!(doctor_clock_suspect)), fix(users)),
+        ClockOwner::ThisNode => (
+            offset.unwrap_or_else(|| msg!(doctor_clock_suspect)),
+            fix(users),
+        ),
         ClockOwner::Leader => (msg!(doctor_clock_leader), msg!(doctor_clock_leader_fix)),
     };
     let finding = if is_wrong {
@@ -74,7 +79,9 @@ pub(super) fn check_compared(
 /// Asks systemd whether the clock is synchronised, where there is one and no node that compares it.
 pub(super) fn check_synchronised(users: &Users, findings: &mut Vec<Finding>) {
     let words = ["show", "--property", "NTPSynchronized", "--value"];
-    let output = std::process::Command::new("timedatectl").args(words).output();
+    let output = std::process::Command::new("timedatectl")
+        .args(words)
+        .output();
     let answer = output.map(|it| it.stdout).unwrap_or_default();
     match answer.trim_ascii() {
         b"yes" => findings.push(Finding::good("CLOCK", msg!(doctor_clock_synchronised))),
@@ -112,7 +119,11 @@ mod tests {
             let mut findings = Vec::new();
             let is_wrong = check_compared(&clock, ClockOwner::ThisNode, &users, &mut findings);
             assert_eq!(findings.len(), 1, "{clock:?}");
-            (is_wrong, findings[0].text(Language::English), findings[0].text(Language::Chinese))
+            (
+                is_wrong,
+                findings[0].text(Language::English),
+                findings[0].text(Language::Chinese),
+            )
         };
         let (_, text, _) = found(v1::ClockState::Good, None, "");
         assert!(text.starts_with("skip "), "{text}");
@@ -127,14 +138,20 @@ mod tests {
         assert!(zh.contains("慢 0.700 秒"), "{zh}");
         let (is_wrong, text, zh) = found(v1::ClockState::Wrong, Some(90_000_000), "correct it");
         assert!(is_wrong && text.starts_with("WRONG ") && text.contains("said: correct it"));
-        assert!(zh.starts_with("错误   本机时钟比其他机构快 90.000 秒\n"), "{zh}");
+        assert!(
+            zh.starts_with("错误   本机时钟比其他机构快 90.000 秒\n"),
+            "{zh}"
+        );
     }
 
     #[test]
     fn a_standby_does_not_take_the_leaders_clock_for_its_own() {
         with_site("feed_key = 'f'", |site| {
             for (ahead, expected) in [(3_000, "skip "), (700_000, "LOOK   the leader's clock")] {
-                let clock = v1::ClockStatus { ahead_micros: Some(ahead), ..Default::default() };
+                let clock = v1::ClockStatus {
+                    ahead_micros: Some(ahead),
+                    ..Default::default()
+                };
                 let mut findings = Vec::new();
                 check_compared(&clock, ClockOwner::Leader, &site.users, &mut findings);
                 let text = findings[0].text(Language::English);

@@ -34,7 +34,11 @@ pub(super) async fn check_running(
         return false;
     }
     findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
-    findings.extend(cluster.synchronous_replication.map(|it| Database::Cluster.replication(it)));
+    findings.extend(
+        cluster
+            .synchronous_replication
+            .map(|it| Database::Cluster.replication(it)),
+    );
     findings.extend(Database::Cluster.snapshot(cluster.snapshot_age));
     check_database_settings(site, findings).await;
     let status = || {
@@ -45,7 +49,10 @@ pub(super) async fn check_running(
         )
     };
     if !cluster.awaited_nodes.is_empty() {
-        let what = msg!(doctor_awaited_nodes, nodes = cluster.awaited_nodes.join(", "));
+        let what = msg!(
+            doctor_awaited_nodes,
+            nodes = cluster.awaited_nodes.join(", ")
+        );
         let why = msg!(doctor_awaited_nodes_why);
         findings.push(Finding::wrong(
             "CLUSTER_LEADER",
@@ -62,7 +69,10 @@ pub(super) async fn check_running(
         return false;
     }
     if cluster.settings_differ {
-        let (what, why) = (msg!(doctor_settings_differ), msg!(doctor_settings_differ_why));
+        let (what, why) = (
+            msg!(doctor_settings_differ),
+            msg!(doctor_settings_differ_why),
+        );
         findings.push(Finding::warning(
             "CLUSTER_SETTINGS",
             what,
@@ -82,7 +92,10 @@ pub(super) async fn check_running(
         let (why, fix) = (msg!(doctor_lagging_why), msg!(doctor_lagging_fix));
         findings.push(Finding::warning("CLUSTER_LAG", what, why, fix));
     }
-    let standbys: Vec<&str> = cluster.eligible_standbys().map(|node| node.name.as_str()).collect();
+    let standbys: Vec<&str> = cluster
+        .eligible_standbys()
+        .map(|node| node.name.as_str())
+        .collect();
     findings.push(if standbys.is_empty() {
         Finding::warning(
             "CLUSTER_STANDBY",
@@ -91,7 +104,10 @@ pub(super) async fn check_running(
             status(),
         )
     } else {
-        Finding::good("CLUSTER_STANDBY", msg!(doctor_standbys, nodes = standbys.join(", ")))
+        Finding::good(
+            "CLUSTER_STANDBY",
+            msg!(doctor_standbys, nodes = standbys.join(", ")),
+        )
     });
     findings.extend(versions(cluster));
     true
@@ -101,23 +117,38 @@ pub(super) async fn check_running(
 async fn check_database_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     match Box::pin(cluster::standing(site.config)).await {
         Ok(MembershipState::Member(checks)) => check_settings(&checks, findings),
-        _ => findings.push(Finding::skipped("DATABASE_SETTINGS", msg!(doctor_database_skipped))),
+        _ => findings.push(Finding::skipped(
+            "DATABASE_SETTINGS",
+            msg!(doctor_database_skipped),
+        )),
     }
 }
 
 /// Warns if running nodes have different time zones. Nodes that do not report theirs are left out.
 pub(super) fn time_zones(status: &v1::ClusterStatus) -> Option<Finding> {
     let view = ClusterView::from(status.clone());
-    let running = status.nodes.iter().zip(&view.nodes).filter(|(_, it)| !it.is_absent());
-    let zones: Vec<_> =
-        running.filter_map(|(it, _)| Some((&it.name, it.utc_offsets.as_ref()?))).collect();
+    let running = status
+        .nodes
+        .iter()
+        .zip(&view.nodes)
+        .filter(|(_, it)| !it.is_absent());
+    let zones: Vec<_> = running
+        .filter_map(|(it, _)| Some((&it.name, it.utc_offsets.as_ref()?)))
+        .collect();
     if zones.iter().all(|(_, offsets)| *offsets == zones[0].1) {
         return None;
     }
-    let zones: Vec<_> =
-        zones.iter().map(|(name, offsets)| format!("{name}: UTC{offsets}")).collect();
+    let zones: Vec<_> = zones
+        .iter()
+        .map(|(name, offsets)| format!("{name}: UTC{offsets}"))
+        .collect();
     let (what, why) = (msg!(doctor_zones_differ), msg!(doctor_zones_differ_why));
-    let finding = Finding::warning("CLUSTER_TIME_ZONES", what, why, msg!(doctor_zones_differ_fix));
+    let finding = Finding::warning(
+        "CLUSTER_TIME_ZONES",
+        what,
+        why,
+        msg!(doctor_zones_differ_fix),
+    );
     Some(finding.saying(&zones.join(", ")))
 }
 
@@ -158,13 +189,24 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
 
 /// Reports the backups of replaced stores, which nothing deletes.
 pub(super) fn check_discarded(site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let directory = site.config.last_signed.parent().filter(|it| !it.as_os_str().is_empty());
-    let Ok(entries) = std::fs::read_dir(directory.unwrap_or(Path::new("."))) else { return };
+    let directory = site
+        .config
+        .last_signed
+        .parent()
+        .filter(|it| !it.as_os_str().is_empty());
+    let Ok(entries) = std::fs::read_dir(directory.unwrap_or(Path::new("."))) else {
+        return;
+    };
     let is_discarded = |path: &Path| {
         path.extension().is_some_and(|it| it == "backup")
-            && path.file_name().is_some_and(|it| it.as_encoded_bytes().starts_with(b"discarded-"))
+            && path
+                .file_name()
+                .is_some_and(|it| it.as_encoded_bytes().starts_with(b"discarded-"))
     };
-    let paths = entries.flatten().map(|entry| entry.path()).filter(|path| is_discarded(path));
+    let paths = entries
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(|path| is_discarded(path));
     let mut files: Vec<_> = paths.map(|path| quoted(&path)).collect();
     files.sort();
     if !files.is_empty() {
@@ -176,7 +218,13 @@ pub(super) fn check_discarded(site: &Site<'_>, findings: &mut Vec<Finding>) {
 
 fn diverged(detail: &str) -> Finding {
     let (what, why) = (msg!(doctor_diverged), msg!(doctor_diverged_why));
-    Finding::wrong("CLUSTER_DIVERGED", what, why, see(manual::CLUSTER_LOST_COMMITS)).saying(&detail)
+    Finding::wrong(
+        "CLUSTER_DIVERGED",
+        what,
+        why,
+        see(manual::CLUSTER_LOST_COMMITS),
+    )
+    .saying(&detail)
 }
 
 fn database_down(site: &Site<'_>, error: &str) -> Finding {
@@ -187,12 +235,21 @@ fn database_down(site: &Site<'_>, error: &str) -> Finding {
 
 fn versions(cluster: &ClusterView) -> Option<Finding> {
     let running = || cluster.nodes.iter().filter(|node| !node.is_absent());
-    if running().map(|node| &node.version).collect::<BTreeSet<_>>().len() < 2 {
+    if running()
+        .map(|node| &node.version)
+        .collect::<BTreeSet<_>>()
+        .len()
+        < 2
+    {
         return None;
     }
-    let versions: Vec<_> =
-        running().map(|node| format!("{}: {}", node.name, node.version)).collect();
-    let (what, why) = (msg!(doctor_versions_differ), msg!(doctor_versions_differ_why));
+    let versions: Vec<_> = running()
+        .map(|node| format!("{}: {}", node.name, node.version))
+        .collect();
+    let (what, why) = (
+        msg!(doctor_versions_differ),
+        msg!(doctor_versions_differ_why),
+    );
     let finding = Finding::warning("CLUSTER_VERSIONS", what, why, see(manual::CLUSTER_UPGRADES));
     Some(finding.saying(&versions.join(", ")))
 }
@@ -210,7 +267,10 @@ mod tests {
                 ..Default::default()
             };
             let nodes = vec![node("1.1", 0), node("1.0", seconds)];
-            ClusterView::from(v1::ClusterStatus { nodes, ..Default::default() })
+            ClusterView::from(v1::ClusterStatus {
+                nodes,
+                ..Default::default()
+            })
         };
         assert!(versions(&cluster(1)).is_some());
         assert!(versions(&cluster(60)).is_none());
@@ -230,7 +290,10 @@ mod tests {
             (None, 1, false),
         ] {
             let nodes = vec![node(Some("+08"), 0), node(offsets, seconds)];
-            let finding = time_zones(&v1::ClusterStatus { nodes, ..Default::default() });
+            let finding = time_zones(&v1::ClusterStatus {
+                nodes,
+                ..Default::default()
+            });
             assert_eq!(finding.is_some(), differs, "{offsets:?}, {seconds}");
         }
     }

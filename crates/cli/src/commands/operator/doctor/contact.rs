@@ -13,15 +13,25 @@ pub(super) fn check(chain: &Chain, site: &Site<'_>, findings: &mut Vec<Finding>)
         return;
     }
     let (charter, member) = (chain.charters.newest(), site.config.member);
-    if charter.members.get(&member).is_some_and(|member| member.borrower_contact.is_none()) {
+    if charter
+        .members
+        .get(&member)
+        .is_some_and(|member| member.borrower_contact.is_none())
+    {
         let propose = (charter.rules >= BORROWER_CONTACT_RULES).then(|| {
-            site.ask(&format!("charter propose --borrower-contact {member}=TEXT --publish"))
+            site.ask(&format!(
+                "charter propose --borrower-contact {member}=TEXT --publish"
+            ))
         });
         findings.push(Finding::warning(
             "BORROWER_CONTACT",
             msg!(doctor_no_borrower_contact),
             msg!(doctor_no_borrower_contact_why),
-            msg!(doctor_no_borrower_contact_fix, config = quoted(site.path), propose),
+            msg!(
+                doctor_no_borrower_contact_fix,
+                config = quoted(site.path),
+                propose
+            ),
         ));
     }
 }

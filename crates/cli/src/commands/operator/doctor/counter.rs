@@ -15,8 +15,14 @@ const MIN_GROUPS: u32 = 5;
 const BUDGET_WARNING_PERCENT: u64 = 80;
 
 pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let Some(counter) = &site.config.counter else { return };
-    if counter.addresses.iter().all(|it| *it == counter.addresses[0]) {
+    let Some(counter) = &site.config.counter else {
+        return;
+    };
+    if counter
+        .addresses
+        .iter()
+        .all(|it| *it == counter.addresses[0])
+    {
         let (what, why) = (msg!(doctor_counter_single), msg!(doctor_counter_single_why));
         findings.push(Finding::warning(
             "COUNTER_ADDRESSES",
@@ -26,7 +32,10 @@ pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
         ));
     }
     if site.config.local.simulated {
-        let (what, why) = (msg!(doctor_counter_simulated), msg!(doctor_counter_down_why));
+        let (what, why) = (
+            msg!(doctor_counter_simulated),
+            msg!(doctor_counter_down_why),
+        );
         findings.push(Finding::warning(
             "COUNTER_SIMULATED",
             what,
@@ -44,20 +53,30 @@ pub(super) fn check_running(
 ) {
     let Some(counter) = &status.counter else {
         let (what, why) = (msg!(doctor_feeds), msg!(doctor_feeds_why));
-        findings.push(if site.config.counter.is_some() && status.configured_counter.is_none() {
-            Finding::wrong("COUNTER", what, why, msg!(doctor_counter_restart_fix))
-        } else {
-            Finding::warning(
-                "ACTIVITY",
-                what,
-                why,
-                msg!(doctor_feeds_fix, see = see(manual::COUNTER_IN_CHARTER)),
-            )
-        });
+        findings.push(
+            if site.config.counter.is_some() && status.configured_counter.is_none() {
+                Finding::wrong("COUNTER", what, why, msg!(doctor_counter_restart_fix))
+            } else {
+                Finding::warning(
+                    "ACTIVITY",
+                    what,
+                    why,
+                    msg!(doctor_feeds_fix, see = see(manual::COUNTER_IN_CHARTER)),
+                )
+            },
+        );
         return;
     };
-    let (what, why) = (msg!(doctor_counter_private), msg!(doctor_counter_private_why));
-    findings.push(Finding::note("ACTIVITY", what, why, msg!(doctor_counter_private_fix)));
+    let (what, why) = (
+        msg!(doctor_counter_private),
+        msg!(doctor_counter_private_why),
+    );
+    findings.push(Finding::note(
+        "ACTIVITY",
+        what,
+        why,
+        msg!(doctor_counter_private_fix),
+    ));
     if counter.unreadable_writes > 0 {
         findings.push(Finding::warning(
             "COUNTER_OUTBOX",
@@ -80,8 +99,10 @@ pub(super) fn check_running(
     } else if !chain.charters.policy_at(now()).has_case_disputes() {
         findings.push(old_policy());
     } else if !site.config.local.simulated {
-        let (what, why) =
-            (msg!(doctor_counter_down, unsent = counter.unsent), msg!(doctor_counter_down_why));
+        let (what, why) = (
+            msg!(doctor_counter_down, unsent = counter.unsent),
+            msg!(doctor_counter_down_why),
+        );
         let finding = Finding::wrong("COUNTER", what, why, see(manual::COUNTER_UNUSABLE));
         findings.push(finding.saying(&counter.problem));
     }
@@ -117,14 +138,19 @@ pub(super) fn groups(groups: u32) -> Finding {
     if groups >= MIN_GROUPS {
         return Finding::good("COUNTER_GROUPS", what);
     }
-    let (why, fix) = (msg!(doctor_counter_groups_why), msg!(doctor_counter_groups_fix));
+    let (why, fix) = (
+        msg!(doctor_counter_groups_why),
+        msg!(doctor_counter_groups_fix),
+    );
     Finding::warning("COUNTER_GROUPS", what, why, fix)
 }
 
 /// A warning, if the budget is nearly used.
 pub(super) fn budget(member: &str, used: u64, budget: u64) -> Option<Finding> {
-    let (what, why) =
-        (msg!(doctor_counter_budget, member, used, budget), msg!(doctor_counter_budget_why));
+    let (what, why) = (
+        msg!(doctor_counter_budget, member, used, budget),
+        msg!(doctor_counter_budget_why),
+    );
     (used.saturating_mul(100) >= budget.saturating_mul(BUDGET_WARNING_PERCENT))
         .then(|| Finding::warning("COUNTER_BUDGET", what, why, see(manual::COUNTER_BUDGETS)))
 }

@@ -53,8 +53,10 @@ impl CounterDoctor {
                 ];
             }
         };
-        let mut findings =
-            vec![Finding::good("CONFIGURATION", msg!(doctor_config_valid, config = source(path)))];
+        let mut findings = vec![Finding::good(
+            "CONFIGURATION",
+            msg!(doctor_config_valid, config = source(path)),
+        )];
         match options.health().await {
             Ok(health) => check_health(&health, &options.limits, &mut findings),
             Err(error) => {
@@ -65,10 +67,12 @@ impl CounterDoctor {
             }
         }
         let address = config.listen;
-        findings.push(match timeout(CONNECT_TIMEOUT, TcpStream::connect(&address)).await {
-            Ok(Ok(_)) => Finding::good("RUNNING", msg!(doctor_instance_running, address)),
-            _ => wrong("RUNNING", msg!(doctor_instance_stopped, address), start),
-        });
+        findings.push(
+            match timeout(CONNECT_TIMEOUT, TcpStream::connect(&address)).await {
+                Ok(Ok(_)) => Finding::good("RUNNING", msg!(doctor_instance_running, address)),
+                _ => wrong("RUNNING", msg!(doctor_instance_stopped, address), start),
+            },
+        );
         findings
     }
 }
@@ -89,19 +93,31 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
     for (member, used) in &health.used {
         findings.extend(budget(member.as_str(), *used, limits.budget_of(*member)));
     }
-    for member in limits.budgets.keys().filter(|it| !health.used.contains_key(it)) {
+    for member in limits
+        .budgets
+        .keys()
+        .filter(|it| !health.used.contains_key(it))
+    {
         let (what, why) = (
             msg!(doctor_instance_stranger, member = member.as_str()),
             msg!(doctor_instance_stranger_why),
         );
-        findings.push(Finding::warning("COUNTER_MEMBER", what, why, see(manual::COUNTER_BUDGETS)));
+        findings.push(Finding::warning(
+            "COUNTER_MEMBER",
+            what,
+            why,
+            see(manual::COUNTER_BUDGETS),
+        ));
     }
 }
 
 /// Says if the counter could not recover from a loss, or has not yet.
 fn recovery(health: &Health) -> Option<Finding> {
     if health.schema == 1 {
-        let (what, why) = (msg!(doctor_instance_no_history), msg!(doctor_instance_no_history_why));
+        let (what, why) = (
+            msg!(doctor_instance_no_history),
+            msg!(doctor_instance_no_history_why),
+        );
         return Some(Finding::note(
             "COUNTER_HISTORY",
             what,
@@ -110,7 +126,10 @@ fn recovery(health: &Health) -> Option<Finding> {
         ));
     }
     let what = msg!(doctor_instance_awaited, members = health.awaited.join(", "));
-    let (why, fix) = (msg!(doctor_entries_missing_why), msg!(doctor_instance_awaited_fix));
+    let (why, fix) = (
+        msg!(doctor_entries_missing_why),
+        msg!(doctor_instance_awaited_fix),
+    );
     (!health.awaited.is_empty()).then(|| Finding::warning("COUNTER_RECOVERY", what, why, fix))
 }
 

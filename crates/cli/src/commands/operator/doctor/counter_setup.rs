@@ -19,7 +19,10 @@ pub(super) fn check(
 ) {
     findings.extend(compare_with_charter(chain.charters.counter(), status));
     if status.awaits_activity_move {
-        let (what, why) = (msg!(doctor_activity_unmoved), msg!(doctor_counts_partial_why));
+        let (what, why) = (
+            msg!(doctor_activity_unmoved),
+            msg!(doctor_counts_partial_why),
+        );
         let fix = Message::verbatim(site.ask("activity switch"));
         findings.push(Finding::warning("ACTIVITY_MOVE", what, why, fix));
     } else if status.counts_partial {
@@ -34,7 +37,10 @@ pub(super) fn check(
     // A node of release 0.3.0 reports neither its configured counter nor the history.
     let usable = status.counter.as_ref().filter(|it| it.problem.is_empty());
     if usable.is_some() && status.configured_counter.is_none() {
-        let (what, why) = (msg!(doctor_counter_old_node), msg!(doctor_counter_old_node_why));
+        let (what, why) = (
+            msg!(doctor_counter_old_node),
+            msg!(doctor_counter_old_node_why),
+        );
         findings.push(Finding::note(
             "COUNTER_OLD_NODE",
             what,
@@ -42,8 +48,10 @@ pub(super) fn check(
             msg!(doctor_counter_old_node_fix),
         ));
     } else if usable.is_some_and(|it| !it.keeps_history) {
-        let (what, why) =
-            (msg!(doctor_counter_cannot_recover), msg!(doctor_counter_cannot_recover_why));
+        let (what, why) = (
+            msg!(doctor_counter_cannot_recover),
+            msg!(doctor_counter_cannot_recover_why),
+        );
         findings.push(Finding::note(
             "COUNTER_HISTORY",
             what,
@@ -53,8 +61,13 @@ pub(super) fn check(
     }
     // A counter that cannot be used at all has a finding of its own.
     if !site.config.local.simulated && status.counter.iter().all(|it| it.problem.is_empty()) {
-        findings
-            .extend(status.configured_counter.iter().flat_map(|it| &it.instances).map(instance));
+        findings.extend(
+            status
+                .configured_counter
+                .iter()
+                .flat_map(|it| &it.instances)
+                .map(instance),
+        );
     }
 }
 
@@ -63,20 +76,34 @@ fn compare_with_charter(
     status: &v1::GetStatusResponse,
 ) -> Option<Finding> {
     const CHECK: &str = "COUNTER_CHARTER";
-    let (configured, fix) = (status.configured_counter.as_ref(), see(manual::COUNTER_IN_CHARTER));
+    let (configured, fix) = (
+        status.configured_counter.as_ref(),
+        see(manual::COUNTER_IN_CHARTER),
+    );
     let Some(terms) = terms else {
         if status.counter.is_none() {
             return configured.map(|_| Finding::good(CHECK, msg!(doctor_counter_waits)));
         }
-        let (what, why) = (msg!(doctor_counter_unnamed), msg!(doctor_counter_unnamed_why));
+        let (what, why) = (
+            msg!(doctor_counter_unnamed),
+            msg!(doctor_counter_unnamed_why),
+        );
         return Some(Finding::note(CHECK, what, why, fix));
     };
     let from = LocalTime(terms.from).to_string();
     if terms.from > now() && configured.is_none_or(|it| it.key_check != terms.key_check.0) {
         let what = msg!(doctor_counter_unprepared, from);
-        return Some(Finding::warning(CHECK, what, msg!(doctor_counter_unprepared_why), fix));
+        return Some(Finding::warning(
+            CHECK,
+            what,
+            msg!(doctor_counter_unprepared_why),
+            fix,
+        ));
     }
-    status.counter.is_none().then(|| Finding::good(CHECK, msg!(doctor_counter_starts, from)))
+    status
+        .counter
+        .is_none()
+        .then(|| Finding::good(CHECK, msg!(doctor_counter_starts, from)))
 }
 
 fn instance(instance: &v1::CounterInstance) -> Finding {
@@ -85,6 +112,9 @@ fn instance(instance: &v1::CounterInstance) -> Finding {
     if instance.problem.is_empty() {
         return Finding::good(CHECK, msg!(doctor_counter_instance_up, address));
     }
-    let (what, why) = (msg!(doctor_counter_instance_down, address), msg!(doctor_instance_why));
+    let (what, why) = (
+        msg!(doctor_counter_instance_down, address),
+        msg!(doctor_instance_why),
+    );
     Finding::warning(CHECK, what, why, see(manual::COUNTER_UNUSABLE)).saying(&instance.problem)
 }

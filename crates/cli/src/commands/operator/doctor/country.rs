@@ -8,7 +8,10 @@ use crate::output::quoted;
 
 pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
     let config = site.config;
-    let stored = config.marked_country().ok()?.filter(|stored| *stored != config.country())?;
+    let stored = config
+        .marked_country()
+        .ok()?
+        .filter(|stored| *stored != config.country())?;
     let (stored, country) = (stored.code(), config.country().code());
     let command = format!("echo {country} > {}", quoted(&config.country_marker()));
     Some(Finding::warning(
@@ -21,7 +24,10 @@ pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
 
 pub(super) fn unset(site: &Site<'_>) -> Option<Finding> {
     site.config.may_lack_country().then(|| {
-        let (why, fix) = (msg!(doctor_country_unset_why), msg!(doctor_country_unset_fix));
+        let (why, fix) = (
+            msg!(doctor_country_unset_why),
+            msg!(doctor_country_unset_fix),
+        );
         Finding::note("COUNTRY_UNSET", msg!(doctor_country_unset), why, fix)
     })
 }

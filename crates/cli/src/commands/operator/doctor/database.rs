@@ -25,9 +25,11 @@ impl Database {
 
     pub(super) fn replication(self, is_synchronous: bool) -> Finding {
         let (check, why, section) = match self {
-            Self::Cluster => {
-                ("CLUSTER_SYNCHRONOUS", msg!(doctor_not_synchronous_why), manual::CLUSTER_DATABASE)
-            }
+            Self::Cluster => (
+                "CLUSTER_SYNCHRONOUS",
+                msg!(doctor_not_synchronous_why),
+                manual::CLUSTER_DATABASE,
+            ),
             Self::Counter => (
                 "COUNTER_SYNCHRONOUS",
                 msg!(doctor_instance_asynchronous_why),
@@ -46,8 +48,10 @@ impl Database {
             Self::Cluster => "CLUSTER_SNAPSHOT",
             Self::Counter => "COUNTER_SNAPSHOT",
         };
-        let (what, why) =
-            (msg!(doctor_old_snapshot, transactions = age), msg!(doctor_old_snapshot_why));
+        let (what, why) = (
+            msg!(doctor_old_snapshot, transactions = age),
+            msg!(doctor_old_snapshot_why),
+        );
         (age > MAX_SNAPSHOT_AGE)
             .then(|| Finding::warning(check, what, why, see(manual::CLUSTER_SNAPSHOTS)))
     }
@@ -81,12 +85,22 @@ mod tests {
 
     #[test]
     fn a_cluster_and_a_counter_get_the_same_warnings() {
-        let bad = DatabaseChecks { snapshot_age: MAX_SNAPSHOT_AGE + 1, ..Default::default() };
-        for (database, owner) in [(Database::Cluster, "CLUSTER"), (Database::Counter, "COUNTER")] {
+        let bad = DatabaseChecks {
+            snapshot_age: MAX_SNAPSHOT_AGE + 1,
+            ..Default::default()
+        };
+        for (database, owner) in [
+            (Database::Cluster, "CLUSTER"),
+            (Database::Counter, "COUNTER"),
+        ] {
             let mut findings = Vec::new();
             database.check(&bad, &mut findings);
             assert_eq!(
-                findings.iter().map(|it| it.check).collect::<Vec<_>>().join(" "),
+                findings
+                    .iter()
+                    .map(|it| it.check)
+                    .collect::<Vec<_>>()
+                    .join(" "),
                 format!("{owner}_SYNCHRONOUS {owner}_SNAPSHOT DATABASE_FSYNC DATABASE_POOLER")
             );
             assert!(database.snapshot(MAX_SNAPSHOT_AGE).is_none());

@@ -21,15 +21,23 @@ const SOON: Span = Span::from_days(30);
 const DAY: i64 = Span::from_days(1).micros();
 
 pub(super) fn check_certificate(site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let Some(file) = &site.config.api.certificate else { return };
+    let Some(file) = &site.config.api.certificate else {
+        return;
+    };
     // What is wrong with the file itself is named with the other files.
-    let Ok(end) = certificate_end(file).map(LocalTime) else { return };
+    let Ok(end) = certificate_end(file).map(LocalTime) else {
+        return;
+    };
     let now = now();
     if end.0 > now.plus(SOON) {
         return;
     }
     let name = quoted(file);
-    let fix = msg!(doctor_certificate_fix, file = name, see = see(manual::WHO_MAY_CALL));
+    let fix = msg!(
+        doctor_certificate_fix,
+        file = name,
+        see = see(manual::WHO_MAY_CALL)
+    );
     findings.push(if end.0 <= now {
         Finding::wrong(
             "API_CERTIFICATE",
@@ -51,7 +59,9 @@ pub(super) fn check_tokens(site: &Site<'_>, tokens: &[v1::Token], findings: &mut
     let names: BTreeSet<&str> = tokens.iter().map(|token| token.name.as_str()).collect();
     let now = now();
     for token in tokens {
-        let Some(end) = time(token.expires_at) else { continue };
+        let Some(end) = time(token.expires_at) else {
+            continue;
+        };
         let name = &token.name;
         let revoke = site.ask(&format!("token revoke {}", word(name)));
         if end.0 <= now {
@@ -83,11 +93,17 @@ fn ends_soon(token: &v1::Token, end: Time) -> bool {
 
 /// The command that makes a token with the same rights, for as long.
 fn create(token: &v1::Token, name: &str) -> String {
-    let role = |role: v1::Role| role.as_str_name().trim_start_matches("ROLE_").to_lowercase();
+    let role = |role: v1::Role| {
+        role.as_str_name()
+            .trim_start_matches("ROLE_")
+            .to_lowercase()
+    };
     let roles = token.roles().map(role).collect::<Vec<_>>().join(",");
     let mut command = format!("token create --name {} --role {roles}", word(name));
     if let (Some(created), Some(ends)) = (time(token.created_at), time(token.expires_at)) {
-        let days = (ends.0.since(created.0).micros() + DAY / 2).div_euclid(DAY).max(1);
+        let days = (ends.0.since(created.0).micros() + DAY / 2)
+            .div_euclid(DAY)
+            .max(1);
         let _ = write!(command, " --until {days}d");
     }
     for (option, limit) in [("rate", token.calls_per_second), ("streams", token.streams)] {
@@ -105,7 +121,9 @@ fn create(token: &v1::Token, name: &str) -> String {
 
 /// The same name with the next number that no token has.
 fn free_name(name: &str, taken: &BTreeSet<&str>) -> String {
-    let numbered = name.rsplit_once('-').filter(|(_, number)| number.parse::<u32>().is_ok());
+    let numbered = name
+        .rsplit_once('-')
+        .filter(|(_, number)| number.parse::<u32>().is_ok());
     let stem = numbered.map_or(name, |(stem, _)| stem);
     let names = (2u32..).map(|number| format!("{stem}-{number}"));
     let mut free = names.filter(|name| !taken.contains(name.as_str()));
@@ -125,8 +143,14 @@ mod tests {
         let token = v1::Token {
             name: "loans".to_owned(),
             roles: vec![v1::Role::Lookup.into(), v1::Role::Flag.into()],
-            created_at: Some(prost_types::Timestamp { seconds: 0, nanos: 0 }),
-            expires_at: Some(prost_types::Timestamp { seconds: 90 * 86_400, nanos: 0 }),
+            created_at: Some(prost_types::Timestamp {
+                seconds: 0,
+                nanos: 0,
+            }),
+            expires_at: Some(prost_types::Timestamp {
+                seconds: 90 * 86_400,
+                nanos: 0,
+            }),
             calls_per_second: 500,
             ..Default::default()
         };

@@ -27,7 +27,9 @@ pub(super) fn load(path: &Path, findings: &mut Vec<Finding>) -> Option<Config> {
         Ok(config) => return Some(config),
         Err(error) => error,
     };
-    let kind = error.chain().find_map(|cause| cause.downcast_ref::<std::io::Error>());
+    let kind = error
+        .chain()
+        .find_map(|cause| cause.downcast_ref::<std::io::Error>());
     findings.push(match kind.map(std::io::Error::kind) {
         Some(ErrorKind::PermissionDenied) => other_user(path, None),
         Some(ErrorKind::NotFound) => not_found(path),
@@ -48,19 +50,27 @@ pub(super) fn load(path: &Path, findings: &mut Vec<Finding>) -> Option<Config> {
 /// The configuration file, and the variables if any are set.
 pub(super) fn source(path: &Path) -> String {
     let environment = Environment::of_process();
-    if environment.is_empty() { quoted(path) } else { environment.describe(path) }
+    if environment.is_empty() {
+        quoted(path)
+    } else {
+        environment.describe(path)
+    }
 }
 
 /// Another user than the node's sees neither its keys nor its state.
 pub(super) fn other_user(config: &Path, users: Option<&Users>) -> Finding {
     let own = rustix::process::geteuid().as_raw();
-    let owner = users.map(|users| users.node.clone()).or_else(|| Users::owner_of(config));
+    let owner = users
+        .map(|users| users.node.clone())
+        .or_else(|| Users::owner_of(config));
     let mut command = "interlock node doctor".to_owned();
     if config != Path::new(service::CONFIG) {
         let _ = write!(command, " --config {}", quoted(config));
     }
-    let command =
-        owner.map_or_else(|| format!("sudo {command}"), |owner| as_user(&owner, own, &command));
+    let command = owner.map_or_else(
+        || format!("sudo {command}"),
+        |owner| as_user(&owner, own, &command),
+    );
     Finding::wrong(
         "USER",
         msg!(doctor_other_user),
@@ -72,7 +82,9 @@ pub(super) fn other_user(config: &Path, users: Option<&Users>) -> Finding {
 fn not_found(missing: &Path) -> Finding {
     let name = quoted(missing);
     let others = ["."].into_iter().map(PathBuf::from).chain(directories());
-    let other = others.map(|directory| directory.join("node.toml")).find(|file| file.exists());
+    let other = others
+        .map(|directory| directory.join("node.toml"))
+        .find(|file| file.exists());
     let fix = match other {
         Some(other) => {
             let other = other.strip_prefix(".").unwrap_or(&other);
@@ -91,7 +103,9 @@ fn not_found(missing: &Path) -> Finding {
 /// The directories beside the one that this command runs in.
 fn directories() -> Vec<PathBuf> {
     let entries = std::fs::read_dir(".").into_iter().flatten().flatten();
-    let mut found: Vec<_> = entries.map(|entry| PathBuf::from(entry.file_name())).collect();
+    let mut found: Vec<_> = entries
+        .map(|entry| PathBuf::from(entry.file_name()))
+        .collect();
     found.sort();
     found
 }
@@ -106,14 +120,31 @@ pub(super) fn has_keys(config: &Config) -> bool {
 /// Reads all that the configuration names, as the node does at its start. `old_epochs` are those
 /// whose peppers the node is running without.
 pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Finding>) {
-    let Config { feed_key, passphrase, api, .. } = site.config;
-    let files = site.config.files().into_iter().filter(|file| file.usage == FileUse::Secret);
+    let Config {
+        feed_key,
+        passphrase,
+        api,
+        ..
+    } = site.config;
+    let files = site
+        .config
+        .files()
+        .into_iter()
+        .filter(|file| file.usage == FileUse::Secret);
     // The node reads the key of the API's certificate whatever its mode.
-    let secrets = files.map(|file| file.path).filter(|file| api.key.as_ref() != Some(file));
-    let state = api.tokens.iter().cloned().chain([site.config.content_keys()]);
+    let secrets = files
+        .map(|file| file.path)
+        .filter(|file| api.key.as_ref() != Some(file));
+    let state = api
+        .tokens
+        .iter()
+        .cloned()
+        .chain([site.config.content_keys()]);
     let open = open_to_others(secrets.chain(state), site.config.secret_access());
     if !open.is_empty() {
-        let is_group_only = open.iter().all(|file| SecretAccess::Group.check(file).is_ok());
+        let is_group_only = open
+            .iter()
+            .all(|file| SecretAccess::Group.check(file).is_ok());
         let why = if is_group_only {
             msg!(doctor_secret_group_why)
         } else {
@@ -122,14 +153,19 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
         findings.push(secret_mode(site, &open, why));
     }
     let is_named = |problem: &Problem| match problem.with {
-        Requirement::FeedKey => {
-            feed_key.iter().chain(&passphrase.file).any(|file| open.contains(file))
-        }
+        Requirement::FeedKey => feed_key
+            .iter()
+            .chain(&passphrase.file)
+            .any(|file| open.contains(file)),
         Requirement::Pepper => peppers(site.config).iter().any(|file| open.contains(file)),
         Requirement::Counter => site.config.counter.iter().any(|it| open.contains(&it.key)),
         Requirement::Tokens => api.tokens.iter().any(|file| open.contains(file)),
         Requirement::Settings => {
-            let password = site.config.cluster.as_ref().and_then(|it| it.password_file.as_ref());
+            let password = site
+                .config
+                .cluster
+                .as_ref()
+                .and_then(|it| it.password_file.as_ref());
             password.is_some_and(|file| open.contains(file))
         }
         _ => false,
@@ -151,16 +187,25 @@ pub(super) fn check(site: &Site<'_>, old_epochs: &[u32], findings: &mut Vec<Find
     }
     if problems.is_empty() && open.is_empty() {
         let name = source(site.path);
-        findings.push(Finding::good("CONFIGURATION", msg!(doctor_config_valid, config = name)));
+        findings.push(Finding::good(
+            "CONFIGURATION",
+            msg!(doctor_config_valid, config = name),
+        ));
     }
     if site.config.lacks_passphrase() {
-        findings.push(Finding::skipped("PASSPHRASE", msg!(doctor_passphrase_skipped)));
+        findings.push(Finding::skipped(
+            "PASSPHRASE",
+            msg!(doctor_passphrase_skipped),
+        ));
     }
 }
 
 /// The files whose mode allows more than `access`.
 fn open_to_others(files: impl IntoIterator<Item = PathBuf>, access: SecretAccess) -> Vec<PathBuf> {
-    files.into_iter().filter(|file| file.exists() && access.check(file).is_err()).collect()
+    files
+        .into_iter()
+        .filter(|file| file.exists() && access.check(file).is_err())
+        .collect()
 }
 
 fn secret_mode(site: &Site<'_>, open: &[PathBuf], why: Message) -> Finding {
@@ -171,7 +216,11 @@ fn secret_mode(site: &Site<'_>, open: &[PathBuf], why: Message) -> Finding {
         users.node.uid == ROOT
             || std::fs::metadata(file).is_ok_and(|found| found.uid() == users.node.uid)
     };
-    let mode = if open.iter().any(|path| path.is_dir()) { "go=" } else { "600" };
+    let mode = if open.iter().any(|path| path.is_dir()) {
+        "go="
+    } else {
+        "600"
+    };
     let chmod = format!("chmod {mode} {list}");
     let fix = if open.iter().all(is_own) {
         users.as_node(&chmod)
@@ -206,9 +255,16 @@ fn finding(site: &Site<'_>, problem: &Problem) -> Finding {
         Requirement::Charter if is_missing => (
             "CHARTER",
             msg!(doctor_charter_missing),
-            msg!(doctor_charter_missing_fix, file = quoted(&site.config.charter)),
+            msg!(
+                doctor_charter_missing_fix,
+                file = quoted(&site.config.charter)
+            ),
         ),
-        Requirement::Charter => ("CHARTER", msg!(doctor_charter_mismatch), other_charter(site)),
+        Requirement::Charter => (
+            "CHARTER",
+            msg!(doctor_charter_mismatch),
+            other_charter(site),
+        ),
         Requirement::FeedKey if is_missing => {
             ("FEED_KEY", msg!(doctor_feed_key_missing), lost_key(site))
         }
@@ -220,18 +276,28 @@ fn finding(site: &Site<'_>, problem: &Problem) -> Finding {
         Requirement::Signer => ("SIGNER", msg!(doctor_signer_unusable), signer::fix(site)),
         Requirement::Pepper => (
             "PEPPER",
-            if is_missing { msg!(doctor_pepper_missing) } else { msg!(doctor_pepper_unusable) },
+            if is_missing {
+                msg!(doctor_pepper_missing)
+            } else {
+                msg!(doctor_pepper_unusable)
+            },
             lost_pepper(site, is_missing),
         ),
-        Requirement::Counter if site.config.counter.is_none() => {
-            ("COUNTER", msg!(doctor_counter_missing), see(manual::COUNTER_UNUSABLE))
-        }
-        Requirement::Counter => {
-            ("COUNTER_KEY", msg!(doctor_counter_key), msg!(doctor_counter_key_fix))
-        }
-        Requirement::Certificate => {
-            ("API_CERTIFICATE", msg!(doctor_certificate_unusable), see(manual::WHO_MAY_CALL))
-        }
+        Requirement::Counter if site.config.counter.is_none() => (
+            "COUNTER",
+            msg!(doctor_counter_missing),
+            see(manual::COUNTER_UNUSABLE),
+        ),
+        Requirement::Counter => (
+            "COUNTER_KEY",
+            msg!(doctor_counter_key),
+            msg!(doctor_counter_key_fix),
+        ),
+        Requirement::Certificate => (
+            "API_CERTIFICATE",
+            msg!(doctor_certificate_unusable),
+            see(manual::WHO_MAY_CALL),
+        ),
         Requirement::Tokens => (
             "TOKEN",
             msg!(doctor_tokens_unreadable),
@@ -249,7 +315,9 @@ fn finding(site: &Site<'_>, problem: &Problem) -> Finding {
 
 /// The charter does not name this node's feed, or is none.
 fn other_charter(site: &Site<'_>) -> Message {
-    let request = site.path.with_file_name(format!("{}.join", site.config.member));
+    let request = site
+        .path
+        .with_file_name(format!("{}.join", site.config.member));
     if let Some(join) = site.join().filter(|_| request.exists()) {
         return msg!(doctor_join_unfinished_fix, command = join);
     }
@@ -264,7 +332,12 @@ fn other_charter(site: &Site<'_>) -> Message {
 }
 
 fn members(charter: &Charter) -> String {
-    charter.members.keys().map(ToString::to_string).collect::<Vec<_>>().join(", ")
+    charter
+        .members
+        .keys()
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 /// A key cannot be made again: the member goes on in a new feed.
@@ -277,23 +350,35 @@ fn lost_key(site: &Site<'_>) -> Message {
     let propose = format!(
         "interlock charter propose --retire {member}/{feed} --add-feed {member}/{next}=$(cat {public}) --publish"
     );
-    msg!(doctor_feed_key_missing_fix, keygen = make, propose, see = see(manual::LOST_FEED_KEY))
+    msg!(
+        doctor_feed_key_missing_fix,
+        keygen = make,
+        propose,
+        see = see(manual::LOST_FEED_KEY)
+    )
 }
 
 /// The other members' nodes give it to a member.
 fn lost_pepper(site: &Site<'_>, is_missing: bool) -> Message {
     let by_hand = || msg!(doctor_pepper_fix);
-    let PepperFiles::One(file) = &site.config.pepper else { return by_hand() };
+    let PepperFiles::One(file) = &site.config.pepper else {
+        return by_hand();
+    };
     let has_others = matches!(
         CharterFile::read(&site.config.charter),
         Ok(CharterFile::Chain(chain)) if chain.charters.newest().members.len() > 1
     );
-    let Some(join) = site.join().filter(|_| has_others) else { return by_hand() };
+    let Some(join) = site.join().filter(|_| has_others) else {
+        return by_hand();
+    };
     if is_missing {
         return Message::verbatim(join);
     }
     let (old, file) = (quoted(&file.with_extension("wrong")), quoted(file));
-    Message::verbatim(format!("{}\n{join}", site.users.as_node(&format!("mv {file} {old}"))))
+    Message::verbatim(format!(
+        "{}\n{join}",
+        site.users.as_node(&format!("mv {file} {old}"))
+    ))
 }
 
 /// Keys for charters that are beside a node's configuration, as `interlock init` leaves them.

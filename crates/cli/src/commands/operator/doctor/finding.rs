@@ -29,7 +29,11 @@ pub(in crate::commands::operator) enum State {
 
 /// A reference to a section of the manual.
 pub(super) fn see(section: Section) -> Message {
-    msg!(doctor_see, heading = section.heading, file = section.file().display())
+    msg!(
+        doctor_see,
+        heading = section.heading,
+        file = section.file().display()
+    )
 }
 
 /// What was found.
@@ -82,31 +86,51 @@ impl Finding {
 
     /// Something that was not checked. The exit code ignores it.
     pub(super) fn skipped(check: &'static str, what: Message) -> Self {
-        Self { is_skipped: true, ..Self::good(check, what) }
+        Self {
+            is_skipped: true,
+            ..Self::good(check, what)
+        }
     }
 
     /// Advice, which the summary and the exit code ignore.
     pub(super) fn note(check: &'static str, what: Message, why: Message, fix: Message) -> Self {
-        Self { state: State::Good, ..Self::warning(check, what, why, fix) }
+        Self {
+            state: State::Good,
+            ..Self::warning(check, what, why, fix)
+        }
     }
 
     pub(super) fn warning(check: &'static str, what: Message, why: Message, fix: Message) -> Self {
-        Self { state: State::Warning, why: Some(why), fix: Some(fix), ..Self::good(check, what) }
+        Self {
+            state: State::Warning,
+            why: Some(why),
+            fix: Some(fix),
+            ..Self::good(check, what)
+        }
     }
 
     pub(super) fn wrong(check: &'static str, what: Message, why: Message, fix: Message) -> Self {
-        Self { state: State::Wrong, ..Self::warning(check, what, why, fix) }
+        Self {
+            state: State::Wrong,
+            ..Self::warning(check, what, why, fix)
+        }
     }
 
     /// With the words of the node, the system or a library, which are English; empty: it says nothing.
     pub(super) fn saying(self, detail: &impl ToString) -> Self {
-        Self { detail: Some(detail.to_string()).filter(|detail| !detail.is_empty()), ..self }
+        Self {
+            detail: Some(detail.to_string()).filter(|detail| !detail.is_empty()),
+            ..self
+        }
     }
 
     /// Adds a sentence from the node, and its translation if there is one.
     pub(super) fn reported(self, sentence: &str, code: Option<&v1::Diagnostic>) -> Self {
         let code = DiagnosticView::from_wire(code.cloned());
-        Self { translation: code.as_ref().and_then(diagnostic::message), ..self.saying(&sentence) }
+        Self {
+            translation: code.as_ref().and_then(diagnostic::message),
+            ..self.saying(&sentence)
+        }
     }
 
     pub(super) fn view(&self, language: Language) -> FindingView {
@@ -123,7 +147,14 @@ impl Finding {
 
     /// One line where all is well, else several.
     pub(in crate::commands::operator) fn text(&self, language: Language) -> String {
-        let FindingView { state, what, detail, why, fix, .. } = self.view(language);
+        let FindingView {
+            state,
+            what,
+            detail,
+            why,
+            fix,
+            ..
+        } = self.view(language);
         let state = match state {
             State::Good if self.is_skipped => msg!(doctor_state_skipped),
             State::Good if fix.is_some() => msg!(doctor_state_note),
@@ -132,10 +163,16 @@ impl Finding {
             State::Wrong => msg!(doctor_state_wrong),
         };
         // The node's English sentence is always shown, because the manual lists it.
-        let translation = self.translation.as_ref().filter(|_| language != Language::English);
+        let translation = self
+            .translation
+            .as_ref()
+            .filter(|_| language != Language::English);
         let parts = [
             (msg!(doctor_label_detail), detail),
-            (msg!(doctor_label_translation), translation.map(|message| message.text(language))),
+            (
+                msg!(doctor_label_translation),
+                translation.map(|message| message.text(language)),
+            ),
             (msg!(doctor_label_why), why),
             (msg!(doctor_label_fix), fix),
         ];

@@ -33,7 +33,10 @@ pub(super) async fn check(
     let reporting = match fetch(node).await {
         // The running node is older than this program.
         Err(error) if error.code() == Some(Code::Unimplemented) => {
-            findings.push(Finding::skipped("STALE_LOANS", msg!(doctor_arrears_skipped)));
+            findings.push(Finding::skipped(
+                "STALE_LOANS",
+                msg!(doctor_arrears_skipped),
+            ));
             return Ok(None);
         }
         result => result?,
@@ -51,7 +54,9 @@ pub(super) async fn check(
     let repeats = reporting.as_ref().map_or(0, |it| it.repeated_flags);
     findings.extend(match site.config.loans.renew_every {
         Some(interval) => (interval > cap).then(|| renewal_capped(site, interval, cap)),
-        None => status.quota.and_then(|quota| suggest_renewal(site, repeats, quota.flags, cap)),
+        None => status
+            .quota
+            .and_then(|quota| suggest_renewal(site, repeats, quota.flags, cap)),
     });
     Ok(reporting.and_then(|it| it.sharing))
 }
@@ -67,7 +72,10 @@ async fn fetch(node: &Client) -> Result<Option<v1::ReportingStatus>, interlock_c
 }
 
 fn unfinished_scan() -> Finding {
-    let (what, why) = (msg!(doctor_arrears_unchecked), msg!(doctor_arrears_unchecked_why));
+    let (what, why) = (
+        msg!(doctor_arrears_unchecked),
+        msg!(doctor_arrears_unchecked_why),
+    );
     let mut finding = Finding::note("STALE_LOANS", what, why, msg!(doctor_arrears_unchecked_fix));
     finding.is_skipped = true;
     finding
@@ -79,7 +87,10 @@ fn stale_loans(site: &Site<'_>, status: &v1::ReportingStatus) -> Option<Finding>
         "STALE_LOANS",
         msg!(doctor_stale_loans, count = status.stale_loans, checked),
         msg!(doctor_stale_loans_why, decay),
-        msg!(doctor_stale_loans_fix, command = site.ask("export stale-loans")),
+        msg!(
+            doctor_stale_loans_fix,
+            command = site.ask("export stale-loans")
+        ),
     ))
 }
 
@@ -146,6 +157,9 @@ mod tests {
     #[test]
     fn an_unfinished_scan_counts_as_not_checked() {
         let text = super::unfinished_scan().text(Language::English);
-        assert!(text.starts_with("skip ") && text.contains("do: run this command again"), "{text}");
+        assert!(
+            text.starts_with("skip ") && text.contains("do: run this command again"),
+            "{text}"
+        );
     }
 }

@@ -25,9 +25,15 @@ const SLOW_SYNC: Duration = Duration::from_millis(10);
 pub(super) fn check_disk(site: &Site<'_>, findings: &mut Vec<Finding>) {
     // The ancestors of a relative path do not include the current directory.
     let existing = |path: &Path| {
-        path.ancestors().find(|path| path.is_dir()).unwrap_or(Path::new(".")).to_owned()
+        path.ancestors()
+            .find(|path| path.is_dir())
+            .unwrap_or(Path::new("."))
+            .to_owned()
     };
-    let (data, last_signed) = (existing(&site.config.data), existing(&site.config.last_signed));
+    let (data, last_signed) = (
+        existing(&site.config.data),
+        existing(&site.config.last_signed),
+    );
     let is_full = check_room(site, &data, findings);
     check_speed(site, &last_signed, is_full, findings);
     if mount_point(&data) != mount_point(&last_signed) {
@@ -72,10 +78,16 @@ fn check_room(site: &Site<'_>, directory: &Path, findings: &mut Vec<Finding>) ->
         return false;
     }
     let why = msg!(doctor_disk_space_why);
-    let show = site.users.as_root(&format!("du -xhd 3 {}", quoted(&mount_point(directory))));
+    let show = site
+        .users
+        .as_root(&format!("du -xhd 3 {}", quoted(&mount_point(directory))));
     let fix = msg!(doctor_disk_space_fix, command = show);
     let is_full = space.state == DiskState::Full;
-    let finding = if is_full { Finding::wrong } else { Finding::warning };
+    let finding = if is_full {
+        Finding::wrong
+    } else {
+        Finding::warning
+    };
     findings.push(finding("DISK_ROOM", what, why, fix));
     is_full
 }
@@ -161,7 +173,12 @@ pub(super) fn check_open_files(site: &Site<'_>, findings: &mut Vec<Finding>) {
         } else {
             "sudo prlimit --pid $$ --nofile=65536"
         };
-        Finding::warning("OPEN_FILES", what, msg!(doctor_open_files_why), Message::verbatim(fix))
+        Finding::warning(
+            "OPEN_FILES",
+            what,
+            msg!(doctor_open_files_why),
+            Message::verbatim(fix),
+        )
     });
 }
 
@@ -189,13 +206,26 @@ mod tests {
         // These are two file systems, so at least one is not that of the store.
         for parent in ["/dev/shm", "/tmp"] {
             let other = tempfile::tempdir_in(parent).expect("a temporary directory");
-            let keys = format!("feed_key = 'f'\nlast_signed = '{}/last'", other.path().display());
+            let keys = format!(
+                "feed_key = 'f'\nlast_signed = '{}/last'",
+                other.path().display()
+            );
             with_site(&keys, |site| {
                 let device = |path: &Path| path.metadata().expect("it exists").dev();
-                let disks = if device(site.path) == device(other.path()) { 1 } else { 2 };
+                let disks = if device(site.path) == device(other.path()) {
+                    1
+                } else {
+                    2
+                };
                 let mut findings = Vec::new();
                 check_disk(site, &mut findings);
-                assert_eq!(findings.iter().filter(|it| it.check == "DISK_SPEED").count(), disks);
+                assert_eq!(
+                    findings
+                        .iter()
+                        .filter(|it| it.check == "DISK_SPEED")
+                        .count(),
+                    disks
+                );
             });
         }
     }

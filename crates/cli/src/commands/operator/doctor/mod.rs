@@ -109,24 +109,43 @@ fn print(
             output.line(finding.text(language))?;
         }
     }
-    let count = |state| findings.iter().filter(|finding| finding.state == state).count();
+    let count = |state| {
+        findings
+            .iter()
+            .filter(|finding| finding.state == state)
+            .count()
+    };
     let skipped = findings.iter().filter(|finding| finding.is_skipped).count();
-    let summary =
-        Summary { wrong: count(State::Wrong), warnings: count(State::Warning), skipped, readiness };
+    let summary = Summary {
+        wrong: count(State::Wrong),
+        warnings: count(State::Warning),
+        skipped,
+        readiness,
+    };
     if output.is_json() {
         output.json(&summary)?;
     } else {
         output.line(summary.text(language))?;
     }
-    Ok(if summary.wrong > 0 { Exit::No } else { Exit::Done })
+    Ok(if summary.wrong > 0 {
+        Exit::No
+    } else {
+        Exit::Done
+    })
 }
 
 /// Runs all checks. Also returns the readiness verdict of a running node.
 pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option<ReadinessView>)> {
     let mut findings = Vec::new();
-    let Some(config) = files::load(path, &mut findings) else { return Ok((findings, None)) };
+    let Some(config) = files::load(path, &mut findings) else {
+        return Ok((findings, None));
+    };
     let node = node_of(&config).await?;
-    let site = Site { path, config: &config, users: Users::of(&config, node.is_some()) };
+    let site = Site {
+        path,
+        config: &config,
+        users: Users::of(&config, node.is_some()),
+    };
     if !site.users.see_all() {
         findings.push(files::other_user(path, Some(&site.users)));
         return Ok((findings, None));
@@ -136,7 +155,9 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         Some(node) => Some(node.call(&v1::GetStatusRequest {}).await?),
         None => None,
     };
-    let old_epochs = status.as_ref().map_or(&[][..], |status| &status.missing_old_peppers);
+    let old_epochs = status
+        .as_ref()
+        .map_or(&[][..], |status| &status.missing_old_peppers);
     files::check(&site, old_epochs, &mut findings);
     files::check_other_keys(&site, &mut findings);
     expiry::check_certificate(&site, &mut findings);
@@ -170,7 +191,12 @@ pub(super) async fn examine(path: &Path) -> anyhow::Result<(Vec<Finding>, Option
         }
     }
     running::check(&site, &status, &mut findings);
-    peers::check(&site, &status, &node.call(&v1::ListPeersRequest {}).await?.peers, &mut findings);
+    peers::check(
+        &site,
+        &status,
+        &node.call(&v1::ListPeersRequest {}).await?.peers,
+        &mut findings,
+    );
     // Only the node's own user may list the tokens.
     if let Ok(listed) = node.call(&v1::ListTokensRequest {}).await {
         expiry::check_tokens(&site, &listed.tokens, &mut findings);
@@ -209,7 +235,11 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
         ))?;
         return Ok(Exit::Done);
     }
-    let site = Site { path, config: &config, users: Users::of(&config, false) };
+    let site = Site {
+        path,
+        config: &config,
+        users: Users::of(&config, false),
+    };
     let mut findings = Vec::new();
     if site.users.see_all() {
         access::check(&site, &mut findings);
@@ -219,7 +249,9 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
     }
     findings.retain(|finding| finding.state == State::Wrong);
     if findings.is_empty() {
-        output.line(format!("{name} is in order, and so are the files that it names"))?;
+        output.line(format!(
+            "{name} is in order, and so are the files that it names"
+        ))?;
         if config.signer.is_some() {
             say("interlock: the signer was not checked: see `interlock node doctor`");
         } else if config.lacks_passphrase() {
@@ -230,19 +262,36 @@ pub(super) fn check_files(path: &Path, output: &mut Output) -> anyhow::Result<Ex
     for finding in &findings {
         say(&format!("interlock: {}", finding.line(Language::English)));
     }
-    say(&format!("interlock: what to do: interlock node doctor --config {}", quoted(path)));
+    say(&format!(
+        "interlock: what to do: interlock node doctor --config {}",
+        quoted(path)
+    ));
     Ok(Exit::BadInput)
 }
 
 impl Summary {
     fn text(&self, language: Language) -> String {
-        let Self { wrong, warnings, skipped, readiness } = self;
+        let Self {
+            wrong,
+            warnings,
+            skipped,
+            readiness,
+        } = self;
         // Scripts match the last line, so the line before it qualifies it.
         let (unchecked, summary) = match wrong + warnings {
-            0 => (msg!(doctor_summary_except, skipped), msg!(doctor_summary_healthy)),
-            _ => (msg!(doctor_summary_skipped, skipped), msg!(doctor_summary, wrong, warnings)),
+            0 => (
+                msg!(doctor_summary_except, skipped),
+                msg!(doctor_summary_healthy),
+            ),
+            _ => (
+                msg!(doctor_summary_skipped, skipped),
+                msg!(doctor_summary, wrong, warnings),
+            ),
         };
-        let degraded = readiness.as_ref().filter(|_| *wrong > 0).and_then(ReadinessView::warning);
+        let degraded = readiness
+            .as_ref()
+            .filter(|_| *wrong > 0)
+            .and_then(ReadinessView::warning);
         let unchecked = (*skipped > 0).then_some(unchecked);
         let lines: Vec<_> = unchecked
             .into_iter()
@@ -260,10 +309,16 @@ mod tests {
 
     #[test]
     fn all_is_well_stays_the_last_line_but_excludes_skipped_checks() {
-        for (skipped, expected) in
-            [(0, "all is well"), (2, "2 not checked; in what was checked,\nall is well")]
-        {
-            let summary = Summary { wrong: 0, warnings: 0, skipped, readiness: None };
+        for (skipped, expected) in [
+            (0, "all is well"),
+            (2, "2 not checked; in what was checked,\nall is well"),
+        ] {
+            let summary = Summary {
+                wrong: 0,
+                warnings: 0,
+                skipped,
+                readiness: None,
+            };
             assert_eq!(summary.text(Language::English), expected);
         }
     }

@@ -41,7 +41,11 @@ pub(super) fn check(
     if members.iter().all(|peer| peer.dialled && peer.heard) {
         findings.push(Finding::good("PEERS", msg!(doctor_peers_connected, count)));
     }
-    let newest = members.iter().map(|peer| peer.newest_rules).max().unwrap_or(0);
+    let newest = members
+        .iter()
+        .map(|peer| peer.newest_rules)
+        .max()
+        .unwrap_or(0);
     if newest > status.newest_rules {
         findings.push(Finding::warning(
             "PROGRAM_VERSION",
@@ -57,7 +61,11 @@ fn absent_members(site: &Site<'_>, absence: &AbsenceView) -> Option<Finding> {
     let what = absence.summary(str::to_owned)?;
     let why = Message::list(absence.consequences(), Message::verbatim("\n"))?;
     let command = site.ask("node peers");
-    let fix = msg!(doctor_absent_fix, command, see = see(manual::ABSENT_MEMBERS));
+    let fix = msg!(
+        doctor_absent_fix,
+        command,
+        see = see(manual::ABSENT_MEMBERS)
+    );
     // A few absent members already have a warning each.
     if absence.blocks_anything() || absence.members.len() > MAX_NAMED_MEMBERS {
         Some(Finding::warning(CHECK, what, why, fix))
@@ -68,7 +76,10 @@ fn absent_members(site: &Site<'_>, absence: &AbsenceView) -> Option<Finding> {
 
 fn check_callbacks(peers: &[&v1::Peer], findings: &mut Vec<Finding>) {
     let called = peers.iter().filter(|peer| peer.heard_by_callback);
-    let members = called.map(|peer| peer.member.as_str()).collect::<Vec<_>>().join(", ");
+    let members = called
+        .map(|peer| peer.member.as_str())
+        .collect::<Vec<_>>()
+        .join(", ");
     if !members.is_empty() {
         findings.push(Finding::warning(
             "REACHABLE",
@@ -80,7 +91,10 @@ fn check_callbacks(peers: &[&v1::Peer], findings: &mut Vec<Finding>) {
     for peer in peers {
         for number in &peer.callback_feeds {
             let feed = format!("{}/{number}", peer.member);
-            findings.push(Finding::good("PEER_CONNECTED", msg!(doctor_peer_calls_back, feed)));
+            findings.push(Finding::good(
+                "PEER_CONNECTED",
+                msg!(doctor_peer_calls_back, feed),
+            ));
         }
     }
 }
@@ -95,14 +109,24 @@ fn not_heard(member: &str) -> Finding {
 }
 
 fn unreachable(site: &Site<'_>) -> Finding {
-    let address = site.config.addresses().unwrap_or_default().into_iter().next();
+    let address = site
+        .config
+        .addresses()
+        .unwrap_or_default()
+        .into_iter()
+        .next();
     let address = address.unwrap_or_default();
     let port = address.rsplit_once(':').map_or("", |(_, port)| port);
     let fix = match site.config.cluster {
         Some(_) => see(manual::CLUSTER_BALANCER),
         None => msg!(doctor_unreachable_fix, port),
     };
-    Finding::wrong("REACHABLE", msg!(doctor_unreachable), msg!(doctor_unreachable_why), fix)
+    Finding::wrong(
+        "REACHABLE",
+        msg!(doctor_unreachable),
+        msg!(doctor_unreachable_why),
+        fix,
+    )
 }
 
 /// Whether nothing answers at the peer's address, as opposed to a refusal or a wrong key.
@@ -110,14 +134,21 @@ fn is_silent(peer: &v1::Peer) -> bool {
     match &peer.last_error_diagnostic {
         Some(cause) => cause.code() == v1::DiagnosticCode::PeerUnreachable,
         // Released nodes send no diagnostic.
-        None => matches!(peer.last_error.split(':').next(), Some("UNREACHABLE" | "BAD_ADDRESS")),
+        None => matches!(
+            peer.last_error.split(':').next(),
+            Some("UNREACHABLE" | "BAD_ADDRESS")
+        ),
     }
 }
 
 fn not_connected(peer: &v1::Peer) -> Finding {
     let (member, address) = (&peer.member, &peer.address);
     let host_and_port = address.rsplit_once(':').map(|(host, port)| {
-        format!("nc -vz {} {}", word(host.trim_matches(['[', ']'])), word(port))
+        format!(
+            "nc -vz {} {}",
+            word(host.trim_matches(['[', ']'])),
+            word(port)
+        )
     });
     let fix = match host_and_port {
         Some(test) if is_silent(peer) => msg!(doctor_peer_unreachable_fix, command = test, member),
@@ -152,8 +183,17 @@ mod tests {
     #[test]
     fn only_a_known_code_is_translated() {
         let text = report("closed", Some(Code::PeerClosed.into()), Language::Chinese);
-        assert!(text.contains("原文：closed\n       说明：对方关闭了连接\n"), "{text}");
-        for diagnostic in [None, Some(v1::Diagnostic { code: 9_999, ..Default::default() })] {
+        assert!(
+            text.contains("原文：closed\n       说明：对方关闭了连接\n"),
+            "{text}"
+        );
+        for diagnostic in [
+            None,
+            Some(v1::Diagnostic {
+                code: 9_999,
+                ..Default::default()
+            }),
+        ] {
             let text = report("closed", diagnostic, Language::Chinese);
             assert!(text.contains("原文：closed\n       影响："), "{text}");
         }
@@ -162,11 +202,17 @@ mod tests {
     #[test]
     fn a_silent_address_is_tried_and_a_refusal_is_looked_up() {
         let fix = |code: Code, error| report(error, Some(code.into()), Language::English);
-        let text = fix(Code::PeerUnreachable, "cannot connect to [::1]:7100: Connection refused");
+        let text = fix(
+            Code::PeerUnreachable,
+            "cannot connect to [::1]:7100: Connection refused",
+        );
         assert!(text.contains("do: nc -vz ::1 7100\n"), "{text}");
         let released = report("UNREACHABLE: cannot connect", None, Language::English);
         assert!(released.contains("do: nc -vz ::1 7100\n"), "{released}");
         let text = fix(Code::PeerError, "STRANGER: the charter does not have acme");
-        assert!(text.contains("do: see \"A peer is not connected\""), "{text}");
+        assert!(
+            text.contains("do: see \"A peer is not connected\""),
+            "{text}"
+        );
     }
 }

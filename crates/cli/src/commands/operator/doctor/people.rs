@@ -12,11 +12,16 @@ pub(super) fn check(site: &Site<'_>, tokens: &[v1::Token], findings: &mut Vec<Fi
     if site.config.sso.is_none() || !(local.four_eyes || local.strict_four_eyes) {
         return;
     }
-    let names = tokens.iter().filter(|it| is_for_staff(it)).map(|it| match it.person.as_str() {
-        "" => Message::verbatim(&it.name),
-        person => Message::verbatim(format!("{} ({person})", it.name)),
-    });
-    let Some(tokens) = Message::list(names, msg!(separator_items)) else { return };
+    let names = tokens
+        .iter()
+        .filter(|it| is_for_staff(it))
+        .map(|it| match it.person.as_str() {
+            "" => Message::verbatim(&it.name),
+            person => Message::verbatim(format!("{} ({person})", it.name)),
+        });
+    let Some(tokens) = Message::list(names, msg!(separator_items)) else {
+        return;
+    };
     findings.push(Finding::warning(
         "TOKEN_PERSON",
         msg!(doctor_token_person, tokens),

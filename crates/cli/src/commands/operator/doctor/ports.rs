@@ -28,20 +28,31 @@ pub(super) fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let config = site.config;
     // The charter may have moved the node: it starts at the first address that it can listen at.
     let members = config.addresses().unwrap_or_default();
-    let tried: Vec<_> = members.iter().map(|address| (address, listen(address))).collect();
+    let tried: Vec<_> = members
+        .iter()
+        .map(|address| (address, listen(address)))
+        .collect();
     if tried.iter().all(|(_, tried)| tried.is_err())
         && let Some((address, Err(error))) = tried.into_iter().next()
     {
         findings.push(finding(site, Purpose::Members, address, &error));
     }
     let metrics = config.metrics.as_ref().map(|metrics| metrics.listen);
-    for (purpose, address) in [(Purpose::Api, config.api.listen), (Purpose::Metrics, metrics)] {
-        let Some(address) = address.map(|address| address.to_string()) else { continue };
+    for (purpose, address) in [
+        (Purpose::Api, config.api.listen),
+        (Purpose::Metrics, metrics),
+    ] {
+        let Some(address) = address.map(|address| address.to_string()) else {
+            continue;
+        };
         if let Err(error) = listen(&address) {
             findings.push(finding(site, purpose, &address, &error));
         }
     }
-    if let Some(address) = config.cluster.as_ref().map(|cluster| cluster.listen.clone())
+    if let Some(address) = config
+        .cluster
+        .as_ref()
+        .map(|cluster| cluster.listen.clone())
         && let Err(error) = listen(&address)
     {
         findings.push(finding(site, Purpose::Cluster, &address, &error));
@@ -76,12 +87,16 @@ fn finding(site: &Site<'_>, purpose: Purpose, address: &str, error: &io::Error) 
             msg!(doctor_address_not_local, address),
             msg!(doctor_address_not_local_fix, config, port),
         ),
-        ErrorKind::PermissionDenied => {
-            (msg!(doctor_port_privileged, port), msg!(doctor_port_privileged_fix, setting, config))
-        }
+        ErrorKind::PermissionDenied => (
+            msg!(doctor_port_privileged, port),
+            msg!(doctor_port_privileged_fix, setting, config),
+        ),
         _ => {
             said = error.to_string();
-            (msg!(doctor_listen_failed, address), msg!(doctor_listen_failed_fix, setting, config))
+            (
+                msg!(doctor_listen_failed, address),
+                msg!(doctor_listen_failed_fix, setting, config),
+            )
         }
     };
     Finding::wrong("ADDRESS", what, why, fix).saying(&said)
@@ -114,15 +129,18 @@ fn listener_at(port: u16) -> Option<(u32, String)> {
         .map(|inode| format!("socket:[{inode}]"))
         .collect();
     let processes = std::fs::read_dir("/proc").ok()?.flatten();
-    processes.filter_map(|entry| entry.file_name().to_str()?.parse().ok()).find_map(|process| {
-        let directory = Path::new("/proc").join(format!("{process}"));
-        let files = std::fs::read_dir(directory.join("fd")).ok()?.flatten();
-        let mut open = files.filter_map(|file| std::fs::read_link(file.path()).ok());
-        open.any(|file| file.to_str().is_some_and(|file| sockets.contains(file))).then(|| {
-            let name = std::fs::read_to_string(directory.join("comm")).unwrap_or_default();
-            (process, name.trim().to_owned())
+    processes
+        .filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+        .find_map(|process| {
+            let directory = Path::new("/proc").join(format!("{process}"));
+            let files = std::fs::read_dir(directory.join("fd")).ok()?.flatten();
+            let mut open = files.filter_map(|file| std::fs::read_link(file.path()).ok());
+            open.any(|file| file.to_str().is_some_and(|file| sockets.contains(file)))
+                .then(|| {
+                    let name = std::fs::read_to_string(directory.join("comm")).unwrap_or_default();
+                    (process, name.trim().to_owned())
+                })
         })
-    })
 }
 
 /// The inode of the socket in a line of `/proc/net/tcp`, if it listens at this port.

@@ -23,7 +23,9 @@ const REQUIRED_CHECKS: [&str; 2] = ["GOVERNANCE_KEY", "BORROWER_CONTACT"];
 pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::Result<()> {
     check_system(std::env::consts::OS)?;
     // The ordinary checks have already reported an invalid configuration.
-    let Ok(config) = Config::load(path) else { return Ok(()) };
+    let Ok(config) = Config::load(path) else {
+        return Ok(());
+    };
     for finding in &mut *findings {
         if finding.state == State::Warning && REQUIRED_CHECKS.contains(&finding.check) {
             finding.state = State::Wrong;
@@ -32,7 +34,11 @@ pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::R
     // A missing look-up log is listed once, with the other settings.
     findings.retain(|it| it.check != "LOOKUP_LOG" || config.lookups.is_some());
     let node = node_of(&config).await?;
-    let site = Site { path, config: &config, users: Users::of(&config, node.is_some()) };
+    let site = Site {
+        path,
+        config: &config,
+        users: Users::of(&config, node.is_some()),
+    };
     check_settings(&site, findings);
     // The charter file is no substitute, because later versions are only in the store.
     let Some(node) = node else {
@@ -49,7 +55,10 @@ pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::R
 fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let (config, settings) = (quoted(site.path), missing(site.config));
     if settings.is_empty() {
-        findings.push(Finding::good("PRODUCTION_SETTING", msg!(production_complete, config)));
+        findings.push(Finding::good(
+            "PRODUCTION_SETTING",
+            msg!(production_complete, config),
+        ));
     } else {
         let (what, why) = (msg!(production_prepare), msg!(production_prepare_why));
         findings.push(Finding::note(
@@ -65,7 +74,10 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let values = SettingInputs {
         state: std::path::absolute(state).unwrap_or_else(|_| state.to_owned()),
         country: site.config.country(),
-        time_zone: TimeZone::system().iana_name().unwrap_or("AREA/CITY").to_owned(),
+        time_zone: TimeZone::system()
+            .iana_name()
+            .unwrap_or("AREA/CITY")
+            .to_owned(),
         metrics: METRICS,
     };
     for setting in settings {
@@ -75,7 +87,12 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
             table => msg!(production_set_in_table, line, table, config),
         };
         let what = msg!(production_missing, setting = setting.name());
-        findings.push(Finding::wrong("PRODUCTION_SETTING", what, (setting.risk)(), fix));
+        findings.push(Finding::wrong(
+            "PRODUCTION_SETTING",
+            what,
+            (setting.risk)(),
+            fix,
+        ));
     }
 }
 
@@ -83,8 +100,16 @@ fn check_keys(site: &Site<'_>, chain: &Chain, findings: &mut Vec<Finding>) {
     let id = site.config.member;
     let member = chain.charters.newest().members.get(&id);
     let keys = [
-        (member.and_then(|it| it.governance_key), "governance", msg!(production_no_governance_key)),
-        (member.and_then(|it| it.recovery_key), "recovery", msg!(production_no_recovery_key)),
+        (
+            member.and_then(|it| it.governance_key),
+            "governance",
+            msg!(production_no_governance_key),
+        ),
+        (
+            member.and_then(|it| it.recovery_key),
+            "recovery",
+            msg!(production_no_recovery_key),
+        ),
     ];
     if keys.iter().all(|(key, ..)| key.is_some()) {
         findings.push(Finding::good("PRODUCTION_KEY", msg!(production_keys)));
@@ -92,7 +117,12 @@ fn check_keys(site: &Site<'_>, chain: &Chain, findings: &mut Vec<Finding>) {
     for (_, kind, what) in keys.into_iter().filter(|(key, ..)| key.is_none()) {
         let command = site.ask(&format!("charter propose --{kind}-key {id}=KEY --publish"));
         let fix = msg!(production_no_key_fix, command);
-        findings.push(Finding::wrong("PRODUCTION_KEY", what, msg!(production_no_key_why), fix));
+        findings.push(Finding::wrong(
+            "PRODUCTION_KEY",
+            what,
+            msg!(production_no_key_why),
+            fix,
+        ));
     }
 }
 

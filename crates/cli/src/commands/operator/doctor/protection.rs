@@ -58,13 +58,23 @@ fn unshared_loans(sharing: Option<&v1::SharingStatus>) -> Finding {
     let running = sharing.running_loans;
     if running == 0 {
         let why = msg!(protection_no_loans_why);
-        return Finding::note(CHECK, msg!(protection_no_loans), why, see(manual::FIRST_NIGHT));
+        return Finding::note(
+            CHECK,
+            msg!(protection_no_loans),
+            why,
+            see(manual::FIRST_NIGHT),
+        );
     }
     if sharing.unshared_loans == 0 {
         return Finding::good(CHECK, msg!(protection_shared, running));
     }
     let what = msg!(protection_unshared, count = sharing.unshared_loans, running);
-    Finding::warning(CHECK, what, msg!(protection_unshared_why), msg!(protection_unshared_fix))
+    Finding::warning(
+        CHECK,
+        what,
+        msg!(protection_unshared_why),
+        msg!(protection_unshared_fix),
+    )
 }
 
 fn held_records(
@@ -74,7 +84,11 @@ fn held_records(
 ) -> Vec<Finding> {
     let warning = |what| {
         let command = site.ask("breaker list");
-        let fix = msg!(protection_held_fix, command, see = see(manual::HELD_RECORDS));
+        let fix = msg!(
+            protection_held_fix,
+            command,
+            see = see(manual::HELD_RECORDS)
+        );
         Finding::warning("HELD_RECORDS", what, msg!(protection_held_why), fix)
     };
     match sharing {
@@ -86,7 +100,10 @@ fn held_records(
                 .collect()
         }
         None if status.held_records > 0 => {
-            vec![warning(msg!(protection_held_total, count = status.held_records))]
+            vec![warning(msg!(
+                protection_held_total,
+                count = status.held_records
+            ))]
         }
         None => Vec::new(),
     }

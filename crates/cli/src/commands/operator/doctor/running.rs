@@ -35,14 +35,28 @@ pub(super) fn not_running(site: &Site<'_>, findings: &mut Vec<Finding>) {
 }
 
 pub(super) fn running(status: &v1::GetStatusResponse) -> Finding {
-    Finding::good("RUNNING", msg!(doctor_running, member = status.member, version = status.version))
+    Finding::good(
+        "RUNNING",
+        msg!(
+            doctor_running,
+            member = status.member,
+            version = status.version
+        ),
+    )
 }
 
 /// What the node says of itself.
 pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut Vec<Finding>) {
     let clock = status.clock.clone().unwrap_or_default();
-    let is_standby = status.cluster.as_ref().is_some_and(|cluster| !cluster.is_leader);
-    let owner = if is_standby { ClockOwner::Leader } else { ClockOwner::ThisNode };
+    let is_standby = status
+        .cluster
+        .as_ref()
+        .is_some_and(|cluster| !cluster.is_leader);
+    let owner = if is_standby {
+        ClockOwner::Leader
+    } else {
+        ClockOwner::ThisNode
+    };
     let is_clock_wrong = clock::check_compared(&clock, owner, &site.users, findings);
     let is_outvoted = matches!(
         clock.problem_diagnostic.as_ref().map(v1::Diagnostic::code),
@@ -53,7 +67,10 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             "CLOCK_UNCONFIRMED",
             msg!(doctor_clock_unconfirmed, since),
             msg!(doctor_clock_unconfirmed_why),
-            msg!(doctor_clock_unconfirmed_fix, command = site.ask("node clock confirm")),
+            msg!(
+                doctor_clock_unconfirmed_fix,
+                command = site.ask("node clock confirm")
+            ),
         ));
     }
     check_signing(site, status, is_clock_wrong, findings);
@@ -65,11 +82,15 @@ pub(super) fn check(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &
             msg!(doctor_not_listening_why),
             see(manual::MOVE_A_NODE),
         );
-        findings.push(
-            finding.reported(&status.not_listening, status.not_listening_diagnostic.as_ref()),
-        );
+        findings.push(finding.reported(
+            &status.not_listening,
+            status.not_listening_diagnostic.as_ref(),
+        ));
     }
-    let is_unresolved = status.charters.as_ref().is_some_and(|it| !it.unresolved.is_empty());
+    let is_unresolved = status
+        .charters
+        .as_ref()
+        .is_some_and(|it| !it.unresolved.is_empty());
     if is_unresolved || !status.charter_rivals.is_empty() {
         findings.push(Finding::wrong(
             "CHARTER_FORK",
@@ -120,19 +141,35 @@ fn check_signing(
         return;
     }
     let show = site.ask("node peers");
-    let fix = match status.not_signing_diagnostic.as_ref().map(v1::Diagnostic::code) {
+    let fix = match status
+        .not_signing_diagnostic
+        .as_ref()
+        .map(v1::Diagnostic::code)
+    {
         Some(v1::DiagnosticCode::SignerFailed) => signer::fix(site),
         Some(v1::DiagnosticCode::FeedRetired) => see(manual::LOST_FEED_KEY),
-        _ => msg!(doctor_not_signing_fix, command = show, see = see(manual::NOT_SIGNING)),
+        _ => msg!(
+            doctor_not_signing_fix,
+            command = show,
+            see = see(manual::NOT_SIGNING)
+        ),
     };
-    let finding =
-        Finding::wrong("SIGNING", msg!(doctor_not_signing), msg!(doctor_not_signing_why), fix);
+    let finding = Finding::wrong(
+        "SIGNING",
+        msg!(doctor_not_signing),
+        msg!(doctor_not_signing_why),
+        fix,
+    );
     findings.push(finding.reported(&status.not_signing, status.not_signing_diagnostic.as_ref()));
 }
 
 fn fetch_pepper(site: &Site<'_>) -> Message {
     let command = site.interlock(&format!("key fetch-pepper --config {}", quoted(site.path)));
-    msg!(doctor_fetch_pepper_fix, command, see = see(manual::NEW_PEPPER))
+    msg!(
+        doctor_fetch_pepper_fix,
+        command,
+        see = see(manual::NEW_PEPPER)
+    )
 }
 
 fn old_pepper_missing(site: &Site<'_>, epoch: u32) -> Finding {
@@ -191,8 +228,12 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             fetch_pepper(site),
         ));
     }
-    findings
-        .extend(status.missing_old_peppers.iter().map(|epoch| old_pepper_missing(site, *epoch)));
+    findings.extend(
+        status
+            .missing_old_peppers
+            .iter()
+            .map(|epoch| old_pepper_missing(site, *epoch)),
+    );
     if let Some(count @ 1..) = status.customers.as_ref().map(|it| it.without_newest_tag) {
         findings.push(Finding::warning(
             "CUSTOMERS",
@@ -204,7 +245,10 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
     if status.unavailable_statements > 0 {
         findings.push(Finding::warning(
             "CONTENT_UNAVAILABLE",
-            msg!(doctor_content_unavailable, count = status.unavailable_statements),
+            msg!(
+                doctor_content_unavailable,
+                count = status.unavailable_statements
+            ),
             msg!(doctor_content_unavailable_why),
             msg!(doctor_content_unavailable_fix),
         ));

@@ -12,7 +12,10 @@ use crate::manual;
 /// while the node is running.
 pub(super) fn check_stopped(site: &Site<'_>) -> Option<Finding> {
     if site.config.signer.as_ref()?.command.is_some() {
-        return Some(Finding::skipped("SIGNER_COMMAND", msg!(doctor_signer_not_started)));
+        return Some(Finding::skipped(
+            "SIGNER_COMMAND",
+            msg!(doctor_signer_not_started),
+        ));
     }
     Some(match site.config.probe_signer()? {
         Ok(()) => Finding::good("SIGNER", msg!(doctor_signer_answers)),
@@ -32,7 +35,11 @@ pub(super) fn signing(site: &Site<'_>, status: &v1::GetStatusResponse) -> Findin
 }
 
 pub(super) fn fix(site: &Site<'_>) -> Message {
-    msg!(doctor_signer_unusable_fix, config = source(site.path), see = see(manual::SIGNER))
+    msg!(
+        doctor_signer_unusable_fix,
+        config = source(site.path),
+        see = see(manual::SIGNER)
+    )
 }
 
 #[cfg(test)]
@@ -44,7 +51,10 @@ mod tests {
     fn a_node_that_does_not_poll_its_signer_is_not_believed() {
         with_site("signer.socket = 'k'", |site| {
             for polls_signer in [false, true] {
-                let status = v1::GetStatusResponse { polls_signer, ..Default::default() };
+                let status = v1::GetStatusResponse {
+                    polls_signer,
+                    ..Default::default()
+                };
                 assert_eq!(signing(site, &status).is_skipped, !polls_signer);
             }
         });

@@ -64,7 +64,11 @@ impl Site<'_> {
 
 /// Several paths as a shell takes them.
 pub(super) fn paths(paths: &[PathBuf]) -> String {
-    paths.iter().map(|path| quoted(path)).collect::<Vec<_>>().join(" ")
+    paths
+        .iter()
+        .map(|path| quoted(path))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// A word as a shell takes it.
@@ -82,5 +86,9 @@ pub(super) fn with_site(keys: &str, test: impl FnOnce(&Site<'_>)) {
     );
     std::fs::write(&path, text).expect("a writable directory");
     let config = Config::load(&path).expect("a valid configuration");
-    test(&Site { path: &path, config: &config, users: Users::of(&config, false) });
+    test(&Site {
+        path: &path,
+        config: &config,
+        users: Users::of(&config, false),
+    });
 }

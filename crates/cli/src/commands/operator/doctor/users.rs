@@ -33,10 +33,18 @@ impl Account {
     /// Asks the system, which may know users from elsewhere than `/etc/passwd`.
     pub(super) fn of(uid: u32) -> Self {
         let Ok(Some(user)) = User::from_uid(Uid::from_raw(uid)) else {
-            return Self { uid, name: uid.to_string(), groups: Vec::new() };
+            return Self {
+                uid,
+                name: uid.to_string(),
+                groups: Vec::new(),
+            };
         };
         let groups = groups_of(&user);
-        Self { uid, name: user.name, groups: groups.into_iter().map(Gid::as_raw).collect() }
+        Self {
+            uid,
+            name: user.name,
+            groups: groups.into_iter().map(Gid::as_raw).collect(),
+        }
     }
 
     /// As `chown` takes it, with the user's group.
@@ -71,7 +79,11 @@ impl Users {
     pub(super) fn of(config: &Config, is_running: bool) -> Self {
         let own = rustix::process::geteuid().as_raw();
         let owner = |path: &Path| {
-            let path = if path.as_os_str().is_empty() { Path::new(".") } else { path };
+            let path = if path.as_os_str().is_empty() {
+                Path::new(".")
+            } else {
+                path
+            };
             std::fs::metadata(path).ok().map(|found| found.uid())
         };
         let socket = config.api.socket.as_deref().filter(|_| is_running);
@@ -79,9 +91,14 @@ impl Users {
         let secrets = files.iter().filter(|file| file.usage == FileUse::Secret);
         let secrets = secrets.map(|file| file.path.as_path());
         let state = [config.data.as_path(), config.last_signed.as_path()];
-        let state = state.into_iter().flat_map(|path| path.parent().into_iter().chain([path]));
+        let state = state
+            .into_iter()
+            .flat_map(|path| path.parent().into_iter().chain([path]));
         // Root owns directories in which nodes of other users keep their state.
-        let mut owners = secrets.chain(state).filter_map(owner).filter(|uid| *uid != ROOT);
+        let mut owners = secrets
+            .chain(state)
+            .filter_map(owner)
+            .filter(|uid| *uid != ROOT);
         let uid = socket.and_then(owner).or_else(|| owners.next());
         let mut node = Account::of(uid.unwrap_or(own));
         if node.uid == own {
@@ -95,7 +112,9 @@ impl Users {
     /// The owner of a file that this user cannot reach, or else of the directory above it.
     pub(super) fn owner_of(path: &Path) -> Option<Account> {
         let path = std::path::absolute(path).ok()?;
-        let found = path.ancestors().find_map(|path| std::fs::metadata(path).ok())?;
+        let found = path
+            .ancestors()
+            .find_map(|path| std::fs::metadata(path).ok())?;
         Some(Account::of(found.uid()))
     }
 
@@ -114,7 +133,11 @@ impl Users {
 
     /// A command that has to run as root.
     pub(super) fn as_root(&self, command: &str) -> String {
-        if self.own == ROOT { command.to_owned() } else { format!("sudo {command}") }
+        if self.own == ROOT {
+            command.to_owned()
+        } else {
+            format!("sudo {command}")
+        }
     }
 }
 
@@ -148,14 +171,25 @@ mod tests {
 
     #[test]
     fn the_owner_then_the_group_then_others_count() {
-        let user = Account { uid: 7, name: "interlock".to_owned(), groups: vec![8, 9] };
+        let user = Account {
+            uid: 7,
+            name: "interlock".to_owned(),
+            groups: vec![8, 9],
+        };
         assert!(user.may_by(6, (0o600, 7, 1)));
-        assert!(!user.may_by(6, (0o066, 7, 8)), "an owner has no right of the group");
+        assert!(
+            !user.may_by(6, (0o066, 7, 8)),
+            "an owner has no right of the group"
+        );
         assert!(user.may_by(4, (0o640, 0, 9)));
         assert!(!user.may_by(6, (0o640, 0, 9)));
         assert!(!user.may_by(4, (0o600, 0, 0)));
         assert!(user.may_by(5, (0o705, 0, 0)));
-        let root = Account { uid: ROOT, name: "root".to_owned(), groups: Vec::new() };
+        let root = Account {
+            uid: ROOT,
+            name: "root".to_owned(),
+            groups: Vec::new(),
+        };
         assert!(root.may_by(7, (0, 7, 7)));
     }
 }

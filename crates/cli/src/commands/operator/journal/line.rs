@@ -41,15 +41,23 @@ impl From<v1::WatchJournalResponse> for Line {
 impl Line {
     /// When, what kind, about whom; then from what to what and why, as far as it fits. An ellipsis stands for the rest.
     pub(super) fn text(&self, columns: Option<usize>) -> String {
-        let Value::Object(detail) = &self.detail else { return self.head("") };
+        let Value::Object(detail) = &self.detail else {
+            return self.head("");
+        };
         let mut text = self.head(&about(detail));
         let mut phrases = phrases(detail).into_iter().peekable();
-        let Some(first) = phrases.next() else { return text };
+        let Some(first) = phrases.next() else {
+            return text;
+        };
         let columns = columns.unwrap_or(usize::MAX);
         let is_short = text.width() + "  ".len() + first.width() <= columns;
         text.push_str(if is_short { "  " } else { "\n" });
         // What comes next is measured on the last line.
-        let mut last = if is_short { std::mem::take(&mut text) } else { INDENT.to_owned() };
+        let mut last = if is_short {
+            std::mem::take(&mut text)
+        } else {
+            INDENT.to_owned()
+        };
         last.push_str(&first);
         while let Some(phrase) = phrases.next() {
             let more = if phrases.peek().is_some() { " …" } else { "" };
@@ -65,7 +73,9 @@ impl Line {
     /// The same with all there is, on as many lines as it takes.
     pub(super) fn with_details(&self, columns: Option<usize>) -> String {
         let text = self.head("");
-        let Value::Object(detail) = &self.detail else { return text };
+        let Value::Object(detail) = &self.detail else {
+            return text;
+        };
         let all = detail.iter().filter(|(_, value)| !is_nothing(value));
         let all = all.map(|(key, value)| {
             let text = match value {
@@ -191,7 +201,11 @@ fn plain(value: &Value) -> String {
 fn word(value: &Value) -> String {
     let text = plain(value);
     let is_id = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    if is_id { short(&text) } else { printable(&localised(&text)) }
+    if is_id {
+        short(&text)
+    } else {
+        printable(&localised(&text))
+    }
 }
 
 #[cfg(test)]
@@ -201,7 +215,13 @@ mod tests {
     fn line(kind: &str, detail: Value) -> Line {
         let recorded_at = "2026-01-01T00:00:00Z".parse().ok().map(LocalTime);
         let kind = kind.to_owned();
-        Line { number: 7, recorded_at, kind, detail, cursor: "c.7".to_owned() }
+        Line {
+            number: 7,
+            recorded_at,
+            kind,
+            detail,
+            cursor: "c.7".to_owned(),
+        }
     }
 
     fn decided() -> Line {
@@ -249,11 +269,20 @@ mod tests {
     #[test]
     fn an_entry_keeps_to_the_line_and_details_show_the_rest() {
         let text = decided().text(Some(80));
-        assert!(text.ends_with("REVIEW -> FREEZE …") && text.lines().count() == 1, "{text}");
+        assert!(
+            text.ends_with("REVIEW -> FREEZE …") && text.lines().count() == 1,
+            "{text}"
+        );
         let narrow = decided().text(Some(70));
-        assert!(narrow.ends_with("\n    REVIEW -> FREEZE, 2 flags"), "{narrow}");
+        assert!(
+            narrow.ends_with("\n    REVIEW -> FREEZE, 2 flags"),
+            "{narrow}"
+        );
         let details = decided().with_details(Some(80));
-        assert!(details.contains(&format!("\n    subject {}\n", "ab".repeat(32))), "{details}");
+        assert!(
+            details.contains(&format!("\n    subject {}\n", "ab".repeat(32))),
+            "{details}"
+        );
         assert!(details.lines().all(|line| line.len() <= 80), "{details}");
     }
 }

@@ -58,7 +58,10 @@ fn kind(text: &str) -> Result<String, String> {
     let is_near = |known: &&String| words.iter().any(|word| known.contains(word));
     let near: Vec<String> = known.iter().filter(is_near).cloned().collect();
     let named = if near.is_empty() { known } else { near };
-    Err(format!("expected a kind of entry, such as {}", named.join(", ")))
+    Err(format!(
+        "expected a kind of entry, such as {}",
+        named.join(", ")
+    ))
 }
 
 impl Journal {
@@ -141,14 +144,23 @@ mod tests {
 
     #[test]
     fn a_kind_is_one_that_there_is() {
-        assert_eq!(kind("decision-effective").as_deref(), Ok("DECISION_EFFECTIVE"));
+        assert_eq!(
+            kind("decision-effective").as_deref(),
+            Ok("DECISION_EFFECTIVE")
+        );
         assert_eq!(kind("FLAG_ACCEPTED").as_deref(), Ok("FLAG_ACCEPTED"));
         for text in ["decision", "decisions-effective"] {
             let error = kind(text).expect_err(text);
-            assert!(error.contains("DECISION_EFFECTIVE") && !error.contains("BACKUP"), "{error}");
+            assert!(
+                error.contains("DECISION_EFFECTIVE") && !error.contains("BACKUP"),
+                "{error}"
+            );
         }
         for text in ["", "zzz", "-"] {
-            assert!(kind(text).expect_err(text).contains("BACKUP_MADE"), "{text}");
+            assert!(
+                kind(text).expect_err(text).contains("BACKUP_MADE"),
+                "{text}"
+            );
         }
     }
 }

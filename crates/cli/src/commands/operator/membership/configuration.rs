@@ -30,7 +30,9 @@ impl Configuration {
                 continue;
             }
             let uncommented = line.strip_prefix('#').unwrap_or(line);
-            let is_key = uncommented.split_once('=').is_some_and(|(name, _)| name.trim() == key);
+            let is_key = uncommented
+                .split_once('=')
+                .is_some_and(|(name, _)| name.trim() == key);
             if current == table && is_key {
                 let comment = line.rsplit_once("  # ").map(|(_, comment)| comment.trim());
                 let set = format!("{key} = {}", value.trim());
@@ -82,7 +84,10 @@ mod tests {
             assert_eq!(config["retention"][key].as_str(), Some("400d"));
         }
         assert!(!config.contains_key("listen"), "{text}");
-        assert!(text.contains("# what it signed last; never part of a backup"), "{text}");
+        assert!(
+            text.contains("# what it signed last; never part of a backup"),
+            "{text}"
+        );
         assert_eq!(text.lines().count(), SAMPLE.lines().count());
     }
 }

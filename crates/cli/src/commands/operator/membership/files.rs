@@ -26,13 +26,23 @@ impl NodeFiles {
             return Self::service();
         }
         let (state, socket) = (directory.join("state"), directory.join("interlock.sock"));
-        Self { directory, state, socket, is_service: false }
+        Self {
+            directory,
+            state,
+            socket,
+            is_service: false,
+        }
     }
 
     pub(super) fn service() -> Self {
         let [directory, state, socket] =
             [service::DIRECTORY, service::STATE, service::SOCKET].map(PathBuf::from);
-        Self { directory, state, socket, is_service: true }
+        Self {
+            directory,
+            state,
+            socket,
+            is_service: true,
+        }
     }
 
     pub(super) fn config(&self) -> PathBuf {
@@ -65,7 +75,11 @@ impl NodeFiles {
 
     /// This program, run as the user who owns the node's files.
     pub(super) const fn program(&self) -> &'static str {
-        if self.is_service { "sudo -u interlock interlock" } else { "interlock" }
+        if self.is_service {
+            "sudo -u interlock interlock"
+        } else {
+            "interlock"
+        }
     }
 
     /// The command that creates a backend's token.
@@ -79,7 +93,9 @@ impl NodeFiles {
 
     /// As the configuration writes a path: relative to the directory where it is in there.
     pub(super) fn relative(&self, path: &Path) -> PathBuf {
-        path.strip_prefix(&self.directory).unwrap_or(path).to_owned()
+        path.strip_prefix(&self.directory)
+            .unwrap_or(path)
+            .to_owned()
     }
 
     /// Whether there is a node already.
@@ -89,7 +105,10 @@ impl NodeFiles {
     pub(super) fn exist(&self) -> Result<bool, Failure> {
         let config = self.config();
         config.try_exists().map_err(|error| {
-            self.explain(error.kind(), &format!("cannot look for {}: {error}", config.display()))
+            self.explain(
+                error.kind(),
+                &format!("cannot look for {}: {error}", config.display()),
+            )
         })
     }
 
@@ -137,14 +156,22 @@ impl NodeFiles {
 
     /// The command that looks for what is wrong.
     pub(super) fn doctor_command(&self) -> String {
-        format!("{} node doctor --config {}", self.program(), quoted(&self.config()))
+        format!(
+            "{} node doctor --config {}",
+            self.program(),
+            quoted(&self.config())
+        )
     }
 
     /// How a member signs a charter version with the governance key that was made here.
     pub(super) fn sign_command(&self, member: &str) -> String {
         let sudo = if self.is_service { "sudo " } else { "" };
         let key = self.governance().join("governance.key");
-        let key = if key.exists() { quoted(&key) } else { "GOVERNANCE.KEY".to_owned() };
+        let key = if key.exists() {
+            quoted(&key)
+        } else {
+            "GOVERNANCE.KEY".to_owned()
+        };
         format!(
             "{sudo}interlock charter sign VERSION.toml --member {member} --key {key} --out {member}.sig"
         )

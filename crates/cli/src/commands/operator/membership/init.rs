@@ -75,10 +75,17 @@ struct Made {
 
 impl Init {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let Self { consortium, policy, member } = self;
+        let Self {
+            consortium,
+            policy,
+            member,
+        } = self;
         let policy = match &policy {
             Some(file) => (file.display().to_string(), read_policy_text(file)?),
-            None => ("the sample policy".to_owned(), Sample::Automatic.text().to_owned()),
+            None => (
+                "the sample policy".to_owned(),
+                Sample::Automatic.text().to_owned(),
+            ),
         };
         // Read before anybody is asked.
         Policy::from_toml(&policy.0, &policy.1)?;
@@ -124,7 +131,10 @@ impl Init {
                 let path = new.files.member_file(new.line.id.as_str());
                 return files.file(&path, |path| write_public(path, &text));
             };
-            let first = SignedCharter { document: document.clone(), signatures: Vec::new() };
+            let first = SignedCharter {
+                document: document.clone(),
+                signatures: Vec::new(),
+            };
             files.file(&new.files.pepper(), |path| write_secret(path, pepper))?;
             files.file(&new.files.charters(), |path| write_charters(path, &[first]))
         })?;
@@ -137,7 +147,11 @@ impl Init {
                 ));
             }
         }
-        let line = if founded.is_some() { None } else { Some(new.line.to_string()) };
+        let line = if founded.is_some() {
+            None
+        } else {
+            Some(new.line.to_string())
+        };
         output.result(&Made {
             member: new.line.id.to_string(),
             directory: new.files.directory.clone(),
@@ -172,12 +186,24 @@ impl Purpose {
 
 impl fmt::Display for Made {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { member, directory, config, consortium, line, governance, files, country } = self;
+        let Self {
+            member,
+            directory,
+            config,
+            consortium,
+            line,
+            governance,
+            files,
+            country,
+        } = self;
         let (directory, config) = (directory.display(), config.display());
         if let Some(consortium) = consortium {
             writeln!(f, "founded the consortium {consortium}")?;
         }
-        writeln!(f, "made {directory} with the keys of {member}, and its configuration {config}")?;
+        writeln!(
+            f,
+            "made {directory} with the keys of {member}, and its configuration {config}"
+        )?;
         if let Some(governance) = governance {
             writeln!(
                 f,
@@ -191,8 +217,14 @@ impl fmt::Display for Made {
         } else {
             writeln!(f, "  {}", files.start_command())?;
             writeln!(f, "  {}", files.status_command())?;
-            write!(f, "  give {} to whoever wants to join", files.to_give(&files.charters()))?;
-            country.iter().try_for_each(|it| write!(f, ", and tell them to pass --country {it}"))
+            write!(
+                f,
+                "  give {} to whoever wants to join",
+                files.to_give(&files.charters())
+            )?;
+            country
+                .iter()
+                .try_for_each(|it| write!(f, ", and tell them to pass --country {it}"))
         }
     }
 }
@@ -209,9 +241,18 @@ fn write_founding_steps(
     let counter_key = quoted(&files.directory.join("counter.key"));
     let charter = quoted(&files.charters());
     let member_file = files.to_give(&files.member_file(member));
-    writeln!(f, "  send {member_file} to the founder, the member that writes the charter.")?;
-    writeln!(f, "  It has no secrets, and stands for:\n  --member \"{line}\"")?;
-    writeln!(f, "\nif you are the founder, collect every member's file, and run:")?;
+    writeln!(
+        f,
+        "  send {member_file} to the founder, the member that writes the charter."
+    )?;
+    writeln!(
+        f,
+        "  It has no secrets, and stands for:\n  --member \"{line}\""
+    )?;
+    writeln!(
+        f,
+        "\nif you are the founder, collect every member's file, and run:"
+    )?;
     writeln!(f, "  {program} key generate --pepper {pepper}")?;
     writeln!(f, "  {program} counter key --out {counter_key}")?;
     writeln!(f, "  interlock policy show cautious >policy.toml")?;
@@ -219,8 +260,15 @@ fn write_founding_steps(
         f,
         "  {program} charter init --name NAME --policy policy.toml --pepper {pepper} --counter-key {counter_key} --out {charter} --member-file FILE..."
     )?;
-    writeln!(f, "\notherwise, save the founder's charter as {charter}, add the counter's")?;
-    writeln!(f, "table to {}, and once the founder's node runs:", files.config().display())?;
+    writeln!(
+        f,
+        "\notherwise, save the founder's charter as {charter}, add the counter's"
+    )?;
+    writeln!(
+        f,
+        "table to {}, and once the founder's node runs:",
+        files.config().display()
+    )?;
     writeln!(f, "  {}", files.join_command())?;
     write!(f, "\nall steps: {}", manual::PRODUCTION)
 }

@@ -56,7 +56,11 @@ pub(crate) struct Join {
 impl Join {
     /// Begins with the file of a charter.
     pub(super) const fn with(charter: PathBuf, member: MemberArgs) -> Self {
-        Self { charter: Some(charter), wait: None, member }
+        Self {
+            charter: Some(charter),
+            wait: None,
+            member,
+        }
     }
 
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
@@ -127,11 +131,15 @@ impl Join {
         let new = self.member.prepare(Some(newest))?;
         let member = new.line.id;
         let next = with_member(newest, &new.line)?;
-        let request =
-            JoinRequest { consortium: chain.charters.consortium(), member: new.line.clone() };
+        let request = JoinRequest {
+            consortium: chain.charters.consortium(),
+            member: new.line.clone(),
+        };
         let (path, text) = (new.files.request(member.as_str()), request.text()?);
         new.write(|files| {
-            files.file(&new.files.charters(), |path| write_charters(path, &chain.signed))?;
+            files.file(&new.files.charters(), |path| {
+                write_charters(path, &chain.signed)
+            })?;
             files.file(&path, |path| write_public(path, &text))
         })?;
         let step = Step::Requested {
@@ -152,7 +160,10 @@ pub(super) fn charters(file: &Path) -> anyhow::Result<Chain> {
     match CharterFile::read(file)? {
         CharterFile::Chain(chain) => Ok(chain),
         CharterFile::Document(first) if first.version == 1 => {
-            let first = SignedCharter { document: first.text, signatures: Vec::new() };
+            let first = SignedCharter {
+                document: first.text,
+                signatures: Vec::new(),
+            };
             Chain::verify(&file.display().to_string(), vec![first])
         }
         CharterFile::Document(_) => Err(Failure::bad_input(format!(
@@ -197,7 +208,11 @@ async fn go_on(
                         }
                         (
                             level.is_level(),
-                            if is_starting { catches_up() } else { trouble.join("; ") },
+                            if is_starting {
+                                catches_up()
+                            } else {
+                                trouble.join("; ")
+                            },
                         )
                     }
                     // Who waits after that step waits for the node, which may be starting.

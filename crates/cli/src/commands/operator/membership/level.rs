@@ -69,21 +69,32 @@ pub(super) async fn level(
     files: &NodeFiles,
     address: &str,
 ) -> anyhow::Result<Option<Level>> {
-    let Some(node) = node_of(config).await? else { return Ok(None) };
+    let Some(node) = node_of(config).await? else {
+        return Ok(None);
+    };
     let status = node.call(&v1::GetStatusRequest {}).await?;
     let peers = node.call(&v1::ListPeersRequest {}).await?.peers;
     let members = || peers.iter().filter(|peer| !peer.has_left);
-    let not_reached = members().filter(|peer| !peer.dialled).map(|peer| NotReached {
-        member: peer.member.clone(),
-        address: peer.address.clone(),
-        error: peer.last_error.clone(),
-    });
+    let not_reached = members()
+        .filter(|peer| !peer.dialled)
+        .map(|peer| NotReached {
+            member: peer.member.clone(),
+            address: peer.address.clone(),
+            error: peer.last_error.clone(),
+        });
     Ok(Some(Level {
         not_signing: Some(status.not_signing).filter(|why| !why.is_empty()),
         other_members: members().count(),
         not_reached: not_reached.collect(),
-        not_heard: members().filter(|it| !it.heard).map(|it| it.member.clone()).collect(),
-        records_behind: peers.iter().map(|peer| peer.behind_records).max().unwrap_or(0),
+        not_heard: members()
+            .filter(|it| !it.heard)
+            .map(|it| it.member.clone())
+            .collect(),
+        records_behind: peers
+            .iter()
+            .map(|peer| peer.behind_records)
+            .max()
+            .unwrap_or(0),
         missing_statements: status.missing_statements,
         unavailable_statements: status.unavailable_statements,
         records: status.records,
@@ -95,12 +106,27 @@ pub(super) async fn level(
 impl fmt::Display for Level {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.has_all() {
-            write!(f, "catches up: it lacks {}", counted(self.records_behind, "record"))?;
-            write!(f, " and the content of {}", counted(self.missing_statements, "statement"))?;
+            write!(
+                f,
+                "catches up: it lacks {}",
+                counted(self.records_behind, "record")
+            )?;
+            write!(
+                f,
+                " and the content of {}",
+                counted(self.missing_statements, "statement")
+            )?;
         } else if self.is_isolated() {
-            write!(f, "is not connected to another member, so it may lack records")?;
+            write!(
+                f,
+                "is not connected to another member, so it may lack records"
+            )?;
         } else if self.is_level() && self.other_members == 0 {
-            write!(f, "{}, as the only member in its charter, and signs", caught_up())?;
+            write!(
+                f,
+                "{}, as the only member in its charter, and signs",
+                caught_up()
+            )?;
         } else if self.is_level() {
             write!(f, "{} with the other members, and signs", caught_up())?;
         } else {
@@ -146,11 +172,20 @@ impl Level {
         }
         if self.unavailable_statements > 0 {
             let missing = counted(self.unavailable_statements, "statement");
-            lines
-                .push(format!("no reachable member has the content of {missing}: it keeps asking"));
+            lines.push(format!(
+                "no reachable member has the content of {missing}: it keeps asking"
+            ));
         }
-        for NotReached { member, address, error } in &self.not_reached {
-            lines.push(format!("it does not reach {member} at {address}: {}", printable(error)));
+        for NotReached {
+            member,
+            address,
+            error,
+        } in &self.not_reached
+        {
+            lines.push(format!(
+                "it does not reach {member} at {address}: {}",
+                printable(error)
+            ));
         }
         if !self.not_heard.is_empty() {
             lines.push(format!(
@@ -190,17 +225,41 @@ mod tests {
             doctor: "interlock node doctor --config bolt/node.toml".to_owned(),
         };
         let text = level.to_string();
-        for said in ["is level", "not connected to it yet: acme", "10.0.0.2:7100", "doctor"] {
+        for said in [
+            "is level",
+            "not connected to it yet: acme",
+            "10.0.0.2:7100",
+            "doctor",
+        ] {
             assert!(text.contains(said), "{said}: {text}");
         }
         assert_eq!(level.progress(), None);
-        let level = Level { records: 250, records_behind: 750, missing_statements: 1, ..level };
+        let level = Level {
+            records: 250,
+            records_behind: 750,
+            missing_statements: 1,
+            ..level
+        };
         let progress = "catching up: 250 of 1000 records (25%), 1 statement to fetch or confirm";
         assert_eq!(level.progress().as_deref(), Some(progress));
-        let level = Level { records: 0, records_behind: 0, missing_statements: 0, ..level };
-        let waiting = Level { not_signing: Some("it asks the others".to_owned()), ..level };
+        let level = Level {
+            records: 0,
+            records_behind: 0,
+            missing_statements: 0,
+            ..level
+        };
+        let waiting = Level {
+            not_signing: Some("it asks the others".to_owned()),
+            ..level
+        };
         let text = waiting.to_string();
-        assert!(text.contains("does not sign yet: it asks the others"), "{text}");
-        assert!(!text.contains("is level") && !text.contains("0 records"), "{text}");
+        assert!(
+            text.contains("does not sign yet: it asks the others"),
+            "{text}"
+        );
+        assert!(
+            !text.contains("is level") && !text.contains("0 records"),
+            "{text}"
+        );
     }
 }

@@ -23,7 +23,11 @@ pub(super) struct NewFiles {
 
 impl NewFiles {
     pub(super) const fn of(owner: Option<Owner>) -> Self {
-        Self { made: Vec::new(), taken_over: Vec::new(), owner }
+        Self {
+            made: Vec::new(),
+            taken_over: Vec::new(),
+            owner,
+        }
     }
 
     /// Makes a directory, unless it is there, that only its owner can read.
@@ -36,7 +40,9 @@ impl NewFiles {
             }
             return Ok(());
         }
-        let parent = path.parent().filter(|parent| !parent.as_os_str().is_empty());
+        let parent = path
+            .parent()
+            .filter(|parent| !parent.as_os_str().is_empty());
         if let Some(parent) = parent
             && !parent.exists()
         {
@@ -64,7 +70,10 @@ impl NewFiles {
     /// Keeps all of it, and gives it to its owner.
     pub(super) fn keep(mut self) -> anyhow::Result<()> {
         if let Some(owner) = self.owner {
-            self.made.iter().chain(&self.taken_over).try_for_each(|path| owner.take(path))?;
+            self.made
+                .iter()
+                .chain(&self.taken_over)
+                .try_for_each(|path| owner.take(path))?;
         }
         self.made.clear();
         Ok(())
@@ -75,7 +84,11 @@ impl Drop for NewFiles {
     fn drop(&mut self) {
         for path in self.made.iter().rev() {
             // Nobody can be told; a directory in which somebody has put something stays.
-            let _ = if path.is_dir() { fs::remove_dir(path) } else { fs::remove_file(path) };
+            let _ = if path.is_dir() {
+                fs::remove_dir(path)
+            } else {
+                fs::remove_file(path)
+            };
         }
     }
 }

@@ -129,11 +129,17 @@ impl MemberArgs {
         self.check_production()?;
         let given = self.files().filter(|_| self.service || self.dir.is_some());
         let is_service = given.as_ref().is_some_and(|files| files.is_service);
-        let owner = if is_service { Owner::of_service()? } else { None };
+        let owner = if is_service {
+            Owner::of_service()?
+        } else {
+            None
+        };
         given.as_ref().map_or(Ok(()), is_free)?;
         let (governance_key, recovery_key) = self.public_keys()?;
         let files_of = |id: MemberId| {
-            given.clone().unwrap_or_else(|| NodeFiles::of(PathBuf::from(id.as_str())))
+            given
+                .clone()
+                .unwrap_or_else(|| NodeFiles::of(PathBuf::from(id.as_str())))
         };
         let new_id = |text: &str| {
             let id = values::new_id(text, charter)?;
@@ -154,14 +160,26 @@ impl MemberArgs {
             )?,
         };
         let files = files_of(id);
-        let feed = NewKey { directory: files.directory.clone(), name: "feed", seed: new_secret()? };
+        let feed = NewKey {
+            directory: files.directory.clone(),
+            name: "feed",
+            seed: new_secret()?,
+        };
         let mut line = MemberLine::new(id, address, feed.public());
         let mut keys = vec![feed];
-        let governance = if governance_key.is_some() { None } else { Some(files.governance()) };
+        let governance = if governance_key.is_some() {
+            None
+        } else {
+            Some(files.governance())
+        };
         line.governance_key = governance_key;
         line.recovery_key = recovery_key;
         if let Some(directory) = governance.clone() {
-            let key = NewKey { directory, name: "governance", seed: new_secret()? };
+            let key = NewKey {
+                directory,
+                name: "governance",
+                seed: new_secret()?,
+            };
             line.governance_key = Some(key.public());
             keys.push(key);
         }
@@ -172,14 +190,33 @@ impl MemberArgs {
         if charter.is_none_or(|charter| charter.rules >= BORROWER_CONTACT_RULES) {
             line.borrower_contact = local_contact.take();
         }
-        let flags = self.quota.flags.max(self.monthly_list.map_or(0, hourly_quota));
-        line.set_quota(QuotaLine { flags, ..self.quota });
+        let flags = self
+            .quota
+            .flags
+            .max(self.monthly_list.map_or(0, hourly_quota));
+        line.set_quota(QuotaLine {
+            flags,
+            ..self.quota
+        });
         let (country, metrics) = (self.country, self.metrics_listen.unwrap_or(METRICS));
         let state = files.relative(&files.state);
         let chosen = country.zip(self.time_zone).filter(|_| self.production);
-        let production =
-            chosen.map(|(country, time_zone)| SettingInputs { state, country, time_zone, metrics });
-        Ok(NewMember { line, files, governance, local_contact, country, production, keys, owner })
+        let production = chosen.map(|(country, time_zone)| SettingInputs {
+            state,
+            country,
+            time_zone,
+            metrics,
+        });
+        Ok(NewMember {
+            line,
+            files,
+            governance,
+            local_contact,
+            country,
+            production,
+            keys,
+            owner,
+        })
     }
 
     /// Checks that `--production` has the values for which there is no safe default.
@@ -189,21 +226,30 @@ impl MemberArgs {
         }
         check_system(std::env::consts::OS)?;
         let absent = [
-            self.governance_key.is_none().then_some("--governance-key FILE"),
+            self.governance_key
+                .is_none()
+                .then_some("--governance-key FILE"),
             self.recovery_key.is_none().then_some("--recovery-key FILE"),
-            self.borrower_contact.is_none().then_some("--borrower-contact TEXT"),
+            self.borrower_contact
+                .is_none()
+                .then_some("--borrower-contact TEXT"),
             self.country.is_none().then_some("--country CODE"),
             self.time_zone.is_none().then_some("--time-zone ZONE"),
         ];
         let absent = absent.into_iter().flatten().collect::<Vec<_>>().join(", ");
         if !absent.is_empty() {
             let guide = manual::PRODUCTION;
-            return Err(Failure::usage(format!("--production also needs {absent}: see {guide}")));
+            return Err(Failure::usage(format!(
+                "--production also needs {absent}: see {guide}"
+            )));
         }
         // Prometheus' node exporter has the same default port.
         let metrics = self.metrics_listen.unwrap_or(METRICS);
         let own = [self.address.as_deref(), self.service.then_some(API_ADDRESS)];
-        let is_own = own.into_iter().flatten().any(|it| it.parse::<SocketAddr>() == Ok(metrics));
+        let is_own = own
+            .into_iter()
+            .flatten()
+            .any(|it| it.parse::<SocketAddr>() == Ok(metrics));
         if is_own
             || TcpListener::bind(metrics).is_err_and(|it| it.kind() == io::ErrorKind::AddrInUse)
         {
@@ -227,7 +273,9 @@ impl MemberArgs {
             self.time_zone.is_some().then_some("--time-zone"),
             self.metrics_listen.is_some().then_some("--metrics-listen"),
         ];
-        let Some(option) = ignored.into_iter().flatten().next() else { return Ok(()) };
+        let Some(option) = ignored.into_iter().flatten().next() else {
+            return Ok(());
+        };
         Err(Failure::usage(format!(
             "{option} applies only to a new node, so leave it out. To see what this node lacks, run: {} --production",
             files.doctor_command()
@@ -247,7 +295,9 @@ impl MemberArgs {
                 return Err(Failure::bad_input(why).into());
             }
             // Released versions accept any file name for --governance-key alone.
-            say(&format!("warning: {why}. Every member will see its content"));
+            say(&format!(
+                "warning: {why}. Every member will see its content"
+            ));
         }
         let governance = governance.map(public_key).transpose()?;
         let recovery = recovery.map(public_key).transpose()?;
@@ -265,11 +315,19 @@ impl NewKey {
     }
 
     fn write(&self, new: &mut NewFiles) -> anyhow::Result<()> {
-        let Self { directory, name, seed } = self;
+        let Self {
+            directory,
+            name,
+            seed,
+        } = self;
         new.directory(directory)?;
-        new.file(&directory.join(format!("{name}.key")), |path| write_secret(path, seed))?;
+        new.file(&directory.join(format!("{name}.key")), |path| {
+            write_secret(path, seed)
+        })?;
         let public = format!("{}\n", self.public());
-        new.file(&directory.join(format!("{name}.pub")), |path| write_public(path, &public))
+        new.file(&directory.join(format!("{name}.pub")), |path| {
+            write_public(path, &public)
+        })
     }
 }
 
@@ -285,22 +343,30 @@ impl NewMember {
             self.keys.iter().try_for_each(|key| key.write(new))?;
             others(new)?;
             // The last one: where it is, there is a node.
-            new.file(&self.files.config(), |path| write_public(path, &self.configuration()))
+            new.file(&self.files.config(), |path| {
+                write_public(path, &self.configuration())
+            })
         };
         write(&mut new).and_then(|()| new.keep()).map_err(|error| {
-            let cause = error.chain().find_map(|cause| cause.downcast_ref::<io::Error>());
+            let cause = error
+                .chain()
+                .find_map(|cause| cause.downcast_ref::<io::Error>());
             match cause.map(io::Error::kind) {
                 Some(kind) => self.files.explain(kind, &format!("{error:#}")).into(),
                 None => error,
             }
         })?;
         if let Some(SettingInputs { metrics, .. }) = &self.production {
-            say(&format!("wrote the production settings, with metrics on {metrics}"));
+            say(&format!(
+                "wrote the production settings, with metrics on {metrics}"
+            ));
             say(&format!(
                 "adjust [brake] to your portfolio: it engages after {BRAKE_CUSTOMERS} customers an hour"
             ));
             let doctor = self.files.doctor_command();
-            say(&format!("once the node runs, create tokens, and check it: {doctor} --production"));
+            say(&format!(
+                "once the node runs, create tokens, and check it: {doctor} --production"
+            ));
         }
         Ok(())
     }
@@ -328,7 +394,11 @@ impl NewMember {
         text.set_path("api", "socket", &files.relative(&files.socket));
         text.set("api", "restrict_lender_names", true);
         text.set("api", "strict_input", true);
-        text.set_path("lookups", "log", &files.relative(&files.state.join("lookups")));
+        text.set_path(
+            "lookups",
+            "log",
+            &files.relative(&files.state.join("lookups")),
+        );
         if files.is_service {
             // Only the service's user can use its socket: others call the address, with a token.
             text.set("api", "listen", API_ADDRESS);
@@ -368,14 +438,22 @@ mod tests {
     fn a_production_service_writes_only_to_its_state_directory() {
         let (files, country) = (NodeFiles::service(), Country::default());
         let (state, time_zone) = (files.relative(&files.state), "UTC".to_owned());
-        let (id, key) = ("acme".parse().expect("a valid id"), SigningKey::from_seed([1; 32]));
+        let (id, key) = (
+            "acme".parse().expect("a valid id"),
+            SigningKey::from_seed([1; 32]),
+        );
         let member = NewMember {
             line: MemberLine::new(id, "acme.example:7100".to_owned(), key.public()),
             files,
             governance: None,
             local_contact: None,
             country: Some(country),
-            production: Some(SettingInputs { state, country, time_zone, metrics: METRICS }),
+            production: Some(SettingInputs {
+                state,
+                country,
+                time_zone,
+                metrics: METRICS,
+            }),
             keys: Vec::new(),
             owner: None,
         };

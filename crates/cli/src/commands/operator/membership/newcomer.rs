@@ -38,7 +38,10 @@ pub(super) struct Newcomer<'a> {
 impl<'a> Newcomer<'a> {
     pub(super) fn read(files: &'a NodeFiles) -> anyhow::Result<Self> {
         let config = Config::load(&files.config()).map_err(|error| bad_input(&error))?;
-        let feed = FeedId { member: config.member, number: FeedNumber(config.feed) };
+        let feed = FeedId {
+            member: config.member,
+            number: FeedNumber(config.feed),
+        };
         if matches!(config.charter.try_exists(), Ok(false)) {
             let file = config.charter.display();
             let why = format!(
@@ -47,7 +50,12 @@ impl<'a> Newcomer<'a> {
             return Err(Failure::bad_input(why).into());
         }
         let known = charters(&config.charter)?;
-        Ok(Self { files, config, known, feed })
+        Ok(Self {
+            files,
+            config,
+            known,
+            feed,
+        })
     }
 
     /// Whether nothing has to be fetched any more.
@@ -66,7 +74,10 @@ impl<'a> Newcomer<'a> {
             return Ok(None);
         }
         self.check_key()?;
-        self.config.joining_signer().map(Some).map_err(|error| bad_input(&error))
+        self.config
+            .joining_signer()
+            .map(Some)
+            .map_err(|error| bad_input(&error))
     }
 
     /// Takes the next step that can be taken; else says what is missing.
@@ -80,27 +91,48 @@ impl<'a> Newcomer<'a> {
             _ => return self.running(member).await.map(Ok),
         };
         let Some(signer) = signer else {
-            return Ok(Err(format!("{} has gone: run this again", pepper.display())));
+            return Ok(Err(format!(
+                "{} has gone: run this again",
+                pepper.display()
+            )));
         };
         let public = signer.public();
         // During a rotation, some members lack the newest pepper.
         let is_enough = |it: &JoinResponse| {
             pepper.exists()
-                || matches!(self.chain_in(it).and_then(|chain| secrets(it, &chain)), Ok(Some(_)))
+                || matches!(
+                    self.chain_in(it).and_then(|chain| secrets(it, &chain)),
+                    Ok(Some(_))
+                )
         };
-        let (mut responses, failed) =
-            ask_members(self.known.charters.clone(), self.feed, signer.clone(), Tcp, is_enough)
-                .await?;
-        let Some(welcome) = responses.pop() else { return Ok(Err(self.not_yet(&member, &failed))) };
+        let (mut responses, failed) = ask_members(
+            self.known.charters.clone(),
+            self.feed,
+            signer.clone(),
+            Tcp,
+            is_enough,
+        )
+        .await?;
+        let Some(welcome) = responses.pop() else {
+            return Ok(Err(self.not_yet(&member, &failed)));
+        };
         let (from, chain) = (welcome.from, self.chain_in(&welcome)?);
-        if chain.charters.feed(self.feed).is_none_or(|named| named.key != public) {
-            return Ok(Err(format!("{from} does not know yet that {member} is a member")));
+        if chain
+            .charters
+            .feed(self.feed)
+            .is_none_or(|named| named.key != public)
+        {
+            return Ok(Err(format!(
+                "{from} does not know yet that {member} is a member"
+            )));
         }
         // Somebody may have put it there: older programs do not give it.
         if !pepper.exists() {
             let Some(peppers) = secrets(&welcome, &chain)? else {
                 if welcome.peppers.is_some() {
-                    return Ok(Err("no member that answers has the newest pepper yet".to_owned()));
+                    return Ok(Err(
+                        "no member that answers has the newest pepper yet".to_owned()
+                    ));
                 }
                 return Ok(Err(format!(
                     "the program of {from} is too old to give the pepper: ask a member for the file, put it at {} with mode 600, and run this again",
@@ -116,22 +148,39 @@ impl<'a> Newcomer<'a> {
         if !key_file.exists()
             && let Some(key) = fetch_counter_key(&self.config, &chain.charters, signer).await?
         {
-            replace_owned_like(&key_file, &self.files.config(), |path| write_secret(path, &key))?;
+            replace_owned_like(&key_file, &self.files.config(), |path| {
+                write_secret(path, &key)
+            })?;
         }
 
         // The node may run already, where only the pepper was lost.
-        let here = Self { known: chain, ..self };
+        let here = Self {
+            known: chain,
+            ..self
+        };
         Ok(Ok(match here.running(member).await? {
-            Step::Joined { member, config, files, has_tokens, .. } => {
-                Step::Joined { member, config, files, has_tokens, is_new: true }
-            }
+            Step::Joined {
+                member,
+                config,
+                files,
+                has_tokens,
+                ..
+            } => Step::Joined {
+                member,
+                config,
+                files,
+                has_tokens,
+                is_new: true,
+            },
             step => step,
         }))
     }
 
     /// Says what the node still needs for the charter's counter.
     pub(super) fn warn_of_counter(&self) {
-        let Some(terms) = self.known.charters.counter() else { return };
+        let Some(terms) = self.known.charters.counter() else {
+            return;
+        };
         let config = self.files.config();
         if !key_file(&self.config, &config).exists() {
             say(&format!(
@@ -159,7 +208,10 @@ impl<'a> Newcomer<'a> {
     /// How the node of a member does, if it runs.
     async fn running(&self, member: String) -> anyhow::Result<Step> {
         let charter = self.known.charters.newest();
-        let address = charter.members.get(&self.feed.member).map(|member| member.address.as_str());
+        let address = charter
+            .members
+            .get(&self.feed.member)
+            .map(|member| member.address.as_str());
         if let Some(level) = level(&self.config, self.files, address.unwrap_or_default()).await? {
             return Ok(Step::Running { member, level });
         }
@@ -167,12 +219,20 @@ impl<'a> Newcomer<'a> {
         self.check_key()?;
         let files = self.files.clone();
         let has_tokens = self.config.api.tokens.is_some();
-        Ok(Step::Joined { member, config: files.config(), is_new: false, has_tokens, files })
+        Ok(Step::Joined {
+            member,
+            config: files.config(),
+            is_new: false,
+            has_tokens,
+            files,
+        })
     }
 
     /// Whether the feed's key is here, and is the one that the charter names.
     fn check_key(&self) -> anyhow::Result<()> {
-        let Some(path) = &self.config.feed_key else { return Ok(()) };
+        let Some(path) = &self.config.feed_key else {
+            return Ok(());
+        };
         let (name, feed) = (path.display(), self.feed);
         let named = self.known.charters.feed(feed);
         if path.exists() {
@@ -196,7 +256,13 @@ impl<'a> Newcomer<'a> {
             ))
             .into());
         };
-        let next = named.feeds.keys().map(|number| number.0).max().unwrap_or_default() + 1;
+        let next = named
+            .feeds
+            .keys()
+            .map(|number| number.0)
+            .max()
+            .unwrap_or_default()
+            + 1;
         Err(Failure::bad_input(format!(
             "the feed key {name} is lost, and cannot be made again. If there is a copy, put it there. Else {member} needs a new feed: interlock key generate --out NEW makes a key, a member runs interlock charter propose --retire {feed} --add-feed {member}/{next}=KEY, and {member} sets feed = {next}, feed_key and another last_signed in {}. See {}",
             self.files.config().display(),
@@ -207,17 +273,24 @@ impl<'a> Newcomer<'a> {
 
     /// Why no member has answered, and who has to do what.
     fn not_yet(&self, member: &str, failed: &[NoAnswer]) -> String {
-        let refused: Vec<String> =
-            failed.iter().filter(|it| it.is_refusal).map(|it| it.member.to_string()).collect();
+        let refused: Vec<String> = failed
+            .iter()
+            .filter(|it| it.is_refusal)
+            .map(|it| it.member.to_string())
+            .collect();
         if refused.is_empty() {
-            let reasons: Vec<String> =
-                failed.iter().map(|it| format!("{}: {}", it.member, printable(&it.why))).collect();
+            let reasons: Vec<String> = failed
+                .iter()
+                .map(|it| format!("{}: {}", it.member, printable(&it.why)))
+                .collect();
             return format!("no member answers ({})", reasons.join("; "));
         }
         let request = self.files.request(member);
         let next = JoinRequest::read(&request, None)
             .and_then(|request| with_member(self.known.charters.newest(), &request.member));
-        let others = next.ok().and_then(|next| must_sign_beside(&next, self.feed.member));
+        let others = next
+            .ok()
+            .and_then(|next| must_sign_beside(&next, self.feed.member));
         let signs = others.map_or_else(String::new, |others| {
             let sign = self.files.sign_command(member);
             format!(" ({member} too, unless there are more members by now than {others}: {sign})")

@@ -35,7 +35,10 @@ impl Owner {
                 manual::INSTALL
             ))
         })?;
-        Ok(Some(Self { user: user.uid.as_raw(), group: user.gid.as_raw() }))
+        Ok(Some(Self {
+            user: user.uid.as_raw(),
+            group: user.gid.as_raw(),
+        }))
     }
 
     /// Gives a file or a directory to this user.

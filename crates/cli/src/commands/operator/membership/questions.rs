@@ -28,8 +28,10 @@ pub(super) fn answer<T>(
         eprint!("{question}: ");
         std::io::stderr().flush().context("cannot ask")?;
         let mut line = String::new();
-        let bytes =
-            std::io::stdin().lock().read_line(&mut line).context("cannot read the answer")?;
+        let bytes = std::io::stdin()
+            .lock()
+            .read_line(&mut line)
+            .context("cannot read the answer")?;
         if bytes == 0 {
             eprintln!();
             return Err(unanswered().into());

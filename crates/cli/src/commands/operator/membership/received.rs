@@ -18,7 +18,9 @@ pub(super) fn secrets(
     welcome: &JoinResponse,
     chain: &Chain,
 ) -> anyhow::Result<Option<Vec<(PepperKey, Secret)>>> {
-    let Some(peppers) = &welcome.peppers else { return Ok(None) };
+    let Some(peppers) = &welcome.peppers else {
+        return Ok(None);
+    };
     let charters = &chain.charters;
     let needed = PepperKey::needed(charters, &[]);
     let mut secrets: BTreeMap<PepperKey, Secret> = BTreeMap::new();
@@ -29,7 +31,10 @@ pub(super) fn secrets(
             let keys = needed.iter().filter(|(_, it)| **it == check);
             secrets.extend(keys.map(|(key, _)| (*key, secret.clone())));
         } else if needed.contains_key(&PepperKey::scheduled(*epoch)) {
-            let why = format!("{} has sent a pepper that is not the consortium's", welcome.from);
+            let why = format!(
+                "{} has sent a pepper that is not the consortium's",
+                welcome.from
+            );
             return Err(Failure::new(Exit::Refused, why).into());
         } else {
             // Older releases also send a pepper that no version names yet.
@@ -77,11 +82,17 @@ mod tests {
         let directory = tempfile::tempdir().expect("a directory of our own");
         let files = NodeFiles::of(directory.path().to_owned());
         write_public(&files.config(), &Configuration::sample().text()).expect("a new file");
-        let peppers = [1, 2]
-            .map(|epoch: u8| (PepperKey::scheduled(epoch.into()), Zeroizing::new([epoch; 32])));
+        let peppers = [1, 2].map(|epoch: u8| {
+            (
+                PepperKey::scheduled(epoch.into()),
+                Zeroizing::new([epoch; 32]),
+            )
+        });
         keep_peppers(&files, &files.pepper(), &peppers).expect("it can be written");
         let config = Config::load(&files.config()).expect("it is a configuration");
-        let PepperFiles::Epochs(named) = config.pepper else { panic!("{:?}", config.pepper) };
+        let PepperFiles::Epochs(named) = config.pepper else {
+            panic!("{:?}", config.pepper)
+        };
         for (epoch, secret) in peppers {
             let read = crate::secret::read_secret(&named[&epoch.to_string()]).expect("a secret");
             assert_eq!(read, secret);

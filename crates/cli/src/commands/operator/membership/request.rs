@@ -31,7 +31,9 @@ impl JoinRequest {
     ) -> anyhow::Result<Self> {
         let name = file.display();
         let request: Self = toml::from_str(&read_text(file)?).map_err(|error| {
-            Failure::bad_input(format!("{name}: expected what `interlock join` wrote: {error}"))
+            Failure::bad_input(format!(
+                "{name}: expected what `interlock join` wrote: {error}"
+            ))
         })?;
         if consortium.is_some_and(|id| id != request.consortium) {
             return Err(Failure::bad_input(format!(

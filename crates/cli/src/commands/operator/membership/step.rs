@@ -86,8 +86,16 @@ impl fmt::Display for Step {
                 }
                 write!(f, "  then run: {}", files.join_command())
             }
-            Self::Joined { member, files, has_tokens, .. } => {
-                writeln!(f, "{member} is a member: the charter and the pepper are here")?;
+            Self::Joined {
+                member,
+                files,
+                has_tokens,
+                ..
+            } => {
+                writeln!(
+                    f,
+                    "{member} is a member: the charter and the pepper are here"
+                )?;
                 let governance = files.governance();
                 if governance.exists() {
                     writeln!(
@@ -103,7 +111,12 @@ impl fmt::Display for Step {
                     files.join_command()
                 )?;
                 if *has_tokens {
-                    write!(f, "\n  {}\n  {}", files.token_command(), files.doctor_command())?;
+                    write!(
+                        f,
+                        "\n  {}\n  {}",
+                        files.token_command(),
+                        files.doctor_command()
+                    )?;
                 }
                 Ok(())
             }

@@ -17,8 +17,13 @@ pub(super) fn address(text: &str) -> Result<String, String> {
     if !is_number || !port.parse::<u16>().is_ok_and(|port| port > 0) {
         return Err(expected());
     }
-    let ip = match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
-        Some(host) => Some(IpAddr::V6(host.parse::<Ipv6Addr>().map_err(|_| expected())?)),
+    let ip = match host
+        .strip_prefix('[')
+        .and_then(|host| host.strip_suffix(']'))
+    {
+        Some(host) => Some(IpAddr::V6(
+            host.parse::<Ipv6Addr>().map_err(|_| expected())?,
+        )),
         None => host.parse::<Ipv4Addr>().ok().map(IpAddr::V4),
     };
     if ip.is_some_and(|ip| ip.is_unspecified()) {
@@ -45,7 +50,9 @@ pub(super) fn loopback(text: &str) -> Result<SocketAddr, &'static str> {
 
 /// The name of a time zone.
 pub(super) fn time_zone(text: &str) -> Result<String, &'static str> {
-    let name = TimeZone::get(text).ok().and_then(|zone| zone.iana_name().map(str::to_owned));
+    let name = TimeZone::get(text)
+        .ok()
+        .and_then(|zone| zone.iana_name().map(str::to_owned));
     name.ok_or("expected the name of a time zone, such as Asia/Shanghai")
 }
 
@@ -53,7 +60,9 @@ pub(super) fn time_zone(text: &str) -> Result<String, &'static str> {
 pub(super) fn new_id(text: &str, charter: Option<&Charter>) -> Result<MemberId, String> {
     let id: MemberId = text.parse().map_err(|error| format!("{error}"))?;
     if !text.starts_with(|first: char| first.is_ascii_alphanumeric()) {
-        return Err(format!("expected an id that begins with a letter or a digit, got {text:?}"));
+        return Err(format!(
+            "expected an id that begins with a letter or a digit, got {text:?}"
+        ));
     }
     if text == "default" {
         return Err("expected another id: in policies, \"default\" means everybody".to_owned());
@@ -73,9 +82,12 @@ mod tests {
 
     #[test]
     fn an_address_is_one_to_which_others_can_connect() {
-        for good in
-            ["node.acme.example:7100", "10.0.0.1:1", "[2001:db8::1]:7100", "localhost:65535"]
-        {
+        for good in [
+            "node.acme.example:7100",
+            "10.0.0.1:1",
+            "[2001:db8::1]:7100",
+            "localhost:65535",
+        ] {
             assert_eq!(address(good).as_deref(), Ok(good));
         }
         for bad in [

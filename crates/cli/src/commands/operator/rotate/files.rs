@@ -41,7 +41,8 @@ impl Files {
     }
 
     pub(super) fn draft(&self, version: u32) -> PathBuf {
-        self.path.with_file_name(format!("key-rotation.v{version}.toml"))
+        self.path
+            .with_file_name(format!("key-rotation.v{version}.toml"))
     }
 
     fn plan(&self) -> PathBuf {
@@ -53,7 +54,8 @@ impl Files {
             return Ok(None);
         }
         let plan = toml::from_str(&read_text(&self.plan())?);
-        plan.map(Some).map_err(|error| self.conflict(error.message()))
+        plan.map(Some)
+            .map_err(|error| self.conflict(error.message()))
     }
 
     pub(super) fn write_plan(&self, plan: &Plan) -> anyhow::Result<()> {
@@ -62,7 +64,11 @@ impl Files {
 
     /// The error for a plan that cannot be continued.
     pub(super) fn conflict(&self, why: &str) -> anyhow::Error {
-        Failure::bad_input(format!("{why}: to start over, delete {}", self.plan().display())).into()
+        Failure::bad_input(format!(
+            "{why}: to start over, delete {}",
+            self.plan().display()
+        ))
+        .into()
     }
 
     pub(super) fn write_text(&self, path: &Path, text: &str) -> anyhow::Result<()> {
@@ -90,7 +96,8 @@ impl Files {
                         .get(self.config.secret_access())
                         .map_err(|error| bad_input(&error))?;
                     // A mistyped passphrase would make the new key unusable.
-                    key.open(&passphrase).with_context(|| old.display().to_string())?;
+                    key.open(&passphrase)
+                        .with_context(|| old.display().to_string())?;
                     let mut random = [0; 40];
                     fill_random(&mut random)?;
                     write_encrypted(
@@ -116,9 +123,17 @@ impl Files {
         key_file: Option<&str>,
     ) -> anyhow::Result<()> {
         let mut document: DocumentMut = read_text(&self.path)?.parse()?;
-        set(&mut document, "charter", self.relative(&self.export(chain)?));
+        set(
+            &mut document,
+            "charter",
+            self.relative(&self.export(chain)?),
+        );
         // The default depends on the feed, but `last-signed.commit` beside it belongs to the store.
-        set(&mut document, "last_signed", self.relative(&self.config.last_signed));
+        set(
+            &mut document,
+            "last_signed",
+            self.relative(&self.config.last_signed),
+        );
         if let Some(key_file) = key_file {
             set(&mut document, "feed", i64::from(feed.number.0));
             set(&mut document, "feed_key", key_file);
@@ -151,7 +166,9 @@ impl Files {
             CharterFile::Chain(_) => self.config.charter.clone(),
             CharterFile::Document(_) => self.path.with_file_name("charter-chain.json"),
         };
-        replace(&path, &self.config.charter, |new| write_charters(new, &chain.signed))?;
+        replace(&path, &self.config.charter, |new| {
+            write_charters(new, &chain.signed)
+        })?;
         Ok(path)
     }
 

@@ -78,12 +78,22 @@ impl Rotate {
             let (address, path) = (node.address(), files.path.display());
             return Err(Failure::bad_input(format!("{address} is not the node of {path}")).into());
         }
-        if status.cluster.as_ref().is_some_and(|cluster| cluster.nodes.is_empty()) {
+        if status
+            .cluster
+            .as_ref()
+            .is_some_and(|cluster| cluster.nodes.is_empty())
+        {
             let message =
                 "the node has not read its cluster's list of nodes: see `interlock cluster status`";
             return Err(Failure::new(Exit::Unreachable, message).into());
         }
-        let rotation = Rotation { files, node, status, chain, effective_from: self.effective_from };
+        let rotation = Rotation {
+            files,
+            node,
+            status,
+            chain,
+            effective_from: self.effective_from,
+        };
         let plan = rotation.plan(self.public_key)?;
         output.result(&rotation.advance(&plan).await?)?;
         Ok(Exit::Done)
@@ -96,23 +106,34 @@ impl Rotation {
     }
 
     const fn id(&self, number: u32) -> FeedId {
-        FeedId { member: self.files.config.member, number: FeedNumber(number) }
+        FeedId {
+            member: self.files.config.member,
+            number: FeedNumber(number),
+        }
     }
 
     fn feeds(&self) -> impl Iterator<Item = (u32, &Feed)> {
         let member = self.charter().members.get(&self.files.config.member);
-        member.into_iter().flat_map(|it| &it.feeds).map(|(number, feed)| (number.0, feed))
+        member
+            .into_iter()
+            .flat_map(|it| &it.feeds)
+            .map(|(number, feed)| (number.0, feed))
     }
 
     fn unused_number(&self) -> u32 {
-        self.feeds().map(|(number, _)| number.saturating_add(1)).max().unwrap_or(1)
+        self.feeds()
+            .map(|(number, _)| number.saturating_add(1))
+            .max()
+            .unwrap_or(1)
     }
 
     /// Resumes the rotation in progress, or begins one.
     fn plan(&self, public_key: Option<PublicKey>) -> anyhow::Result<Plan> {
         if let Some(plan) = self.files.read_plan()? {
             if public_key.is_some_and(|key| key != plan.public_key) {
-                return Err(self.files.conflict("a rotation to another key is in progress"));
+                return Err(self
+                    .files
+                    .conflict("a rotation to another key is in progress"));
             }
             return Ok(plan);
         }
@@ -123,20 +144,30 @@ impl Rotation {
             return refuse("the node is not using the feed in its configuration: restart it first");
         }
         let (public_key, key_file) = match public_key {
-            Some(key) if self.feeds().any(|(number, it)| it.key == key && number <= old_feed) => {
+            Some(key)
+                if self
+                    .feeds()
+                    .any(|(number, it)| it.key == key && number <= old_feed) =>
+            {
                 return refuse("--public-key: expected a new key, got one that has been used");
             }
             Some(key) => (key, None),
             None => self.files.generate_key(self.unused_number())?,
         };
-        let plan = Plan { old_feed, public_key, key_file };
+        let plan = Plan {
+            old_feed,
+            public_key,
+            key_file,
+        };
         self.files.write_plan(&plan)?;
         Ok(plan)
     }
 
     /// A retired node receives no further charter versions, so it cannot follow a rotation.
     fn require_active(&self, feed: FeedId) -> Result<(), Failure> {
-        let Some(charter) = self.chain.charters.retired_by(feed) else { return Ok(()) };
+        let Some(charter) = self.chain.charters.retired_by(feed) else {
+            return Ok(());
+        };
         Err(Failure::bad_input(format!(
             "charter version {} has retired feed {feed}. Add a feed at another member's node (charter propose --add-feed), then set `feed`, `feed_key` and `charter` (from charter export) in {}",
             charter.version,
@@ -152,11 +183,17 @@ impl Rotation {
         let new = self.id(added.map_or_else(|| self.unused_number(), |(number, _)| number));
         let running = self.id(self.status.feed);
         if ![old, new].contains(&running) || added.is_some_and(|(_, feed)| feed.last.is_some()) {
-            return Err(self.files.conflict("the feeds have changed since this rotation began"));
+            return Err(self
+                .files
+                .conflict("the feeds have changed since this rotation began"));
         }
         let step = if added.is_none() {
             self.require_active(old)?;
-            let feed = Feed { key: plan.public_key, allowance: None, ..old_feed.clone() };
+            let feed = Feed {
+                key: plan.public_key,
+                allowance: None,
+                ..old_feed.clone()
+            };
             Step::AddFeed(self.draft(new, &feed)?)
         } else if running == old {
             self.switch(plan, new).await?
@@ -166,10 +203,15 @@ impl Rotation {
             self.files.finish(&self.chain)?;
             Step::Done
         } else if self.status.not_signing.is_empty() {
-            let feed = Feed { last: Some(self.head(old)), ..old_feed.clone() };
+            let feed = Feed {
+                last: Some(self.head(old)),
+                ..old_feed.clone()
+            };
             Step::RetireFeed(self.draft(old, &feed)?)
         } else {
-            Step::Wait { reason: self.status.not_signing.clone() }
+            Step::Wait {
+                reason: self.status.not_signing.clone(),
+            }
         };
         let config = quoted(&self.files.path);
         let is_switching = matches!(step, Step::Restart | Step::Configure { .. });
@@ -189,12 +231,20 @@ impl Rotation {
             }),
             _ => None,
         };
-        Ok(Progress { old_feed: old.to_string(), new_feed: new.to_string(), step, cluster, config })
+        Ok(Progress {
+            old_feed: old.to_string(),
+            new_feed: new.to_string(),
+            step,
+            cluster,
+            config,
+        })
     }
 
     /// The nodes of the cluster, running or not, that are not known to use a feed.
     fn nodes_without(&self, feed: FeedId) -> Vec<String> {
-        let Some(cluster) = &self.status.cluster else { return Vec::new() };
+        let Some(cluster) = &self.status.cluster else {
+            return Vec::new();
+        };
         let is_running = self.status.feed == feed.number.0;
         let is_switched = |node: &v1::ClusterNode| {
             node.feed == Some(feed.number.0)
@@ -212,11 +262,16 @@ impl Rotation {
         if self.files.config.feed == new.number.0 {
             return Ok(Step::Restart);
         }
-        let is_retired = self.chain.charters.retired_by(self.id(plan.old_feed)).is_some();
+        let is_retired = self
+            .chain
+            .charters
+            .retired_by(self.id(plan.old_feed))
+            .is_some();
         if !is_retired && let Some(reason) = self.awaited_peers().await? {
             return Ok(Step::Wait { reason });
         }
-        self.files.switch(&self.chain, new, plan.key_file.as_deref())?;
+        self.files
+            .switch(&self.chain, new, plan.key_file.as_deref())?;
         Ok(if plan.key_file.is_some() {
             Step::Restart
         } else {
@@ -237,12 +292,16 @@ impl Rotation {
             return Ok(None);
         }
         let names: Vec<&str> = awaited.iter().map(|peer| peer.member.as_str()).collect();
-        let reason =
-            format!("unavailable or without charter version {version}: {}", names.join(", "));
+        let reason = format!(
+            "unavailable or without charter version {version}: {}",
+            names.join(", ")
+        );
         if informed.is_empty() {
             return Ok(Some(reason));
         }
-        say(&format!("warning: after a restart, writes need a quorum of groups; {reason}"));
+        say(&format!(
+            "warning: after a restart, writes need a quorum of groups; {reason}"
+        ));
         Ok(None)
     }
 
@@ -259,10 +318,15 @@ impl Rotation {
     fn draft(&self, id: FeedId, feed: &Feed) -> anyhow::Result<Draft> {
         let previous = self.charter();
         let file = self.files.draft(previous.version + 1);
-        let existing = file.try_exists()?.then(|| CharterFile::read(&file)).transpose()?;
+        let existing = file
+            .try_exists()?
+            .then(|| CharterFile::read(&file))
+            .transpose()?;
         let existing = existing.map(|it| it.newest().clone()).filter(|draft| {
             draft.may_follow(previous).is_ok()
-                && draft.feed(id).is_some_and(|it| (it.key, it.last) == (feed.key, feed.last))
+                && draft
+                    .feed(id)
+                    .is_some_and(|it| (it.key, it.last) == (feed.key, feed.last))
         });
         let next = if let Some(draft) = existing {
             draft

@@ -62,10 +62,22 @@ pub(super) struct Draft {
 
 impl fmt::Display for Progress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { old_feed: old, new_feed: new, step, cluster, config } = self;
+        let Self {
+            old_feed: old,
+            new_feed: new,
+            step,
+            cluster,
+            config,
+        } = self;
         if let Some(cluster) = cluster {
-            writeln!(f, "step 2 of 3: switch every node of the cluster to {new}.\n{cluster}")?;
-            return write!(f, "  then continue:\n    interlock key rotate --config {config}");
+            writeln!(
+                f,
+                "step 2 of 3: switch every node of the cluster to {new}.\n{cluster}"
+            )?;
+            return write!(
+                f,
+                "  then continue:\n    interlock key rotate --config {config}"
+            );
         }
         match step {
             Step::AddFeed(draft) => {
@@ -100,29 +112,55 @@ impl fmt::Display for Progress {
                 );
             }
         }?;
-        write!(f, "  then continue:\n    interlock key rotate --config {config}")
+        write!(
+            f,
+            "  then continue:\n    interlock key rotate --config {config}"
+        )
     }
 }
 
 impl fmt::Display for ClusterSwitch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { nodes, feed, key_file, charter_file } = self;
+        let Self {
+            nodes,
+            feed,
+            key_file,
+            charter_file,
+        } = self;
         let key = key_file.as_deref().unwrap_or("the new key");
-        writeln!(f, "not switched yet: {}\n\nnext:", printable(&nodes.join(", ")))?;
-        writeln!(f, "  back up {key}, and copy it and {charter_file} to the other nodes")?;
+        writeln!(
+            f,
+            "not switched yet: {}\n\nnext:",
+            printable(&nodes.join(", "))
+        )?;
+        writeln!(
+            f,
+            "  back up {key}, and copy it and {charter_file} to the other nodes"
+        )?;
         writeln!(
             f,
             "  in each node's configuration, set `feed = {feed}`, and point `feed_key` and `charter` at those files"
         )?;
-        writeln!(f, "  where `last_signed` is not set, set it to the file that the node uses now")?;
+        writeln!(
+            f,
+            "  where `last_signed` is not set, set it to the file that the node uses now"
+        )?;
         writeln!(f, "  restart the nodes one at a time, the leader last")?;
-        write!(f, "  if a node is permanently lost: interlock cluster remove NAME")
+        write!(
+            f,
+            "  if a node is permanently lost: interlock cluster remove NAME"
+        )
     }
 }
 
 impl fmt::Display for Draft {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { version, hash, signers, .. } = self;
+        let Self {
+            version,
+            hash,
+            signers,
+            ..
+        } = self;
         let (file, node) = (quoted(&self.file), quoted(Path::new(&self.node)));
         writeln!(f, "version {version} is in {file}, hash {hash}")?;
         if let Some(from) = &self.effective_from {
@@ -131,8 +169,18 @@ impl fmt::Display for Draft {
                 "after {from}, sign and apply it with --late; it changes no past decision"
             )?;
         }
-        let late =
-            if self.effective_from.is_some_and(|from| from.0 < now()) { " --late" } else { "" };
-        file_steps(f, &file, *version, signers, late, &format!(" --node {node}"))
+        let late = if self.effective_from.is_some_and(|from| from.0 < now()) {
+            " --late"
+        } else {
+            ""
+        };
+        file_steps(
+            f,
+            &file,
+            *version,
+            signers,
+            late,
+            &format!(" --node {node}"),
+        )
     }
 }

@@ -62,9 +62,13 @@ impl Acknowledge {
                 self.consent.ask(preview(&loss)).await?;
             }
         }
-        let request = v1::AcknowledgeLossRequest { reason: self.reason };
+        let request = v1::AcknowledgeLossRequest {
+            reason: self.reason,
+        };
         let response = node.call(&request).await?;
-        output.result(&Acknowledged { loss: response.loss.map(LossView::from) })?;
+        output.result(&Acknowledged {
+            loss: response.loss.map(LossView::from),
+        })?;
         Ok(Exit::Done)
     }
 }

@@ -64,7 +64,12 @@ impl Check {
 impl fmt::Display for Whole {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "data     {}, whole", self.data.display())?;
-        write!(f, "rows     {}, of them {}", self.rows, counted(self.records, "record"))?;
+        write!(
+            f,
+            "rows     {}, of them {}",
+            self.rows,
+            counted(self.records, "record")
+        )?;
         match &self.loss {
             None => Ok(()),
             Some(loss) => write!(f, "\nLOST     {}", loss.shown()),

@@ -32,7 +32,9 @@ impl ForgetChecks {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = interlock_node::Config::load(self.config.path())
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-        output.result(&DeletedChecks { rows: interlock_node::forget_checks(&config)? })?;
+        output.result(&DeletedChecks {
+            rows: interlock_node::forget_checks(&config)?,
+        })?;
         Ok(Exit::Done)
     }
 }

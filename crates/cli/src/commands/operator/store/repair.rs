@@ -45,7 +45,11 @@ impl Repair {
         let config = interlock_node::Config::load(self.config.path())
             .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
         let done = match interlock_node::repair_store(&config)? {
-            None => Done { files: Vec::new(), saved: None, loss: None },
+            None => Done {
+                files: Vec::new(),
+                saved: None,
+                loss: None,
+            },
             Some(repaired) => Done {
                 files: repaired
                     .files

@@ -26,11 +26,21 @@ pub(super) async fn log(
 ) -> anyhow::Result<String> {
     let unit = match (unit, config) {
         (Some(unit), _) => unit,
-        (None, Some(config)) => unit_of_node(config).await?.unwrap_or(PACKAGED_UNIT.to_owned()),
+        (None, Some(config)) => unit_of_node(config)
+            .await?
+            .unwrap_or(PACKAGED_UNIT.to_owned()),
         (None, None) => PACKAGED_UNIT.to_owned(),
     };
     let since = format!("-{}s", since.micros() / 1_000_000);
-    let words = ["--unit", &unit, "--since", &since, "--no-pager", "--output", "short-iso"];
+    let words = [
+        "--unit",
+        &unit,
+        "--since",
+        &since,
+        "--no-pager",
+        "--output",
+        "short-iso",
+    ];
     let answer = Command::new("journalctl").args(words).output();
     let answer = answer.context("there is no journalctl: add what the node wrote to stderr")?;
     let text = String::from_utf8_lossy(&answer.stdout);
@@ -38,7 +48,9 @@ pub(super) async fn log(
         return Err(nothing(&unit, &String::from_utf8_lossy(&answer.stderr)));
     }
     let from = text.len().saturating_sub(MAX_BYTES);
-    let from = (from..=text.len()).find(|at| text.is_char_boundary(*at)).unwrap_or(0);
+    let from = (from..=text.len())
+        .find(|at| text.is_char_boundary(*at))
+        .unwrap_or(0);
     Ok(text[from..].to_owned())
 }
 
@@ -47,8 +59,12 @@ pub(super) async fn log(
 /// # Errors
 /// When something else than systemd runs it.
 async fn unit_of_node(config: &Config) -> anyhow::Result<Option<String>> {
-    let Some(socket) = &config.api.socket else { return Ok(None) };
-    let Ok(stream) = UnixStream::connect(socket).await else { return Ok(None) };
+    let Some(socket) = &config.api.socket else {
+        return Ok(None);
+    };
+    let Ok(stream) = UnixStream::connect(socket).await else {
+        return Ok(None);
+    };
     let Some(process) = stream.peer_cred().ok().and_then(|node| node.pid()) else {
         return Ok(None);
     };
@@ -72,7 +88,11 @@ fn unit_in(groups: &str) -> Option<&str> {
 /// Why there is no log of the unit. Whoever may not read it gets no entries, too.
 fn nothing(unit: &str, said: &str) -> anyhow::Error {
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
-    let said = if said.is_empty() { "no entries".to_owned() } else { said };
+    let said = if said.is_empty() {
+        "no entries".to_owned()
+    } else {
+        said
+    };
     if rustix::process::geteuid().is_root() {
         anyhow!(
             "journalctl has nothing of {unit} ({said}): --unit names another service, --since goes further back"
@@ -100,6 +120,9 @@ mod tests {
         let users =
             "0::/user.slice/user-1000.slice/user@1000.service/app.slice/interlock.service\n";
         assert_eq!(unit(users), Some("interlock.service"));
-        assert_eq!(unit("0::/user.slice/user-1000.slice/session-3.scope\n"), None);
+        assert_eq!(
+            unit("0::/user.slice/user-1000.slice/session-3.scope\n"),
+            None
+        );
     }
 }

@@ -98,7 +98,10 @@ impl SupportBundle {
         let mut parts = Parts::default();
         parts.add("findings.txt", findings(&self.config).await);
         parts.add("system.txt", Ok(system()));
-        parts.add("log.txt", log::log(self.unit, config.as_ref().ok(), self.since).await);
+        parts.add(
+            "log.txt",
+            log::log(self.unit, config.as_ref().ok(), self.since).await,
+        );
         if let Ok(config) = config {
             parts.add("configuration.toml", configuration(&self.config));
             match node_of(&config).await? {
@@ -131,21 +134,35 @@ impl SupportBundle {
         let Parts { texts, missing } = parts;
         let names = texts.iter().map(|(name, _)| *name);
         let names = names.filter(|name| !missing.contains_key(name)).collect();
-        output.result(&Written { file: out, parts: names, missing })?;
+        output.result(&Written {
+            file: out,
+            parts: names,
+            missing,
+        })?;
         Ok(Exit::Done)
     }
 }
 
 /// The file's name at this time: an earlier one stays.
 fn file_name(now: Time) -> PathBuf {
-    let time: String = now.to_string().chars().filter(char::is_ascii_alphanumeric).collect();
-    format!("interlock-support-{}Z.tar.gz", &time[.."20261224T103000".len()]).into()
+    let time: String = now
+        .to_string()
+        .chars()
+        .filter(char::is_ascii_alphanumeric)
+        .collect();
+    format!(
+        "interlock-support-{}Z.tar.gz",
+        &time[.."20261224T103000".len()]
+    )
+    .into()
 }
 
 async fn findings(config: &Path) -> anyhow::Result<String> {
     let (findings, _) = examine(config).await?;
-    let lines: Vec<String> =
-        findings.iter().map(|finding| finding.text(Language::English)).collect();
+    let lines: Vec<String> = findings
+        .iter()
+        .map(|finding| finding.text(Language::English))
+        .collect();
     Ok(lines.join("\n") + "\n")
 }
 
@@ -154,12 +171,17 @@ async fn findings(config: &Path) -> anyhow::Result<String> {
 fn configuration(path: &Path) -> anyhow::Result<String> {
     let mut settings =
         interlock_node::config::Environment::of_process().settings::<Config>(path)?;
-    let command = settings.get_mut("signer").and_then(|signer| signer.get_mut("command"));
+    let command = settings
+        .get_mut("signer")
+        .and_then(|signer| signer.get_mut("command"));
     if let Some(toml::Value::Array(words)) = command {
         words.truncate(1);
     }
     // The URL may contain a password.
-    if let Some(url) = settings.get_mut("cluster").and_then(|cluster| cluster.get_mut("database")) {
+    if let Some(url) = settings
+        .get_mut("cluster")
+        .and_then(|cluster| cluster.get_mut("database"))
+    {
         *url = "(not shown)".into();
     }
     Ok(toml::to_string(&settings)?)
@@ -167,10 +189,18 @@ fn configuration(path: &Path) -> anyhow::Result<String> {
 
 fn system() -> String {
     let mut text = format!("interlock {}\n", crate::version::LONG);
-    for file in ["/proc/version", "/proc/loadavg", "/etc/os-release", "/proc/meminfo"] {
+    for file in [
+        "/proc/version",
+        "/proc/loadavg",
+        "/etc/os-release",
+        "/proc/meminfo",
+    ] {
         let found = std::fs::read_to_string(file).unwrap_or_default();
-        let _ =
-            writeln!(text, "\n{file}\n{}", found.lines().take(10).collect::<Vec<_>>().join("\n"));
+        let _ = writeln!(
+            text,
+            "\n{file}\n{}",
+            found.lines().take(10).collect::<Vec<_>>().join("\n")
+        );
     }
     text
 }
@@ -225,15 +255,24 @@ const SHOWN: [&str; 31] = [
 
 async fn journal(node: &Client, since: Span) -> anyhow::Result<String> {
     let since = Some(timestamp(now().minus(since)));
-    let request = v1::WatchJournalRequest { since, until_now: true, ..Default::default() };
+    let request = v1::WatchJournalRequest {
+        since,
+        until_now: true,
+        ..Default::default()
+    };
     let mut entries = node.stream(&request).await?;
     let mut text = String::new();
     while let Some(entry) = entries.next().await? {
         // In UTC, wherever the file is made: like this it can be compared with other nodes' files.
-        let at = time(entry.recorded_at).map(|at| at.0.to_string()).unwrap_or_default();
+        let at = time(entry.recorded_at)
+            .map(|at| at.0.to_string())
+            .unwrap_or_default();
         let _ = write!(text, "{} {at} {}", entry.number, entry.kind);
         if let Ok(Value::Object(detail)) = serde_json::from_str(&entry.detail) {
-            for (key, value) in detail.iter().filter(|(key, _)| SHOWN.contains(&key.as_str())) {
+            for (key, value) in detail
+                .iter()
+                .filter(|(key, _)| SHOWN.contains(&key.as_str()))
+            {
                 let value = match value {
                     Value::Null | Value::Array(_) | Value::Object(_) => continue,
                     Value::String(text) if text.len() == ID_DIGITS => short(text),
@@ -255,13 +294,19 @@ fn metrics_at(listen: SocketAddr) -> anyhow::Result<String> {
     write!(stream, "GET /metrics HTTP/1.0\r\nHost: {listen}\r\n\r\n")?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer)?;
-    let (_, metrics) = answer.split_once("\r\n\r\n").context("the response is not HTTP")?;
+    let (_, metrics) = answer
+        .split_once("\r\n\r\n")
+        .context("the response is not HTTP")?;
     Ok(metrics.to_owned())
 }
 
 impl std::fmt::Display for Written {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let parts = counted(self.parts.len() as u64, "text file");
-        write!(f, "{} has {parts}: look through it before you send it", self.file.display())
+        write!(
+            f,
+            "{} has {parts}: look through it before you send it",
+            self.file.display()
+        )
     }
 }

@@ -32,7 +32,12 @@ pub(crate) struct Check {
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
     /// An id shared by all applications from one marketplace request, so that they count as one.
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    #[arg(
+        long,
+        value_name = "TEXT",
+        default_value = "",
+        hide_default_value = true
+    )]
     journey: String,
     #[command(flatten)]
     threshold: ThresholdArgs,

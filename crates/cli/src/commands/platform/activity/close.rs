@@ -72,7 +72,11 @@ impl Close {
         }
         let is_removed = is_mistake(self.cause) && unknown.is_empty();
         output.result(&Closed { closed, is_removed })?;
-        Ok(if closed > 0 || is_removed { Exit::Done } else { Exit::No })
+        Ok(if closed > 0 || is_removed {
+            Exit::Done
+        } else {
+            Exit::No
+        })
     }
 }
 

@@ -76,8 +76,12 @@ impl Dispute {
         };
         let node = self.node.connect().await?;
 
-        let v1::DisputeActivityResponse { disputed, deadline, over_limit, .. } =
-            node.dispute_activity(request).await?;
+        let v1::DisputeActivityResponse {
+            disputed,
+            deadline,
+            over_limit,
+            ..
+        } = node.dispute_activity(request).await?;
         output.result(&Summary {
             disputed,
             over_limit,

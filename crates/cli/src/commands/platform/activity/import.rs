@@ -79,8 +79,10 @@ impl Import {
             let plan = book.plan(node, &Bar::new().callback()).await;
             Ok(plan.map_err(failure)?.examples())
         };
-        let (book, node) =
-            self.table.read(output, &self.node, (source, map), reading, preview).await?;
+        let (book, node) = self
+            .table
+            .read(output, &self.node, (source, map), reading, preview)
+            .await?;
         let plan = if self.undo {
             let since = self.since.map(|it| it.told("--since"));
             book.plan_undo(&node, since, &Bar::new().callback()).await
@@ -92,22 +94,51 @@ impl Import {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
             match plan.undoes {
                 Some(id) => _ = history::undo(&node, id).await?,
-                None => plan.apply(&node, &Bar::new().callback()).await.map_err(failure)?,
+                None => plan
+                    .apply(&node, &Bar::new().callback())
+                    .await
+                    .map_err(failure)?,
             }
         }
         self.table.finish(output, &summary(&plan))
     }
 }
 
-fn summary(Plan { input, changes, measures, .. }: &Plan) -> Summary<'_, Imported> {
-    let changes = Imported { changes: *changes, refused: input.rows.counts().refused };
-    Summary { input, measures: measures.as_ref(), changes }
+fn summary(
+    Plan {
+        input,
+        changes,
+        measures,
+        ..
+    }: &Plan,
+) -> Summary<'_, Imported> {
+    let changes = Imported {
+        changes: *changes,
+        refused: input.rows.counts().refused,
+    };
+    Summary {
+        input,
+        measures: measures.as_ref(),
+        changes,
+    }
 }
 
 impl fmt::Display for Imported {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { changes: Changes { recorded, known, too_old, closed }, refused } = self;
-        write!(f, "{recorded} recorded, {known} known before, {closed} ended, {refused} refused")?;
+        let Self {
+            changes:
+                Changes {
+                    recorded,
+                    known,
+                    too_old,
+                    closed,
+                },
+            refused,
+        } = self;
+        write!(
+            f,
+            "{recorded} recorded, {known} known before, {closed} ended, {refused} refused"
+        )?;
         if *too_old > 0 {
             write!(f, ", {too_old} too old to count")?;
         }

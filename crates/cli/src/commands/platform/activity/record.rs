@@ -33,7 +33,12 @@ pub(crate) struct Record {
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
     /// An id shared by all applications from one marketplace request, so that they count as one.
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    #[arg(
+        long,
+        value_name = "TEXT",
+        default_value = "",
+        hide_default_value = true
+    )]
     journey: String,
     /// When it happened, such as 2h (ago), 2026-12-24 or "2026-12-24 18:30". Default: now.
     #[arg(long, value_name = "TIME", value_parser = times::since)]
@@ -45,7 +50,9 @@ pub(crate) struct Record {
 impl Record {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (subject, mut borrower) = self.subject.fields()?;
-        let identifiers = borrower.iter_mut().flat_map(|borrower| &mut borrower.identifiers);
+        let identifiers = borrower
+            .iter_mut()
+            .flat_map(|borrower| &mut borrower.identifiers);
         for tag in identifiers.filter(|identifier| identifier.id_type == 0) {
             tag.id_type = self.id_type.map_or(0, wire);
         }
@@ -54,7 +61,9 @@ impl Record {
             borrower,
             id_type: self.id_type.map_or(0, wire),
             kind: wire(self.kind),
-            observed_at: self.observed_at.map(|at| timestamp(at.told("--observed-at"))),
+            observed_at: self
+                .observed_at
+                .map(|at| timestamp(at.told("--observed-at"))),
             case_ref: self.case_ref,
             journey: self.journey,
         };
@@ -63,6 +72,8 @@ impl Record {
             idempotency_key,
             partial: false,
         };
-        self.write.publish(output, request, Client::record_activity).await
+        self.write
+            .publish(output, request, Client::record_activity)
+            .await
     }
 }

@@ -61,7 +61,12 @@ impl Switch {
 
 impl fmt::Display for MovedActivity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { applications, loans, disputes, skipped } = self;
+        let Self {
+            applications,
+            loans,
+            disputes,
+            skipped,
+        } = self;
         writeln!(f, "applications sent  {applications}")?;
         writeln!(f, "loans sent         {loans}")?;
         writeln!(f, "disputes sent      {disputes}")?;

@@ -69,20 +69,29 @@ impl Import {
             let plan = list.plan(node, Others::Keep, &Bar::new().callback()).await;
             Ok(plan.map_err(failure)?.examples())
         };
-        let (mut list, node) =
-            self.table.read(output, &self.node, (source, map), reading, preview).await?;
+        let (mut list, node) = self
+            .table
+            .read(output, &self.node, (source, map), reading, preview)
+            .await?;
         list.is_correction = self.correction;
         let others = if self.remove_others {
-            Others::Remove { at_most: self.remove_at_most }
+            Others::Remove {
+                at_most: self.remove_at_most,
+            }
         } else {
             Others::Keep
         };
-        let mut plan = list.plan(&node, others, &Bar::new().callback()).await.map_err(failure)?;
+        let mut plan = list
+            .plan(&node, others, &Bar::new().callback())
+            .await
+            .map_err(failure)?;
         if self.table.dry_run {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
         } else {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
-            plan.apply(&node, &Bar::new().callback()).await.map_err(failure)?;
+            plan.apply(&node, &Bar::new().callback())
+                .await
+                .map_err(failure)?;
         }
         for group in &plan.changes.groups_without_limit {
             say(&format!(
@@ -90,18 +99,42 @@ impl Import {
             ));
         }
         let exit = self.table.finish(output, &summary(&plan))?;
-        Ok(if plan.changes.not_removed > 0 { Exit::Refused } else { exit })
+        Ok(if plan.changes.not_removed > 0 {
+            Exit::Refused
+        } else {
+            exit
+        })
     }
 }
 
-fn summary(Plan { input, changes, measures, .. }: &Plan) -> Summary<'_, Imported<'_>> {
-    let changes = Imported { changes, refused: input.rows.counts().refused };
-    Summary { input, measures: measures.as_ref(), changes }
+fn summary(
+    Plan {
+        input,
+        changes,
+        measures,
+        ..
+    }: &Plan,
+) -> Summary<'_, Imported<'_>> {
+    let changes = Imported {
+        changes,
+        refused: input.rows.counts().refused,
+    };
+    Summary {
+        input,
+        measures: measures.as_ref(),
+        changes,
+    }
 }
 
 impl fmt::Display for Imported<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Changes { added, changed, unchanged, removed, .. } = self.changes;
+        let Changes {
+            added,
+            changed,
+            unchanged,
+            removed,
+            ..
+        } = self.changes;
         let added = counted(*added, "customer");
         write!(f, "{added} added, {changed} changed, {unchanged} as before")?;
         if *removed > 0 {

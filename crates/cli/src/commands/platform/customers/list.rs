@@ -46,7 +46,12 @@ impl Render for CustomerPage {
             return write!(f, "no customers");
         }
         let mut table = Table::new(&["REFERENCE", "GROUP", "TAGS"]).right(&["TAGS"]);
-        for CustomerView { reference, group, tags } in &self.customers {
+        for CustomerView {
+            reference,
+            group,
+            tags,
+        } in &self.customers
+        {
             table.row([reference.clone(), group.clone(), tags.len().to_string()]);
         }
         write!(f, "{table}")?;

@@ -35,7 +35,9 @@ struct Removed {
 impl Remove {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.audit.attach(&self.node.connect().await?);
-        output.result(&Removed { removed: remove(&node, &self.references).await? })?;
+        output.result(&Removed {
+            removed: remove(&node, &self.references).await?,
+        })?;
         Ok(Exit::Done)
     }
 }

@@ -75,21 +75,34 @@ impl Consortium {
 
     fn materials(&self, member: &str, settings: &str) -> anyhow::Result<LoadedConfig> {
         let directory = self.directory.path();
-        configure(directory, member, &format!("api.socket = \"api.sock\"\n{settings}"))?;
+        configure(
+            directory,
+            member,
+            &format!("api.socket = \"api.sock\"\n{settings}"),
+        )?;
         Config::load_file(&directory.join(member).join("node.toml"))?.materials()
     }
 
     /// Waits until all nodes are connected and sign.
     async fn connect(&self) -> anyhow::Result<Members> {
-        let mut members = Members { directory: self.directory.path().into(), clients: Vec::new() };
+        let mut members = Members {
+            directory: self.directory.path().into(),
+            clients: Vec::new(),
+        };
         let give_up = Instant::now() + START_LIMIT;
         for member in LENDERS {
             let address = members.address(member).parse()?;
             let client = loop {
-                let options = Options { timeout: START_LIMIT, ..Options::default() };
+                let options = Options {
+                    timeout: START_LIMIT,
+                    ..Options::default()
+                };
                 match Client::connect(&address, options).await {
                     Ok(client) if is_connected(&client).await => break client,
-                    _ => ensure!(Instant::now() < give_up, "the node of {member} does not answer"),
+                    _ => ensure!(
+                        Instant::now() < give_up,
+                        "the node of {member} does not answer"
+                    ),
                 }
                 sleep(POLL).await;
             };
@@ -101,8 +114,12 @@ impl Consortium {
 
 /// Whether a node signs, and has connections with all others.
 async fn is_connected(client: &Client) -> bool {
-    let Ok(status) = client.status().await else { return false };
-    let Ok(peers) = client.peers().await else { return false };
+    let Ok(status) = client.status().await else {
+        return false;
+    };
+    let Ok(peers) = client.peers().await else {
+        return false;
+    };
     status.not_signing.is_none() && peers.peers.iter().all(|peer| peer.dialled && peer.heard)
 }
 

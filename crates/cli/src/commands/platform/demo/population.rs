@@ -38,7 +38,14 @@ pub(super) async fn play(
     let (events, map) = (path("events.csv"), path("nodes.toml"));
     let (borrowers, seed) = (borrowers.to_string(), seed.to_string());
     let lenders = LENDERS.map(|lender| format!("--lender={lender}"));
-    let mut words = vec!["events", "generate", "--seed", &seed, "--borrowers", &borrowers];
+    let mut words = vec![
+        "events",
+        "generate",
+        "--seed",
+        &seed,
+        "--borrowers",
+        &borrowers,
+    ];
     words.extend(lenders.iter().map(String::as_str));
     std::fs::write(&events, interlock(&words).await?)?;
     let mut nodes = String::new();
@@ -46,10 +53,23 @@ pub(super) async fn play(
         let _ = writeln!(nodes, "\"{lender}\" = \"{}\"", members.address(lender));
     }
     std::fs::write(&map, nodes)?;
-    let words = ["replay", &events, "--id-type", "ID_NUMBER", "--map", &map, "-o", "json"];
+    let words = [
+        "replay",
+        &events,
+        "--id-type",
+        "ID_NUMBER",
+        "--map",
+        &map,
+        "-o",
+        "json",
+    ];
     let replayed = interlock(&words).await?;
-    let Replayed { events, sending_ms, locks, alike } =
-        serde_json::from_str(&replayed).context("cannot parse the replay's result")?;
+    let Replayed {
+        events,
+        sending_ms,
+        locks,
+        alike,
+    } = serde_json::from_str(&replayed).context("cannot parse the replay's result")?;
     let seconds = sending_ms.div_ceil(1_000).max(1);
     let reports = msg!(demo_reports, count = events);
     let result = if alike {

@@ -43,17 +43,29 @@ pub(super) async fn tell(
 
     report(&lenders[0], granted[0], LoanStatus::Current).await?;
     all_answer(&lenders[..1], Measure::None).await?;
-    print(msg!(demo_stacking_before), Measure::None, msg!(demo_stacking_before_scope))?;
+    print(
+        msg!(demo_stacking_before),
+        Measure::None,
+        msg!(demo_stacking_before_scope),
+    )?;
 
     for (lender, granted_at) in lenders.iter().zip(granted).skip(1) {
         report(lender, granted_at, LoanStatus::Current).await?;
     }
     all_answer(lenders, Measure::Review).await?;
-    print(msg!(demo_stacking_borrows), Measure::Review, msg!(demo_stacking_borrows_scope))?;
+    print(
+        msg!(demo_stacking_borrows),
+        Measure::Review,
+        msg!(demo_stacking_borrows_scope),
+    )?;
 
     report(&lenders[3], granted[3], LoanStatus::Settled).await?;
     all_answer(&lenders[..3], Measure::None).await?;
-    print(msg!(demo_stacking_repays), Measure::None, msg!(demo_stacking_repays_scope))
+    print(
+        msg!(demo_stacking_repays),
+        Measure::None,
+        msg!(demo_stacking_repays_scope),
+    )
 }
 
 fn customer() -> v1::Subject {
@@ -70,9 +82,16 @@ async fn report(lender: &Client, granted_at: Time, status: LoanStatus) -> anyhow
         granted_at: Some(timestamp(granted_at)),
         ..Default::default()
     };
-    let request = v1::ReportLoansRequest { loans: vec![loan], ..Default::default() };
+    let request = v1::ReportLoansRequest {
+        loans: vec![loan],
+        ..Default::default()
+    };
     for outcome in lender.call(&request).await?.outcomes {
-        ensure!(outcome.result() == LoanResult::Applied, "cannot report a loan: {}", outcome.why);
+        ensure!(
+            outcome.result() == LoanResult::Applied,
+            "cannot report a loan: {}",
+            outcome.why
+        );
     }
     Ok(())
 }
@@ -83,7 +102,10 @@ async fn all_answer(lenders: &[Client], measure: Measure) -> anyhow::Result<()> 
     for (name, lender) in LENDERS.iter().zip(lenders) {
         let answer = timeout(DELIVERY_LIMIT, check_once_counted(lender, loans)).await;
         let answer = answer.context("the loan reports did not reach the counter")??;
-        ensure!(answer.apply == wire(measure), "the check of {name} did not give {measure}");
+        ensure!(
+            answer.apply == wire(measure),
+            "the check of {name} did not give {measure}"
+        );
     }
     Ok(())
 }
@@ -94,13 +116,20 @@ async fn check_once_counted(
     loans: u32,
 ) -> anyhow::Result<v1::CheckApplicationResponse> {
     let request = v1::CheckDrawdownRequest {
-        applicant: Some(v1::Applicant { identifiers: vec![customer()], ..Default::default() }),
+        applicant: Some(v1::Applicant {
+            identifiers: vec![customer()],
+            ..Default::default()
+        }),
         loan: LOAN.to_owned(),
         ..Default::default()
     };
     loop {
         let answer = lender.call(&request).await?;
-        if answer.counts.as_ref().is_some_and(|counts| counts.loans == loans) {
+        if answer
+            .counts
+            .as_ref()
+            .is_some_and(|counts| counts.loans == loans)
+        {
             return Ok(answer);
         }
         sleep(POLL).await;

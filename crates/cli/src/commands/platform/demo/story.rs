@@ -63,14 +63,27 @@ impl<'a> Story<'a> {
             watch.message().await?;
             watches.push(watch);
         }
-        Ok(Self { members, watches, language, output, since: Instant::now() })
+        Ok(Self {
+            members,
+            watches,
+            language,
+            output,
+            since: Instant::now(),
+        })
     }
 
     pub(super) async fn tell(&mut self) -> anyhow::Result<()> {
-        self.line(&format!("{}\n", msg!(demo_introduction).text(self.language)))?;
-        let (_, at) = self.raise(0, v1::Reason::FraudSuspected, v1::Severity::High, 90).await?;
+        self.line(&format!(
+            "{}\n",
+            msg!(demo_introduction).text(self.language)
+        ))?;
+        let (_, at) = self
+            .raise(0, v1::Reason::FraudSuspected, v1::Severity::High, 90)
+            .await?;
         let began = self.since.elapsed();
-        let decided = self.all_decide(DecisionChange::Announced, Measure::Review).await?;
+        let decided = self
+            .all_decide(DecisionChange::Announced, Measure::Review)
+            .await?;
         let ms = latest_after(&decided, at);
         self.event(
             began,
@@ -78,15 +91,26 @@ impl<'a> Story<'a> {
             Measure::Review,
             &msg!(demo_suspicion_timing, ms),
         )?;
-        self.all_decide(DecisionChange::Effective, Measure::Review).await?;
+        self.all_decide(DecisionChange::Effective, Measure::Review)
+            .await?;
 
-        let (flag, _) = self.raise(1, v1::Reason::Overdue, v1::Severity::Critical, 100).await?;
+        let (flag, _) = self
+            .raise(1, v1::Reason::Overdue, v1::Severity::Critical, 100)
+            .await?;
         let began = self.since.elapsed();
-        let in_force = self.all_decide(DecisionChange::Effective, Measure::Lock).await?;
+        let in_force = self
+            .all_decide(DecisionChange::Effective, Measure::Lock)
+            .await?;
         let spread = in_force.iter().max().zip(in_force.iter().min());
-        let ms = spread
-            .map_or_else(String::new, |(last, first)| milliseconds(last.since(*first).micros()));
-        self.event(began, &msg!(demo_overdue), Measure::Lock, &msg!(demo_overdue_timing, ms))?;
+        let ms = spread.map_or_else(String::new, |(last, first)| {
+            milliseconds(last.since(*first).micros())
+        });
+        self.event(
+            began,
+            &msg!(demo_overdue),
+            Measure::Lock,
+            &msg!(demo_overdue_timing, ms),
+        )?;
         self.reasons().await?;
 
         let request = v1::WithdrawRequest {
@@ -97,7 +121,9 @@ impl<'a> Story<'a> {
         let client = &self.members.clients[1];
         let at = client.withdraw(request).await?.time.context(NO_TIME)?;
         let began = self.since.elapsed();
-        let opened = self.all_decide(DecisionChange::Effective, Measure::Review).await?;
+        let opened = self
+            .all_decide(DecisionChange::Effective, Measure::Review)
+            .await?;
         let ms = latest_after(&opened, at);
         let timing = msg!(demo_withdrawal_timing, ms);
         self.event(began, &msg!(demo_withdrawal), Measure::Review, &timing)
@@ -119,11 +145,21 @@ impl<'a> Story<'a> {
             applied_measure: wire(Measure::Lock),
             ..Default::default()
         };
-        let request = v1::RaiseFlagsRequest { flags: vec![flag], ..Default::default() };
+        let request = v1::RaiseFlagsRequest {
+            flags: vec![flag],
+            ..Default::default()
+        };
         let client = &self.members.clients[lender];
         let answer = client.raise_flags(request).await?;
-        let flag = answer.statements.into_iter().next().context("no flag was raised")?;
-        Ok((flag.parse::<StatementId>()?.0.to_vec(), answer.time.context(NO_TIME)?))
+        let flag = answer
+            .statements
+            .into_iter()
+            .next()
+            .context("no flag was raised")?;
+        Ok((
+            flag.parse::<StatementId>()?.0.to_vec(),
+            answer.time.context(NO_TIME)?,
+        ))
     }
 
     /// Waits until every node has written this down; returns when each did.
@@ -136,7 +172,9 @@ impl<'a> Story<'a> {
         for (lender, watch) in LENDERS.iter().zip(&mut self.watches) {
             let decided = async {
                 while let Some(message) = watch.message().await? {
-                    let Some(Kind::Event(event)) = message.kind else { continue };
+                    let Some(Kind::Event(event)) = message.kind else {
+                        continue;
+                    };
                     if event.change() == change && event.to == wire(to) {
                         return instant(event.recorded_at);
                     }
@@ -192,7 +230,9 @@ pub(super) fn event_column(event: &Message, language: Language) -> String {
 
 pub(super) fn measure_column(measure: Measure, language: Language) -> String {
     let name = |measure: Measure| msg!(measure, measure).text(language);
-    let widest = name(Measure::Review).width().max(name(Measure::Lock).width());
+    let widest = name(Measure::Review)
+        .width()
+        .max(name(Measure::Lock).width());
     padded(&name(measure), widest + 1)
 }
 

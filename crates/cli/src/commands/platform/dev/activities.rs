@@ -27,7 +27,11 @@ impl Lenders {
                 continue;
             }
             let idempotency_key = random_key()?;
-            let request = v1::RecordActivityRequest { activities, idempotency_key, partial: false };
+            let request = v1::RecordActivityRequest {
+                activities,
+                idempotency_key,
+                partial: false,
+            };
             self.write(lender, &request).await?;
         }
         Ok(())

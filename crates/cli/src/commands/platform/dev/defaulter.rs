@@ -39,7 +39,9 @@ impl Lenders {
 
     /// Keeps that loan overdue for as long as the developer's is.
     pub(super) async fn follow_defaulter(&self) {
-        let Some(borrower) = self.defaulter() else { return };
+        let Some(borrower) = self.defaulter() else {
+            return;
+        };
         let mut reported = None;
         loop {
             let updated = self.update_loan(&borrower, reported).await;
@@ -49,7 +51,10 @@ impl Lenders {
     }
 
     fn defaulter(&self) -> Option<Subject> {
-        let row = self.identifiers.iter().find(|row| row.cause == Cause::SecondDefault)?;
+        let row = self
+            .identifiers
+            .iter()
+            .find(|row| row.cause == Cause::SecondDefault)?;
         Some(identifier(IdType::IdNumber, row.id_number))
     }
 
@@ -59,7 +64,10 @@ impl Lenders {
         borrower: &Subject,
         reported: Option<LoanStatus>,
     ) -> anyhow::Result<LoanStatus> {
-        let request = v1::ExplainRequest { subject: Some(borrower.clone()), ..Default::default() };
+        let request = v1::ExplainRequest {
+            subject: Some(borrower.clone()),
+            ..Default::default()
+        };
         let flags = self.nodes[LENDER].call(&request).await?.flags;
         let mut report = v1::LoanReport {
             loan: "L-defaulter".to_owned(),
@@ -77,7 +85,10 @@ impl Lenders {
         }
         let status = report.status();
         if reported != Some(status) {
-            let request = v1::ReportLoansRequest { loans: vec![report], ..Default::default() };
+            let request = v1::ReportLoansRequest {
+                loans: vec![report],
+                ..Default::default()
+            };
             self.write(LENDER, &request).await?;
         }
         Ok(status)

@@ -32,7 +32,8 @@ impl Lenders {
                 Cause::Flags(flags) | Cause::Alternating(flags) => drafts(row, lender, flags),
                 _ => Vec::new(),
             });
-            self.raise(lender, flags.collect(), "sandbox/1".to_owned()).await
+            self.raise(lender, flags.collect(), "sandbox/1".to_owned())
+                .await
         };
         tokio::try_join!(raise(0), raise(1))?;
         self.raise_alternating().await
@@ -44,15 +45,23 @@ impl Lenders {
         flags: Vec<v1::FlagDraft>,
         idempotency_key: String,
     ) -> anyhow::Result<Vec<Vec<u8>>> {
-        let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
+        let request = v1::RaiseFlagsRequest {
+            flags,
+            idempotency_key,
+            ..Default::default()
+        };
         Ok(self.write(lender, &request).await?.statements)
     }
 
     /// Raises the flags that come and go, whose ids it gives.
     async fn raise_alternating(&self) -> anyhow::Result<Vec<Vec<u8>>> {
-        let rows = self.identifiers.iter().filter(|row| matches!(row.cause, Cause::Alternating(_)));
+        let rows = self
+            .identifiers
+            .iter()
+            .filter(|row| matches!(row.cause, Cause::Alternating(_)));
         let flags = rows.flat_map(|row| drafts(row, ALTERNATING.lender, &[ALTERNATING]));
-        self.raise(ALTERNATING.lender, flags.collect(), random_key()?).await
+        self.raise(ALTERNATING.lender, flags.collect(), random_key()?)
+            .await
     }
 
     /// Withdraws flags, raises them again, and so on.
@@ -87,20 +96,37 @@ impl Lenders {
     pub(super) async fn accept_held(&self, lender: usize) {
         loop {
             sleep(ACCEPT_EVERY).await;
-            warn("cannot accept held flags", self.accept_all_held(lender).await);
+            warn(
+                "cannot accept held flags",
+                self.accept_all_held(lender).await,
+            );
         }
     }
 
     async fn accept_all_held(&self, lender: usize) -> anyhow::Result<()> {
         let client = &self.nodes[lender];
-        let request = v1::ListHeldRequest { member: OWN_MEMBER.to_owned(), ..Default::default() };
+        let request = v1::ListHeldRequest {
+            member: OWN_MEMBER.to_owned(),
+            ..Default::default()
+        };
         for held in client.call(&request).await?.records {
-            let v1::HeldRecord { member, feed, sequence, released_by, .. } = held;
+            let v1::HeldRecord {
+                member,
+                feed,
+                sequence,
+                released_by,
+                ..
+            } = held;
             if released_by.iter().any(|by| by == self.names[lender]) {
                 continue;
             }
             let idempotency_key = format!("accept/{sequence}");
-            let request = v1::ReleaseRequest { member, feed, sequence, idempotency_key };
+            let request = v1::ReleaseRequest {
+                member,
+                feed,
+                sequence,
+                idempotency_key,
+            };
             client.release(request).await?;
         }
         Ok(())
@@ -109,7 +135,8 @@ impl Lenders {
 
 /// What was done; logs why not.
 pub(super) fn warn<T>(what: &str, done: anyhow::Result<T>) -> Option<T> {
-    done.map_err(|error| tracing::warn!(error = format!("{error:#}"), "{what}")).ok()
+    done.map_err(|error| tracing::warn!(error = format!("{error:#}"), "{what}"))
+        .ok()
 }
 
 /// A lender's flags on all identifiers of an outcome.

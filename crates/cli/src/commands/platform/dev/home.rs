@@ -78,7 +78,9 @@ impl Home {
         let temporary = directory
             .is_none()
             .then(|| tempfile::Builder::new().prefix("interlock-dev-").tempdir());
-        let temporary = temporary.transpose().context("cannot make a directory for the sandbox")?;
+        let temporary = temporary
+            .transpose()
+            .context("cannot make a directory for the sandbox")?;
         let own = temporary.as_ref().map(|made| made.path().to_owned());
         let directory = directory.or(own).unwrap_or_default();
         let unusable = || format!("cannot use the directory {}", directory.display());
@@ -98,8 +100,10 @@ impl Home {
             let config = config.map_err(|error| Failure::bad_input(format!("{error:#}")))?;
             home.country = config.country();
             if country.is_some_and(|country| country != home.country) {
-                let message =
-                    format!("--country: this sandbox is in {}: name a new directory", home.country);
+                let message = format!(
+                    "--country: this sandbox is in {}: name a new directory",
+                    home.country
+                );
                 return Err(Failure::usage(message).into());
             }
             if home.charter()?.contains_key("counter") {
@@ -112,7 +116,11 @@ impl Home {
             home.listen = available(listen.or(config.api.listen).unwrap_or(DEFAULT_LISTEN))?;
             return Ok(home);
         }
-        if std::fs::read_dir(&home.directory).with_context(unusable)?.next().is_some() {
+        if std::fs::read_dir(&home.directory)
+            .with_context(unusable)?
+            .next()
+            .is_some()
+        {
             let message = format!(
                 "{} is neither empty nor a complete sandbox: name a new directory, or remove this one",
                 home.directory.display()
@@ -136,7 +144,9 @@ impl Home {
             let path = self.config(member);
             let mut config: DocumentMut = interlock_files::read_to_string(&path)?.parse()?;
             // Only the address changes after a restart, and the developer's own settings stay.
-            let table = config.entry("counter").or_insert(settings["counter"].clone());
+            let table = config
+                .entry("counter")
+                .or_insert(settings["counter"].clone());
             table["addresses"] = settings["counter"]["addresses"].clone();
             std::fs::write(path, config.to_string())?;
         }
@@ -155,7 +165,10 @@ impl Home {
 
     /// The simulated lenders. A sandbox that an earlier version has founded may have fewer.
     pub(super) fn lenders(&self) -> Vec<&'static str> {
-        LENDERS.into_iter().filter(|lender| self.config(lender).exists()).collect()
+        LENDERS
+            .into_iter()
+            .filter(|lender| self.config(lender).exists())
+            .collect()
     }
 
     /// The identifiers that its charter and its lenders know.
@@ -167,17 +180,28 @@ impl Home {
             let rows = IDENTIFIERS.into_iter().map(Identifiers::with_counter);
             let mut rows: Vec<_> = rows.chain(COUNTER_IDENTIFIERS).collect();
             if self.mode == Mode::Production {
-                rows = rows.into_iter().map(Identifiers::under_fast_policy).collect();
+                rows = rows
+                    .into_iter()
+                    .map(Identifiers::under_fast_policy)
+                    .collect();
                 rows.push(DEFAULTER);
             }
-            return Ok(rows.into_iter().map(|row| row.in_country(self.country)).collect());
+            return Ok(rows
+                .into_iter()
+                .map(|row| row.in_country(self.country))
+                .collect());
         }
         let charter = self.charter()?;
-        let rules = charter.get("rules").and_then(toml::Value::as_integer).unwrap_or_default();
+        let rules = charter
+            .get("rules")
+            .and_then(toml::Value::as_integer)
+            .unwrap_or_default();
         let rules = u32::try_from(rules).unwrap_or_default();
         let lenders = self.lenders().len();
         let rows = IDENTIFIERS.iter().filter(|row| row.is_brought_by(lenders));
-        Ok(rows.map(|row| row.under(rules).in_country(self.country)).collect())
+        Ok(rows
+            .map(|row| row.under(rules).in_country(self.country))
+            .collect())
     }
 
     /// The configuration of a member's node.
@@ -187,7 +211,10 @@ impl Home {
 
     /// A node's socket, as `--node` takes it.
     pub(super) fn address(&self, member: &str) -> String {
-        format!("unix:{}", self.directory.join(member).join("api.sock").display())
+        format!(
+            "unix:{}",
+            self.directory.join(member).join("api.sock").display()
+        )
     }
 
     /// The API of the developer's node.
@@ -247,7 +274,11 @@ impl Home {
 /// On Linux, a socket that never listens reserves it until this process exits. The node can still
 /// listen there, but the port is not assigned to another program while the sandbox starts.
 fn available(listen: SocketAddr) -> anyhow::Result<SocketAddr> {
-    let socket = if listen.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() };
+    let socket = if listen.is_ipv4() {
+        TcpSocket::new_v4()
+    } else {
+        TcpSocket::new_v6()
+    };
     let bound = socket.and_then(|socket| {
         socket.set_reuseaddr(true)?;
         socket.bind(listen)?;
@@ -269,7 +300,9 @@ fn available(listen: SocketAddr) -> anyhow::Result<SocketAddr> {
 
 /// The list of identifiers that the developer's node takes for nobody's.
 fn placeholders(country: Country) -> String {
-    let rows = IDENTIFIERS.iter().filter(|row| row.cause == Cause::Placeholder);
+    let rows = IDENTIFIERS
+        .iter()
+        .filter(|row| row.cause == Cause::Placeholder);
     let lines = rows
         .flat_map(|row| row.in_country(country).each())
         .map(|(id_type, text)| format!("{id_type} {text}"));
@@ -284,9 +317,15 @@ mod tests {
     #[cfg(target_os = "linux")]
     fn the_chosen_port_stays_reserved_for_the_node() -> anyhow::Result<()> {
         let address = available("127.0.0.1:0".parse()?)?;
-        assert!(TcpSocket::new_v4()?.bind(address).is_err(), "the port is not reserved");
+        assert!(
+            TcpSocket::new_v4()?.bind(address).is_err(),
+            "the port is not reserved"
+        );
         let _node = std::net::TcpListener::bind(address)?;
-        assert!(available(address).is_err(), "a second sandbox gets the same port");
+        assert!(
+            available(address).is_err(),
+            "a second sandbox gets the same port"
+        );
         Ok(())
     }
 }

@@ -53,7 +53,11 @@ pub(super) struct StandingFlag {
 }
 
 const fn flag(lender: usize, reason: Reason, severity: Severity) -> StandingFlag {
-    StandingFlag { lender, reason, severity }
+    StandingFlag {
+        lender,
+        reason,
+        severity,
+    }
 }
 
 /// The flag that comes and goes.
@@ -149,7 +153,10 @@ pub(super) const COUNTER_IDENTIFIERS: [Identifiers; 3] = [
         phone: "+99900000010",
         passport: Some("UTO 100000010"),
         outcome: "NONE; REVIEW if it applies",
-        cause: Cause::Shared { people: 29, defaulted: 8 },
+        cause: Cause::Shared {
+            people: 29,
+            defaulted: 8,
+        },
     },
     Identifiers {
         device: "dev-family",
@@ -157,7 +164,10 @@ pub(super) const COUNTER_IDENTIFIERS: [Identifiers; 3] = [
         phone: "+99900000011",
         passport: Some("UTO 100000011"),
         outcome: "NONE, even if it applies",
-        cause: Cause::Shared { people: 3, defaulted: 0 },
+        cause: Cause::Shared {
+            people: 3,
+            defaulted: 0,
+        },
     },
     Identifiers {
         device: "dev-outage",
@@ -184,14 +194,24 @@ impl Identifiers {
     pub(super) fn under_fast_policy(self) -> Self {
         const SUSPECTED: &[StandingFlag] = &[flag(0, Reason::FraudSuspected, Severity::High)];
         match self.device {
-            "dev-review" => Self { outcome: "REVIEW; LOCK if you report a default", ..self },
+            "dev-review" => Self {
+                outcome: "REVIEW; LOCK if you report a default",
+                ..self
+            },
             "dev-opens" => Self {
                 outcome: "LOCK, after 10 s REVIEW, and so on",
                 cause: Cause::Alternating(SUSPECTED),
                 ..self
             },
-            "dev-waits" => Self { device: "dev-reduced", outcome: "REDUCE_LIMIT", ..self },
-            "dev-owes" => Self { outcome: "NONE; REVIEW if it applies", ..self },
+            "dev-waits" => Self {
+                device: "dev-reduced",
+                outcome: "REDUCE_LIMIT",
+                ..self
+            },
+            "dev-owes" => Self {
+                outcome: "NONE; REVIEW if it applies",
+                ..self
+            },
             _ => self,
         }
     }
@@ -214,7 +234,10 @@ impl Identifiers {
     /// Those that a charter with these rules knows.
     pub(super) fn under(self, rules: u32) -> Self {
         let is_known = rules >= IdType::Passport.since_rules();
-        Self { passport: self.passport.filter(|_| is_known), ..self }
+        Self {
+            passport: self.passport.filter(|_| is_known),
+            ..self
+        }
     }
 
     /// With an identity number in a country's format. Not every format has numbers that nobody can have.
@@ -230,12 +253,19 @@ impl Identifiers {
             _ => format!("9999900{serial:04}"),
         });
         let valid = candidates.filter(|it| normalise_in(country, IdType::IdNumber, it, 1).is_ok());
-        let mut rows =
-            IDENTIFIERS.iter().chain(&COUNTER_IDENTIFIERS).chain([&DEFAULTER]).zip(valid);
-        let (_, number) =
-            rows.find(|(row, _)| row.phone == self.phone).expect("every row is listed");
+        let mut rows = IDENTIFIERS
+            .iter()
+            .chain(&COUNTER_IDENTIFIERS)
+            .chain([&DEFAULTER])
+            .zip(valid);
+        let (_, number) = rows
+            .find(|(row, _)| row.phone == self.phone)
+            .expect("every row is listed");
         // A few dozen are made at the start, and used until the process ends.
-        Self { id_number: number.leak(), ..self }
+        Self {
+            id_number: number.leak(),
+            ..self
+        }
     }
 
     /// Each with its kind.
@@ -245,7 +275,9 @@ impl Identifiers {
             (IdType::IdNumber, self.id_number),
             (IdType::Phone, self.phone),
         ];
-        always.into_iter().chain(self.passport.map(|passport| (IdType::Passport, passport)))
+        always
+            .into_iter()
+            .chain(self.passport.map(|passport| (IdType::Passport, passport)))
     }
 }
 
@@ -258,9 +290,16 @@ mod tests {
     #[test]
     fn every_country_has_a_number_for_the_last_row() {
         for country in Country::with_schemes().chain("PH".parse().ok()) {
-            let id =
-                normalise_in(country, IdType::IdNumber, DEFAULTER.in_country(country).id_number, 1);
-            assert!(id.is_ok_and(|id| !Placeholders::default().contains(&id)), "{country}");
+            let id = normalise_in(
+                country,
+                IdType::IdNumber,
+                DEFAULTER.in_country(country).id_number,
+                1,
+            );
+            assert!(
+                id.is_ok_and(|id| !Placeholders::default().contains(&id)),
+                "{country}"
+            );
         }
     }
 
@@ -276,7 +315,11 @@ mod tests {
         for (id_type, text) in all {
             let id = normalise(id_type, text, id_type.since_rules())
                 .unwrap_or_else(|error| panic!("{text}: {error}"));
-            assert_eq!(id.reveal(), text, "it is written as the node understands it");
+            assert_eq!(
+                id.reveal(),
+                text,
+                "it is written as the node understands it"
+            );
             assert!(!known.contains(&id), "{text}");
             assert!(seen.insert(text), "{text} is there twice");
         }

@@ -50,7 +50,12 @@ impl Lenders {
         for name in &names {
             nodes.push(reached(name).await?);
         }
-        Ok(Self { names, nodes, identifiers: home.identifiers()?, mode: home.mode })
+        Ok(Self {
+            names,
+            nodes,
+            identifiers: home.identifiers()?,
+            mode: home.mode,
+        })
     }
 
     /// Writes at a lender's node, which may not sign yet.
@@ -94,7 +99,10 @@ impl Lenders {
     async fn wait_at(&self, client: &Client) -> anyhow::Result<()> {
         let give_up = Instant::now() + START_LIMIT;
         let brought = self.identifiers.iter().filter(|row| {
-            matches!(row.cause, Cause::Flags(_) | Cause::Alternating(_) | Cause::Activities(..))
+            matches!(
+                row.cause,
+                Cause::Flags(_) | Cause::Alternating(_) | Cause::Activities(..)
+            )
         });
         let named: Vec<(&str, Subject)> = brought
             .flat_map(|row| {
@@ -118,7 +126,9 @@ impl Lenders {
             let mut both = found.iter().zip(&named);
             let late =
                 both.find(|(decision, (outcome, _))| !outcome.starts_with(&*decision.apply.name()));
-            let Some((_, (outcome, _))) = late else { return Ok(()) };
+            let Some((_, (outcome, _))) = late else {
+                return Ok(());
+            };
             anyhow::ensure!(
                 Instant::now() < give_up,
                 "a measure did not come into force in {START_LIMIT:?}: {outcome}"

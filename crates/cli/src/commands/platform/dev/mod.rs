@@ -73,7 +73,11 @@ impl Dev {
 
     async fn serve(self, output: &mut Output) -> anyhow::Result<Exit> {
         let mut stop = pin!(stop_signal()?);
-        let mode = if self.production { Mode::Production } else { Mode::Lenient };
+        let mode = if self.production {
+            Mode::Production
+        } else {
+            Mode::Lenient
+        };
         let mut home = tokio::select! {
             biased;
             () = &mut stop => return Ok(Exit::Done),

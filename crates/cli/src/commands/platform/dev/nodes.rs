@@ -44,8 +44,10 @@ fn materials(home: &Home, member: &str) -> anyhow::Result<LoadedConfig> {
 /// What goes wrong with look-ups at the developer's own node.
 fn faults(pepper: &Pepper, country: Country) -> Sandbox {
     let subjects = |cause: Cause| -> BTreeSet<SubjectTag> {
-        let caused =
-            IDENTIFIERS.iter().chain(&COUNTER_IDENTIFIERS).filter(|row| row.cause == cause);
+        let caused = IDENTIFIERS
+            .iter()
+            .chain(&COUNTER_IDENTIFIERS)
+            .filter(|row| row.cause == cause);
         let ids = caused.flat_map(|row| row.in_country(country).each());
         ids.filter_map(|(id_type, text)| {
             normalise_in(country, id_type, text, id_type.since_rules()).ok()
@@ -63,6 +65,9 @@ fn faults(pepper: &Pepper, country: Country) -> Sandbox {
 
 /// The way to a member's node, at its socket. A token of this process's environment is for others.
 pub(super) async fn connect(home: &Home, member: &str) -> anyhow::Result<Client> {
-    let options = Options { timeout: CALL_LIMIT, ..Options::default() };
+    let options = Options {
+        timeout: CALL_LIMIT,
+        ..Options::default()
+    };
     Ok(Client::connect(&home.address(member).parse()?, options).await?)
 }

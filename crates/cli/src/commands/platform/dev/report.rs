@@ -54,7 +54,11 @@ impl Report {
         let people: Vec<_> = tokens
             .people
             .into_iter()
-            .map(|(name, token)| Person { name, console: console.sign_in_link(&token), token })
+            .map(|(name, token)| Person {
+                name,
+                console: console.sign_in_link(&token),
+                token,
+            })
             .collect();
         Self {
             address: home.url(),
@@ -73,51 +77,90 @@ impl Report {
     }
 
     fn write_production(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { address, token, socket, .. } = self;
+        let Self {
+            address,
+            token,
+            socket,
+            ..
+        } = self;
         writeln!(f, "  address    {address}")?;
         writeln!(f, "  backend    {token}")?;
-        for Person { name, token, console } in &self.people {
+        for Person {
+            name,
+            token,
+            console,
+        } in &self.people
+        {
             writeln!(f, "  {name:<9}  {token}  {console}")?;
         }
         writeln!(f, "  socket     {socket}  (needs no token)\n")?;
         writeln!(f, "{}", self.table())?;
-        writeln!(f, "Each row is one person. A device or phone alone gets at most REVIEW.")?;
+        writeln!(
+            f,
+            "Each row is one person. A device or phone alone gets at most REVIEW."
+        )?;
         writeln!(
             f,
             "A default is a loan that is 90 days overdue, with the applied measure LOCK.\n"
         )?;
-        writeln!(f, "Open a person's link for the console, or try this in another terminal:")?;
+        writeln!(
+            f,
+            "Open a person's link for the console, or try this in another terminal:"
+        )?;
         writeln!(f, "export INTERLOCK_NODE={address} INTERLOCK_TOKEN={token}")?;
-        for (device, command) in
-            [("dev-locked", "lookup"), ("dev-owes", "activity check --case-ref A-1")]
-        {
+        for (device, command) in [
+            ("dev-locked", "lookup"),
+            ("dev-owes", "activity check --case-ref A-1"),
+        ] {
             if let Some(row) = self.row(device) {
-                writeln!(f, "interlock {command} --id-number {} {CONSENT}", row.id_number)?;
+                writeln!(
+                    f,
+                    "interlock {command} --id-number {} {CONSENT}",
+                    row.id_number
+                )?;
             }
         }
         Ok(())
     }
 
     fn write_lenient(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { address, token, socket, console, .. } = self;
+        let Self {
+            address,
+            token,
+            socket,
+            console,
+            ..
+        } = self;
         writeln!(f, "  address  {address}")?;
         writeln!(f, "  token    {token}")?;
         writeln!(f, "  socket   {socket}  (needs no token)")?;
         writeln!(f, "  console  {console}\n")?;
         writeln!(f, "{}\n", self.table())?;
-        writeln!(f, "Try it in another terminal, with the command line or over HTTP:")?;
+        writeln!(
+            f,
+            "Try it in another terminal, with the command line or over HTTP:"
+        )?;
         let is_found = is_found_unnamed(address);
-        let node = if is_found { String::new() } else { format!(" --node {address}") };
+        let node = if is_found {
+            String::new()
+        } else {
+            format!(" --node {address}")
+        };
         writeln!(f, "export INTERLOCK_TOKEN={token}")?;
         writeln!(f, "interlock lookup --device dev-locked{node}")?;
-        if let Some(Identifiers { id_number, device, .. }) = self.row(COUNTER_IDENTIFIERS[0].device)
+        if let Some(Identifiers {
+            id_number, device, ..
+        }) = self.row(COUNTER_IDENTIFIERS[0].device)
         {
             writeln!(
                 f,
                 "interlock activity check --id-number {id_number} --device {device} --case-ref A-1{node}"
             )?;
         }
-        writeln!(f, "curl {address}/interlock.v1.Platform/Lookup {HEADERS} \\\n    -d '{QUESTION}'")
+        writeln!(
+            f,
+            "curl {address}/interlock.v1.Platform/Lookup {HEADERS} \\\n    -d '{QUESTION}'"
+        )
     }
 
     fn row(&self, device: &str) -> Option<&Identifiers> {
@@ -127,7 +170,14 @@ impl Report {
     fn table(&self) -> String {
         let mut table =
             Table::new(&["DEVICE", "IDENTITY NUMBER", "PHONE", "WHAT HAPPENS"]).indented(2);
-        for Identifiers { device, id_number, phone, outcome, .. } in &self.identifiers {
+        for Identifiers {
+            device,
+            id_number,
+            phone,
+            outcome,
+            ..
+        } in &self.identifiers
+        {
             table.row([device, id_number, phone, outcome].map(|cell| (*cell).to_owned()));
         }
         table.row(["any other", "", "", "NONE, until you flag it"].map(ToOwned::to_owned));
@@ -137,13 +187,24 @@ impl Report {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "The sandbox is ready: your own node and simulated lenders.")?;
+        writeln!(
+            f,
+            "The sandbox is ready: your own node and simulated lenders."
+        )?;
         match self.mode {
             Mode::Lenient => self.write_lenient(f)?,
             Mode::Production => self.write_production(f)?,
         }
-        let end = if self.is_kept { "keeps everything" } else { "removes everything" };
-        let hint = if self.has_counter { "" } else { " To see a fraud ring, use --counter." };
+        let end = if self.is_kept {
+            "keeps everything"
+        } else {
+            "removes everything"
+        };
+        let hint = if self.has_counter {
+            ""
+        } else {
+            " To see a fraud ring, use --counter."
+        };
         write!(f, "Ctrl-C ends it and {end}.{hint}")
     }
 }

@@ -15,7 +15,9 @@ impl Lenders {
     /// When a node does not accept that in time.
     pub(super) async fn share_identifiers(&self) -> anyhow::Result<()> {
         for (group, row) in self.identifiers.iter().enumerate() {
-            let Cause::Shared { people, defaulted } = row.cause else { continue };
+            let Cause::Shared { people, defaulted } = row.cause else {
+                continue;
+            };
             for person in 0..people {
                 let (lender, number) = (person % self.nodes.len(), group * 100 + person);
                 let document = identifier(IdType::Passport, format!("UTO 2{number:08}"));
@@ -25,7 +27,10 @@ impl Lenders {
                     identifier(IdType::Phone, row.phone),
                 ];
                 let check = v1::CheckApplicationRequest {
-                    applicant: Some(v1::Applicant { identifiers, customer: String::new() }),
+                    applicant: Some(v1::Applicant {
+                        identifiers,
+                        customer: String::new(),
+                    }),
                     case_ref: format!("A-{number}"),
                     ..Default::default()
                 };
@@ -51,5 +56,8 @@ fn write_off(number: usize, document: v1::Subject) -> v1::ReportLoansRequest {
         record_activity: true,
         ..Default::default()
     };
-    v1::ReportLoansRequest { loans: vec![report], ..Default::default() }
+    v1::ReportLoansRequest {
+        loans: vec![report],
+        ..Default::default()
+    }
 }

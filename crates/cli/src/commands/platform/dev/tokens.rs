@@ -26,20 +26,28 @@ impl Tokens {
     /// # Errors
     /// When the node refuses a token, or its file cannot be used.
     pub(super) async fn of(home: &Home) -> anyhow::Result<Self> {
-        let all_roles: Vec<Role> = (1..).map_while(|number| Role::try_from(number).ok()).collect();
+        let all_roles: Vec<Role> = (1..)
+            .map_while(|number| Role::try_from(number).ok())
+            .collect();
         let backend = match home.mode {
             Mode::Lenient => request("sandbox", &all_roles),
-            Mode::Production => {
-                v1::CreateTokenRequest { backend: true, ..request("backend", BACKEND_ROLES) }
-            }
+            Mode::Production => v1::CreateTokenRequest {
+                backend: true,
+                ..request("backend", BACKEND_ROLES)
+            },
         };
         let backend = read_or_create(home, "token", &backend).await?;
         let mut people = Vec::new();
         if home.mode == Mode::Production {
             for name in PEOPLE {
-                let person =
-                    v1::CreateTokenRequest { person: name.to_owned(), ..request(name, &all_roles) };
-                people.push((name, read_or_create(home, &format!("{name}.token"), &person).await?));
+                let person = v1::CreateTokenRequest {
+                    person: name.to_owned(),
+                    ..request(name, &all_roles)
+                };
+                people.push((
+                    name,
+                    read_or_create(home, &format!("{name}.token"), &person).await?,
+                ));
             }
         }
         Ok(Self { backend, people })
@@ -48,7 +56,11 @@ impl Tokens {
 
 fn request(name: &str, roles: &[Role]) -> v1::CreateTokenRequest {
     let roles = roles.iter().copied().map(i32::from).collect();
-    v1::CreateTokenRequest { name: name.to_owned(), roles, ..Default::default() }
+    v1::CreateTokenRequest {
+        name: name.to_owned(),
+        roles,
+        ..Default::default()
+    }
 }
 
 async fn read_or_create(
@@ -62,7 +74,11 @@ async fn read_or_create(
     }
     let node = connect(home, OWN_MEMBER).await?;
     // The sandbox may have been killed between creating this token and saving it.
-    let _ = node.call(&v1::RevokeTokenRequest { name: request.name.clone() }).await;
+    let _ = node
+        .call(&v1::RevokeTokenRequest {
+            name: request.name.clone(),
+        })
+        .await;
     let text = node.call(request).await?.text;
     writeln!(create_private_file(&path)?, "{text}")?;
     Ok(text)

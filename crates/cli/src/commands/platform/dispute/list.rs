@@ -61,7 +61,11 @@ impl List {
         output.result(&page.shown())?;
         if !output.is_json() {
             output.flush()?;
-            for warning in page.disputes.iter().filter(|it| it.own).filter_map(other_cases_warning)
+            for warning in page
+                .disputes
+                .iter()
+                .filter(|it| it.own)
+                .filter_map(other_cases_warning)
             {
                 say(&warning);
             }
@@ -110,7 +114,11 @@ impl Render for DisputePage {
             let cells = [
                 own.to_owned(),
                 dispute.issuer.clone(),
-                if dispute.moot { "moot".to_owned() } else { left(dispute.left_seconds) },
+                if dispute.moot {
+                    "moot".to_owned()
+                } else {
+                    left(dispute.left_seconds)
+                },
                 time_or_dash(dispute.deadline),
                 time_or_dash(dispute.since),
                 dispute.shared_id_type.map_or_else(
@@ -122,7 +130,9 @@ impl Render for DisputePage {
                 dispute.flag.clone(),
             ];
             table.row(
-                cells.into_iter().chain(has_grounds.then(|| or_dash(dispute.ground.as_ref()))),
+                cells
+                    .into_iter()
+                    .chain(has_grounds.then(|| or_dash(dispute.ground.as_ref()))),
             );
         }
         write!(f, "{table}")?;

@@ -30,8 +30,16 @@ impl DisputeCommand {
 
 /// A warning about the other cases that a dispute covers, if there are any.
 fn other_cases_warning(dispute: &DisputeView) -> Option<String> {
-    let others: Vec<String> = dispute.other_cases.iter().map(ToString::to_string).collect();
-    let disputed = if dispute.case_ref.is_empty() { &dispute.flag } else { &dispute.case_ref };
+    let others: Vec<String> = dispute
+        .other_cases
+        .iter()
+        .map(ToString::to_string)
+        .collect();
+    let disputed = if dispute.case_ref.is_empty() {
+        &dispute.flag
+    } else {
+        &dispute.case_ref
+    };
     (!others.is_empty()).then(|| {
         format!(
             "The dispute of {disputed:?} covers all cases: UPHELD or no answer also ends {}. \

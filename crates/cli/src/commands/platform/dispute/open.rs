@@ -47,6 +47,8 @@ impl Open {
             ground: self.ground.map_or(0, wire),
             borrower,
         };
-        self.write.publish(output, request, Client::open_dispute).await
+        self.write
+            .publish(output, request, Client::open_dispute)
+            .await
     }
 }

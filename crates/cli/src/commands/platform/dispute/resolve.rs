@@ -60,7 +60,9 @@ impl Resolve {
             by,
             why,
         };
-        self.write.publish(output, request, Client::resolve_dispute).await
+        self.write
+            .publish(output, request, Client::resolve_dispute)
+            .await
     }
 
     /// What becomes of the flag.

@@ -24,7 +24,12 @@ pub(crate) struct Cure {
     #[arg(long, ignore_case = true, value_parser = term::<CureKind>())]
     kind: CureKind,
     /// The case number used in this member's flags. Default: the cure applies to all its cases.
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    #[arg(
+        long,
+        value_name = "TEXT",
+        default_value = "",
+        hide_default_value = true
+    )]
     case_ref: String,
     #[command(flatten)]
     write: ReasonedWriteArgs,
@@ -40,6 +45,8 @@ impl Cure {
             idempotency_key,
             case_ref: self.case_ref,
         };
-        self.write.publish(output, request, Client::raise_cure).await
+        self.write
+            .publish(output, request, Client::raise_cure)
+            .await
     }
 }

@@ -58,10 +58,16 @@ impl Erase {
     /// What will be gone.
     async fn preview(&self) -> Result<String, Failure> {
         if self.statement.is_of_counter() {
-            return Ok(format!("The counter will delete your entry {}.", self.statement));
+            return Ok(format!(
+                "The counter will delete your entry {}.",
+                self.statement
+            ));
         }
         let node = self.write.connect().await?;
         let what = own_flag(&node, self.statement).await?;
-        Ok(format!("Every member will destroy the content of {}.\n{what}", self.statement))
+        Ok(format!(
+            "Every member will destroy the content of {}.\n{what}",
+            self.statement
+        ))
     }
 }

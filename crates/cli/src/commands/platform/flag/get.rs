@@ -46,8 +46,9 @@ impl Get {
             let expected = "expected flags, --case-ref, or a subject such as --id-number";
             return Err(Failure::usage(expected).into());
         }
-        let (subject, borrower) =
-            named.map(|it| Borrower::from(it).into_fields()).unwrap_or_default();
+        let (subject, borrower) = named
+            .map(|it| Borrower::from(it).into_fields())
+            .unwrap_or_default();
         let request = v1::GetFlagsRequest {
             statements: self.statements.iter().map(|id| id.0.to_vec()).collect(),
             case_ref: self.case_ref.unwrap_or_default(),

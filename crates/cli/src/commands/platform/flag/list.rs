@@ -67,7 +67,9 @@ pub(super) fn table(flags: &[FlagView]) -> Table {
     ];
     let has_types = flags.iter().any(|flag| flag.id_type != flags[0].id_type);
     titles.extend(has_types.then_some("IDENTIFIER"));
-    let mut table = Table::new(&titles).right(&["POINTS"]).spare(&["SUPPORTS", "POINTS"]);
+    let mut table = Table::new(&titles)
+        .right(&["POINTS"])
+        .spare(&["SUPPORTS", "POINTS"]);
     for flag in flags {
         let cells = [
             flag.statement.clone(),
@@ -80,7 +82,11 @@ pub(super) fn table(flags: &[FlagView]) -> Table {
             flag.supports.to_string(),
             flag.case_ref.clone(),
         ];
-        table.row(cells.into_iter().chain(has_types.then(|| flag.id_type.to_string())));
+        table.row(
+            cells
+                .into_iter()
+                .chain(has_types.then(|| flag.id_type.to_string())),
+        );
     }
     table
 }
@@ -90,7 +96,10 @@ impl Render for FlagPage {
         let table = table(&self.flags);
         match (table.is_empty(), self.more) {
             (true, _) if self.feed_ended => {
-                write!(f, "no flags: the charter has ended this node's feed (see --all-feeds)")
+                write!(
+                    f,
+                    "no flags: the charter has ended this node's feed (see --all-feeds)"
+                )
             }
             (true, _) => write!(f, "no flags"),
             (false, false) => write!(f, "{table}"),

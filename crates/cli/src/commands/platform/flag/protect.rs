@@ -77,16 +77,30 @@ fn remaining_markers(account: &ExplanationView) -> Vec<String> {
         .iter()
         .filter(|flag| flag.reason == Reason::IdentityTheftVictim && flag.points > 0);
     markers
-        .map(|flag| format!("still protected: only {} can end its own marker", flag.issuer))
+        .map(|flag| {
+            format!(
+                "still protected: only {} can end its own marker",
+                flag.issuer
+            )
+        })
         .collect()
 }
 
-fn next_steps(ExplanationView { borrower, flags, counter, .. }: &ExplanationView) -> Vec<String> {
+fn next_steps(
+    ExplanationView {
+        borrower,
+        flags,
+        counter,
+        ..
+    }: &ExplanationView,
+) -> Vec<String> {
     let protection = borrower.protection.iter();
-    let mut notes: Vec<String> =
-        protection.map(|it| format!("protected until {}", time_or_dash(it.until))).collect();
-    for flag in
-        flags.iter().filter(|flag| flag.reason != Reason::IdentityTheftVictim && flag.points > 0)
+    let mut notes: Vec<String> = protection
+        .map(|it| format!("protected until {}", time_or_dash(it.until)))
+        .collect();
+    for flag in flags
+        .iter()
+        .filter(|flag| flag.reason != Reason::IdentityTheftVictim && flag.points > 0)
     {
         let advice = if borrower.disputable_flags.contains(&flag.statement) {
             format!(
@@ -101,7 +115,10 @@ fn next_steps(ExplanationView { borrower, flags, counter, .. }: &ExplanationView
         } else {
             "It has already been disputed".to_owned()
         };
-        notes.push(format!("{}'s {} flag still counts. {advice}", flag.issuer, flag.reason));
+        notes.push(format!(
+            "{}'s {} flag still counts. {advice}",
+            flag.issuer, flag.reason
+        ));
     }
     if counter.is_some() {
         notes.push(

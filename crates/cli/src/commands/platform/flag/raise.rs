@@ -51,13 +51,28 @@ pub(crate) struct Raise {
     #[arg(long, value_name = "HEX")]
     evidence_digest: Option<Digest>,
     /// The version of this member's rule that raised the flag.
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    #[arg(
+        long,
+        value_name = "TEXT",
+        default_value = "",
+        hide_default_value = true
+    )]
     rule_version: String,
     /// This member's case number. Never use a borrower's identifier here.
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    #[arg(
+        long,
+        value_name = "TEXT",
+        default_value = "",
+        hide_default_value = true
+    )]
     case_ref: String,
     /// This platform's reference for the notice sent to the borrower. It never leaves this node.
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    #[arg(
+        long,
+        value_name = "TEXT",
+        default_value = "",
+        hide_default_value = true
+    )]
     notice_ref: String,
     /// A flag that this one was derived from; may be repeated. A derived flag does not count as a
     /// witness.
@@ -78,16 +93,25 @@ pub(crate) struct Raise {
 
 impl Raise {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let country = self.subjects.list_country(Box::pin(self.write.connect())).await?;
+        let country = self
+            .subjects
+            .list_country(Box::pin(self.write.connect()))
+            .await?;
         let subjects = self.subjects.flagged(&self.list, country)?;
         if self.id_type.is_none() && subjects.iter().any(|named| named.id_type.is_none()) {
             return Err(
-                Failure::usage("expected --id-type with --tag: a tag does not show it").into()
+                Failure::usage("expected --id-type with --tag: a tag does not show it").into(),
             );
         }
-        let observed_at = self.observed_at.map(|at| timestamp(at.told("--observed-at")));
+        let observed_at = self
+            .observed_at
+            .map(|at| timestamp(at.told("--observed-at")));
         let expires_at = self.expires_at.map(|at| timestamp(at.told("--until")));
-        let draft = |subject| v1::FlagDraft { observed_at, expires_at, ..self.draft(subject) };
+        let draft = |subject| v1::FlagDraft {
+            observed_at,
+            expires_at,
+            ..self.draft(subject)
+        };
         let flags: Vec<v1::FlagDraft> = subjects.into_iter().map(draft).collect();
         let request = |idempotency_key| v1::RaiseFlagsRequest {
             flags,
@@ -95,7 +119,9 @@ impl Raise {
             over_quota: self.over_quota.wire(),
             partial: false,
         };
-        self.write.publish(output, request, Client::raise_flags).await
+        self.write
+            .publish(output, request, Client::raise_flags)
+            .await
     }
 
     fn draft(&self, named: Named) -> v1::FlagDraft {

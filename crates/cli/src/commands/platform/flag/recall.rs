@@ -81,22 +81,43 @@ impl Planned {
     ) -> Result<Self, Failure> {
         let (summary, effect_includes_restore) = if restores {
             let (preview, plan) = node.prepare_restore(&mut request).await?;
-            (RecallView { needs_approval: plan.needs_approval, ..preview.summary }, Some(plan.fits))
+            (
+                RecallView {
+                    needs_approval: plan.needs_approval,
+                    ..preview.summary
+                },
+                Some(plan.fits),
+            )
         } else {
             (node.preview_recall(&request).await?.summary, None)
         };
         let (restore, label) = match effect_includes_restore {
             None => (false, "effect"),
             Some(true) => (true, "effect with the restore"),
-            Some(false) => (false, "effect before the restore, which has to follow separately"),
+            Some(false) => (
+                false,
+                "effect before the restore, which has to follow separately",
+            ),
         };
         let recall = Some(v1::RecallRequest { restore, ..request });
-        let effect =
-            node.effect_of(&v1::PreviewActionRequest { recall, ..Default::default() }).await;
-        let approval =
-            if summary.needs_approval { "; a second person must approve it" } else { "" };
+        let effect = node
+            .effect_of(&v1::PreviewActionRequest {
+                recall,
+                ..Default::default()
+            })
+            .await;
+        let approval = if summary.needs_approval {
+            "; a second person must approve it"
+        } else {
+            ""
+        };
         let effect_line = format!("{label}: {}{approval}", previewed(&effect));
-        Ok(Self { summary, effect: effect.ok().flatten(), effect_includes_restore, effect_line })
+        Ok(Self {
+            summary,
+            effect: effect.ok().flatten(),
+            effect_includes_restore,
+            effect_line,
+        })
     }
 }
 
@@ -153,7 +174,10 @@ async fn send(
     for written in [done.recall].iter().chain(&done.restored) {
         show_written(output, written)?;
     }
-    if let Some(effect) = done.effect.filter(|_| !output.is_json() && is_interactive()) {
+    if let Some(effect) = done
+        .effect
+        .filter(|_| !output.is_json() && is_interactive())
+    {
         output.flush()?;
         say(&format!("effect: {}", effect.shown()));
     }
@@ -166,10 +190,16 @@ async fn recall_and_restore(
     output: &mut Output,
 ) -> anyhow::Result<Exit> {
     let (preview, plan) = node.prepare_restore(&mut request).await?;
-    let (summary, key, is_one_write) =
-        (&preview.summary, request.idempotency_key.clone(), request.restore);
+    let (summary, key, is_one_write) = (
+        &preview.summary,
+        request.idempotency_key.clone(),
+        request.restore,
+    );
     if is_one_write && plan.needs_approval {
-        say(&format!("the request also restores {}", counted(summary.replaced, "earlier flag")));
+        say(&format!(
+            "the request also restores {}",
+            counted(summary.replaced, "earlier flag")
+        ));
     }
     let mut restored = RestoreCounts::default();
     // Scripts expect the recall's result, so it is repeated unless that would have to wait again.
@@ -182,8 +212,10 @@ async fn recall_and_restore(
         } else {
             sent.context("nothing is restored until you repeat the command")?
         };
-        let (flags, borrowers) =
-            (counted(summary.flags, "flag"), counted(summary.subjects, "borrower"));
+        let (flags, borrowers) = (
+            counted(summary.flags, "flag"),
+            counted(summary.subjects, "borrower"),
+        );
         let counts = format!("{flags} on {borrowers}");
         // Scripts may match the released words in piped output.
         say(&if is_for_people() {
@@ -201,7 +233,11 @@ async fn recall_and_restore(
         restored = restore.counts();
     }
     say(&restored.shown().to_string());
-    Ok(if restored.refused > 0 { Exit::Refused } else { Exit::Done })
+    Ok(if restored.refused > 0 {
+        Exit::Refused
+    } else {
+        Exit::Done
+    })
 }
 
 /// What a recall did. When it is repeated, the node counts only the borrowers of the restore.
@@ -215,7 +251,11 @@ fn recalled(order: RestoreOrder, counts: &str) -> String {
 
 impl Render for RestoreCounts {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} that had stood before raised again", counted(self.raised, "flag"))?;
+        write!(
+            f,
+            "{} that had stood before raised again",
+            counted(self.raised, "flag")
+        )?;
         if self.settled > 0 {
             write!(f, "; {} would count no more", self.settled)?;
         }
@@ -232,14 +272,22 @@ impl Render for RestoreCounts {
 
 impl Render for RecallView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { flags, subjects, changes, replaced, .. } = self;
+        let Self {
+            flags,
+            subjects,
+            changes,
+            replaced,
+            ..
+        } = self;
         writeln!(
             f,
             "would take back {} on {}; announced now and then:",
             counted(*flags, "flag"),
             counted(*subjects, "borrower")
         )?;
-        let mut table = Table::new(&["NOW", "THEN", "BORROWERS"]).right(&["BORROWERS"]).indented(2);
+        let mut table = Table::new(&["NOW", "THEN", "BORROWERS"])
+            .right(&["BORROWERS"])
+            .indented(2);
         for ChangeView { from, to, subjects } in changes {
             table.row([from.to_string(), to.to_string(), subjects.to_string()]);
         }

@@ -38,6 +38,8 @@ impl Receipt {
             caused_by: id_bytes(&self.caused_by),
             idempotency_key,
         };
-        self.write.publish(output, request, Client::report_receipt).await
+        self.write
+            .publish(output, request, Client::report_receipt)
+            .await
     }
 }

@@ -60,11 +60,18 @@ impl Withdraw {
             let request = v1::WithdrawRequest {
                 statement,
                 cause: wire(self.cause),
-                idempotency_key: if number == 1 { key.clone() } else { format!("{key}-{number}") },
+                idempotency_key: if number == 1 {
+                    key.clone()
+                } else {
+                    format!("{key}-{number}")
+                },
                 by: by.clone(),
                 why: why.clone(),
             };
-            exit = self.write.publish_as(output, request, Client::withdraw).await?;
+            exit = self
+                .write
+                .publish_as(output, request, Client::withdraw)
+                .await?;
         }
         Ok(exit)
     }
@@ -75,8 +82,9 @@ impl Withdraw {
         if named.is_none() && self.case_ref.is_none() {
             return Err(Failure::usage("expected one borrower, or a --case-ref").into());
         }
-        let (subject, borrower) =
-            named.map(|it| Borrower::from(it).into_fields()).unwrap_or_default();
+        let (subject, borrower) = named
+            .map(|it| Borrower::from(it).into_fields())
+            .unwrap_or_default();
         let mut request = v1::GetFlagsRequest {
             subject,
             borrower,
@@ -105,7 +113,10 @@ impl Withdraw {
             }
             several => {
                 let listed = several.iter().map(|flag| {
-                    format!("{} ({}, case {:?})", flag.statement, flag.severity, flag.case_ref)
+                    format!(
+                        "{} ({}, case {:?})",
+                        flag.statement, flag.severity, flag.case_ref
+                    )
                 });
                 let listed: Vec<String> = listed.collect();
                 format!(

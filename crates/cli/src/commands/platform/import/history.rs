@@ -137,7 +137,10 @@ impl Undo {
             return Ok(planned);
         }
         self.consent.ask(&planned).await?;
-        Ok(Undone { import: undo(&node, id).await?, ..planned })
+        Ok(Undone {
+            import: undo(&node, id).await?,
+            ..planned
+        })
     }
 }
 
@@ -146,8 +149,10 @@ pub(in crate::commands::platform) async fn undo(
     node: &Client,
     id: u64,
 ) -> Result<ImportView, Failure> {
-    let (mut import, mut polls) =
-        (ImportView::from(node.call(&v1::UndoImportRequest { id }).await?), 0);
+    let (mut import, mut polls) = (
+        ImportView::from(node.call(&v1::UndoImportRequest { id }).await?),
+        0,
+    );
     while import.state == ImportState::Undoing {
         polls += 1;
         if polls == QUIET_POLLS {
@@ -162,8 +167,14 @@ pub(in crate::commands::platform) async fn undo(
 }
 
 async fn find(node: &Client, id: u64) -> Result<ImportView, Failure> {
-    let import =
-        node.call(&v1::ListImportsRequest { id, ..Default::default() }).await?.imports.pop();
+    let import = node
+        .call(&v1::ListImportsRequest {
+            id,
+            ..Default::default()
+        })
+        .await?
+        .imports
+        .pop();
     import
         .map(Into::into)
         .ok_or_else(|| Failure::new(Exit::Refused, format!("import {id} does not exist")))
@@ -174,11 +185,20 @@ impl fmt::Display for Listed {
         if self.imports.is_empty() {
             return write!(f, "no imports");
         }
-        let mut table =
-            Table::new(&["ID", "STARTED", "KIND", "FILE", "STATE", "APPLIED", "BY", "WHY"])
-                .right(&["ID", "APPLIED"])
-                .prose(&["WHY"]);
-        for ImportView { id, started, file, state, applied, .. } in &self.imports {
+        let mut table = Table::new(&[
+            "ID", "STARTED", "KIND", "FILE", "STATE", "APPLIED", "BY", "WHY",
+        ])
+        .right(&["ID", "APPLIED"])
+        .prose(&["WHY"]);
+        for ImportView {
+            id,
+            started,
+            file,
+            state,
+            applied,
+            ..
+        } in &self.imports
+        {
             table.row([
                 id.to_string(),
                 time_or_dash(started.at),
@@ -202,7 +222,14 @@ impl fmt::Display for Listed {
 impl fmt::Display for Undone {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
-            import: ImportView { id, file, state, irreversible, .. },
+            import:
+                ImportView {
+                    id,
+                    file,
+                    state,
+                    irreversible,
+                    ..
+                },
             effect,
             warnings,
             dry_run,
@@ -212,7 +239,11 @@ impl fmt::Display for Undone {
         } else {
             "would be undone by removing"
         };
-        let item = if file.kind == ImportKind::Loans { "loan state" } else { "activity record" };
+        let item = if file.kind == ImportKind::Loans {
+            "loan state"
+        } else {
+            "activity record"
+        };
         let at_least = if effect.partial { "at least " } else { "" };
         write!(
             f,
@@ -221,9 +252,19 @@ impl fmt::Display for Undone {
             counted(effect.items, item)
         )?;
         // Once the undo has finished, no flag waits for the quota.
-        let over_quota = if *state == ImportState::Undone { 0 } else { effect.over_quota };
-        UndoPreviewView { over_quota, ..effect.clone() }.render(f)?;
-        warnings.iter().try_for_each(|it| write!(f, "\nWarning: {}", it.shown()))?;
+        let over_quota = if *state == ImportState::Undone {
+            0
+        } else {
+            effect.over_quota
+        };
+        UndoPreviewView {
+            over_quota,
+            ..effect.clone()
+        }
+        .render(f)?;
+        warnings
+            .iter()
+            .try_for_each(|it| write!(f, "\nWarning: {}", it.shown()))?;
         if *irreversible > 0 {
             write!(
                 f,
@@ -231,7 +272,11 @@ impl fmt::Display for Undone {
                 counted(*irreversible, "row")
             )?;
         }
-        if *dry_run { write!(f, "\nDry run: nothing was changed.") } else { Ok(()) }
+        if *dry_run {
+            write!(f, "\nDry run: nothing was changed.")
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -239,7 +284,11 @@ impl fmt::Display for Undone {
 impl Render for UndoPreviewView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.restored_flags > 0 {
-            write!(f, ", with {} raised again", counted(self.restored_flags, "earlier flag"))?;
+            write!(
+                f,
+                ", with {} raised again",
+                counted(self.restored_flags, "earlier flag")
+            )?;
         }
         write_measures(f, self.measures.as_deref().unwrap_or_default())?;
         if self.over_quota > 0 {
@@ -269,11 +318,19 @@ impl Render for ImportView {
             printable(&file.name),
             file.kind
         )?;
-        file.as_of.iter().try_for_each(|at| write!(f, "as of {}, ", LocalTime(*at)))?;
-        file.applied_measure.iter().try_for_each(|it| write!(f, "measure {it}, "))?;
+        file.as_of
+            .iter()
+            .try_for_each(|at| write!(f, "as of {}, ", LocalTime(*at)))?;
+        file.applied_measure
+            .iter()
+            .try_for_each(|it| write!(f, "measure {it}, "))?;
         f.write_str(if file.correction { "correction, " } else { "" })?;
         f.write_str(if file.backfill { "back-fill, " } else { "" })?;
-        write!(f, "{} accepted, {} to change, {} refused", file.items, file.changes, file.refused)?;
+        write!(
+            f,
+            "{} accepted, {} to change, {} refused",
+            file.items, file.changes, file.refused
+        )?;
         if self.applied > 0 {
             write!(f, ", {} already applied", self.applied)?;
         }
@@ -282,9 +339,11 @@ impl Render for ImportView {
 }
 
 fn write_measures(f: &mut fmt::Formatter<'_>, changes: &[ChangeView]) -> fmt::Result {
-    changes.iter().try_for_each(|ChangeView { from, to, subjects }| {
-        write!(f, "\n  {from} -> {to}: {subjects}")
-    })
+    changes
+        .iter()
+        .try_for_each(|ChangeView { from, to, subjects }| {
+            write!(f, "\n  {from} -> {to}: {subjects}")
+        })
 }
 
 #[cfg(test)]
@@ -293,10 +352,21 @@ mod tests {
 
     #[test]
     fn a_finished_undo_does_not_warn_of_the_quota() {
-        for (state, warns) in [(v1::ImportState::Undoing, true), (v1::ImportState::Undone, false)] {
+        for (state, warns) in [
+            (v1::ImportState::Undoing, true),
+            (v1::ImportState::Undone, false),
+        ] {
             let undone = Undone {
-                import: v1::Import { state: state.into(), ..Default::default() }.into(),
-                effect: v1::PreviewUndoResponse { over_quota: 1, ..Default::default() }.into(),
+                import: v1::Import {
+                    state: state.into(),
+                    ..Default::default()
+                }
+                .into(),
+                effect: v1::PreviewUndoResponse {
+                    over_quota: 1,
+                    ..Default::default()
+                }
+                .into(),
                 warnings: Vec::new(),
                 dry_run: false,
             };

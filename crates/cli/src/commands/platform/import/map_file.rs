@@ -34,9 +34,13 @@ pub(in crate::commands) fn check_target(path: &Path) -> anyhow::Result<Option<St
         return Ok(None);
     }
     let name = path.display().to_string();
-    let text = read_toml_text(path).ok().filter(|text| Map::parse(&name, text).is_ok());
+    let text = read_toml_text(path)
+        .ok()
+        .filter(|text| Map::parse(&name, text).is_ok());
     let refusal = || {
-        Failure::usage(format!("{name} exists and is not a valid map, so it is not overwritten"))
+        Failure::usage(format!(
+            "{name} exists and is not a valid map, so it is not overwritten"
+        ))
     };
     Ok(Some(text.ok_or_else(refusal)?))
 }
@@ -65,13 +69,18 @@ pub(in crate::commands) fn write_draft(
         write(path, &text)?;
     }
     say(&match before {
-        None => format!("saved the map in {name}; use it with --map {prefix}{}", quoted(path)),
+        None => format!(
+            "saved the map in {name}; use it with --map {prefix}{}",
+            quoted(path)
+        ),
         Some(before) if before == text => format!("{name} exists, and is left as it is"),
         Some(_) => format!("added to the map in {name}, and kept its entries"),
     });
     if !conflicts.is_empty() {
         let entries = conflicts.join(", ");
-        say(&format!("warning: {name} keeps its own, different entries for {entries}"));
+        say(&format!(
+            "warning: {name} keeps its own, different entries for {entries}"
+        ));
     }
     if is_first_version(&text) {
         say(&format!(
@@ -96,7 +105,9 @@ impl Destination<'_> {
             match self.save_as(&path, map).await {
                 Ok(()) => {
                     let (name, prefix) = (quoted(&path), self.prefix);
-                    say(&format!("Saved the confirmed map. Next time, add --map {prefix}{name}"));
+                    say(&format!(
+                        "Saved the confirmed map. Next time, add --map {prefix}{name}"
+                    ));
                     return Ok(());
                 }
                 Err(error) => say(&format!("{error:#}")),
@@ -106,7 +117,11 @@ impl Destination<'_> {
 
     async fn ask(&self) -> Result<PathBuf, Failure> {
         let default = self.origin.unwrap_or_else(|| Path::new(self.suggested));
-        let line = prompt(&printable(&format!("Save the map as [{}]: ", default.display()))).await;
+        let line = prompt(&printable(&format!(
+            "Save the map as [{}]: ",
+            default.display()
+        )))
+        .await;
         match line.as_deref().map(str::trim) {
             None => Err(Failure::new(Exit::Interrupted, "nothing was done")),
             Some("" | "y" | "Y" | "yes") => Ok(default.to_owned()),
@@ -122,16 +137,26 @@ impl Destination<'_> {
             );
             confirm(&printable(&question)).await?;
         } else if before.is_some() && !self.origin.is_some_and(|origin| is_same(origin, path)) {
-            confirm(&printable(&format!("{name} already has a map. Replace it?"))).await?;
+            confirm(&printable(&format!(
+                "{name} already has a map. Replace it?"
+            )))
+            .await?;
         }
-        let saved = map.save(&name, before.as_deref().unwrap_or_default(), &[]).map_err(failure)?;
+        let saved = map
+            .save(&name, before.as_deref().unwrap_or_default(), &[])
+            .map_err(failure)?;
         write(path, &saved.text)
     }
 }
 
 /// Whether a valid map is of the version that releases up to 0.3.0 read. An empty file has none.
 fn is_first_version(text: &str) -> bool {
-    let version = || text.parse::<toml::Table>().ok()?.get("version")?.as_integer();
+    let version = || {
+        text.parse::<toml::Table>()
+            .ok()?
+            .get("version")?
+            .as_integer()
+    };
     !text.trim().is_empty() && version().is_none_or(|it| it == 1)
 }
 

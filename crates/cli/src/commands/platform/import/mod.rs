@@ -81,10 +81,17 @@ impl ImportArgs {
         if self.confirm_map {
             confirmation::require_terminal()?;
         }
-        for (option, path) in [("--write-map", &self.write_map), ("--refused", &self.refused)] {
+        for (option, path) in [
+            ("--write-map", &self.write_map),
+            ("--refused", &self.refused),
+        ] {
             let Some(path) = path else { continue };
             let is_map = option == "--refused"
-                && self.map.iter().chain(&self.write_map).any(|it| is_same(it, path));
+                && self
+                    .map
+                    .iter()
+                    .chain(&self.write_map)
+                    .any(|it| is_same(it, path));
             if is_map || is_same(path, &self.file) {
                 return Err(Failure::usage(format!(
                     "{option} would overwrite the table or its map"
@@ -93,8 +100,16 @@ impl ImportArgs {
             }
             PrivateFile::replacing(path)?;
         }
-        self.write_map.as_deref().map(map_file::check_target).transpose()?;
-        let map = self.map.as_deref().map(map_file::read).transpose()?.unwrap_or_default();
+        self.write_map
+            .as_deref()
+            .map(map_file::check_target)
+            .transpose()?;
+        let map = self
+            .map
+            .as_deref()
+            .map(map_file::read)
+            .transpose()?
+            .unwrap_or_default();
         let name = self.file.display().to_string();
         let source = match streamable(&self.file) {
             Some(file) => Source::file(name, file),
@@ -127,7 +142,10 @@ impl ImportArgs {
         if output.is_json() {
             output.json(&Outcome::of(summary, self.dry_run))?;
         } else if self.dry_run {
-            output.line(format_args!("{}\nDry run: nothing was changed.", PlanView(summary)))?;
+            output.line(format_args!(
+                "{}\nDry run: nothing was changed.",
+                PlanView(summary)
+            ))?;
         } else {
             output.line(&summary.changes)?;
             // The released commands wrote one line to a pipe.
@@ -146,7 +164,9 @@ impl ImportArgs {
             say(&line);
         }
         if let Some(guesses) = input.guesses() {
-            say(&format!("warning: {guesses}. To confirm a map, {MAP_ADVICE}"));
+            say(&format!(
+                "warning: {guesses}. To confirm a map, {MAP_ADVICE}"
+            ));
         } else if input.has_questions() {
             say(&format!("the file leaves questions open: {MAP_ADVICE}"));
         }
@@ -157,7 +177,11 @@ impl ImportArgs {
             }
             None => {}
         }
-        Ok(if counts.refused > 0 { Exit::Refused } else { Exit::Done })
+        Ok(if counts.refused > 0 {
+            Exit::Refused
+        } else {
+            Exit::Done
+        })
     }
 }
 
@@ -169,7 +193,9 @@ pub(super) fn say_pending(import: PendingImport) {
             say("no import that waits for approval has these rows with these options");
         }
         PendingImport::Same(id) => {
-            say(&format!("these are exactly the rows of import {id}, which waits for approval"));
+            say(&format!(
+                "these are exactly the rows of import {id}, which waits for approval"
+            ));
         }
     }
 }
@@ -187,13 +213,21 @@ pub(in crate::commands) fn failure(error: Error) -> anyhow::Error {
             return Failure::new(Exit::Refused, text).into();
         }
         Error::ApprovalPending { approval, .. } => return pending(&error.to_string(), approval),
-        Error::EffectExceeded { approval, applied, ref measures, .. } => {
+        Error::EffectExceeded {
+            approval,
+            applied,
+            ref measures,
+            ..
+        } => {
             let effect = match &measures[..] {
                 [] => String::new(),
                 measures => format!(". New effect: {}", EffectView::from(measures).shown()),
             };
             let applied = counted(applied, "row");
-            return pending(&format!("{error}{effect}. Applied so far: {applied}"), approval);
+            return pending(
+                &format!("{error}{effect}. Applied so far: {applied}"),
+                approval,
+            );
         }
         Error::KindNeeded(_) => ": add --kind APPLIED or --kind GRANTED".to_owned(),
         Error::MeasureNeeded => {

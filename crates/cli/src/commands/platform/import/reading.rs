@@ -53,7 +53,9 @@ impl ImportArgs {
             }
             Err(error) => (source, Err(error)),
         };
-        let (kind, read) = (reading.kind, |map: &Map| (reading.read)(source.clone(), map));
+        let (kind, read) = (reading.kind, |map: &Map| {
+            (reading.read)(source.clone(), map)
+        });
         let result = read(&map);
         let input = result.as_ref().map(reading.input);
         let is_clear = input.is_ok_and(|it| !it.has_questions());
@@ -61,7 +63,10 @@ impl ImportArgs {
         let open = (!is_clear && !matches!(input, Err(Error::MapOutdated(_))))
             .then(|| Questions::find(&source, kind, &map).ok());
         let open = open.flatten().unwrap_or_default();
-        let is_stopped = open.list.iter().any(|it| it.is_required && !it.choices.is_empty());
+        let is_stopped = open
+            .list
+            .iter()
+            .any(|it| it.is_required && !it.choices.is_empty());
         // Released scripts make dry runs at terminals, and expect a prompt only where they would stop.
         let may_guess = (self.dry_run || reading.is_undo) && !map.is_confirmed() && !is_stopped;
         let write_draft = |path| map_file::write_draft(path, "", &source, kind, &map);
@@ -78,12 +83,20 @@ impl ImportArgs {
             }
             let examples = async |map: &Map| preview(read(map).map_err(failure)?, &node).await;
             let as_of = reading.as_of.as_deref();
-            let list = confirmation::List { name: &name, source: &source, kind, as_of };
+            let list = confirmation::List {
+                name: &name,
+                source: &source,
+                kind,
+                as_of,
+            };
             let confirmed = Box::pin(confirmation::confirm(list, draft, examples)).await;
             if confirmed.is_err() && is_stopped && !self.confirm_map {
                 // An unanswered question has the same exit code as without a terminal.
                 self.write_map.as_deref().map(write_draft).transpose()?;
-                return Ok((self.list_questions(output, &open, read(&map), &reading)?, node));
+                return Ok((
+                    self.list_questions(output, &open, read(&map), &reading)?,
+                    node,
+                ));
             }
             let confirmed = confirmed?;
             self.destination(kind, &map).save(&confirmed).await?;
@@ -111,7 +124,10 @@ impl ImportArgs {
     fn destination(&self, kind: Kind, before: &Map) -> Destination<'_> {
         let origin = self.map.as_deref();
         Destination {
-            chosen: self.write_map.as_deref().or(origin.filter(|_| before.is_confirmed())),
+            chosen: self
+                .write_map
+                .as_deref()
+                .or(origin.filter(|_| before.is_confirmed())),
             origin,
             suggested: match kind {
                 Kind::Loans => "loans-map.toml",
@@ -164,7 +180,10 @@ impl ImportArgs {
 
     fn unanswered(&self, exit: Exit) -> anyhow::Error {
         let advice = match &self.write_map {
-            Some(path) => format!("answer the questions in {0}, and add --map {0}", path.display()),
+            Some(path) => format!(
+                "answer the questions in {0}, and add --map {0}",
+                path.display()
+            ),
             None => MAP_ADVICE.to_owned(),
         };
         Failure::new(exit, format!("nothing was imported: {advice}")).into()
@@ -179,7 +198,11 @@ impl ImportArgs {
     ) -> anyhow::Result<Exit> {
         if output.is_json() {
             let measures = Measures::default();
-            let summary = Summary { input, measures: Some(&measures), changes };
+            let summary = Summary {
+                input,
+                measures: Some(&measures),
+                changes,
+            };
             output.json(&Outcome::of(&summary, self.dry_run))?;
             output.flush()?;
         }
@@ -193,13 +216,23 @@ impl ImportArgs {
 /// The offset of this machine's time zone.
 pub(in crate::commands) fn local_offset() -> anyhow::Result<UtcOffset> {
     let zone = screen::zone().map_err(Failure::usage)?;
-    let offset = zone.to_offset(jiff::Timestamp::from_microsecond(now().micros())?).to_string();
-    offset.parse().map_err(|_| Failure::usage(format!("TZ: unsupported offset {offset}")).into())
+    let offset = zone
+        .to_offset(jiff::Timestamp::from_microsecond(now().micros())?)
+        .to_string();
+    offset
+        .parse()
+        .map_err(|_| Failure::usage(format!("TZ: unsupported offset {offset}")).into())
 }
 
 /// One line for a question that nobody is there to answer.
 fn listed(Question { text, entry, .. }: &Question) -> String {
-    let table =
-        if entry.table.is_empty() { String::new() } else { format!(" under [{}]", entry.table) };
-    format!("{text} In a map, write {}{table}, and {}.", entry.line, entry.hint)
+    let table = if entry.table.is_empty() {
+        String::new()
+    } else {
+        format!(" under [{}]", entry.table)
+    };
+    format!(
+        "{text} In a map, write {}{table}, and {}.",
+        entry.line, entry.hint
+    )
 }

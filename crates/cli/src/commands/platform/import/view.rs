@@ -60,7 +60,11 @@ pub(super) struct PlanView<'a, C>(pub &'a Summary<'a, C>);
 
 impl<'a, C> Outcome<'a, C> {
     pub(super) fn of(
-        Summary { input, measures, changes }: &'a Summary<'a, C>,
+        Summary {
+            input,
+            measures,
+            changes,
+        }: &'a Summary<'a, C>,
         dry_run: bool,
     ) -> Self {
         let rows = input.rows.counts();
@@ -82,9 +86,14 @@ impl<'a, C> Outcome<'a, C> {
 impl<'a> FileView<'a> {
     fn of(input: &'a Input) -> Self {
         let sheets = input.layout.sheets.iter().map(|sheet| {
-            let read =
-                sheet.columns.iter().map(|(title, name)| ColumnView { title, read_as: Some(name) });
-            let unread = sheet.unread.iter().map(|title| ColumnView { title, read_as: None });
+            let read = sheet.columns.iter().map(|(title, name)| ColumnView {
+                title,
+                read_as: Some(name),
+            });
+            let unread = sheet.unread.iter().map(|title| ColumnView {
+                title,
+                read_as: None,
+            });
             SheetView {
                 name: sheet.name.as_deref(),
                 read: sheet.is_read,
@@ -105,7 +114,11 @@ impl<'a> FileView<'a> {
 
 impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Summary { input, measures, changes } = self.0;
+        let Summary {
+            input,
+            measures,
+            changes,
+        } = self.0;
         writeln!(f, "Plan: {changes}")?;
         if let Some(measures) = measures {
             let rise = counted(measures.rise(), "borrower");
@@ -121,14 +134,36 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
             writeln!(f, "Measures: unknown; {why}")?;
         }
         writeln!(f, "{}", rows(input.rows.counts()))?;
-        let FileView { format, encoding, separator, time_zone, sheets, gaps } = FileView::of(input);
+        let FileView {
+            format,
+            encoding,
+            separator,
+            time_zone,
+            sheets,
+            gaps,
+        } = FileView::of(input);
         let encoding = encoding.map(|it| format!(", {it}")).unwrap_or_default();
-        let separator = separator.map(|it| format!(", separated by {it:?}")).unwrap_or_default();
+        let separator = separator
+            .map(|it| format!(", separated by {it:?}"))
+            .unwrap_or_default();
         let name = printable(input.name());
-        write!(f, "File: {name} ({format}{encoding}{separator}), dates in UTC{time_zone}")?;
-        for SheetView { name, read, columns, .. } in sheets {
+        write!(
+            f,
+            "File: {name} ({format}{encoding}{separator}), dates in UTC{time_zone}"
+        )?;
+        for SheetView {
+            name,
+            read,
+            columns,
+            ..
+        } in sheets
+        {
             if let Some(name) = name {
-                write!(f, "\n  sheet {name:?}{}", if read { "" } else { ": not read" })?;
+                write!(
+                    f,
+                    "\n  sheet {name:?}{}",
+                    if read { "" } else { ": not read" }
+                )?;
             }
             let mut unread = Vec::new();
             for ColumnView { title, read_as } in columns.iter().filter(|_| read) {
@@ -141,11 +176,20 @@ impl<C: fmt::Display> fmt::Display for PlanView<'_, C> {
                 write!(f, "\n    not read: {}", unread.join(", "))?;
             }
         }
-        gaps.iter().try_for_each(|gap| write!(f, "\n  incomplete: {}", printable(gap)))
+        gaps.iter()
+            .try_for_each(|gap| write!(f, "\n  incomplete: {}", printable(gap)))
     }
 }
 
-pub(super) fn rows(Counts { total, applied, unchanged, skipped, refused }: Counts) -> String {
+pub(super) fn rows(
+    Counts {
+        total,
+        applied,
+        unchanged,
+        skipped,
+        refused,
+    }: Counts,
+) -> String {
     format!(
         "Rows: {total} = {applied} applied + {unchanged} unchanged + {skipped} skipped + {refused} refused"
     )
@@ -158,31 +202,66 @@ pub(in crate::commands) fn remarks(input: &Input) -> Vec<String> {
         Some(sheet) => format!("{}:{line}: sheet {sheet:?}", input.name()),
         None => format!("{}:{line}", input.name()),
     };
-    let (refused, others): (Vec<_>, Vec<_>) =
-        input.rows.remarks().into_iter().partition(|it| it.fate == RowOutcome::Refused);
+    let (refused, others): (Vec<_>, Vec<_>) = input
+        .rows
+        .remarks()
+        .into_iter()
+        .partition(|it| it.fate == RowOutcome::Refused);
     let mut text = Vec::new();
-    for Remark { fate, cause, sheet, lines, .. } in others.iter().take(MAX_NAMED) {
-        let label = if *fate == RowOutcome::Skipped { "skipped" } else { "warning" };
-        text.push(format!("{}: {label}: {cause}{}", place(*sheet, lines[0]), also(&lines[1..])));
+    for Remark {
+        fate,
+        cause,
+        sheet,
+        lines,
+        ..
+    } in others.iter().take(MAX_NAMED)
+    {
+        let label = if *fate == RowOutcome::Skipped {
+            "skipped"
+        } else {
+            "warning"
+        };
+        text.push(format!(
+            "{}: {label}: {cause}{}",
+            place(*sheet, lines[0]),
+            also(&lines[1..])
+        ));
     }
     let mut unnamed: usize = others.iter().skip(MAX_NAMED).map(|it| it.lines.len()).sum();
     let first = refused.iter().flat_map(|it| {
-        it.lines.iter().take(MAX_NAMED).map(move |line| (it.sheet, *line, it.cause))
+        it.lines
+            .iter()
+            .take(MAX_NAMED)
+            .map(move |line| (it.sheet, *line, it.cause))
     });
     let mut first: Vec<_> = first.collect();
     first.sort_unstable();
     text.extend(first.iter().take(MAX_NAMED).map(|(sheet, line, cause)| {
         format!(
             "{}: {cause}",
-            place(sheet.filter(|it| !cause.contains(&format!("sheet {it:?}"))), *line)
+            place(
+                sheet.filter(|it| !cause.contains(&format!("sheet {it:?}"))),
+                *line
+            )
         )
     }));
-    unnamed += refused.iter().map(|it| it.lines.len()).sum::<usize>().saturating_sub(MAX_NAMED);
+    unnamed += refused
+        .iter()
+        .map(|it| it.lines.len())
+        .sum::<usize>()
+        .saturating_sub(MAX_NAMED);
     if unnamed > 0 {
         text.push(format!("and {unnamed} more; -o json lists every row"));
     }
-    text.extend(input.warnings.iter().map(|warning| format!("warning: {warning}")));
-    text.iter().map(|line| printable(&localised(line))).collect()
+    text.extend(
+        input
+            .warnings
+            .iter()
+            .map(|warning| format!("warning: {warning}")),
+    );
+    text.iter()
+        .map(|line| printable(&localised(line)))
+        .collect()
 }
 
 fn also(lines: &[u32]) -> String {
@@ -191,6 +270,10 @@ fn also(lines: &[u32]) -> String {
         0 => String::new(),
         1 => format!(" (also line {})", listed[0]),
         2..=MAX_LINES => format!(" (also lines {})", listed.join(", ")),
-        count => format!(" (also lines {} and {} more)", listed.join(", "), count - MAX_LINES),
+        count => format!(
+            " (also lines {} and {} more)",
+            listed.join(", "),
+            count - MAX_LINES
+        ),
     }
 }

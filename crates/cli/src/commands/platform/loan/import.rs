@@ -109,7 +109,10 @@ impl Import {
             kind: Kind::Loans,
             as_of: Some(self.as_of.clone()),
             read: |source, map: &Map| {
-                let options = Options { as_of: date(map)?, ..options.clone() };
+                let options = Options {
+                    as_of: date(map)?,
+                    ..options.clone()
+                };
                 LoanList::read(source, map, options, &Bar::new().callback())
             },
             input: |list: &LoanList| &list.input,
@@ -131,25 +134,42 @@ impl Import {
             let plan = list.plan(node, now(), &Bar::new().callback()).await;
             Ok(plan.map_err(failure)?.examples())
         };
-        let (list, node) =
-            self.table.read(output, &self.node, (source, map), reading, preview).await?;
+        let (list, node) = self
+            .table
+            .read(output, &self.node, (source, map), reading, preview)
+            .await?;
         let as_of = date(list.input.map()).map_err(failure)?;
-        let mut plan = list.plan(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
+        let mut plan = list
+            .plan(&node, now(), &Bar::new().callback())
+            .await
+            .map_err(failure)?;
         if self.table.dry_run {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
-            let exit = self.table.finish(output, &summary(&plan, as_of, plan.planned))?;
+            let exit = self
+                .table
+                .finish(output, &summary(&plan, as_of, plan.planned))?;
             warn_of_withheld(&plan);
             return Ok(exit);
         }
-        self.table.confirm(&summary(&plan, as_of, plan.planned), plan.is_empty()).await?;
-        plan.apply(&node, now(), &Bar::new().callback()).await.map_err(failure)?;
+        self.table
+            .confirm(&summary(&plan, as_of, plan.planned), plan.is_empty())
+            .await?;
+        plan.apply(&node, now(), &Bar::new().callback())
+            .await
+            .map_err(failure)?;
         if self.wait {
             wait(&mut plan, &node).await?;
         }
-        let exit = self.table.finish(output, &summary(&plan, as_of, plan.sent))?;
+        let exit = self
+            .table
+            .finish(output, &summary(&plan, as_of, plan.sent))?;
         warn_of_withheld(&plan);
         let is_incomplete = plan.remaining.is_some() || plan.not_in_effect > 0;
-        Ok(if exit == Exit::Done && is_incomplete { Exit::No } else { exit })
+        Ok(if exit == Exit::Done && is_incomplete {
+            Exit::No
+        } else {
+            exit
+        })
     }
 }
 
@@ -166,7 +186,12 @@ fn warn_of_withheld(plan: &Plan) {
 /// Applies the plan whenever there may be room, also across restarts of the node.
 async fn wait(plan: &mut Plan, node: &Client) -> anyhow::Result<()> {
     let mut told = None;
-    while let Some(Remaining { loans, next_at, done_at }) = plan.remaining {
+    while let Some(Remaining {
+        loans,
+        next_at,
+        done_at,
+    }) = plan.remaining
+    {
         if told.replace(loans) != Some(loans) {
             say(&format!(
                 "waiting for room for {}, until about {}",
@@ -188,7 +213,16 @@ async fn wait(plan: &mut Plan, node: &Client) -> anyhow::Result<()> {
 }
 
 fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'_>> {
-    let Plan { input, measures, missing, quota, feed, remaining, not_in_effect, .. } = plan;
+    let Plan {
+        input,
+        measures,
+        missing,
+        quota,
+        feed,
+        remaining,
+        not_in_effect,
+        ..
+    } = plan;
     let propose =
         |flags| format!("interlock charter propose --quota {feed}={flags}/1h --out next.toml");
     let changes = Imported {
@@ -202,12 +236,23 @@ fn summary(plan: &Plan, as_of: Time, changes: Changes) -> Summary<'_, Imported<'
         remaining: *remaining,
         propose: plan.quota_to_propose().map(propose),
     };
-    Summary { input, measures: measures.as_ref(), changes }
+    Summary {
+        input,
+        measures: measures.as_ref(),
+        changes,
+    }
 }
 
 impl fmt::Display for Imported<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Changes { repayments, exempt, sold, others, changes, renewals } = self.changes;
+        let Changes {
+            repayments,
+            exempt,
+            sold,
+            others,
+            changes,
+            renewals,
+        } = self.changes;
         if self.backfill {
             let arrears = counted(changes, "loan");
             let others = counted(repayments + others, "report");
@@ -233,10 +278,17 @@ impl fmt::Display for Imported<'_> {
             write!(f, "; {} not in effect", self.not_in_effect)?;
         }
         if !self.missing.is_empty() {
-            let named: Vec<_> =
-                self.missing.iter().take(MAX_NAMED).map(|it| printable(it)).collect();
-            let more =
-                if self.missing.len() > MAX_NAMED { ", ... (-o json lists all)" } else { "" };
+            let named: Vec<_> = self
+                .missing
+                .iter()
+                .take(MAX_NAMED)
+                .map(|it| printable(it))
+                .collect();
+            let more = if self.missing.len() > MAX_NAMED {
+                ", ... (-o json lists all)"
+            } else {
+                ""
+            };
             let count = counted(self.missing.len(), "flagged loan");
             write!(
                 f,
@@ -245,15 +297,32 @@ impl fmt::Display for Imported<'_> {
                 named.join(", ")
             )?;
         }
-        if let Some(quota @ Quota { flags, window, used, .. }) = self.quota {
+        if let Some(
+            quota @ Quota {
+                flags,
+                window,
+                used,
+                ..
+            },
+        ) = self.quota
+        {
             write!(
                 f,
                 "\nQuota: {used} of {flags} flags per {window} are used; {} stop at {}",
-                if self.backfill { "back-fills" } else { "imports" },
+                if self.backfill {
+                    "back-fills"
+                } else {
+                    "imports"
+                },
                 quota.share()
             )?;
         }
-        if let Some(Remaining { loans, next_at, done_at }) = self.remaining {
+        if let Some(Remaining {
+            loans,
+            next_at,
+            done_at,
+        }) = self.remaining
+        {
             write!(
                 f,
                 "\nRemaining: {}. More will fit by {}, and all by {}: run this command again, or add --wait",
@@ -264,7 +333,10 @@ impl fmt::Display for Imported<'_> {
         }
         match &self.propose {
             Some(command) => {
-                write!(f, "\nThis list takes more than a day. To raise the quota: {command}")
+                write!(
+                    f,
+                    "\nThis list takes more than a day. To raise the quota: {command}"
+                )
             }
             None => Ok(()),
         }

@@ -28,7 +28,10 @@ Example:
   interlock loan report L-2041 --id-number 11010519491231002X --as-of 2026-11-30 \\
       --status OVERDUE --days-overdue 65 --applied-measure FREEZE
   interlock loan report L-2041 --id-number 11010519491231002X --as-of 2026-12-20 --status SETTLED")]
-#[expect(clippy::struct_excessive_bools, reason = "independent command-line switches")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent command-line switches"
+)]
 pub(crate) struct Report {
     /// This platform's loan number.
     loan: String,
@@ -120,8 +123,16 @@ struct Reported {
 impl Report {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let over_quota = self.over_quota.wire();
-        let mut request = v1::ReportLoansRequest { over_quota, ..Default::default() };
-        if self.backfill { &mut request.backfill } else { &mut request.loans }.push(self.item()?);
+        let mut request = v1::ReportLoansRequest {
+            over_quota,
+            ..Default::default()
+        };
+        if self.backfill {
+            &mut request.backfill
+        } else {
+            &mut request.loans
+        }
+        .push(self.item()?);
         let node = self.audit.attach(&self.node.connect().await?);
         self.check_release(&node, &request).await?;
         let response = if self.dry_run {
@@ -130,22 +141,38 @@ impl Report {
             node.call(&request).await
         };
         let response = response.map_err(Failure::from)?;
-        let standing_flag =
-            response.outcomes.first().map(|it| hex(&it.standing_flag)).filter(|it| !it.is_empty());
-        let outcome = LoanOutcomeView::all(response).pop().context("the node sent no outcome")?;
+        let standing_flag = response
+            .outcomes
+            .first()
+            .map(|it| hex(&it.standing_flag))
+            .filter(|it| !it.is_empty());
+        let outcome = LoanOutcomeView::all(response)
+            .pop()
+            .context("the node sent no outcome")?;
         let why = outcome
             .why
             .as_deref()
             .map(|why| localised(&why.replace("loans[0].", "").replace("backfill[0].", "")));
-        let room = outcome.room_at.map(|at| format!("; there is room at {}", LocalTime(at)));
+        let room = outcome
+            .room_at
+            .map(|at| format!("; there is room at {}", LocalTime(at)));
         let exit = match outcome.result {
             LoanResult::Applied | LoanResult::Unchanged | LoanResult::Superseded => Exit::Done,
             LoanResult::Refused => Exit::Refused,
             LoanResult::Held | LoanResult::NotInEffect | LoanResult::Unspecified => Exit::No,
         };
         // A refused loan number may be the borrower's identifier.
-        let loan = if exit == Exit::Refused { String::new() } else { self.loan };
-        output.result(&Reported { loan, dry_run: self.dry_run, outcome, standing_flag })?;
+        let loan = if exit == Exit::Refused {
+            String::new()
+        } else {
+            self.loan
+        };
+        output.result(&Reported {
+            loan,
+            dry_run: self.dry_run,
+            outcome,
+            standing_flag,
+        })?;
         output.flush()?;
         if let Some(why) = why {
             say(&format!("{why}{}", room.unwrap_or_default()));
@@ -179,8 +206,10 @@ impl Report {
 
     /// Parses `--granted-at`. A repayment or withdrawal is sent without an unreadable date.
     fn grant_date(&self) -> Result<Option<Moment>, Failure> {
-        let ends_flag =
-            matches!(self.status, Status::Current | Status::Settled | Status::ReportedInError);
+        let ends_flag = matches!(
+            self.status,
+            Status::Current | Status::Settled | Status::ReportedInError
+        );
         match self.granted_at.as_deref().map(times::since).transpose() {
             Err(why) if ends_flag && !self.correction && !self.backfill => {
                 say(&format!("--granted-at is ignored: {why}"));
@@ -201,8 +230,10 @@ impl Report {
         };
         let mut borrower = self.borrower.of_loan()?;
         for tag in borrower.identifiers.iter_mut().filter(|it| it.id_type == 0) {
-            tag.id_type =
-                wire(self.id_type.ok_or_else(|| Failure::usage("--tag needs --id-type"))?);
+            tag.id_type = wire(
+                self.id_type
+                    .ok_or_else(|| Failure::usage("--tag needs --id-type"))?,
+            );
         }
         Ok(v1::LoanReport {
             loan: self.loan.clone(),
@@ -212,7 +243,9 @@ impl Report {
             days_overdue: self.days_overdue.unwrap_or_default(),
             applied_measure: self.applied_measure.map(wire),
             record_activity: self.record_activity,
-            granted_at: self.grant_date()?.map(|at| timestamp(at.told("--granted-at"))),
+            granted_at: self
+                .grant_date()?
+                .map(|at| timestamp(at.told("--granted-at"))),
             application: self.application.clone().unwrap_or_default(),
             correction: self.correction,
             new_facts: self.new_facts,
@@ -248,12 +281,31 @@ impl fmt::Display for Reported {
         if let Some(id) = &self.standing_flag {
             write!(f, "\n  covered by flag {id}")?;
         }
-        for DerivedView { kind, statement, severity, cause, history } in &outcome.statements {
-            let kind = if *history { "HISTORY".to_owned() } else { kind.to_string() };
-            let detail = severity.map(|it| it.to_string()).or(cause.map(|it| it.to_string()));
-            let (detail, id) =
-                (detail.unwrap_or_default(), statement.as_deref().unwrap_or_default());
-            write!(f, "\n  {}", format!("{kind:<10}  {detail:<8}  {id}").trim_end())?;
+        for DerivedView {
+            kind,
+            statement,
+            severity,
+            cause,
+            history,
+        } in &outcome.statements
+        {
+            let kind = if *history {
+                "HISTORY".to_owned()
+            } else {
+                kind.to_string()
+            };
+            let detail = severity
+                .map(|it| it.to_string())
+                .or(cause.map(|it| it.to_string()));
+            let (detail, id) = (
+                detail.unwrap_or_default(),
+                statement.as_deref().unwrap_or_default(),
+            );
+            write!(
+                f,
+                "\n  {}",
+                format!("{kind:<10}  {detail:<8}  {id}").trim_end()
+            )?;
         }
         Ok(())
     }

@@ -45,19 +45,37 @@ struct Found {
 impl Show {
     pub(super) async fn run(mut self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        let request = v1::GetLoansRequest { loans: self.loans.clone() };
+        let request = v1::GetLoansRequest {
+            loans: self.loans.clone(),
+        };
         let loans = node.call(&request).await.map_err(Failure::from)?.loans;
-        let waiting = loans.iter().filter(|it| it.flag_waits).map(|it| it.loan.clone()).collect();
+        let waiting = loans
+            .iter()
+            .filter(|it| it.flag_waits)
+            .map(|it| it.loan.clone())
+            .collect();
         let loans: Vec<LoanView> = loans.into_iter().map(Into::into).collect();
-        self.loans.retain(|number| loans.iter().all(|it| it.loan != *number));
+        self.loans
+            .retain(|number| loans.iter().all(|it| it.loan != *number));
         if output.is_json() || !loans.is_empty() {
             let in_periods = screen::is_for_people() && !self.all_reports;
-            output.result(&Found { loans, waiting, in_periods })?;
+            output.result(&Found {
+                loans,
+                waiting,
+                in_periods,
+            })?;
         }
         for number in &self.loans {
-            say(&format!("no report on loan {} is stored", printable(number)));
+            say(&format!(
+                "no report on loan {} is stored",
+                printable(number)
+            ));
         }
-        Ok(if self.loans.is_empty() { Exit::Done } else { Exit::No })
+        Ok(if self.loans.is_empty() {
+            Exit::Done
+        } else {
+            Exit::No
+        })
     }
 }
 
@@ -66,7 +84,12 @@ impl fmt::Display for Found {
         for (index, loan) in self.loans.iter().enumerate() {
             let gap = if index == 0 { "" } else { "\n\n" };
             writeln!(f, "{gap}loan          {}", printable(&loan.loan))?;
-            writeln!(f, "status        {} as of {}", loan.status, time_or_dash(loan.as_of))?;
+            writeln!(
+                f,
+                "status        {} as of {}",
+                loan.status,
+                time_or_dash(loan.as_of)
+            )?;
             if loan.days_overdue > 0 {
                 writeln!(f, "days overdue  {}", loan.days_overdue)?;
             }
@@ -74,11 +97,19 @@ impl fmt::Display for Found {
             if let (Some(id_type), Some(tag)) = (loan.id_type, &loan.subject) {
                 writeln!(f, "borrower      {id_type} {tag}")?;
             }
-            writeln!(f, "flag          {}", loan.flag.as_ref().map_or("none".to_owned(), flag))?;
+            writeln!(
+                f,
+                "flag          {}",
+                loan.flag.as_ref().map_or("none".to_owned(), flag)
+            )?;
             if self.waiting.contains(&loan.loan) {
                 writeln!(f, "              a new flag waits for the quota")?;
             }
-            let activity = if loan.running { "counted as a running loan" } else { "not counted" };
+            let activity = if loan.running {
+                "counted as a running loan"
+            } else {
+                "not counted"
+            };
             writeln!(f, "activity      {activity}")?;
             writeln!(f, "reported      {}", time_or_dash(loan.reported_at))?;
             write!(f, "kept until    {}", time_or_dash(loan.expires_at))?;
@@ -115,9 +146,15 @@ fn state(state: &LoanStateView) -> String {
     let details = [
         Some(state.status.to_string()),
         (state.days_overdue > 0).then(|| format!("days overdue {}", state.days_overdue)),
-        state.overdue_amount.as_ref().map(|it| format!("overdue amount {it}")),
+        state
+            .overdue_amount
+            .as_ref()
+            .map(|it| format!("overdue amount {it}")),
         state.balance.as_ref().map(|it| format!("balance {it}")),
-        state.buyer.as_ref().map(|it| format!("buyer {}", printable(it))),
+        state
+            .buyer
+            .as_ref()
+            .map(|it| format!("buyer {}", printable(it))),
     ];
     let details: Vec<_> = details.into_iter().flatten().collect();
     format!("{}  {}", time_or_dash(state.as_of), details.join(", "))
@@ -140,10 +177,17 @@ mod tests {
 
     #[test]
     fn daily_reports_are_shown_as_periods_that_a_payment_ends() {
-        let history =
-            [0].into_iter().chain(1..=700).chain(5..=7).map(|days_overdue| LoanStateView {
+        let history = [0]
+            .into_iter()
+            .chain(1..=700)
+            .chain(5..=7)
+            .map(|days_overdue| LoanStateView {
                 as_of: None,
-                status: if days_overdue == 0 { LoanStatus::Current } else { LoanStatus::Overdue },
+                status: if days_overdue == 0 {
+                    LoanStatus::Current
+                } else {
+                    LoanStatus::Overdue
+                },
                 days_overdue,
                 balance: None,
                 overdue_amount: None,

@@ -42,12 +42,22 @@ pub(crate) struct LookupLog {
 impl LookupLog {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let borrower = self.subject.optional()?;
-        let from = self.from.map(|from| from.come("--since")).transpose()?.map(timestamp);
+        let from = self
+            .from
+            .map(|from| from.come("--since"))
+            .transpose()?
+            .map(timestamp);
         let node = self.node.connect().await?;
         let to = self.to.map(|to| timestamp(to.time()));
         let list = async |subject, borrower| {
-            node.list_lookups(v1::ListLookupsRequest { from, to, subject, borrower, filter: None })
-                .await
+            node.list_lookups(v1::ListLookupsRequest {
+                from,
+                to,
+                subject,
+                borrower,
+                filter: None,
+            })
+            .await
         };
         let mut parts = match borrower {
             Some(borrower) => node.for_borrower(borrower, list).await?,
@@ -77,8 +87,21 @@ impl LookupLog {
 
 impl Render for Lookup {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { at, caller, purpose, consent, subject, apply } = self;
-        let shown = |text: &str| if text.is_empty() { "-".to_owned() } else { printable(text) };
+        let Self {
+            at,
+            caller,
+            purpose,
+            consent,
+            subject,
+            apply,
+        } = self;
+        let shown = |text: &str| {
+            if text.is_empty() {
+                "-".to_owned()
+            } else {
+                printable(text)
+            }
+        };
         write!(
             f,
             "{}  {}  {apply:<12}  {}  {}  {}",

@@ -76,7 +76,11 @@ impl AuditReplay {
             ReplayView::from(node.call(&v1::ReplayLogRequest {}).await?)
         };
         output.result(&view)?;
-        Ok(if view.differ == 0 { Exit::Done } else { Exit::No })
+        Ok(if view.differ == 0 {
+            Exit::Done
+        } else {
+            Exit::No
+        })
     }
 }
 
@@ -118,7 +122,12 @@ impl fmt::Display for ReplayView {
             writeln!(f, "{}", difference.detail)?;
         }
         write!(f, "{} and ", counted(self.records, "record"))?;
-        write!(f, "{} {}: ", counted(self.subjects, "subject"), worded("checked", "gone through"))?;
+        write!(
+            f,
+            "{} {}: ",
+            counted(self.subjects, "subject"),
+            worded("checked", "gone through")
+        )?;
         if self.differ == 0 {
             f.write_str(worded(
                 "every stored decision follows from the log",

@@ -27,7 +27,10 @@ pub(super) fn response() -> v1::ExplainResponse {
             consortium: Some(v1::Decision {
                 announced: v1::Measure::Lock.into(),
                 effective: v1::Measure::Review.into(),
-                effective_until: Some(prost_types::Timestamp { seconds: 60, nanos: 0 }),
+                effective_until: Some(prost_types::Timestamp {
+                    seconds: 60,
+                    nanos: 0,
+                }),
                 ..Default::default()
             }),
             own: Some(v1::Decision {
@@ -56,26 +59,38 @@ pub(super) fn response() -> v1::ExplainResponse {
             }],
         }],
         transitions: vec![v1::Transition {
-            at: Some(prost_types::Timestamp { seconds: 120, nanos: 0 }),
+            at: Some(prost_types::Timestamp {
+                seconds: 120,
+                nanos: 0,
+            }),
             from: v1::Measure::Lock.into(),
             to: v1::Measure::None.into(),
             because: vec![vec![2; 32]],
             activities: 0,
         }],
         freshness: Some(v1::Freshness {
-            as_of: Some(prost_types::Timestamp { seconds: 60, nanos: 0 }),
+            as_of: Some(prost_types::Timestamp {
+                seconds: 60,
+                nanos: 0,
+            }),
             frontier_digest: vec![0; 32],
             members_unheard: vec!["cord".to_owned()],
             ..v1::Freshness::default()
         }),
-        at: Some(prost_types::Timestamp { seconds: 60, nanos: 0 }),
+        at: Some(prost_types::Timestamp {
+            seconds: 60,
+            nanos: 0,
+        }),
         local: Some(v1::LocalPart {
             customers: Vec::new(),
             subject: vec![0xcd; 32],
             acts: vec![v1::LocalAct {
                 kind: v1::ActKind::Exemption.into(),
                 measure: v1::Measure::Freeze.into(),
-                until: Some(prost_types::Timestamp { seconds: 90, nanos: 0 }),
+                until: Some(prost_types::Timestamp {
+                    seconds: 90,
+                    nanos: 0,
+                }),
                 by: "li".to_owned(),
                 why: "case 7".to_owned(),
                 audit: 3,
@@ -88,15 +103,29 @@ pub(super) fn response() -> v1::ExplainResponse {
 
 fn explained(response: v1::ExplainResponse) -> Explained {
     let details = ExplanationDetails::from(&response);
-    Explained { account: response.into(), details }
+    Explained {
+        account: response.into(),
+        details,
+    }
 }
 
 #[test]
 fn the_last_check_of_a_released_node_is_shown() {
     let last_check = Some(v1::LastCheck::default());
-    let counter = Some(v1::CounterPart { problem: String::new(), last_check });
-    let text = explained(v1::ExplainResponse { counter, ..response() }).shown().to_string();
-    assert!(text.contains("last check") && !text.contains("too low"), "{text}");
+    let counter = Some(v1::CounterPart {
+        problem: String::new(),
+        last_check,
+    });
+    let text = explained(v1::ExplainResponse {
+        counter,
+        ..response()
+    })
+    .shown()
+    .to_string();
+    assert!(
+        text.contains("last check") && !text.contains("too low"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -113,13 +142,18 @@ fn the_arithmetic_is_readable() {
         "hint: this member's own decision is LOCK (LOCK in force)",
         "hint: this node may be behind: it has not heard lately of cord",
     ] {
-        assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
+        assert!(
+            text.contains(expected),
+            "{expected:?} is missing from:\n{text}"
+        );
     }
 }
 
 #[test]
 fn a_subject_of_whom_nothing_is_known_is_explained_too() {
-    let text = explained(v1::ExplainResponse::default()).shown().to_string();
+    let text = explained(v1::ExplainResponse::default())
+        .shown()
+        .to_string();
     assert!(text.contains("no flag is known"), "{text}");
     assert!(text.contains("no measure was ever announced"), "{text}");
 }
@@ -133,10 +167,19 @@ fn json_has_what_is_missing() {
 
 #[test]
 fn a_terminal_gets_hints_in_the_words_of_the_glossary() {
-    let hint = Hint::Unheard { members: vec!["bolt".to_owned(), "cord".to_owned()] };
-    assert_eq!(for_terminal(&hint), "this node may be behind: no recent contact with bolt, cord");
+    let hint = Hint::Unheard {
+        members: vec!["bolt".to_owned(), "cord".to_owned()],
+    };
+    assert_eq!(
+        for_terminal(&hint),
+        "this node may be behind: no recent contact with bolt, cord"
+    );
     let reason = Term::from_wire(v1::Reason::Overdue.into());
-    let hint = Hint::CountOnce { issuer: "bolt".to_owned(), reason, flags: 2 };
+    let hint = Hint::CountOnce {
+        issuer: "bolt".to_owned(),
+        reason,
+        flags: 2,
+    };
     let expected = "bolt has 2 cases of OVERDUE: only the one with the most points counts";
     assert_eq!(for_terminal(&hint), expected);
 }

@@ -75,7 +75,10 @@ impl Export {
             .map_err(|error| Failure::new(Exit::Failed, format!("the node's file: {error}")))?;
         let tag = verdict.subject.to_string();
         let out = self.out.unwrap_or_else(|| {
-            let entry = self.event.map(|entry| format!("-{entry}")).unwrap_or_default();
+            let entry = self
+                .event
+                .map(|entry| format!("-{entry}"))
+                .unwrap_or_default();
             PathBuf::from(format!("decision-{}{entry}.proof", short(&tag)))
         });
         if out.as_os_str() == "-" {

@@ -113,14 +113,17 @@ impl VerdictView {
         });
         let decided = &verdict.decided;
         let transitions =
-            decided.transitions.iter().map(|(at, from, to, because)| TransitionView {
-                at: Some(*at),
-                from: (*from).into(),
-                to: (*to).into(),
-                because: because.iter().map(ToString::to_string).collect(),
-                // They are named among the others.
-                activities: 0,
-            });
+            decided
+                .transitions
+                .iter()
+                .map(|(at, from, to, because)| TransitionView {
+                    at: Some(*at),
+                    from: (*from).into(),
+                    to: (*to).into(),
+                    because: because.iter().map(ToString::to_string).collect(),
+                    // They are named among the others.
+                    activities: 0,
+                });
         let in_force = decided.effective.iter();
         Self {
             verified: true,
@@ -138,10 +141,18 @@ impl VerdictView {
             announced: decided.announced_now,
             effective: decided.effective_now,
             statements: statements(verdict),
-            measures: verdict.explanation.measures.iter().map(Into::into).collect(),
+            measures: verdict
+                .explanation
+                .measures
+                .iter()
+                .map(Into::into)
+                .collect(),
             transitions: transitions.collect(),
             in_force: in_force
-                .map(|(at, measure)| InForceView { at: LocalTime(*at), measure: *measure })
+                .map(|(at, measure)| InForceView {
+                    at: LocalTime(*at),
+                    measure: *measure,
+                })
                 .collect(),
             forks: verdict.forks.iter().map(place).collect(),
             voids: verdict.voids.iter().map(place).collect(),
@@ -200,7 +211,10 @@ fn says(statement: &Statement) -> String {
             or_dash(said.to.map(LocalTime).as_ref())
         ),
         Statement::Dispute(said) => {
-            let ground = said.ground.map(|ground| format!(", {ground}")).unwrap_or_default();
+            let ground = said
+                .ground
+                .map(|ground| format!(", {ground}"))
+                .unwrap_or_default();
             format!("of {}{ground}", short(&said.flag.to_string()))
         }
         Statement::Resolve(said) => {
@@ -264,7 +278,11 @@ const fn standing(standing: Standing) -> &'static str {
 
 impl fmt::Display for VerdictView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "VERIFIED: {} announced, {} in force", self.announced, self.effective)?;
+        writeln!(
+            f,
+            "VERIFIED: {} announced, {} in force",
+            self.announced, self.effective
+        )?;
         writeln!(f, "subject     {}", self.subject)?;
         writeln!(f, "at          {}", self.at)?;
         let checked = if self.consortium_checked {
@@ -281,13 +299,21 @@ impl fmt::Display for VerdictView {
             counted(self.signatures, "signature")
         )?;
         if let Some(event) = &self.known.event {
-            let EntryView { number, change, from, to, at } = event;
+            let EntryView {
+                number,
+                change,
+                from,
+                to,
+                at,
+            } = event;
             writeln!(f, "event       {number}: {change} {from} to {to} at {at}")?;
         }
         self.write_statements(f)?;
         let numbered = (1..).zip(&self.statements);
         let arithmetic = Arithmetic {
-            flags: numbered.filter_map(|(n, said)| Some((n, &said.flag.as_ref()?.0))).collect(),
+            flags: numbered
+                .filter_map(|(n, said)| Some((n, &said.flag.as_ref()?.0)))
+                .collect(),
             measures: &self.measures,
             transitions: &self.transitions,
             now: Some(self.at.0),
@@ -301,9 +327,20 @@ impl fmt::Display for VerdictView {
 
 impl VerdictView {
     fn write_statements(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let titles =
-            ["#", "SIGNED BY", "FEED", "RECORD", "AT", "STATEMENT", "SAYS", "SEEN BY", "COUNTS"];
-        let mut table = Table::new(&titles).right(&["#", "FEED", "RECORD"]).indented(2);
+        let titles = [
+            "#",
+            "SIGNED BY",
+            "FEED",
+            "RECORD",
+            "AT",
+            "STATEMENT",
+            "SAYS",
+            "SEEN BY",
+            "COUNTS",
+        ];
+        let mut table = Table::new(&titles)
+            .right(&["#", "FEED", "RECORD"])
+            .indented(2);
         for (number, said) in (1u32..).zip(&self.statements) {
             table.row([
                 number.to_string(),
@@ -317,7 +354,10 @@ impl VerdictView {
                 said.means_nothing.map_or("yes", |why| why).to_owned(),
             ]);
         }
-        writeln!(f, "\nwho signed what (seen by: other groups that have signed for its record)")?;
+        writeln!(
+            f,
+            "\nwho signed what (seen by: other groups that have signed for its record)"
+        )?;
         writeln!(f, "{table}")
     }
 
@@ -326,7 +366,11 @@ impl VerdictView {
         for step in &self.in_force {
             table.row([step.at.to_string(), step.measure.to_string()]);
         }
-        if table.is_empty() { Ok(()) } else { writeln!(f, "\nin force\n{table}") }
+        if table.is_empty() {
+            Ok(())
+        } else {
+            writeln!(f, "\nin force\n{table}")
+        }
     }
 
     fn write_limits(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

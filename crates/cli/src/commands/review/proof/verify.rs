@@ -63,7 +63,11 @@ impl Verify {
             }
             Err(error) => {
                 let code = error.code();
-                output.result(&Refused { verified: false, code, reason: error.to_string() })?;
+                output.result(&Refused {
+                    verified: false,
+                    code,
+                    reason: error.to_string(),
+                })?;
                 Ok(Exit::No)
             }
         }
@@ -72,6 +76,10 @@ impl Verify {
 
 impl fmt::Display for Refused {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "NOT VERIFIED: {}", crate::output::printable(&self.reason))
+        write!(
+            f,
+            "NOT VERIFIED: {}",
+            crate::output::printable(&self.reason)
+        )
     }
 }

@@ -50,10 +50,20 @@ struct Answer {
 
 impl Confirm {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let Answer { measure, since, act } = self.answer;
+        let Answer {
+            measure,
+            since,
+            act,
+        } = self.answer;
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
-            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            let ActFields {
+                subject,
+                borrower,
+                by,
+                why,
+                idempotency_key,
+            } = fields;
             v1::ConfirmRequest {
                 subject,
                 measure,
@@ -71,10 +81,20 @@ impl Confirm {
 
 impl Refuse {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let Answer { measure, since, act } = self.answer;
+        let Answer {
+            measure,
+            since,
+            act,
+        } = self.answer;
         let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
         let request = |fields| {
-            let ActFields { subject, borrower, by, why, idempotency_key } = fields;
+            let ActFields {
+                subject,
+                borrower,
+                by,
+                why,
+                idempotency_key,
+            } = fields;
             v1::RefuseRequest {
                 subject,
                 measure,

@@ -98,13 +98,32 @@ impl Approvals {
             with_effects: false,
         };
         let node = self.node.connect().await?;
-        let v1::ListApprovalsResponse { approvals, next_page, total } = node.call(&request).await?;
+        let v1::ListApprovalsResponse {
+            approvals,
+            next_page,
+            total,
+        } = node.call(&request).await?;
         let approvals = approvals.into_iter().map(Pending::new).collect();
-        let mut page = Listed { approvals, next_page, total };
-        for change in page.approvals.iter_mut().filter_map(|it| it.request.change.as_mut()) {
-            if let Some(import) = change.import.as_ref().filter(|_| change.act == "IMPORT_UNDONE") {
-                change.undo =
-                    Some(node.call(&v1::PreviewUndoRequest { id: import.id }).await?.into());
+        let mut page = Listed {
+            approvals,
+            next_page,
+            total,
+        };
+        for change in page
+            .approvals
+            .iter_mut()
+            .filter_map(|it| it.request.change.as_mut())
+        {
+            if let Some(import) = change
+                .import
+                .as_ref()
+                .filter(|_| change.act == "IMPORT_UNDONE")
+            {
+                change.undo = Some(
+                    node.call(&v1::PreviewUndoRequest { id: import.id })
+                        .await?
+                        .into(),
+                );
             }
         }
         output.result(&page)?;
@@ -136,11 +155,26 @@ impl Pending {
 
     fn say_effects(&self) {
         // The node does not have an import's rows yet.
-        let is_import = self.request.change.as_ref().is_some_and(|it| it.act == "IMPORT");
-        let now = if is_import { "in the importer's latest plan" } else { "now" };
-        for (when, effect) in [("when requested", &self.requested_effect), (now, &self.effect)] {
+        let is_import = self
+            .request
+            .change
+            .as_ref()
+            .is_some_and(|it| it.act == "IMPORT");
+        let now = if is_import {
+            "in the importer's latest plan"
+        } else {
+            "now"
+        };
+        for (when, effect) in [
+            ("when requested", &self.requested_effect),
+            (now, &self.effect),
+        ] {
             if let Some(effect) = effect {
-                say(&format!("{}: effect {when}: {}", self.request.id, effect.shown()));
+                say(&format!(
+                    "{}: effect {when}: {}",
+                    self.request.id,
+                    effect.shown()
+                ));
             }
         }
     }
@@ -148,20 +182,36 @@ impl Pending {
 
 impl Approve {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let ApprovalAnswer { id, person: PersonArgs { by, why }, node } = self.answer;
+        let ApprovalAnswer {
+            id,
+            person: PersonArgs { by, why },
+            node,
+        } = self.answer;
         let node = node.connect().await?;
         // If the request is not pending, the node's refusal says why.
-        let v1::Approval { requested_effect, change, .. } =
-            node.find_approval(id).await?.unwrap_or_default();
+        let v1::Approval {
+            requested_effect,
+            change,
+            ..
+        } = node.find_approval(id).await?.unwrap_or_default();
         let is_import = change.is_some_and(|it| it.act == "IMPORT");
         let approved_effect = self.effect.map(Into::into).or(requested_effect);
-        let mut request = v1::ApproveRequest { id, by, why, approved_effect, ..Default::default() };
+        let mut request = v1::ApproveRequest {
+            id,
+            by,
+            why,
+            approved_effect,
+            ..Default::default()
+        };
         let done: WithEffect<ActView> = loop {
             request.idempotency_key = random_key()?;
             match node.write(&request, request.idempotency_key.clone()).await {
                 Err(error) if error.exceeds_approved_effect() => {
-                    let current =
-                        node.find_approval(id).await?.and_then(|it| it.effect).ok_or(error)?;
+                    let current = node
+                        .find_approval(id)
+                        .await?
+                        .and_then(|it| it.effect)
+                        .ok_or(error)?;
                     let effect = effect_to_offer(current, request.approved_effect.as_ref());
                     ask_again(id, &effect).await?;
                     request.approved_effect = Some(effect);
@@ -172,7 +222,11 @@ impl Approve {
         output.result(&done.shown())?;
         if let Some(effect) = done.effect.filter(|_| !output.is_json()) {
             output.flush()?;
-            let when = if is_import { " once the requester runs the import again" } else { "" };
+            let when = if is_import {
+                " once the requester runs the import again"
+            } else {
+                ""
+            };
             say(&format!("effect{when}: {}", effect.shown()));
         }
         Ok(Exit::Done)
@@ -206,8 +260,17 @@ async fn ask_again(id: u64, effect: &v1::EffectSummary) -> Result<(), Failure> {
 
 impl Reject {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let ApprovalAnswer { id, person: PersonArgs { by, why }, node } = self.answer;
-        let request = v1::RejectRequest { id, by, why, ..Default::default() };
+        let ApprovalAnswer {
+            id,
+            person: PersonArgs { by, why },
+            node,
+        } = self.answer;
+        let request = v1::RejectRequest {
+            id,
+            by,
+            why,
+            ..Default::default()
+        };
         output.result(&node.connect().await?.reject(request).await?.shown())?;
         Ok(Exit::Done)
     }
@@ -231,7 +294,12 @@ impl fmt::Display for Listed {
                 match &it.change {
                     Some(change) => change.act.clone(),
                     None => {
-                        format!("{}{} {}", if it.lift { "lift " } else { "" }, it.kind, it.measure)
+                        format!(
+                            "{}{} {}",
+                            if it.lift { "lift " } else { "" },
+                            it.kind,
+                            it.measure
+                        )
                     }
                 },
                 time_or_dash(it.until),
@@ -243,7 +311,10 @@ impl fmt::Display for Listed {
         }
         write!(f, "{table}")?;
         for Pending { request, .. } in &self.approvals {
-            request.change.iter().try_for_each(|it| write_change(f, request.id, it))?;
+            request
+                .change
+                .iter()
+                .try_for_each(|it| write_change(f, request.id, it))?;
         }
         if self.next_page.is_empty() {
             Ok(())
@@ -256,18 +327,37 @@ impl fmt::Display for Listed {
 fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView) -> fmt::Result {
     match (&change.import, &change.undo) {
         (Some(import), Some(undo)) => {
-            let (name, at_least) =
-                (printable(&import.file.name), if undo.partial { "at least " } else { "" });
-            write!(f, "\n{id}: undoes import {} ({name}) by removing ", import.id)?;
-            write!(f, "{at_least}{}{}", counted(undo.items, "loan state"), undo.shown())?;
+            let (name, at_least) = (
+                printable(&import.file.name),
+                if undo.partial { "at least " } else { "" },
+            );
+            write!(
+                f,
+                "\n{id}: undoes import {} ({name}) by removing ",
+                import.id
+            )?;
+            write!(
+                f,
+                "{at_least}{}{}",
+                counted(undo.items, "loan state"),
+                undo.shown()
+            )?;
         }
         (Some(import), None) => write!(f, "\n{id}: {}", import.shown())?,
         _ => {}
     }
     // The items that follow a recall are the flags that it restores.
-    let restored = if change.act == "RECALL" { change.item_count.saturating_sub(1) } else { 0 };
+    let restored = if change.act == "RECALL" {
+        change.item_count.saturating_sub(1)
+    } else {
+        0
+    };
     for (index, item) in change.items.iter().enumerate() {
-        let label = if restored > 0 && index > 0 { "restores " } else { "" };
+        let label = if restored > 0 && index > 0 {
+            "restores "
+        } else {
+            ""
+        };
         write!(f, "\n{id}: {label}{}", printable(&describe(item)))?;
     }
     if change.items.len() < change.item_count as usize {
@@ -325,24 +415,43 @@ fn describe(it: &PendingItemView) -> String {
         ("", text(it.reason)),
         ("", text(it.severity)),
         ("", text(loan.map(|it| it.status))),
-        ("days overdue ", text(loan.map(|it| it.days_overdue).filter(|days| *days > 0))),
-        ("amount overdue ", text(loan.and_then(|it| it.overdue_amount.as_ref()))),
+        (
+            "days overdue ",
+            text(loan.map(|it| it.days_overdue).filter(|days| *days > 0)),
+        ),
+        (
+            "amount overdue ",
+            text(loan.and_then(|it| it.overdue_amount.as_ref())),
+        ),
         ("buyer ", text(loan.and_then(|it| it.buyer.as_ref()))),
         ("as of ", text(loan.and_then(|it| it.as_of).map(LocalTime))),
         ("measure ", text(it.measure)),
         ("confidence ", text(it.confidence)),
         ("from ", text(it.from.map(LocalTime))),
         ("until ", text(it.until.map(LocalTime))),
-        ("group ", text(it.group.as_ref().map(|it| format!("{it:?}")))),
+        (
+            "group ",
+            text(it.group.as_ref().map(|it| format!("{it:?}"))),
+        ),
         ("", text(it.new_facts.then_some("new facts"))),
         (
             "newly names ",
-            it.added_identifiers.iter().map(ToString::to_string).collect::<Vec<_>>().join(" and "),
+            it.added_identifiers
+                .iter()
+                .map(ToString::to_string)
+                .collect::<Vec<_>>()
+                .join(" and "),
         ),
-        ("no longer names ", it.former_subject.chars().take(8).collect()),
+        (
+            "no longer names ",
+            it.former_subject.chars().take(8).collect(),
+        ),
     ];
     let given = fields.iter().filter(|(_, value)| !value.is_empty());
-    given.map(|(label, value)| format!("{label}{value}")).collect::<Vec<_>>().join(", ")
+    given
+        .map(|(label, value)| format!("{label}{value}"))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 #[cfg(test)]

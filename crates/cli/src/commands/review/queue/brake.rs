@@ -52,14 +52,18 @@ struct Answered {
 impl Brake {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        self.consent.ask_about(async || Ok(preview(&node, self.answer).await)).await?;
+        self.consent
+            .ask_about(async || Ok(preview(&node, self.answer).await))
+            .await?;
         let request = v1::AnswerBrakeRequest {
             let_through: self.answer == Answer::LetThrough,
             by: self.person.by,
             why: self.person.why,
             idempotency_key: random_key()?,
         };
-        let v1::AnswerBrakeResponse { audit, subjects, .. } = node.answer_brake(request).await?;
+        let v1::AnswerBrakeResponse {
+            audit, subjects, ..
+        } = node.answer_brake(request).await?;
         output.result(&Answered { audit, subjects })?;
         Ok(Exit::Done)
     }
@@ -68,19 +72,37 @@ impl Brake {
 /// How many people it is about.
 async fn preview(node: &Client, answer: Answer) -> String {
     // A reviewer's token may lack the role for the status.
-    let brake = node.status().await.ok().map(|it| it.brake.map_or(0, |brake| brake.waiting));
+    let brake = node
+        .status()
+        .await
+        .ok()
+        .map(|it| it.brake.map_or(0, |brake| brake.waiting));
     let people = brake.map_or_else(|| "all people".to_owned(), people);
     let let_through = answer == Answer::LetThrough;
-    let answer_brake = Some(v1::AnswerBrakeRequest { let_through, ..Default::default() });
-    let effect =
-        node.effect_of(&v1::PreviewActionRequest { answer_brake, ..Default::default() }).await;
+    let answer_brake = Some(v1::AnswerBrakeRequest {
+        let_through,
+        ..Default::default()
+    });
+    let effect = node
+        .effect_of(&v1::PreviewActionRequest {
+            answer_brake,
+            ..Default::default()
+        })
+        .await;
     let will = if let_through { "will" } else { "will not" };
-    format!("The measures of {people} who wait {will} be applied.\neffect: {}", previewed(&effect))
+    format!(
+        "The measures of {people} who wait {will} be applied.\neffect: {}",
+        previewed(&effect)
+    )
 }
 
 impl fmt::Display for Answered {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let people = people(self.subjects);
-        write!(f, "answered for {people}\nentry {} of the audit log", self.audit)
+        write!(
+            f,
+            "answered for {people}\nentry {} of the audit log",
+            self.audit
+        )
     }
 }

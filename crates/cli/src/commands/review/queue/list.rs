@@ -84,7 +84,11 @@ impl Render for QueuePage {
                 .collect();
             table.row([
                 item.subject.clone(),
-                if item.customers.is_empty() { "-".to_owned() } else { item.customers.join(", ") },
+                if item.customers.is_empty() {
+                    "-".to_owned()
+                } else {
+                    item.customers.join(", ")
+                },
                 item.measure.to_string(),
                 time_or_dash(item.since),
                 item.apply.to_string(),

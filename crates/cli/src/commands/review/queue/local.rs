@@ -31,8 +31,13 @@ impl Local {
         let borrower = self.borrower.optional()?;
         let node = self.node.connect().await?;
         let list = async |subject, borrower| {
-            node.list_local(v1::ListLocalRequest { subject, limit, page: page.clone(), borrower })
-                .await
+            node.list_local(v1::ListLocalRequest {
+                subject,
+                limit,
+                page: page.clone(),
+                borrower,
+            })
+            .await
         };
         let listed = match borrower {
             Some(borrower) => node.for_borrower(borrower, list).await?,

@@ -107,12 +107,19 @@ impl BacktestCommand {
             return Err(Failure::bad_input(format!("{} already exists", path.display())).into());
         }
         let policy = schedule(&self.policies)?;
-        let compared =
-            self.compare.as_deref().map(read_policy).transpose()?.map(Schedule::constant);
+        let compared = self
+            .compare
+            .as_deref()
+            .map(read_policy)
+            .transpose()?
+            .map(Schedule::constant);
         let source = self.source()?;
         let name = self.loans.display().to_string();
         let mut loans = Loans::read(&name, Cursor::new(read_bytes(&self.loans)?), self.offset()?)?;
-        loans.warnings.iter().for_each(|it| say(&format!("warning: {name}: {it}")));
+        loans
+            .warnings
+            .iter()
+            .for_each(|it| say(&format!("warning: {name}: {it}")));
         let (members, since): (BTreeSet<MemberId>, _) = match &source {
             Source::File(file) => (file.issuers(), file.first_time()),
             Source::Lists(lists) => {
@@ -127,13 +134,20 @@ impl BacktestCommand {
         }
         if self.rows.is_some() {
             let flags = since.unwrap_or(Time::MAX);
-            let activities = if matches!(source, Source::File(_)) { flags } else { Time::MAX };
+            let activities = if matches!(source, Source::File(_)) {
+                flags
+            } else {
+                Time::MAX
+            };
             backtest.keep_attributes(Coverage { flags, activities });
         }
         match &source {
             Source::File(file) => {
                 for InertLine { number, why } in file.inert_lines(&members) {
-                    say(&format!("{}:{number}: this line has no effect: {why}", self.evidence[0]));
+                    say(&format!(
+                        "{}:{number}: this line has no effect: {why}",
+                        self.evidence[0]
+                    ));
                 }
                 file.each_subject(&members)
                     .for_each(|(subject, it)| backtest.add(subject, &it.evidence));
@@ -160,17 +174,28 @@ impl BacktestCommand {
     fn write_files(&self, backtest: &Backtest<'_>, summary: &Summary) -> anyhow::Result<()> {
         if let Some(path) = &self.rows {
             let out = PrivateFile::create(path)?;
-            let format =
-                if self.spreadsheet { SubjectFormat::Spreadsheet } else { SubjectFormat::Plain };
-            backtest.write_rows(BufWriter::new(out.file()), format).context(out.failure())?;
+            let format = if self.spreadsheet {
+                SubjectFormat::Spreadsheet
+            } else {
+                SubjectFormat::Plain
+            };
+            backtest
+                .write_rows(BufWriter::new(out.file()), format)
+                .context(out.failure())?;
             out.finish()?;
         }
         if let Some(path) = &self.html {
             let second = self.compare.as_ref().map(|it| it.display().to_string());
             let language = self.lang.unwrap_or_else(language::of_environment);
-            let page = html(summary, (&self.policies.join(", "), second.as_deref()), language);
+            let page = html(
+                summary,
+                (&self.policies.join(", "), second.as_deref()),
+                language,
+            );
             let out = PrivateFile::create(path)?;
-            out.file().write_all(page.as_bytes()).context(out.failure())?;
+            out.file()
+                .write_all(page.as_bytes())
+                .context(out.failure())?;
             out.finish()?;
         }
         Ok(())
@@ -196,10 +221,13 @@ impl BacktestCommand {
             }
             if !self.minimums.is_empty() {
                 return Err(
-                    Failure::usage("--min-overdue-amount applies only to loan lists").into()
+                    Failure::usage("--min-overdue-amount applies only to loan lists").into(),
                 );
             }
-            return Ok(Source::File(EvidenceFile::parse(file, &read_text(Path::new(file))?)?));
+            return Ok(Source::File(EvidenceFile::parse(
+                file,
+                &read_text(Path::new(file))?,
+            )?));
         }
         self.lists().map(|it| Source::Lists(Box::new(it)))
     }
@@ -219,10 +247,19 @@ impl BacktestCommand {
             }
             let mut refused = Mistakes::new(file);
             let minimum = minimums.get(&Some(lender)).or(minimums.get(&None));
-            lists.add((lender, as_of), list.states(), minimum.map(|it| it.0), &mut refused);
+            lists.add(
+                (lender, as_of),
+                list.states(),
+                minimum.map(|it| it.0),
+                &mut refused,
+            );
             if let Err(rows) = refused.or(()) {
                 rows.to_string().lines().for_each(say);
-                let advice = if rows.listed.iter().any(|it| it.cause.kind().expects_chinese_id()) {
+                let advice = if rows
+                    .listed
+                    .iter()
+                    .any(|it| it.cause.kind().expects_chinese_id())
+                {
                     ". If their numbers are another country's, pass --country"
                 } else {
                     ""
@@ -234,14 +271,23 @@ impl BacktestCommand {
         }
         let lists = lists.finish();
         reader.finish()?;
-        if let Some(lender) = minimums.keys().flatten().find(|it| !lists.lenders().contains(it)) {
+        if let Some(lender) = minimums
+            .keys()
+            .flatten()
+            .find(|it| !lists.lenders().contains(it))
+        {
             return Err(
-                Failure::usage(format!("--min-overdue-amount: {lender} has no list")).into()
+                Failure::usage(format!("--min-overdue-amount: {lender} has no list")).into(),
             );
         }
-        let folded = lists.lenders().into_iter().map(|it| it.to_string().to_lowercase());
+        let folded = lists
+            .lenders()
+            .into_iter()
+            .map(|it| it.to_string().to_lowercase());
         if folded.collect::<BTreeSet<_>>().len() < lists.lenders().len() {
-            return Err(Failure::usage("--evidence: two lenders' names differ only in case").into());
+            return Err(
+                Failure::usage("--evidence: two lenders' names differ only in case").into(),
+            );
         }
         if lists.repeated > 0 {
             let loans = counted(lists.repeated, "loan");
@@ -276,7 +322,10 @@ impl BacktestCommand {
                 Some((lender, amount)) => (Some(lender.parse().map_err(|it| usage(&it))?), amount),
                 None => (None, argument.as_str()),
             };
-            if minimums.insert(lender, amount.parse().map_err(|it| usage(&it))?).is_some() {
+            if minimums
+                .insert(lender, amount.parse().map_err(|it| usage(&it))?)
+                .is_some()
+            {
                 return Err(usage(&"expected one amount for each lender, got a second"));
             }
         }
@@ -289,13 +338,22 @@ fn require_evidence(member: MemberId, members: &BTreeSet<MemberId>) -> Result<()
     if members.contains(&member) {
         return Ok(());
     }
-    let names = members.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+    let names = members
+        .iter()
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join(", ");
     Err(Failure::usage(format!(
         "--member: expected a lender in the evidence ({names}), got {member}"
     )))
 }
 
-fn warn(ListWarnings { refused, outside_buyers }: &ListWarnings) {
+fn warn(
+    ListWarnings {
+        refused,
+        outside_buyers,
+    }: &ListWarnings,
+) {
     if *refused > 0 {
         say(&format!(
             "warning: left out, as a node would refuse them: {}",
@@ -303,7 +361,10 @@ fn warn(ListWarnings { refused, outside_buyers }: &ListWarnings) {
         ));
     }
     if !outside_buyers.is_empty() {
-        let named = outside_buyers.iter().take(MAX_BUYERS_NAMED).map(|it| format!("{it:?}"));
+        let named = outside_buyers
+            .iter()
+            .take(MAX_BUYERS_NAMED)
+            .map(|it| format!("{it:?}"));
         let more = (outside_buyers.len() > MAX_BUYERS_NAMED).then(|| "and others".to_owned());
         let buyers = named.chain(more).collect::<Vec<_>>().join(", ");
         say(&format!(
@@ -315,19 +376,40 @@ fn warn(ListWarnings { refused, outside_buyers }: &ListWarnings) {
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let summary = &self.0;
-        let Summary { bad, loans_with_evidence, .. } = summary;
+        let Summary {
+            bad,
+            loans_with_evidence,
+            ..
+        } = summary;
         let (loans, rate) = (counted(summary.loans, "loan"), summary.bad_rate * 100.0);
-        writeln!(f, "{loans}, {bad} bad ({rate:.1}%), {loans_with_evidence} with evidence")?;
+        writeln!(
+            f,
+            "{loans}, {bad} bad ({rate:.1}%), {loans_with_evidence} with evidence"
+        )?;
         ranking(f, "policy", &summary.policy)?;
         if let Some(compared) = &summary.compare {
             ranking(f, "second policy", compared)?;
-            let titles = ["FIRST", "SECOND", "LOANS", "BAD", "BAD AMOUNT", "GOOD AMOUNT"];
+            let titles = [
+                "FIRST",
+                "SECOND",
+                "LOANS",
+                "BAD",
+                "BAD AMOUNT",
+                "GOOD AMOUNT",
+            ];
             let mut table = Table::new(&titles).right(&titles[2..]).indented(2);
             for it in &summary.moves {
                 let [from, to] = [it.from, it.to].map(|it| it.to_string());
                 let [bad, good] =
                     [it.bad_amount, it.good_amount].map(interlock_backtest::Money::grouped);
-                table.row([from, to, it.loans.to_string(), it.bad.to_string(), bad, good]);
+                table.row([
+                    from,
+                    to,
+                    it.loans.to_string(),
+                    it.bad.to_string(),
+                    bad,
+                    good,
+                ]);
             }
             if table.is_empty() {
                 writeln!(f, "\nthe policies agree on every loan")?;
@@ -335,15 +417,19 @@ impl fmt::Display for Report {
                 writeln!(f, "\nwhere they differ:\n{table}")?;
             }
         }
-        ranking(f, "blacklist of all ever flagged", &summary.blacklist_ever_flagged)?;
+        ranking(
+            f,
+            "blacklist of all ever flagged",
+            &summary.blacklist_ever_flagged,
+        )?;
         ranking(f, "blacklist until repaid", &summary.blacklist_uncured_flag)?;
         write!(
             f,
             "\nLoans caught and affected, and their amounts, include the more severe measures."
         )?;
-        summary
-            .member_report()
-            .map_or(Ok(()), |it| write!(f, "\n\n{}", laid_out(&it, Language::English)))
+        summary.member_report().map_or(Ok(()), |it| {
+            write!(f, "\n\n{}", laid_out(&it, Language::English))
+        })
     }
 }
 
@@ -363,6 +449,9 @@ fn ranking(f: &mut fmt::Formatter<'_>, name: &str, ranking: &Ranking) -> fmt::Re
         "GOOD AMOUNT",
     ];
     let mut table = Table::new(&titles).right(&titles[1..]).indented(2);
-    ranking.by_measure.iter().for_each(|band| table.row(band.cells()));
+    ranking
+        .by_measure
+        .iter()
+        .for_each(|band| table.row(band.cells()));
     writeln!(f, "{table}")
 }

@@ -152,9 +152,16 @@ impl Summary {
             manual: Measure::ALL.iter().copied().filter(is_manual).collect(),
             activities: policy.activities.iter().map(ActivityRow::from).collect(),
             id_types: ceilings
-                .map(|(id_type, ceiling)| IdTypeRow { id_type: *id_type, ceiling: *ceiling })
+                .map(|(id_type, ceiling)| IdTypeRow {
+                    id_type: *id_type,
+                    ceiling: *ceiling,
+                })
                 .collect(),
-            cures: policy.cures.iter().map(|(cure, row)| CureRow::of(*cure, row)).collect(),
+            cures: policy
+                .cures
+                .iter()
+                .map(|(cure, row)| CureRow::of(*cure, row))
+                .collect(),
             warnings: warnings(policy).iter().map(ToString::to_string).collect(),
         }
     }
@@ -180,12 +187,26 @@ impl Summary {
         .right(&points);
         self.reasons.iter().for_each(|row| reasons.row(row.cells()));
         let groups = worded("MIN GROUPS", "LEAST GROUPS");
-        let titles = ["MEASURE", "POINTS", "KEPT AT", "WITNESSES", "PEERS/1000", groups, "CONFIRM"];
+        let titles = [
+            "MEASURE",
+            "POINTS",
+            "KEPT AT",
+            "WITNESSES",
+            "PEERS/1000",
+            groups,
+            "CONFIRM",
+        ];
         let mut rules = Table::new(&titles).right(&titles[1..6]);
         self.rules.iter().for_each(|row| rules.row(row.cells()));
         let mut activities =
             Table::new(&["MEASURE", "LENDERS", "ACTIVITY", "WITHIN"]).right(&["LENDERS"]);
-        for ActivityRow { kind, within, lenders, measure } in &self.activities {
+        for ActivityRow {
+            kind,
+            within,
+            lenders,
+            measure,
+        } in &self.activities
+        {
             let cells = [measure.to_string(), lenders.to_string(), kind.to_string()];
             activities.row(cells.into_iter().chain([within.to_string()]));
         }
@@ -194,7 +215,13 @@ impl Summary {
             id_types.row([id_type.to_string(), ceiling.to_string()]);
         }
         let mut cures = Table::new(&["CURE", "FLAGS", "LEAVES", "REASONS"]).right(&["LEAVES"]);
-        for CureRow { cure, reasons, scope, percent } in &self.cures {
+        for CureRow {
+            cure,
+            reasons,
+            scope,
+            percent,
+        } in &self.cures
+        {
             let reasons: Vec<&str> = reasons.iter().map(|reason| reason.name()).collect();
             let cells = [cure.to_string(), (*scope).to_owned(), format!("{percent}%")];
             cures.row(cells.into_iter().chain([reasons.join(", ")]));
@@ -213,8 +240,18 @@ impl Summary {
 
 impl From<&ActivityRule> for ActivityRow {
     fn from(rule: &ActivityRule) -> Self {
-        let ActivityRule { kind, within, lenders, measure } = *rule;
-        Self { kind, within, lenders, measure }
+        let ActivityRule {
+            kind,
+            within,
+            lenders,
+            measure,
+        } = *rule;
+        Self {
+            kind,
+            within,
+            lenders,
+            measure,
+        }
     }
 }
 
@@ -241,13 +278,20 @@ impl ReasonRow {
             ceiling: policy.ceiling,
             disputed_ceiling: policy.disputed_ceiling,
             propagates: policy.propagates,
-            decay: policy.decay.iter().map(|step| (step.after, step.percent)).collect(),
+            decay: policy
+                .decay
+                .iter()
+                .map(|step| (step.after, step.percent))
+                .collect(),
         }
     }
 
     fn cells(&self) -> [String; 10] {
-        let decay: Vec<String> =
-            self.decay.iter().map(|(after, percent)| format!("{percent}% after {after}")).collect();
+        let decay: Vec<String> = self
+            .decay
+            .iter()
+            .map(|(after, percent)| format!("{percent}% after {after}"))
+            .collect();
         let [low, medium, high, critical] = self.points.map(|points| points.to_string());
         [
             self.reason.to_string(),
@@ -272,7 +316,8 @@ impl RuleRow {
             self.exit_points.to_string(),
             self.issuers.to_string(),
             self.peer_permille.to_string(),
-            self.least_groups.map_or_else(|| "never".to_owned(), |groups| groups.to_string()),
+            self.least_groups
+                .map_or_else(|| "never".to_owned(), |groups| groups.to_string()),
             self.confirm.to_owned(),
         ]
     }
@@ -285,7 +330,13 @@ impl fmt::Display for Summary {
             counted(self.rules.len() + self.activities.len(), "rule"),
             counted(self.warnings.len(), "warning"),
         ];
-        writeln!(f, "{}: version {}, {}", self.file, self.version, counts.join(", "))?;
+        writeln!(
+            f,
+            "{}: version {}, {}",
+            self.file,
+            self.version,
+            counts.join(", ")
+        )?;
         write!(
             f,
             "  notice delay {}, at most {} points a group, a witness from {} points, kept at {}%{}",
@@ -293,7 +344,11 @@ impl fmt::Display for Summary {
             self.issuer_cap,
             self.witness_points,
             self.exit_percent,
-            if self.skin_in_game { ", skin in the game" } else { "" }
+            if self.skin_in_game {
+                ", skin in the game"
+            } else {
+                ""
+            }
         )?;
         let manual: Vec<&str> = self.manual.iter().map(|measure| measure.name()).collect();
         write!(f, "\n  waits for a person: {}", manual.join(", "))?;

@@ -74,15 +74,26 @@ struct Step<'a> {
 impl Eval {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let policies = schedule(&self.policies)?;
-        let file =
-            EvidenceFile::parse(&self.evidence.display().to_string(), &read_text(&self.evidence)?)?;
+        let file = EvidenceFile::parse(
+            &self.evidence.display().to_string(),
+            &read_text(&self.evidence)?,
+        )?;
         let members = self.members(&file)?;
         for InertLine { number, why } in file.inert_lines(&members) {
             let effect = worded("has no effect", "means nothing");
-            say(&format!("{}:{number}: this line {effect}: {why}", self.evidence.display()));
+            say(&format!(
+                "{}:{number}: this line {effect}: {why}",
+                self.evidence.display()
+            ));
         }
-        let view = self.view.map_or(Perspective::Consortium, Perspective::Member);
-        let setting = EvaluationContext { policies: &policies, members: &members, view };
+        let view = self
+            .view
+            .map_or(Perspective::Consortium, Perspective::Member);
+        let setting = EvaluationContext {
+            policies: &policies,
+            members: &members,
+            view,
+        };
         let at = self.at.map_or_else(clock::now, |at| at.told("--at"));
         for (subject, evidence) in &file.subjects(&members) {
             let row = row(&setting, subject, evidence, at);
@@ -95,12 +106,14 @@ impl Eval {
     }
 
     fn members(&self, file: &EvidenceFile) -> Result<BTreeSet<MemberId>, Failure> {
-        let Some(listed) = &self.members else { return Ok(file.issuers()) };
+        let Some(listed) = &self.members else {
+            return Ok(file.issuers());
+        };
         let members = distinct(listed)?;
         match self.view {
-            Some(view) if !members.contains(&view) => {
-                Err(Failure::usage(format!("--as: expected one of --members, got {view}")))
-            }
+            Some(view) if !members.contains(&view) => Err(Failure::usage(format!(
+                "--as: expected one of --members, got {view}"
+            ))),
             _ => Ok(members),
         }
     }
@@ -129,7 +142,11 @@ fn row<'a>(
         at: step.at,
         from: step.from,
         to: step.to,
-        because: step.named(evidence, ids).into_iter().map(String::as_str).collect(),
+        because: step
+            .named(evidence, ids)
+            .into_iter()
+            .map(String::as_str)
+            .collect(),
     });
     Row {
         subject,
@@ -174,7 +191,10 @@ pub(crate) fn schedule(arguments: &[String]) -> anyhow::Result<Schedule> {
 
 /// Reads one policy file.
 pub(super) fn read_policy(path: &Path) -> anyhow::Result<Policy> {
-    Ok(Policy::from_toml(&path.display().to_string(), &read_policy_text(path)?)?)
+    Ok(Policy::from_toml(
+        &path.display().to_string(),
+        &read_policy_text(path)?,
+    )?)
 }
 
 /// `FILE` or `FILE@TIME`; the name of a file may contain `@` too.
@@ -198,12 +218,18 @@ fn looks_like_a_time(text: &str) -> bool {
     text.is_empty()
         || text == "now"
         || (text.starts_with(|c: char| c.is_ascii_digit())
-            && text.chars().all(|c| c.is_ascii_digit() || "-:.+ TtZz".contains(c)))
+            && text
+                .chars()
+                .all(|c| c.is_ascii_digit() || "-:.+ TtZz".contains(c)))
 }
 
 impl fmt::Display for Row<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { announced, effective, .. } = self;
+        let Self {
+            announced,
+            effective,
+            ..
+        } = self;
         write!(
             f,
             "subject {}: announced {announced}, effective {effective}",
@@ -216,7 +242,12 @@ impl fmt::Display for Row<'_> {
         let mut table = Table::new(&["AT", "FROM", "TO", "BECAUSE OF"]).indented(2);
         for step in &self.transitions {
             let because = step.because.join(" ");
-            table.row([step.at.to_string(), step.from.to_string(), step.to.to_string(), because]);
+            table.row([
+                step.at.to_string(),
+                step.from.to_string(),
+                step.to.to_string(),
+                because,
+            ]);
         }
         if table.is_empty() {
             writeln!(f, "  nothing ever happened")
@@ -248,8 +279,12 @@ mod tests {
 
     #[test]
     fn what_looks_like_a_time_and_is_none_is_refused() {
-        for argument in ["a.toml@2026-13-01", "a.toml@2026-01-01T24:00:00", "a.toml@", "a.toml@now"]
-        {
+        for argument in [
+            "a.toml@2026-13-01",
+            "a.toml@2026-01-01T24:00:00",
+            "a.toml@",
+            "a.toml@now",
+        ] {
             let error = split_policy(argument).expect_err(argument).to_string();
             assert!(error.contains("expected a time"), "{error}");
         }

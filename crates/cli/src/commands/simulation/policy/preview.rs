@@ -55,11 +55,24 @@ impl Render for PolicyEffectView {
         let subjects = counted(preview.subjects, "subject");
         write!(f, "{subjects} evaluated as of {}", time_or_dash(preview.at))?;
         for (whose, moves, kept, examples) in [
-            ("all borrowers, by tag", &preview.borrowers, &self.borrowers_kept, 1),
-            ("your customers", &preview.customers, &self.customers_kept, usize::MAX),
+            (
+                "all borrowers, by tag",
+                &preview.borrowers,
+                &self.borrowers_kept,
+                1,
+            ),
+            (
+                "your customers",
+                &preview.customers,
+                &self.customers_kept,
+                usize::MAX,
+            ),
         ] {
             let MoveTotals { rise, fall, stay } = MoveTotals::of(moves);
-            write!(f, "\n\n{whose}: {rise} rise, {fall} fall, {stay} keep their measure")?;
+            write!(
+                f,
+                "\n\n{whose}: {rise} rise, {fall} fall, {stay} keep their measure"
+            )?;
             write_moves(f, ["NOW", "PROPOSED"], moves, examples)?;
             write_kept(f, kept, examples)?;
         }

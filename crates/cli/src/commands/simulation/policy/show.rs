@@ -55,7 +55,11 @@ impl Sample {
         let value = self.to_possible_value();
         let name = value.as_ref().map(|value| value.get_name().to_owned());
         let about = value.and_then(|value| value.get_help().map(ToString::to_string));
-        Listed { name: name.unwrap_or_default(), about: about.unwrap_or_default(), policy }
+        Listed {
+            name: name.unwrap_or_default(),
+            about: about.unwrap_or_default(),
+            policy,
+        }
     }
 }
 

@@ -27,7 +27,12 @@ pub(crate) struct SaidArgs {
     #[arg(long, value_name = "MEASURE", ignore_case = true, default_value = "LOCK", value_parser = term::<Measure>())]
     applied_measure: Measure,
     /// UTC offset for times that have none, such as +08:00 for Beijing.
-    #[arg(long, value_name = "OFFSET", allow_hyphen_values = true, default_value = "+00:00")]
+    #[arg(
+        long,
+        value_name = "OFFSET",
+        allow_hyphen_values = true,
+        default_value = "+00:00"
+    )]
     pub(crate) utc_offset: UtcOffset,
 }
 
@@ -47,7 +52,11 @@ impl SaidArgs {
 /// # Errors
 /// With file and line for each event that is not understood.
 pub(crate) fn read(path: &Path, reading: &Reading<'_>) -> anyhow::Result<EventFile> {
-    Ok(events::read(&path.display().to_string(), read_bytes(path)?, reading)?)
+    Ok(events::read(
+        &path.display().to_string(),
+        read_bytes(path)?,
+        reading,
+    )?)
 }
 
 /// The events of a file whose flags count for what they say. What the file leaves open is told on stderr.
@@ -55,7 +64,10 @@ pub(crate) fn read(path: &Path, reading: &Reading<'_>) -> anyhow::Result<EventFi
 /// # Errors
 /// As [`read`].
 pub(crate) fn read_and_tell(path: &Path, reading: &Reading<'_>) -> anyhow::Result<Events> {
-    let EventFile { events, assumptions } = read(path, reading)?;
+    let EventFile {
+        events,
+        assumptions,
+    } = read(path, reading)?;
     for assumption in assumptions {
         say(&format!("{}: {assumption}", path.display()));
     }
@@ -87,7 +99,14 @@ mod tests {
             confidence: 90,
             measure: Measure::Lock,
         };
-        let reading = Reading { said, offset: UtcOffset::default(), purpose: Purpose::LookingAt };
-        assert_eq!(read(&path, &reading).expect("all is well").events["a"][0].op, Op::Repay);
+        let reading = Reading {
+            said,
+            offset: UtcOffset::default(),
+            purpose: Purpose::LookingAt,
+        };
+        assert_eq!(
+            read(&path, &reading).expect("all is well").events["a"][0].op,
+            Op::Repay
+        );
     }
 }

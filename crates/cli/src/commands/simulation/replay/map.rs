@@ -66,7 +66,10 @@ mod tests {
         let file = path.display().to_string();
         let map = read(&[file.clone(), "d=http://h:2".to_owned()]).expect("all is well");
         assert_eq!(map.keys().collect::<Vec<_>>(), ["a", "b c", "d"]);
-        assert!(read(&["a=http://h:1".to_owned(), file]).is_err(), "a is named twice");
+        assert!(
+            read(&["a=http://h:1".to_owned(), file]).is_err(),
+            "a is named twice"
+        );
     }
 
     #[test]
@@ -74,7 +77,12 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory of our own");
         let path = dir.path().join("nodes.toml");
         std::fs::write(&path, "a = \"http://h:1\"\nb = \"h:2\"\n").expect("written");
-        let error = read(&[path.display().to_string()]).expect_err("no address").to_string();
-        assert!(error.contains("nodes.toml:2: b: expected http://HOST:PORT"), "{error}");
+        let error = read(&[path.display().to_string()])
+            .expect_err("no address")
+            .to_string();
+        assert!(
+            error.contains("nodes.toml:2: b: expected http://HOST:PORT"),
+            "{error}"
+        );
     }
 }

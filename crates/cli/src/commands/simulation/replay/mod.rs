@@ -89,17 +89,31 @@ impl Replay {
         // A file's mistakes are reported even if a node is unavailable.
         let asked = self.countries(&map).await;
         let countries = asked.as_deref().unwrap_or(&[Country::CHINA]);
-        let purpose = Purpose::Sending { id_type: self.id_type, issuers: &mapped, countries };
-        let reading = Reading { said, offset: self.said.utc_offset, purpose };
+        let purpose = Purpose::Sending {
+            id_type: self.id_type,
+            issuers: &mapped,
+            countries,
+        };
+        let reading = Reading {
+            said,
+            offset: self.said.utc_offset,
+            purpose,
+        };
         let events = events::read_and_tell(&self.file, &reading).inspect_err(|_| {
             if asked.is_err() && matches!(self.id_type, Some(IdType::IdNumber | IdType::Phone)) {
                 say("interlock: a node could not be asked for its country, so China is assumed");
             }
         })?;
         asked?;
-        let subjects: BTreeSet<String> =
-            events.values().flatten().map(|event| event.subject.clone()).collect();
-        let (issuers, count) = (events.len(), events.values().map(Vec::len).sum::<usize>() as u64);
+        let subjects: BTreeSet<String> = events
+            .values()
+            .flatten()
+            .map(|event| event.subject.clone())
+            .collect();
+        let (issuers, count) = (
+            events.len(),
+            events.values().map(Vec::len).sum::<usize>() as u64,
+        );
         let observers = self.observe(&map).await?;
 
         let started = Instant::now();
@@ -113,8 +127,10 @@ impl Replay {
             limit: duration(self.settle_limit),
         };
         let outcome = settling.outcome().await.map_err(|failure| {
-            let (flags, withdrawals) =
-                (counted(sent.flags, "flag"), counted(sent.withdrawals, "withdrawal"));
+            let (flags, withdrawals) = (
+                counted(sent.flags, "flag"),
+                counted(sent.withdrawals, "withdrawal"),
+            );
             let sent = format!("{flags} and {withdrawals} were sent");
             anyhow::Error::from(failure).context(sent)
         })?;
@@ -137,7 +153,10 @@ impl Replay {
     async fn countries(&self, map: &map::NodeMap) -> Result<Vec<Country>, Failure> {
         let mut countries = Vec::new();
         for address in map.values().collect::<BTreeSet<_>>() {
-            let country = connect(address, duration(self.timeout)).await?.country().await?;
+            let country = connect(address, duration(self.timeout))
+                .await?
+                .country()
+                .await?;
             if !countries.contains(&country) {
                 countries.push(country);
             }
@@ -156,8 +175,9 @@ impl Replay {
         let observers: Result<Vec<_>, Failure> = starts.join_all().await.into_iter().collect();
         let mut observers = observers?;
         observers.sort_by(|one, other| one.member.cmp(&other.member));
-        if let Some(pair) =
-            observers.windows(2).find(|pair| pair[0].consortium != pair[1].consortium)
+        if let Some(pair) = observers
+            .windows(2)
+            .find(|pair| pair[0].consortium != pair[1].consortium)
         {
             let message = format!(
                 "expected nodes of one consortium: those at {} and {} belong to different ones",
@@ -177,9 +197,15 @@ impl Replay {
         observers: &[Observer],
         count: u64,
     ) -> anyhow::Result<Sent> {
-        let nodes: BTreeMap<&NodeAddress, &Client> =
-            observers.iter().map(|observer| (observer.node.address(), &observer.node)).collect();
-        let first = events.values().filter_map(|events| events.first()).map(|event| event.at).min();
+        let nodes: BTreeMap<&NodeAddress, &Client> = observers
+            .iter()
+            .map(|observer| (observer.node.address(), &observer.node))
+            .collect();
+        let first = events
+            .values()
+            .filter_map(|events| events.first())
+            .map(|event| event.at)
+            .min();
         let settings = Arc::new(RunSettings {
             file: self.file.display().to_string(),
             run: random_key()?,
@@ -192,7 +218,9 @@ impl Replay {
         let mut players = JoinSet::new();
         for (issuer, events) in events {
             // Reading the file made sure that every issuer has a node.
-            let Some(address) = map.get(&issuer) else { continue };
+            let Some(address) = map.get(&issuer) else {
+                continue;
+            };
             if let Some(node) = nodes.get(address) {
                 let is_alone = map.values().filter(|other| *other == address).count() == 1;
                 let player = Player::new(Arc::clone(&settings), (*node).clone(), is_alone);

@@ -55,21 +55,36 @@ impl Observer {
     /// [`Failure`] when the node refuses, is gone, or does not tell its state in time.
     pub(super) async fn start(node: Client) -> Result<Self, Failure> {
         let status = node.call(&v1::GetStatusRequest {}).await?;
-        let request = WatchDecisionsRequest { at_least: wire(LOCKED), ..Default::default() };
+        let request = WatchDecisionsRequest {
+            at_least: wire(LOCKED),
+            ..Default::default()
+        };
         let mut follower = node.follow(decisions_from(Start::State, request)).await?;
         let address = node.address().clone();
         let caught_up = async {
-            while !matches!(next_message(&mut follower).await?.kind, Some(Kind::CaughtUp(_))) {}
+            while !matches!(
+                next_message(&mut follower).await?.kind,
+                Some(Kind::CaughtUp(_))
+            ) {}
             Ok::<(), Failure>(())
         };
-        tokio::time::timeout(STATE_LIMIT, caught_up).await.map_err(|_| {
-            let message =
-                format!("the node at {address} did not report its state within {STATE_LIMIT:?}");
-            Failure::new(Exit::Unreachable, message)
-        })??;
+        tokio::time::timeout(STATE_LIMIT, caught_up)
+            .await
+            .map_err(|_| {
+                let message = format!(
+                    "the node at {address} did not report its state within {STATE_LIMIT:?}"
+                );
+                Failure::new(Exit::Unreachable, message)
+            })??;
         let seen = Arc::new(Mutex::new(Seen::new(Instant::now())));
         let task = tokio::spawn(observe(follower, Arc::clone(&seen)));
-        Ok(Self { node, member: status.member, consortium: status.consortium, seen, task })
+        Ok(Self {
+            node,
+            member: status.member,
+            consortium: status.consortium,
+            seen,
+            task,
+        })
     }
 
     /// Whether everything that the node wrote before `since` has come: it said so, or was quiet
@@ -116,7 +131,12 @@ fn lock(seen: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
 
 impl Seen {
     const fn new(now: Instant) -> Self {
-        Self { locks: Locks::new(), last_message_at: now, caught_up_at: Some(now), refused: None }
+        Self {
+            locks: Locks::new(),
+            last_message_at: now,
+            caught_up_at: Some(now),
+            refused: None,
+        }
     }
 
     fn has_all(&self, since: Instant, quiet: Duration) -> bool {
@@ -191,7 +211,11 @@ mod tests {
     #[test]
     fn only_a_lock_that_comes_into_force_counts() {
         use v1::DecisionChange as Change;
-        let lock = lock_of(event(Change::Effective, v1::Measure::Review, v1::Measure::Lock));
+        let lock = lock_of(event(
+            Change::Effective,
+            v1::Measure::Review,
+            v1::Measure::Lock,
+        ));
         assert_eq!(lock, Some(((vec![7; 32], 1_000_000), 2_000_000)));
         for (change, from, to) in [
             (Change::Announced, v1::Measure::None, v1::Measure::Lock),

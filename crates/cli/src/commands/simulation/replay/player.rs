@@ -91,7 +91,13 @@ pub(super) struct Player {
 
 impl Player {
     pub(super) fn new(settings: Arc<RunSettings>, node: Client, is_alone: bool) -> Self {
-        Self { settings, node, is_alone, flags: BTreeMap::new(), sent: Sent::default() }
+        Self {
+            settings,
+            node,
+            is_alone,
+            flags: BTreeMap::new(),
+            sent: Sent::default(),
+        }
     }
 
     /// Plays the events: a batch goes out when the one before it is acknowledged.
@@ -124,7 +130,11 @@ impl Player {
     async fn raise(&mut self, batch: &[Event]) -> Result<(), Error> {
         let flags: Vec<v1::FlagDraft> = batch.iter().map(|event| self.draft(event)).collect();
         let idempotency_key = self.key(batch[0].line, "");
-        let request = v1::RaiseFlagsRequest { flags, idempotency_key, ..Default::default() };
+        let request = v1::RaiseFlagsRequest {
+            flags,
+            idempotency_key,
+            ..Default::default()
+        };
         let response = send(&self.node, &request).await?;
         if response.statements.len() != batch.len() {
             return Err(self.internal("the numbers of acknowledged and sent flags differ"));
@@ -174,7 +184,12 @@ impl Player {
             ..Default::default()
         };
         let listed = send(&self.node, &request);
-        Ok(listed.await?.flags.into_iter().map(|flag| flag.statement).collect())
+        Ok(listed
+            .await?
+            .flags
+            .into_iter()
+            .map(|flag| flag.statement)
+            .collect())
     }
 
     async fn cure(&mut self, batch: &[Event]) -> Result<(), Error> {
@@ -208,7 +223,11 @@ impl Player {
     }
 
     fn draft(&self, event: &Event) -> v1::FlagDraft {
-        let RunSettings { id_type, observed_at, .. } = *self.settings;
+        let RunSettings {
+            id_type,
+            observed_at,
+            ..
+        } = *self.settings;
         v1::FlagDraft {
             subject: Some(identifier(id_type, event.subject.clone())),
             id_type: wire(id_type),
@@ -229,8 +248,14 @@ impl Player {
 
 /// How many of the events go out together: of one kind, due, and not too many.
 fn batch_len(events: &[Event], due: Time) -> usize {
-    let Some(first) = events.first() else { return 0 };
-    let most = if first.op == Op::Add { MAX_FLAGS_A_CALL } else { MAX_CALLS_AT_ONCE };
+    let Some(first) = events.first() else {
+        return 0;
+    };
+    let most = if first.op == Op::Add {
+        MAX_FLAGS_A_CALL
+    } else {
+        MAX_CALLS_AT_ONCE
+    };
     let together = |event: &&Event| event.op == first.op && event.at <= due.max(first.at);
     events.iter().take(most).take_while(together).count()
 }
@@ -267,19 +292,37 @@ mod tests {
             measure: Measure::None,
         };
         let at = Time::from_micros(second * 1_000_000).expect("a time");
-        Event { line: 2, at, op, subject: "s".to_owned(), said, batch: 1 }
+        Event {
+            line: 2,
+            at,
+            op,
+            subject: "s".to_owned(),
+            said,
+            batch: 1,
+        }
     }
 
     #[test]
     fn a_batch_is_of_one_kind_due_and_not_too_long() {
-        let mut events =
-            vec![event(1, Op::Add), event(2, Op::Add), event(3, Op::Add), event(4, Op::Del)];
+        let mut events = vec![
+            event(1, Op::Add),
+            event(2, Op::Add),
+            event(3, Op::Add),
+            event(4, Op::Del),
+        ];
         assert_eq!(batch_len(&events, Time::MAX), 3);
         assert_eq!(batch_len(&events, events[1].at), 2);
-        assert_eq!(batch_len(&events, Time::MIN), 1, "what was waited for is due");
+        assert_eq!(
+            batch_len(&events, Time::MIN),
+            1,
+            "what was waited for is due"
+        );
         assert_eq!(batch_len(&events[3..], Time::MAX), 1);
         events = vec![event(1, Op::Add); 300];
         assert_eq!(batch_len(&events, Time::MAX), MAX_FLAGS_A_CALL);
-        assert_eq!(batch_len(&vec![event(1, Op::Repay); 300], Time::MAX), MAX_CALLS_AT_ONCE);
+        assert_eq!(
+            batch_len(&vec![event(1, Op::Repay); 300], Time::MAX),
+            MAX_CALLS_AT_ONCE
+        );
     }
 }

@@ -81,8 +81,10 @@ impl LockReport {
         let keys: std::collections::BTreeSet<&LockKey> =
             nodes.iter().flat_map(Locks::keys).collect();
         for key in keys {
-            let times: Vec<i64> =
-                nodes.iter().filter_map(|locks| locks.get(key).copied()).collect();
+            let times: Vec<i64> = nodes
+                .iter()
+                .filter_map(|locks| locks.get(key).copied())
+                .collect();
             let (Some(first), Some(last)) = (times.iter().min(), times.iter().max()) else {
                 continue;
             };
@@ -107,14 +109,24 @@ impl Quantiles {
             let rank = (values.len() * percent).div_ceil(100).max(1);
             values.get(rank - 1).copied().unwrap_or(0)
         };
-        Self { p50: rank(50), p99: rank(99), max: rank(100) }
+        Self {
+            p50: rank(50),
+            p99: rank(99),
+            max: rank(100),
+        }
     }
 }
 
 impl fmt::Display for Quantiles {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { p50, p99, max } = self;
-        write!(f, "p50 {}, p99 {}, max {}", millis(*p50), millis(*p99), millis(*max))
+        write!(
+            f,
+            "p50 {}, p99 {}, max {}",
+            millis(*p50),
+            millis(*p99),
+            millis(*max)
+        )
     }
 }
 
@@ -135,7 +147,11 @@ impl fmt::Display for Report {
         let sent = &self.sent;
         writeln!(f, "flags              {}", sent.flags)?;
         if sent.held > 0 {
-            writeln!(f, "  held             {} (over a quota: interlock breaker list)", sent.held)?;
+            writeln!(
+                f,
+                "  held             {} (over a quota: interlock breaker list)",
+                sent.held
+            )?;
         }
         if sent.without_effect > 0 {
             writeln!(f, "  without effect   {}", sent.without_effect)?;
@@ -145,7 +161,11 @@ impl fmt::Display for Report {
             writeln!(f, "cures              {}", sent.cures)?;
         }
         if sent.ignored > 0 {
-            writeln!(f, "ignored            {} (del without a flag)", sent.ignored)?;
+            writeln!(
+                f,
+                "ignored            {} (del without a flag)",
+                sent.ignored
+            )?;
         }
         writeln!(f, "subjects           {}", self.subjects)?;
         for (measure, subjects) in &self.subjects_at {
@@ -159,7 +179,11 @@ impl fmt::Display for Report {
         )?;
         writeln!(f, "flags per second   {}", self.flags_per_second)?;
         let locks = &self.locks;
-        writeln!(f, "locks              {} in force at every node", locks.count)?;
+        writeln!(
+            f,
+            "locks              {} in force at every node",
+            locks.count
+        )?;
         if locks.count > 0 {
             writeln!(f, "  nodes apart by   {}", locks.spread_us)?;
             writeln!(f, "  last node after  {}", locks.lateness_us)?;
@@ -174,7 +198,11 @@ impl fmt::Display for Report {
         if self.alike {
             return write!(f, "all nodes decided alike");
         }
-        write!(f, "NODES DECIDED DIFFERENTLY on {}", tallied(self.differing, "subject"))?;
+        write!(
+            f,
+            "NODES DECIDED DIFFERENTLY on {}",
+            tallied(self.differing, "subject")
+        )?;
         for difference in &self.differences {
             write!(f, "\n  {difference}")?;
         }
@@ -189,9 +217,23 @@ mod tests {
     #[test]
     fn quantiles_are_by_nearest_rank() {
         assert_eq!(Quantiles::of(Vec::new()), Quantiles::default());
-        assert_eq!(Quantiles::of(vec![7]), Quantiles { p50: 7, p99: 7, max: 7 });
+        assert_eq!(
+            Quantiles::of(vec![7]),
+            Quantiles {
+                p50: 7,
+                p99: 7,
+                max: 7
+            }
+        );
         let hundred = (1..=100).rev().collect();
-        assert_eq!(Quantiles::of(hundred), Quantiles { p50: 50, p99: 99, max: 100 });
+        assert_eq!(
+            Quantiles::of(hundred),
+            Quantiles {
+                p50: 50,
+                p99: 99,
+                max: 100
+            }
+        );
     }
 
     #[test]
@@ -206,8 +248,16 @@ mod tests {
 
     #[test]
     fn a_report_is_readable() {
-        let sent = Sent { flags: 500, withdrawals: 3, held: 12, ..Sent::default() };
-        let outcome = Outcome { subjects_at: [(Measure::Lock, 7)].into(), ..Outcome::default() };
+        let sent = Sent {
+            flags: 500,
+            withdrawals: 3,
+            held: 12,
+            ..Sent::default()
+        };
+        let outcome = Outcome {
+            subjects_at: [(Measure::Lock, 7)].into(),
+            ..Outcome::default()
+        };
         let locks = Locks::from([((vec![1; 32], 0), 1_234)]);
         let report = Report::new(sent, Duration::from_millis(250), &[locks], outcome);
         let text = report.to_string();
@@ -218,7 +268,10 @@ mod tests {
             "max 1.234 ms",
             "all nodes decided alike",
         ] {
-            assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
+            assert!(
+                text.contains(expected),
+                "{expected:?} is missing from:\n{text}"
+            );
         }
     }
 }

@@ -86,15 +86,20 @@ impl Settling<'_> {
     /// No subject's measure still waits for its notice delay. All nodes know the same, so one can
     /// speak for all.
     async fn all_in_force(&self) -> Result<(), Failure> {
-        let Some(first) = self.observers.first() else { return Ok(()) };
+        let Some(first) = self.observers.first() else {
+            return Ok(());
+        };
         let mut pending = self.subjects.clone();
         loop {
             let mut waiting = Vec::new();
             for chunk in pending.chunks(MAX_SUBJECTS) {
                 let response = lookup(&first.node, self.request(chunk)).await?;
                 let decisions = chunk.iter().zip(&response.decisions);
-                waiting
-                    .extend(decisions.filter(|(_, d)| is_waiting(d)).map(|(subject, _)| *subject));
+                waiting.extend(
+                    decisions
+                        .filter(|(_, d)| is_waiting(d))
+                        .map(|(subject, _)| *subject),
+                );
             }
             if waiting.is_empty() {
                 return Ok(());
@@ -140,7 +145,9 @@ impl Settling<'_> {
     }
 
     async fn ask_first(&self, chunk: &[&str]) -> Result<Vec<SubjectDecision>, Failure> {
-        let Some(first) = self.observers.first() else { return Ok(Vec::new()) };
+        let Some(first) = self.observers.first() else {
+            return Ok(Vec::new());
+        };
         Ok(lookup(&first.node, self.request(chunk)).await?.decisions)
     }
 
@@ -164,7 +171,10 @@ impl Settling<'_> {
     fn request(&self, chunk: &[&str]) -> LookupRequest {
         let subject =
             |subject: &&str| -> Subject { identifier(self.id_type, (*subject).to_owned()) };
-        LookupRequest { subjects: chunk.iter().map(subject).collect(), ..Default::default() }
+        LookupRequest {
+            subjects: chunk.iter().map(subject).collect(),
+            ..Default::default()
+        }
     }
 }
 
@@ -184,18 +194,27 @@ async fn lookup(node: &Client, request: LookupRequest) -> Result<LookupResponse,
 
 /// Whether what is announced is not yet in force.
 fn is_waiting(decision: &SubjectDecision) -> bool {
-    decision.consortium.as_ref().is_some_and(|held| held.announced != held.effective)
+    decision
+        .consortium
+        .as_ref()
+        .is_some_and(|held| held.announced != held.effective)
 }
 
 /// What must be alike at all nodes.
 fn essence(decision: &SubjectDecision) -> Decision {
     let held = decision.consortium.clone().unwrap_or_default();
-    Decision { until: None, effective_until: None, ..held }
+    Decision {
+        until: None,
+        effective_until: None,
+        ..held
+    }
 }
 
 /// A line for each subject on which a node differs from the first.
 fn differences(answers: &[(String, Vec<SubjectDecision>)]) -> Vec<String> {
-    let Some(((first, expected), others)) = answers.split_first() else { return Vec::new() };
+    let Some(((first, expected), others)) = answers.split_first() else {
+        return Vec::new();
+    };
     let mut lines = Vec::new();
     for (index, expected) in expected.iter().enumerate() {
         let differs = others.iter().find_map(|(member, decisions)| {
@@ -217,7 +236,10 @@ fn differences(answers: &[(String, Vec<SubjectDecision>)]) -> Vec<String> {
 fn told(decision: &SubjectDecision) -> String {
     let held = DecisionView::from(decision.consortium.clone().unwrap_or_default());
     let since = time_or_dash(held.since);
-    format!("{} ({} in force, since {since})", held.announced, held.effective)
+    format!(
+        "{} ({} in force, since {since})",
+        held.announced, held.effective
+    )
 }
 
 #[cfg(test)]
@@ -232,18 +254,29 @@ mod tests {
             effective: effective.into(),
             ..Default::default()
         };
-        SubjectDecision { subject: vec![1; 32], consortium: Some(held), ..Default::default() }
+        SubjectDecision {
+            subject: vec![1; 32],
+            consortium: Some(held),
+            ..Default::default()
+        }
     }
 
     #[test]
     fn nodes_that_differ_are_named() {
         let same = vec![decision(v1::Measure::Lock, v1::Measure::Lock)];
         let other = vec![decision(v1::Measure::Review, v1::Measure::Review)];
-        let alike = [("a".to_owned(), same.clone()), ("b".to_owned(), same.clone())];
+        let alike = [
+            ("a".to_owned(), same.clone()),
+            ("b".to_owned(), same.clone()),
+        ];
         assert!(differences(&alike).is_empty());
         let lines = differences(&[("a".to_owned(), same), ("b".to_owned(), other)]);
         assert_eq!(lines.len(), 1);
-        assert!(lines[0].contains("LOCK (LOCK in force, since -) at a, REVIEW"), "{}", lines[0]);
+        assert!(
+            lines[0].contains("LOCK (LOCK in force, since -) at a, REVIEW"),
+            "{}",
+            lines[0]
+        );
     }
 
     #[test]

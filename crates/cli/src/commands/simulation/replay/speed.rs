@@ -22,7 +22,9 @@ impl FromStr for Speed {
         match (text, text.parse()) {
             ("max", _) => Ok(Self::Max),
             (_, Ok(times)) if times >= 1 => Ok(Self::Times(times)),
-            _ => Err(format!("expected max, or a whole number of times from 1, got {text:?}")),
+            _ => Err(format!(
+                "expected max, or a whole number of times from 1, got {text:?}"
+            )),
         }
     }
 }
@@ -38,7 +40,11 @@ pub(super) struct Pace {
 impl Pace {
     /// The file's first instant is now.
     pub(super) fn starting_now(speed: Speed, first: Time) -> Self {
-        Self { speed, first, started: Instant::now() }
+        Self {
+            speed,
+            first,
+            started: Instant::now(),
+        }
     }
 
     /// The instant of the file up to which everything is due.
@@ -47,7 +53,9 @@ impl Pace {
     }
 
     fn due_after(&self, elapsed: Duration) -> Time {
-        let Speed::Times(times) = self.speed else { return Time::MAX };
+        let Speed::Times(times) = self.speed else {
+            return Time::MAX;
+        };
         let elapsed = u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX);
         let played = i64::try_from(elapsed.saturating_mul(times)).unwrap_or(i64::MAX);
         Time::from_micros(self.first.micros().saturating_add(played)).unwrap_or(Time::MAX)
@@ -81,6 +89,9 @@ mod tests {
         let pace = Pace::starting_now(Speed::Times(60), first);
         let minute_later = Time::from_micros(61_000_000);
         assert_eq!(Some(pace.due_after(Duration::from_secs(1))), minute_later);
-        assert_eq!(Pace::starting_now(Speed::Max, first).due_after(Duration::ZERO), Time::MAX);
+        assert_eq!(
+            Pace::starting_now(Speed::Max, first).due_after(Duration::ZERO),
+            Time::MAX
+        );
     }
 }

@@ -40,7 +40,12 @@ pub(crate) struct Chaos {
     #[arg(long, default_value_t = 100, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
     /// The first seed.
-    #[arg(long = "first-seed", alias = "from", default_value_t = 1, value_name = "SEED")]
+    #[arg(
+        long = "first-seed",
+        alias = "from",
+        default_value_t = 1,
+        value_name = "SEED"
+    )]
     from: u64,
     /// Run only this seed, and report what goes wrong in it.
     #[arg(long, value_name = "SEED", conflicts_with_all = ["seeds", "from", "out", "jobs"])]
@@ -80,8 +85,20 @@ struct ShapeArgs {
 
 impl ShapeArgs {
     const fn shape(&self) -> TrialShape {
-        let Self { members, absent, lasts, faults, statements } = *self;
-        TrialShape { members, absent, lasts, faults, statements }
+        let Self {
+            members,
+            absent,
+            lasts,
+            faults,
+            statements,
+        } = *self;
+        TrialShape {
+            members,
+            absent,
+            lasts,
+            faults,
+            statements,
+        }
     }
 }
 
@@ -115,12 +132,20 @@ impl Chaos {
         if let Some(seed) = self.seed {
             return self.one(&Trial { shape, seed }, output);
         }
-        let mut rows =
-            self.out.as_deref().map(|out| Rows::open(out, shape, self.from)).transpose()?;
+        let mut rows = self
+            .out
+            .as_deref()
+            .map(|out| Rows::open(out, shape, self.from))
+            .transpose()?;
         let done = rows.as_ref().map_or(0, |rows| rows.done).min(self.seeds);
         let mut tally = rows.as_ref().map(|rows| rows.tally).unwrap_or_default();
         let jobs = self.jobs.unwrap_or_else(cores);
-        let trials = Trials { shape, from: self.from + done, seeds: self.seeds - done, jobs };
+        let trials = Trials {
+            shape,
+            from: self.from + done,
+            seeds: self.seeds - done,
+            jobs,
+        };
         let bar = progress(self.seeds, done, "trials");
         let mut failed = None;
         let ended = trials.run(|trial, outcome| {
@@ -130,7 +155,8 @@ impl Chaos {
             }
             tally.merge(&outcome.tally);
             if let Some(rows) = &mut rows {
-                rows.write(&trial, &outcome).map_err(|error| Some(Stopped(error)))?;
+                rows.write(&trial, &outcome)
+                    .map_err(|error| Some(Stopped(error)))?;
             }
             bar.inc(1);
             Ok(())
@@ -147,9 +173,18 @@ impl Chaos {
 
     /// Plays one trial, and tells all about it.
     fn one(&self, trial: &Trial, output: &mut Output) -> anyhow::Result<Exit> {
-        let trace = if self.trace.is_some() { Trace::in_words() } else { Trace::default() };
+        let trace = if self.trace.is_some() {
+            Trace::in_words()
+        } else {
+            Trace::default()
+        };
         let plan = trial.plan();
-        let Outcome { wrong, tally, trace, .. } = trial.run_with(&plan, trace);
+        let Outcome {
+            wrong,
+            tally,
+            trace,
+            ..
+        } = trial.run_with(&plan, trace);
         if let Some(file) = &self.trace {
             std::fs::write(file, trace.text().unwrap_or_default())?;
         }
@@ -172,7 +207,9 @@ impl Chaos {
 
     /// Finds the fewest faults with which a trial fails, and tells them.
     fn tell(&self, trial: &Trial, wrong: String, output: &mut Output) -> anyhow::Result<Exit> {
-        let (plan, wrong) = trial.shrink(&trial.plan()).unwrap_or_else(|| (Plan::default(), wrong));
+        let (plan, wrong) = trial
+            .shrink(&trial.plan())
+            .unwrap_or_else(|| (Plan::default(), wrong));
         let failed = Failed {
             commit: COMMIT.to_owned(),
             seed: trial.seed,
@@ -184,18 +221,30 @@ impl Chaos {
             output.json(&failed)?;
             return Ok(Exit::No);
         }
-        let Failed { commit, seed, wrong, repeat, faults } = failed;
+        let Failed {
+            commit,
+            seed,
+            wrong,
+            repeat,
+            faults,
+        } = failed;
         output.line(format!("seed {seed} fails at {commit}: {wrong}"))?;
         output.line(format!("repeat it with: {repeat}"))?;
         output.line(format!("it takes {}:", counted(faults.len(), "fault")))?;
-        faults.iter().try_for_each(|fault| output.line(format!("  {fault}")))?;
+        faults
+            .iter()
+            .try_for_each(|fault| output.line(format!("  {fault}")))?;
         Ok(Exit::No)
     }
 
     fn report(&self, tally: &Tally, output: &mut Output) -> anyhow::Result<Exit> {
         let report = Report::of(self.seeds, tally);
         let enough = self.shape.shape() == TrialShape::USUAL && self.seeds >= ENOUGH_SEEDS;
-        let exit = if enough && !report.never.is_empty() { Exit::No } else { Exit::Done };
+        let exit = if enough && !report.never.is_empty() {
+            Exit::No
+        } else {
+            Exit::Done
+        };
         if output.is_json() {
             output.json(&report)?;
             return Ok(exit);
@@ -224,7 +273,10 @@ impl Report {
             seeds,
             acknowledged: tally.acknowledged,
             deliveries: tally.deliveries,
-            states: State::ALL.iter().map(|state| (state.name(), tally.of(*state))).collect(),
+            states: State::ALL
+                .iter()
+                .map(|state| (state.name(), tally.of(*state)))
+                .collect(),
             never: tally.never().map(State::name).collect(),
         }
     }
@@ -236,11 +288,19 @@ impl ShapeArgs {
         let usual = TrialShape::USUAL;
         let mut command = format!("interlock sim chaos --seed {seed}");
         for (name, value, default) in [
-            ("members", self.members.to_string(), usual.members.to_string()),
+            (
+                "members",
+                self.members.to_string(),
+                usual.members.to_string(),
+            ),
             ("absent", self.absent.to_string(), usual.absent.to_string()),
             ("lasts", self.lasts.to_string(), usual.lasts.to_string()),
             ("faults", self.faults.to_string(), usual.faults.to_string()),
-            ("statements", self.statements.to_string(), usual.statements.to_string()),
+            (
+                "statements",
+                self.statements.to_string(),
+                usual.statements.to_string(),
+            ),
         ] {
             if value != default {
                 let _ = write!(command, " --{name} {value}");

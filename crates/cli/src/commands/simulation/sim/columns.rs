@@ -37,7 +37,10 @@ impl TradeOff {
 
     /// Replaces the defaults by the values of `--contained` and `--wrongful`.
     pub(super) fn overridden(&self, contained: Option<&str>, wrongful: Option<&str>) -> Self {
-        Self::new(contained.unwrap_or(&self.contained), wrongful.unwrap_or(&self.wrongful))
+        Self::new(
+            contained.unwrap_or(&self.contained),
+            wrongful.unwrap_or(&self.wrongful),
+        )
     }
 
     /// Fails unless both figures are among the columns.
@@ -47,13 +50,18 @@ impl TradeOff {
     }
 
     fn new(contained: &str, wrongful: &str) -> Self {
-        Self { contained: contained.to_owned(), wrongful: wrongful.to_owned() }
+        Self {
+            contained: contained.to_owned(),
+            wrongful: wrongful.to_owned(),
+        }
     }
 }
 
 /// A column's name, for the options that take one.
 pub(super) fn column_name(name: &str) -> Result<String, String> {
-    column(name).map(|_| name.to_owned()).ok_or_else(|| expected(all_columns(Topic::Locks)))
+    column(name)
+        .map(|_| name.to_owned())
+        .ok_or_else(|| expected(all_columns(Topic::Locks)))
 }
 
 pub(super) fn includes(columns: &[&Column], name: &str) -> bool {
@@ -66,9 +74,14 @@ pub(super) fn require(columns: &[&Column], name: &str) -> Result<(), Failure> {
         return Ok(());
     }
     let expected = expected(columns.iter().copied());
-    Err(Failure::usage(format!("{name}: these results have no such column; {expected}")))
+    Err(Failure::usage(format!(
+        "{name}: these results have no such column; {expected}"
+    )))
 }
 
 fn expected<'a>(columns: impl Iterator<Item = &'a Column>) -> String {
-    format!("expected one of {}", columns.map(|it| it.name).collect::<Vec<_>>().join(", "))
+    format!(
+        "expected one of {}",
+        columns.map(|it| it.name).collect::<Vec<_>>().join(", ")
+    )
 }

@@ -47,8 +47,14 @@ pub(super) struct Directory {
 /// The files beside the rows: they depend on what the scenario is about.
 #[derive(Debug)]
 enum Details {
-    Locks { daily: BufWriter<File>, lags: BufWriter<File>, generations: BufWriter<File> },
-    Loans { lent: BufWriter<File> },
+    Locks {
+        daily: BufWriter<File>,
+        lags: BufWriter<File>,
+        generations: BufWriter<File>,
+    },
+    Loans {
+        lent: BufWriter<File>,
+    },
 }
 
 impl Directory {
@@ -73,16 +79,26 @@ impl Directory {
                 lags: begin(LAGS, LAGS_HEADER)?,
                 generations: begin(GENERATIONS, GENERATIONS_HEADER)?,
             },
-            Topic::Loans => Details::Loans { lent: begin(LENT, LENT_HEADER)? },
+            Topic::Loans => Details::Loans {
+                lent: begin(LENT, LENT_HEADER)?,
+            },
         };
-        Ok(Self { path: path.to_owned(), rows, details })
+        Ok(Self {
+            path: path.to_owned(),
+            rows,
+            details,
+        })
     }
 
     /// Writes a run.
     pub(super) fn take(&mut self, scenario: &Scenario, run: &Run, row: &Row) -> anyhow::Result<()> {
         write_rows(std::slice::from_ref(row), &mut self.rows)?;
         match &mut self.details {
-            Details::Locks { daily, lags, generations } => {
+            Details::Locks {
+                daily,
+                lags,
+                generations,
+            } => {
                 write_daily(scenario, run, daily)?;
                 write_lags(run, lags)?;
                 write_generations(run, generations)?;
@@ -101,7 +117,11 @@ impl Directory {
     pub(super) fn finish(mut self, keys: &[&str], rows: &[Row]) -> anyhow::Result<()> {
         self.rows.flush()?;
         match &mut self.details {
-            Details::Locks { daily, lags, generations } => {
+            Details::Locks {
+                daily,
+                lags,
+                generations,
+            } => {
                 for file in [daily, lags, generations] {
                     file.flush()?;
                 }

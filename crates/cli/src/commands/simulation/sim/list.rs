@@ -72,5 +72,8 @@ impl List {
 }
 
 fn listed(shipped: &'static Shipped) -> anyhow::Result<Listed> {
-    Ok(Listed { name: shipped.name, about: shipped.read(&[])?.about })
+    Ok(Listed {
+        name: shipped.name,
+        about: shipped.read(&[])?.about,
+    })
 }

@@ -78,7 +78,10 @@ impl Make {
         for (name, text) in &scenario.texts {
             let sha256 = hex(&Sha256::digest(text.as_bytes()));
             all.update(sha256.as_bytes());
-            files.push(FileHash { name: name.clone(), sha256 });
+            files.push(FileHash {
+                name: name.clone(),
+                sha256,
+            });
         }
         Self {
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -95,7 +98,11 @@ impl Make {
     /// Whether these runs give the same rows as the `earlier` ones.
     pub(super) fn can_resume(&self, earlier: &Self) -> bool {
         (earlier.version == self.version || RESUMABLE_VERSIONS.contains(&earlier.version.as_str()))
-            && *earlier == Self { version: earlier.version.clone(), ..self.clone() }
+            && *earlier
+                == Self {
+                    version: earlier.version.clone(),
+                    ..self.clone()
+                }
     }
 }
 

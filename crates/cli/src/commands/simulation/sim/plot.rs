@@ -39,7 +39,10 @@ pub(crate) struct Plot {
 
 #[cfg(not(feature = "plots"))]
 impl Plot {
-    #[expect(clippy::unused_self, reason = "the signature is that of a build with plots")]
+    #[expect(
+        clippy::unused_self,
+        reason = "the signature is that of a build with plots"
+    )]
     pub(super) fn run(self, _: &mut Output) -> anyhow::Result<Exit> {
         let missing = "this build cannot draw plots; to have them, build with \
                        `cargo build --release -p interlock-cli --features plots`";

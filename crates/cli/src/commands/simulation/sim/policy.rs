@@ -22,7 +22,10 @@ pub(super) struct Replacement {
 impl Replacement {
     /// Refuses a setting that names a policy file, which a replacement would override.
     pub(super) fn check_settings(settings: &[Setting]) -> Result<(), Failure> {
-        match settings.iter().find(|it| it.key == "policy" || it.key.starts_with("later_policy")) {
+        match settings
+            .iter()
+            .find(|it| it.key == "policy" || it.key.starts_with("later_policy"))
+        {
             Some(Setting { key, .. }) => Err(Failure::usage(format!(
                 "--set {key} has no effect, because --policy replaces that policy"
             ))),
@@ -42,12 +45,17 @@ impl Replacement {
                 read_policy_text(Path::new(name))?
             }
             Err(_) => {
-                let samples = Sample::value_variants().iter().filter_map(Sample::to_possible_value);
+                let samples = Sample::value_variants()
+                    .iter()
+                    .filter_map(Sample::to_possible_value);
                 let samples: Vec<_> = samples.map(|it| it.get_name().to_owned()).collect();
                 let expected = format!("expected {OWN}, {} or a policy file", samples.join(", "));
                 return Err(Failure::bad_input(format!("--policy {name}: {expected}")).into());
             }
         };
-        Ok(Some(Self { name: name.to_owned(), text }))
+        Ok(Some(Self {
+            name: name.to_owned(),
+            text,
+        }))
     }
 }

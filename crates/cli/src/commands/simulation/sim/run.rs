@@ -100,16 +100,26 @@ impl SimRun {
         let scenario = &variants[0].scenario;
         let (reps, scope) = (self.args.reps(scenario), self.scope(scenario));
         let has_effects = scenario.effects.is_some();
-        let per_seed: u64 = variants.iter().map(|it| scope.runs_per_seed(&it.scenario)).sum();
+        let per_seed: u64 = variants
+            .iter()
+            .map(|it| scope.runs_per_seed(&it.scenario))
+            .sum();
         let bar = progress(u64::from(reps) * per_seed, 0, "runs");
-        let results = variants.into_iter().map(|variant| self.simulate(variant, &bar));
+        let results = variants
+            .into_iter()
+            .map(|variant| self.simulate(variant, &bar));
         let (reports, outcomes): (Vec<_>, Vec<_>) = results.collect::<anyhow::Result<_>>()?;
         bar.finish_and_clear();
         let language = self.lang.unwrap_or_else(language::of_environment);
         if let Some(page) = page {
-            let inputs = Inputs { seed: self.args.seed, command: &self.command(reps) };
+            let inputs = Inputs {
+                seed: self.args.seed,
+                command: &self.command(reps),
+            };
             let text = html(&outcomes, inputs, language).map_err(|error| Stopped::from(error).0)?;
-            page.file().write_all(text.as_bytes()).context(page.failure())?;
+            page.file()
+                .write_all(text.as_bytes())
+                .context(page.failure())?;
             page.finish()?;
         }
         let shows_all = self.all || !screen::is_for_people();
@@ -125,11 +135,17 @@ impl SimRun {
                 self.html.is_none().then(|| msg!(sim_note_more)),
             ];
             let hints: Vec<_> = hints.into_iter().flatten().filter(|_| !shows_all).collect();
-            (shows_all || !hints.is_empty()).then(|| output.line("")).transpose()?;
-            hints.iter().try_for_each(|hint| output.line(paragraph(&hint.text(language))))?;
+            (shows_all || !hints.is_empty())
+                .then(|| output.line(""))
+                .transpose()?;
+            hints
+                .iter()
+                .try_for_each(|hint| output.line(paragraph(&hint.text(language))))?;
         }
         if shows_all {
-            reports.iter().try_for_each(|report| output.result(report))?;
+            reports
+                .iter()
+                .try_for_each(|report| output.result(report))?;
         }
         Ok(Exit::Done)
     }
@@ -159,17 +175,29 @@ impl SimRun {
             Replacement::check_settings(&self.settings)?;
         }
         // An earlier comparison has its results in subdirectories.
-        let earlier = self.out.iter().filter(|_| count > 0).flat_map(fs::read_dir).flatten();
-        for entry in
-            earlier.flatten().filter(|it| it.file_name().to_string_lossy().starts_with("1-"))
+        let earlier = self
+            .out
+            .iter()
+            .filter(|_| count > 0)
+            .flat_map(fs::read_dir)
+            .flatten();
+        for entry in earlier
+            .flatten()
+            .filter(|it| it.file_name().to_string_lossy().starts_with("1-"))
         {
             check_unused(&entry.path())?;
         }
         let source = Source::find(&self.args.scenario)?;
-        let names = self.policies.iter().map(Some).chain((count == 0).then_some(None));
+        let names = self
+            .policies
+            .iter()
+            .map(Some)
+            .chain((count == 0).then_some(None));
         let variant = |(number, name): (usize, Option<&String>)| {
             let policy = Replacement::find(name.map_or(OWN, String::as_str))?;
-            let stem = name.and_then(|it| Path::new(it).file_stem()).filter(|_| count > 1);
+            let stem = name
+                .and_then(|it| Path::new(it).file_stem())
+                .filter(|_| count > 1);
             let below = |out: &PathBuf| {
                 stem.map_or_else(
                     || out.clone(),
@@ -177,25 +205,56 @@ impl SimRun {
                 )
             };
             let out = self.out.as_ref().map(below);
-            self.out.iter().chain(&out).try_for_each(|it| check_unused(it))?;
+            self.out
+                .iter()
+                .chain(&out)
+                .try_for_each(|it| check_unused(it))?;
             let plain = source.read_under(policy.as_ref(), &[])?;
             let scenario = source.read_under(policy.as_ref(), &self.settings)?;
-            Ok(Variant { name: name.cloned(), plain, scenario, out })
+            Ok(Variant {
+                name: name.cloned(),
+                plain,
+                scenario,
+                out,
+            })
         };
         (1..).zip(names).map(variant).collect()
     }
 
     fn simulate(&self, variant: Variant, bar: &ProgressBar) -> anyhow::Result<(Report, Outcome)> {
-        let Variant { name, plain, scenario, out } = variant;
-        let keys: Vec<&str> = self.settings.iter().map(|setting| setting.key.as_str()).collect();
-        let mut directory =
-            out.as_deref().map(|path| Directory::create(path, &scenario, &keys)).transpose()?;
+        let Variant {
+            name,
+            plain,
+            scenario,
+            out,
+        } = variant;
+        let keys: Vec<&str> = self
+            .settings
+            .iter()
+            .map(|setting| setting.key.as_str())
+            .collect();
+        let mut directory = out
+            .as_deref()
+            .map(|path| Directory::create(path, &scenario, &keys))
+            .transpose()?;
         let (seed, reps) = (self.args.seed, self.args.reps(&scenario));
-        let logged = if directory.is_some() { Logged::First } else { Logged::None };
-        let runs = Runs { seed, reps, jobs: self.args.jobs(), logged };
+        let logged = if directory.is_some() {
+            Logged::First
+        } else {
+            Logged::None
+        };
+        let runs = Runs {
+            seed,
+            reps,
+            jobs: self.args.jobs(),
+            logged,
+        };
         let mut manifest = Manifest::here(Make::of(&plain, &self.settings, seed, reps));
-        let mut outcome =
-            Outcome::new(name.clone().filter(|it| it != OWN), scenario.clone(), &self.settings);
+        let mut outcome = Outcome::new(
+            name.clone().filter(|it| it != OWN),
+            scenario.clone(),
+            &self.settings,
+        );
         let mut rows = Vec::new();
         runs.run(&scenario, |run: Run| {
             let row = Row::of(&scenario, &self.settings, &run);
@@ -227,10 +286,18 @@ impl SimRun {
     fn command(&self, reps: u32) -> String {
         let option = |name: &str, value: &str| format!(" --{name} {}", quoted(Path::new(value)));
         let policies = self.policies.iter().map(|it| option("policy", it));
-        let settings = self.settings.iter().map(|it| option("set", &it.to_string()));
+        let settings = self
+            .settings
+            .iter()
+            .map(|it| option("set", &it.to_string()));
         let sensitivity = self.sensitivity.then(|| " --sensitivity".to_owned());
-        let (RunArgs { scenario, seed, .. }, options) =
-            (&self.args, policies.chain(settings).chain(sensitivity).collect::<String>());
+        let (RunArgs { scenario, seed, .. }, options) = (
+            &self.args,
+            policies
+                .chain(settings)
+                .chain(sensitivity)
+                .collect::<String>(),
+        );
         format!(
             "interlock sim run {}{options} --seed {seed} --reps {reps}",
             quoted(Path::new(scenario))

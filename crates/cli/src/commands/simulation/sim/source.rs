@@ -72,7 +72,9 @@ impl Source {
     pub(super) fn find(name: &str) -> anyhow::Result<Self> {
         let path = Path::new(name);
         let is_path = name.contains(std::path::MAIN_SEPARATOR)
-            || path.extension().is_some_and(|extension| extension == "toml")
+            || path
+                .extension()
+                .is_some_and(|extension| extension == "toml")
             || name == "-";
         if !is_path && let Some(shipped) = Shipped::named(name) {
             return Ok(Self::Shipped(shipped));
@@ -83,7 +85,10 @@ impl Source {
             return Ok(Self::File { path, text });
         }
         if is_path || path.exists() {
-            return Ok(Self::File { path: path.to_owned(), text: read_toml_text(path)? });
+            return Ok(Self::File {
+                path: path.to_owned(),
+                text: read_toml_text(path)?,
+            });
         }
         let names: Vec<&str> = SHIPPED.iter().map(|shipped| shipped.name).collect();
         let message = format!(

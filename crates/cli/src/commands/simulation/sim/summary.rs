@@ -85,7 +85,11 @@ struct EstimateReport {
 
 impl From<Estimate> for EstimateReport {
     fn from(estimate: Estimate) -> Self {
-        Self { value: estimate.value, low: estimate.low, high: estimate.high }
+        Self {
+            value: estimate.value,
+            low: estimate.low,
+            high: estimate.high,
+        }
     }
 }
 
@@ -98,11 +102,14 @@ impl Report {
             scenario.effects.is_some() || !outcome.varied.is_empty() || screen::is_for_people();
         let order = row_columns(scenario);
         let columns = order.iter().enumerate().map(|(index, column)| {
-            let values: Vec<f64> =
-                rows.iter().filter_map(|row| row.values.get(index)?.number()).collect();
+            let values: Vec<f64> = rows
+                .iter()
+                .filter_map(|row| row.values.get(index)?.number())
+                .collect();
             let summary = Summary::of(&values);
-            let quantiles =
-                summary.iter().flat_map(|summary| QUANTILES.iter().zip(summary.quantiles));
+            let quantiles = summary
+                .iter()
+                .flat_map(|summary| QUANTILES.iter().zip(summary.quantiles));
             let report = ColumnReport {
                 unit: column.unit,
                 about: column.about,
@@ -134,7 +141,11 @@ impl Report {
 
 impl ColumnReport {
     fn marked(&self, value: f64) -> String {
-        let mark = if self.few_events == Some(true) { " †" } else { "" };
+        let mark = if self.few_events == Some(true) {
+            " †"
+        } else {
+            ""
+        };
         format!("{}{mark}", number(value))
     }
 }
@@ -143,11 +154,22 @@ fn gain(runs: &PairedRuns) -> GainReport {
     let comparison = |means: [FigureMean; 3]| {
         let [alone, sharing, difference] = means.map(|mean| {
             let (low, high) = mean.interval.unzip();
-            MeanReport { value: mean.value, low, high, few_events: mean.events < FEW_EVENTS }
+            MeanReport {
+                value: mean.value,
+                low,
+                high,
+                few_events: mean.events < FEW_EVENTS,
+            }
         });
-        ComparisonReport { alone, sharing, difference }
+        ComparisonReport {
+            alone,
+            sharing,
+            difference,
+        }
     };
-    COMPARED.map(|figure| (figure.name(), runs.compare(figure.name()).map(comparison))).into()
+    COMPARED
+        .map(|figure| (figure.name(), runs.compare(figure.name()).map(comparison)))
+        .into()
 }
 
 fn variation((assumption, runs): &(Assumption, Option<PairedRuns>)) -> VariationReport {
@@ -156,14 +178,31 @@ fn variation((assumption, runs): &(Assumption, Option<PairedRuns>)) -> Variation
         Assumption::NoticePercent(value) => ("notice_percent", value),
         Assumption::TogetherPpm(value) => ("together_ppm", value),
     };
-    VariationReport { assumption, value, gain: runs.as_ref().map(gain) }
+    VariationReport {
+        assumption,
+        value,
+        gain: runs.as_ref().map(gain),
+    }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let runs = if self.reps == 1 { "1 run".to_owned() } else { format!("{} runs", self.reps) };
-        let policy = self.policy.as_ref().map(|it| format!(" under {}", printable(it)));
-        writeln!(f, "{}{}: {runs}, seed {}", self.scenario, policy.unwrap_or_default(), self.seed)?;
+        let runs = if self.reps == 1 {
+            "1 run".to_owned()
+        } else {
+            format!("{} runs", self.reps)
+        };
+        let policy = self
+            .policy
+            .as_ref()
+            .map(|it| format!(" under {}", printable(it)));
+        writeln!(
+            f,
+            "{}{}: {runs}, seed {}",
+            self.scenario,
+            policy.unwrap_or_default(),
+            self.seed
+        )?;
         let columns = self.order.iter().filter_map(|column| {
             let report = self.columns.get(column.name)?;
             Some((column.name, report))
@@ -182,13 +221,30 @@ impl fmt::Display for Report {
             }
             return write!(f, "{table}");
         }
-        let numbers = ["mean", "95 % interval", "median", "its interval", "5 %", "95 %", "runs"];
-        let titles: Vec<&str> = ["column"].into_iter().chain(numbers).chain(["unit"]).collect();
+        let numbers = [
+            "mean",
+            "95 % interval",
+            "median",
+            "its interval",
+            "5 %",
+            "95 %",
+            "runs",
+        ];
+        let titles: Vec<&str> = ["column"]
+            .into_iter()
+            .chain(numbers)
+            .chain(["unit"])
+            .collect();
         let mut table = Table::new(&titles).right(&numbers);
         for (name, report) in columns {
             let mut cells = vec![name.to_owned()];
             let mut quantiles = report.quantiles.values();
-            let found = (&report.mean, quantiles.next(), quantiles.next(), quantiles.next());
+            let found = (
+                &report.mean,
+                quantiles.next(),
+                quantiles.next(),
+                quantiles.next(),
+            );
             match found {
                 _ if report.is_shown_as_unmodelled => {
                     cells.push(NOT_MODELLED.to_owned());
@@ -216,7 +272,10 @@ impl fmt::Display for Report {
 fn description(about: &str) -> String {
     const WORDS: [(&str, &str); 7] = [
         ("being frozen or locked", "because of a measure"),
-        ("of whom this was the gravest", "for whom this was the most severe"),
+        (
+            "of whom this was the gravest",
+            "for whom this was the most severe",
+        ),
         ("objections", "disputes"),
         ("brought about", "triggered"),
         ("took back", "retracted"),
@@ -224,7 +283,9 @@ fn description(about: &str) -> String {
         ("the greatest", "the maximum"),
     ];
     let words = WORDS.iter().filter(|_| screen::is_for_people());
-    words.fold(about.to_owned(), |about, (released, word)| about.replace(released, word))
+    words.fold(about.to_owned(), |about, (released, word)| {
+        about.replace(released, word)
+    })
 }
 
 fn interval(estimate: &EstimateReport) -> String {

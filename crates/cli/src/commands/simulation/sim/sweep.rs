@@ -96,7 +96,12 @@ impl Sweep {
         let mut files = SweepFiles::open(&self.out, &manifest, &first, &keys)?;
         let (total, done) = (grid.len() * reps as usize, files.done());
         let bar = progress(total as u64, done as u64, "runs");
-        let runs = Runs { seed, reps, jobs: self.args.jobs(), logged: Logged::None };
+        let runs = Runs {
+            seed,
+            reps,
+            jobs: self.args.jobs(),
+            logged: Logged::None,
+        };
         let columns: Vec<_> = all_columns(first.topic()).collect();
         run_sweep(&grid, &columns, &runs, done, read, |rows| {
             files.add(rows)?;
@@ -111,10 +116,17 @@ impl Sweep {
             report.mark_frontier();
         }
         if output.is_json() {
-            report.points.iter().try_for_each(|point| output.json(point))?;
+            report
+                .points
+                .iter()
+                .try_for_each(|point| output.json(point))?;
         } else {
             let compares = screen::is_for_people() || first.effects.is_some();
-            let lines = if compares { report.compared() } else { report.plain() };
+            let lines = if compares {
+                report.compared()
+            } else {
+                report.plain()
+            };
             lines.iter().try_for_each(|line| output.line(line))?;
         }
         Ok(Exit::Done)
@@ -123,7 +135,9 @@ impl Sweep {
     /// Every combination of the settings' values; there is at least one.
     fn grid(&self) -> Result<Vec<Vec<Setting>>, Failure> {
         if self.settings.iter().any(|it| it.key == "runs") {
-            return Err(Failure::usage("--set runs: all points have the same runs, so use --reps"));
+            return Err(Failure::usage(
+                "--set runs: all points have the same runs, so use --reps",
+            ));
         }
         let axes: Result<Vec<Axis>, _> = self.settings.iter().map(Axis::of).collect();
         axes.and_then(|axes| Axis::points(&axes))

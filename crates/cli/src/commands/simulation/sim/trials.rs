@@ -14,10 +14,19 @@ use crate::exit::Failure;
 use crate::version::COMMIT;
 
 /// The columns before those of the states.
-const COLUMNS: [&str; 6] = ["seed", "commit", "digest", "steps", "acknowledged", "deliveries"];
+const COLUMNS: [&str; 6] = [
+    "seed",
+    "commit",
+    "digest",
+    "steps",
+    "acknowledged",
+    "deliveries",
+];
 
-const ROWS_FORMAT: TextFormat =
-    TextFormat { name: "rows of trials", may_start: |text| text.starts_with(&COLUMNS.join(",")) };
+const ROWS_FORMAT: TextFormat = TextFormat {
+    name: "rows of trials",
+    may_start: |text| text.starts_with(&COLUMNS.join(",")),
+};
 
 /// What trials were made of.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,8 +56,21 @@ impl Rows {
     /// # Errors
     /// Where it has other trials, or cannot be written.
     pub(super) fn open(out: &Path, shape: TrialShape, from: u64) -> anyhow::Result<Self> {
-        let TrialShape { members, absent, lasts, faults, statements } = shape;
-        let make = Make { members, absent, lasts: lasts.to_string(), faults, statements, from };
+        let TrialShape {
+            members,
+            absent,
+            lasts,
+            faults,
+            statements,
+        } = shape;
+        let make = Make {
+            members,
+            absent,
+            lasts: lasts.to_string(),
+            faults,
+            statements,
+            from,
+        };
         fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
         let (manifest, path) = (out.join(MANIFEST), out.join(ROWS));
         let names: Vec<String> = State::ALL.iter().map(|state| column(*state)).collect();
@@ -70,7 +92,11 @@ impl Rows {
         fs::write(&path, header).with_context(|| format!("cannot write {}", path.display()))?;
         fs::write(&manifest, serde_json::to_string_pretty(&make)? + "\n")?;
         let file = OpenOptions::new().append(true).open(&path)?;
-        Ok(Self { file, done: 0, tally: Tally::default() })
+        Ok(Self {
+            file,
+            done: 0,
+            tally: Tally::default(),
+        })
     }
 
     fn go_on(path: &Path, rows: &str) -> anyhow::Result<Self> {
@@ -106,7 +132,9 @@ impl Rows {
             trace.steps(),
             counts.join(",")
         );
-        self.file.write_all(row.as_bytes()).context("cannot write a row")
+        self.file
+            .write_all(row.as_bytes())
+            .context("cannot write a row")
     }
 }
 
@@ -126,7 +154,13 @@ mod tests {
             let lasts = interlock_record::Span::from_secs(600);
             Rows::open(
                 directory.path(),
-                TrialShape { members: 5, absent: 0, lasts, faults: 1, statements: 1 },
+                TrialShape {
+                    members: 5,
+                    absent: 0,
+                    lasts,
+                    faults: 1,
+                    statements: 1,
+                },
                 1,
             )
         };

@@ -76,15 +76,26 @@ impl Validate {
             _ => None,
         };
         let means = Means {
-            effort: if self.quick { Effort::Quick } else { Effort::Full },
+            effort: if self.quick {
+                Effort::Quick
+            } else {
+                Effort::Full
+            },
             jobs: self.jobs.map_or_else(|| cores().get(), usize::from),
             log: log.as_ref().map(|(apart, derived)| (apart, derived)),
         };
         let spinner = ProgressBar::new_spinner();
         spinner.enable_steady_tick(Duration::from_millis(200));
-        let mut table =
-            Table::new(&["case", "what", "runs", "expected", "tolerance", "found", "pass"])
-                .right(&["runs", "expected", "tolerance", "found"]);
+        let mut table = Table::new(&[
+            "case",
+            "what",
+            "runs",
+            "expected",
+            "tolerance",
+            "found",
+            "pass",
+        ])
+        .right(&["runs", "expected", "tolerance", "found"]);
         let mut all_pass = true;
         for case in cases {
             spinner.set_message(case.name());
@@ -109,8 +120,19 @@ impl Validate {
 /// The log with the copier as a member like any other, and as one that copies.
 fn read_log(path: &Path) -> anyhow::Result<(LogEvidence, LogEvidence)> {
     let offset = UtcOffset::default();
-    let events = read(path, &Reading { said: SAID, offset, purpose: Purpose::LookingAt })?.events;
-    let copying = Copying { copier: COPIER.parse()?, source: SOURCE.parse()? };
+    let events = read(
+        path,
+        &Reading {
+            said: SAID,
+            offset,
+            purpose: Purpose::LookingAt,
+        },
+    )?
+    .events;
+    let copying = Copying {
+        copier: COPIER.parse()?,
+        source: SOURCE.parse()?,
+    };
     Ok((
         log_evidence::log_evidence(&events, Vec::new())?,
         log_evidence::log_evidence(&events, vec![copying])?,

@@ -37,11 +37,21 @@ pub(super) const TEXT: Input = Input::Typed("text");
 
 impl Field {
     pub(super) const fn required(name: &'static str, input: Input) -> Self {
-        Self { name, input, is_required: true, hint: None }
+        Self {
+            name,
+            input,
+            is_required: true,
+            hint: None,
+        }
     }
 
     pub(super) const fn optional(name: &'static str, input: Input) -> Self {
-        Self { name, input, is_required: false, hint: None }
+        Self {
+            name,
+            input,
+            is_required: false,
+            hint: None,
+        }
     }
 
     /// The reference of the notice to the borrower, where the node demands one.
@@ -51,13 +61,21 @@ impl Field {
     }
 
     pub(super) fn hint(self, hint: Message) -> Self {
-        Self { hint: Some(hint), ..self }
+        Self {
+            hint: Some(hint),
+            ..self
+        }
     }
 }
 
 impl Input {
     pub(super) fn measures() -> Self {
-        Self::Select(Measure::ALL.iter().map(|it| (it.name(), words::measure(*it))).collect())
+        Self::Select(
+            Measure::ALL
+                .iter()
+                .map(|it| (it.name(), words::measure(*it)))
+                .collect(),
+        )
     }
 }
 
@@ -80,7 +98,9 @@ impl Values {
     }
 
     pub(super) fn optional<T: FromStr>(&self, name: &str) -> Result<Option<T>, Message> {
-        self.has(name).then(|| self.get(name).parse().map_err(|_| invalid(name))).transpose()
+        self.has(name)
+            .then(|| self.get(name).parse().map_err(|_| invalid(name)))
+            .transpose()
     }
 
     /// When the form was opened.

@@ -32,7 +32,9 @@ pub(super) async fn submit(
 }
 
 fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
-    let severities = Severity::ALL.iter().map(|it| (it.name(), words::severity(*it)));
+    let severities = Severity::ALL
+        .iter()
+        .map(|it| (it.name(), words::severity(*it)));
     let mut fields = vec![
         Field::required("severity", Input::Select(severities.collect()))
             .hint(msg!(ui_fraud_severity_hint)),
@@ -41,15 +43,26 @@ fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
         Field::required("case_ref", TEXT).hint(msg!(ui_fraud_case_hint)),
     ];
     fields.extend(Field::notice(&person.case));
-    EntryForm { staff, task: TASK, fields, person: Some(person) }
+    EntryForm {
+        staff,
+        task: TASK,
+        fields,
+        person: Some(person),
+    }
 }
 
 async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, Refusal> {
     // A raw identifier is better than its tag, because it has one under every pepper.
-    let typed =
-        person.subject.borrower.identifiers.iter().find(|it| matches!(it.by, Some(By::Value(_))));
-    let v1::Identifier { id_type, by } =
-        typed.or(person.case.preferred_identifier.as_ref()).cloned().unwrap_or_default();
+    let typed = person
+        .subject
+        .borrower
+        .identifiers
+        .iter()
+        .find(|it| matches!(it.by, Some(By::Value(_))));
+    let v1::Identifier { id_type, by } = typed
+        .or(person.case.preferred_identifier.as_ref())
+        .cloned()
+        .unwrap_or_default();
     let by = match by.ok_or_else(|| msg!(ui_entry_needs_identifier))? {
         By::Value(value) => v1::subject::By::Identifier(v1::RawIdentifier { id_type, value }),
         By::Tag(tag) => v1::subject::By::Tag(tag),
@@ -70,8 +83,14 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         idempotency_key: values.get("key").to_owned(),
         ..Default::default()
     }));
-    let mut effect = Request::Action(action.clone()).preview(staff, &person.subject).await?;
+    let mut effect = Request::Action(action.clone())
+        .preview(staff, &person.subject)
+        .await?;
     let id_type = msg!(report_id_type, id_type = Term::<IdType>::from_wire(id_type));
     effect.notes.push(msg!(ui_fraud_filed_under, id_type));
-    Ok(Plan { request: Request::Action(action), effect, size: 1 })
+    Ok(Plan {
+        request: Request::Action(action),
+        effect,
+        size: 1,
+    })
 }

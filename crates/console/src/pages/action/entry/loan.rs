@@ -33,7 +33,10 @@ pub(super) struct Start {
 /// The links in a loan's row on the Borrower page.
 pub(crate) fn links(loan: &LoanView, page: &str) -> [(Message, String); 2] {
     let path = format!("{page}/loan?item={}", fingerprint(&loan.loan));
-    [(msg!(ui_loan_update), path.clone()), (msg!(ui_loan_correct), format!("{path}&correct"))]
+    [
+        (msg!(ui_loan_update), path.clone()),
+        (msg!(ui_loan_correct), format!("{path}&correct")),
+    ]
 }
 
 pub(super) async fn show(
@@ -43,21 +46,38 @@ pub(super) async fn show(
 ) -> Page {
     let (person, mut values) = (Person::open(&staff, &handle).await?, Values::default());
     values.set("as_of", today(&staff).to_string());
-    let loan = person.case.loans.iter().find(|it| start.item == Some(fingerprint(&it.loan)));
+    let loan = person
+        .case
+        .loans
+        .iter()
+        .find(|it| start.item == Some(fingerprint(&it.loan)));
     values.set("loan", loan.map_or("", |it| &it.loan));
     if let Some(loan) = loan.filter(|_| start.correct.is_some()) {
         let state = loan.history.iter().find(|it| it.as_of == loan.as_of);
         for (name, value) in [
             ("correction", Some("on".to_owned())),
-            ("as_of", loan.as_of.and_then(|at| day_of(&staff, at)).map(|day| day.to_string())),
+            (
+                "as_of",
+                loan.as_of
+                    .and_then(|at| day_of(&staff, at))
+                    .map(|day| day.to_string()),
+            ),
             ("status", Some(loan.status.to_string())),
-            ("days_overdue", (loan.days_overdue > 0).then(|| loan.days_overdue.to_string())),
+            (
+                "days_overdue",
+                (loan.days_overdue > 0).then(|| loan.days_overdue.to_string()),
+            ),
             ("applied_measure", Some(loan.applied_measure.to_string())),
             ("balance", state.and_then(|it| it.balance.clone())),
-            ("overdue_amount", state.and_then(|it| it.overdue_amount.clone())),
+            (
+                "overdue_amount",
+                state.and_then(|it| it.overdue_amount.clone()),
+            ),
             (
                 "buyer",
-                state.and_then(|it| it.buyer.as_ref()).map(|it| staff.member_name(it).to_owned()),
+                state
+                    .and_then(|it| it.buyer.as_ref())
+                    .map(|it| staff.member_name(it).to_owned()),
             ),
         ] {
             values.set(name, value.unwrap_or_default());
@@ -77,7 +97,9 @@ pub(super) async fn submit(
 }
 
 fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
-    let statuses = LoanStatus::ALL.iter().filter(|it| **it != LoanStatus::Unspecified);
+    let statuses = LoanStatus::ALL
+        .iter()
+        .filter(|it| **it != LoanStatus::Unspecified);
     let statuses = statuses.map(|status| (status.name(), msg!(report_loan_status, status)));
     let mut fields = vec![
         Field::required("loan", TEXT),
@@ -92,7 +114,12 @@ fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
     fields.extend(Field::notice(&person.case));
     fields.push(Field::optional("correction", Input::Checkbox));
     fields.push(Field::optional("new_facts", Input::Checkbox));
-    EntryForm { staff, task: TASK, fields, person: Some(person) }
+    EntryForm {
+        staff,
+        task: TASK,
+        fields,
+        person: Some(person),
+    }
 }
 
 async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, Refusal> {
@@ -122,10 +149,15 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         overdue_amount: values.get("overdue_amount").to_owned(),
         ..Default::default()
     };
-    let request = v1::ReportLoansRequest { loans: vec![report], ..Default::default() };
+    let request = v1::ReportLoansRequest {
+        loans: vec![report],
+        ..Default::default()
+    };
     let mut preview = staff.client.call(&PreviewLoans(request.clone())).await?;
     let (needs_approval, summary) = (preview.needs_approval(), preview.effect.take());
-    let outcome = LoanOutcomeView::all(preview).pop().ok_or_else(|| invalid("loan"))?;
+    let outcome = LoanOutcomeView::all(preview)
+        .pop()
+        .ok_or_else(|| invalid("loan"))?;
     if outcome.borrower_corrected {
         return Err(msg!(ui_loan_of_another).into());
     }
@@ -134,15 +166,29 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         let why = outcome.why.as_deref().unwrap_or_default();
         let mut fields = form(staff, person).fields.into_iter();
         let field = fields.find(|it| why.contains(&format!("loans[0].{}:", it.name)));
-        let error = field.map(|it| invalid(it.name)).or_else(|| loan_caveat(&outcome));
+        let error = field
+            .map(|it| invalid(it.name))
+            .or_else(|| loan_caveat(&outcome));
         return Err(error.unwrap_or_else(|| invalid("loan")).into());
     }
-    let mut effect =
-        Effect { needs_approval, ..effect(&outcome) }.summarised(summary, loan_caveat(&outcome));
+    let mut effect = Effect {
+        needs_approval,
+        ..effect(&outcome)
+    }
+    .summarised(summary, loan_caveat(&outcome));
     // A trustee's node has the loan's flags, but none of its reports.
-    let has_withdrawal = outcome.statements.iter().any(|it| it.kind == DerivedKind::Withdrawal);
-    effect.notes.extend((stored.is_none() && !has_withdrawal).then(|| msg!(ui_loan_new)));
-    Ok(Plan { request: Request::Loan(request), effect, size: 1 })
+    let has_withdrawal = outcome
+        .statements
+        .iter()
+        .any(|it| it.kind == DerivedKind::Withdrawal);
+    effect
+        .notes
+        .extend((stored.is_none() && !has_withdrawal).then(|| msg!(ui_loan_new)));
+    Ok(Plan {
+        request: Request::Loan(request),
+        effect,
+        size: 1,
+    })
 }
 
 /// A known loan keeps its own identifiers: a correction that omitted a document would withdraw its flags.
@@ -153,8 +199,15 @@ async fn borrower(
 ) -> Result<v1::Borrower, Refusal> {
     if let Some(loan) = stored.filter(|it| it.subject.is_some()) {
         if person.case.loans.iter().any(|it| it.loan == loan.loan) {
-            let request = v1::FindBorrowerRequest { reference: loan.loan.clone() };
-            return Ok(staff.client.call(&request).await?.loan.ok_or_else(|| invalid("loan"))?);
+            let request = v1::FindBorrowerRequest {
+                reference: loan.loan.clone(),
+            };
+            return Ok(staff
+                .client
+                .call(&request)
+                .await?
+                .loan
+                .ok_or_else(|| invalid("loan"))?);
         }
         // The case lists all such loans of this person.
         if loan.flag.is_some() || loan.running {
@@ -180,7 +233,9 @@ fn as_of(staff: &Staff, values: &Values, stored: Option<&LoanView>) -> Result<Ti
             .or_else(|| instant(staff, day.into()))
             .ok_or_else(|| invalid("as_of"));
     }
-    let times = stored.iter().flat_map(|it| it.history.iter().map(|it| it.as_of).chain([it.as_of]));
+    let times = stored
+        .iter()
+        .flat_map(|it| it.history.iter().map(|it| it.as_of).chain([it.as_of]));
     let times: BTreeSet<_> = times.flatten().collect();
     times.iter().copied().rfind(is_that_day).ok_or_else(|| {
         let dates = times
@@ -198,10 +253,21 @@ fn day_of(staff: &Staff, at: Time) -> Option<Date> {
 
 fn effect(outcome: &LoanOutcomeView) -> Effect {
     let statements = outcome.statements.iter().map(|it| {
-        msg!(ui_loan_statement, kind = if it.history { "HISTORY" } else { it.kind.name() })
+        msg!(
+            ui_loan_statement,
+            kind = if it.history {
+                "HISTORY"
+            } else {
+                it.kind.name()
+            }
+        )
     });
     let mut notes: Vec<_> = statements.collect();
     // A loan has one statement under each identity document.
     notes.dedup();
-    Effect { everywhere: outcome.before.zip(outcome.after), notes, ..Effect::default() }
+    Effect {
+        everywhere: outcome.before.zip(outcome.after),
+        notes,
+        ..Effect::default()
+    }
 }

@@ -33,8 +33,14 @@ use crate::staff::Staff;
 
 pub(super) fn routes() -> Router {
     Router::new()
-        .route("/borrower/{handle}/fraud", get(fraud::show).post(fraud::submit))
-        .route("/borrower/{handle}/loan", get(loan::show).post(loan::submit))
+        .route(
+            "/borrower/{handle}/fraud",
+            get(fraud::show).post(fraud::submit),
+        )
+        .route(
+            "/borrower/{handle}/loan",
+            get(loan::show).post(loan::submit),
+        )
         .route("/recall", get(recall::show).post(recall::submit))
 }
 
@@ -43,7 +49,10 @@ pub(crate) fn links(staff: &Staff, case: &Case, page: &str) -> Vec<(&'static str
     if !staff.may(&[Role::Flag]) || case.preferred_identifier.is_none() {
         return Vec::new();
     }
-    vec![(fraud::TASK, format!("{page}/fraud")), (loan::TASK, format!("{page}/loan"))]
+    vec![
+        (fraud::TASK, format!("{page}/fraud")),
+        (loan::TASK, format!("{page}/loan")),
+    ]
 }
 
 /// The person whom a form is about.
@@ -92,7 +101,11 @@ impl Person {
         staff.require(&[Role::Flag])?;
         let subject = Subject::find(staff, handle)?;
         let case = Case::get(staff, &subject, staff.locale.language).await?;
-        Ok(Self { subject, case, page: subject::path(handle) })
+        Ok(Self {
+            subject,
+            case,
+            page: subject::path(handle),
+        })
     }
 }
 
@@ -105,7 +118,11 @@ impl EntryForm<'_> {
     }
 
     async fn submit(&self, values: &Values, plan: Result<Plan, Refusal>) -> Response {
-        let Plan { request, effect, size } = match plan {
+        let Plan {
+            request,
+            effect,
+            size,
+        } = match plan {
             Ok(plan) => plan,
             Err(refusal) => return self.page(values, None, Some(self.describe(refusal))),
         };
@@ -144,13 +161,33 @@ impl EntryForm<'_> {
     ) -> Response {
         let staff = self.staff;
         let context = self.person.map(|it| {
-            (Answer::new(staff, &it.subject, &it.case), Flags::new(staff, &it.case, None))
+            (
+                Answer::new(staff, &it.subject, &it.case),
+                Flags::new(staff, &it.case, None),
+            )
         });
-        let section = if context.is_some() { Section::Borrower } else { Section::Import };
-        let status =
-            if error.is_some() { StatusCode::UNPROCESSABLE_ENTITY } else { StatusCode::OK };
-        let page = EntryPage { form: self, values, context, preview, error };
-        (status, staff.page(section, &msg!(ui_task, task = self.task), &page)).into_response()
+        let section = if context.is_some() {
+            Section::Borrower
+        } else {
+            Section::Import
+        };
+        let status = if error.is_some() {
+            StatusCode::UNPROCESSABLE_ENTITY
+        } else {
+            StatusCode::OK
+        };
+        let page = EntryPage {
+            form: self,
+            values,
+            context,
+            preview,
+            error,
+        };
+        (
+            status,
+            staff.page(section, &msg!(ui_task, task = self.task), &page),
+        )
+            .into_response()
     }
 
     fn back(&self) -> &str {

@@ -29,7 +29,11 @@ pub(super) async fn submit(staff: Staff, Form(values): Form<Values>) -> Page {
 
 fn form(staff: &Staff) -> EntryForm<'_> {
     let reasons = Reason::ALL.iter().map(|it| (it.name(), words::reason(*it)));
-    let causes = [WithdrawCause::Error, WithdrawCause::SystemFault, WithdrawCause::Other];
+    let causes = [
+        WithdrawCause::Error,
+        WithdrawCause::SystemFault,
+        WithdrawCause::Other,
+    ];
     let causes = causes.map(|cause| (cause.name(), msg!(ui_choice_cause, cause)));
     let replaced = ["RESTORE", "LEAVE"].map(|choice| (choice, msg!(ui_recall_replaced, choice)));
     let fields = vec![
@@ -40,7 +44,12 @@ fn form(staff: &Staff) -> EntryForm<'_> {
         Field::required("cause", Input::Select(causes.into())),
         Field::required("replaced", Input::Select(replaced.into())),
     ];
-    EntryForm { staff, task: "RECALL", fields, person: None }
+    EntryForm {
+        staff,
+        task: "RECALL",
+        fields,
+        person: None,
+    }
 }
 
 async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
@@ -48,7 +57,11 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
     let from = time("from")?;
     // A fixed end spares the flags that are raised after the preview, or restored by this recall.
     let opened = values.opened().ok_or_else(|| invalid("to"))?;
-    let to = if values.has("to") { time("to")?.min(opened) } else { opened };
+    let to = if values.has("to") {
+        time("to")?.min(opened)
+    } else {
+        opened
+    };
     if to <= from {
         return Err(form_problem("PERIOD").into());
     }
@@ -78,7 +91,11 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
     if summary.flags == 0 && (summary.replaced == 0 || replaced == Replaced::Leave) {
         return Err(msg!(ui_recall_nothing).into());
     }
-    let mut notes = vec![msg!(ui_recall_count, flags = summary.flags, subjects = summary.subjects)];
+    let mut notes = vec![msg!(
+        ui_recall_count,
+        flags = summary.flags,
+        subjects = summary.subjects
+    )];
     if summary.replaced > 0 {
         notes.push(msg!(
             ui_recall_earlier,
@@ -91,10 +108,18 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
             notes.push(msg!(ui_recall_restore_uncounted));
         }
     }
-    let recall = Some(v1::RecallRequest { restore, ..request.clone() });
-    let whole =
-        EffectSummary::preview(client, v1::PreviewActionRequest { recall, ..Default::default() })
-            .await;
+    let recall = Some(v1::RecallRequest {
+        restore,
+        ..request.clone()
+    });
+    let whole = EffectSummary::preview(
+        client,
+        v1::PreviewActionRequest {
+            recall,
+            ..Default::default()
+        },
+    )
+    .await;
     // Nodes up to 0.3.0 count the recall without its restore, and only for those who may look borrowers up.
     let is_counted =
         !summary.changes.is_empty() && (replaced == Replaced::Leave || summary.replaced == 0);
@@ -104,5 +129,9 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
         needs_approval: plan.map_or(summary.needs_approval, |it| it.needs_approval),
         ..Effect::default()
     };
-    Ok(Plan { request: Request::Recall(request, replaced), effect, size: summary.flags })
+    Ok(Plan {
+        request: Request::Recall(request, replaced),
+        effect,
+        size: summary.flags,
+    })
 }

@@ -89,7 +89,9 @@ static REMARKS: std::sync::LazyLock<Vec<(Code, &str, Message)>> = std::sync::Laz
 /// The text for the remark in `sentence`, unless it is unknown or the import's own `kind` matters more.
 pub(super) fn wording(kind: CauseKind, code: i32, sentence: &str) -> Option<Message> {
     let code = Code::try_from(code).unwrap_or_default();
-    let by_code = REMARKS.iter().rposition(|it| it.0 == code && code != Code::Unspecified);
+    let by_code = REMARKS
+        .iter()
+        .rposition(|it| it.0 == code && code != Code::Unspecified);
     let code_decides = by_code.is_some() && !sentence.contains(FURTHER_WARNING);
     let by_phrase = REMARKS
         .iter()

@@ -29,14 +29,21 @@ fn read_with(source: Source, map: &Map) -> Result<LoanList, Error> {
 
 #[test]
 fn an_unreadable_optional_grant_date_gets_a_warning() {
-    let list = read(format!("loan,id_number,days_overdue,granted_at\nL,{ID},5,01/02/2026\n"));
+    let list = read(format!(
+        "loan,id_number,days_overdue,granted_at\nL,{ID},5,01/02/2026\n"
+    ));
     let rows = list.expect("a table").input.rows;
-    assert_eq!((rows.counts().applied, rows.remarks()[0].class.kind), (1, CauseKind::UnreadGrant));
+    assert_eq!(
+        (rows.counts().applied, rows.remarks()[0].class.kind),
+        (1, CauseKind::UnreadGrant)
+    );
 }
 
 #[test]
 fn an_unusable_application_is_recognised() {
-    let list = read(format!("loan,id_number,days_overdue,application\nL,{ID},5,online\n"));
+    let list = read(format!(
+        "loan,id_number,days_overdue,application\nL,{ID},5,online\n"
+    ));
     let rows = list.expect("a table").input.rows;
     assert_eq!(rows.remarks()[0].class.kind, CauseKind::BadApplication);
 }
@@ -65,7 +72,10 @@ fn the_readers_causes_for_rows_have_their_kinds() {
         ("L,ID,,5,\nL,ID,,x,", CauseKind::InDoubt),
         ("L,ID,,5,\n合计,,,,", CauseKind::NotData),
     ] {
-        let text = format!("loan,id_number,status,dpd,closed_at\n{}\n", rows.replace("ID", ID));
+        let text = format!(
+            "loan,id_number,status,dpd,closed_at\n{}\n",
+            rows.replace("ID", ID)
+        );
         let list = read(text).expect("a table");
         assert_eq!(list.input.rows.remarks()[0].class.kind, expected, "{rows}");
     }
@@ -104,8 +114,14 @@ fn warnings_about_a_confirmed_map_are_in_chinese() {
     let map = Map::parse("map.toml", map).expect("a map");
     let source = Source::bytes("t", b"a,b,c\nL,99000002,-5\n".to_vec()).in_country(Country::KENYA);
     let warnings = read_with(source, &map).expect("a table").input.warnings;
-    let text: String = warnings.iter().map(|it| message(it).text(Language::Chinese)).collect();
-    assert!(text.contains("映射未指定时区") && text.contains("逾期天数均不大于零"), "{text}");
+    let text: String = warnings
+        .iter()
+        .map(|it| message(it).text(Language::Chinese))
+        .collect();
+    assert!(
+        text.contains("映射未指定时区") && text.contains("逾期天数均不大于零"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -120,8 +136,14 @@ fn the_readers_causes_for_files_have_their_kinds() {
         ("loan,stauts\n1,2\n", CauseKind::Misspelt),
     ] {
         let error = read(text.to_owned()).expect_err("no table");
-        assert_eq!(error.asks_for_map(), error.to_string().contains("; a map file "), "{text}");
-        let Error::File(errors) = error else { panic!("{error}") };
+        assert_eq!(
+            error.asks_for_map(),
+            error.to_string().contains("; a map file "),
+            "{text}"
+        );
+        let Error::File(errors) = error else {
+            panic!("{error}")
+        };
         assert_eq!(errors.listed[0].cause.kind(), expected, "{text}");
     }
 }
@@ -135,14 +157,20 @@ fn invalid_identifiers_are_described_in_chinese_with_their_column() {
     ] {
         let error = normalise(IdType::IdNumber, value, NEWEST_RULES).expect_err("invalid");
         let text = message(&error.into()).text(Language::Chinese);
-        assert!(text.starts_with("身份证号：") && text.contains(expected), "{text}");
+        assert!(
+            text.starts_with("身份证号：") && text.contains(expected),
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn a_cell_that_looks_like_a_cause_does_not_change_the_text() {
     let list = read(format!("loan,id_number,status\nL,{ID},did you mean\n")).expect("a table");
-    assert_eq!(list.input.rows.remarks()[0].class.kind, CauseKind::BadStatus);
+    assert_eq!(
+        list.input.rows.remarks()[0].class.kind,
+        CauseKind::BadStatus
+    );
 }
 
 fn of_node(code: Code, sentence: &str) -> Cause {
@@ -153,10 +181,26 @@ fn of_node(code: Code, sentence: &str) -> Cause {
 fn a_nodes_code_decides_and_phrases_fill_the_gaps() {
     for (code, sentence, expected) in [
         (Code::LoanFlagWaits, "reworded", msg!(ui_cause_flag_waits)),
-        (Code::NoWeight, "a later report is stored", msg!(ui_cause_no_weight)),
-        (Code::Unspecified, "a later report is stored", msg!(ui_cause_superseded)),
-        (Code::NoWeight, "x; also, several ID numbers are", msg!(ui_cause_several_ids)),
-        (Code::LoanConflict, "it has been corrected since", msg!(ui_cause_corrected_since)),
+        (
+            Code::NoWeight,
+            "a later report is stored",
+            msg!(ui_cause_no_weight),
+        ),
+        (
+            Code::Unspecified,
+            "a later report is stored",
+            msg!(ui_cause_superseded),
+        ),
+        (
+            Code::NoWeight,
+            "x; also, several ID numbers are",
+            msg!(ui_cause_several_ids),
+        ),
+        (
+            Code::LoanConflict,
+            "it has been corrected since",
+            msg!(ui_cause_corrected_since),
+        ),
         (Code::LoanConflict, "reworded", msg!(ui_cause_conflict)),
         (Code::InvalidField, ID, Message::verbatim("999****016")),
     ] {
@@ -167,14 +211,25 @@ fn a_nodes_code_decides_and_phrases_fill_the_gaps() {
 #[test]
 fn an_invalid_identifier_reads_the_same_from_the_reader_and_from_any_node() {
     for (id_type, value, code) in [
-        (IdType::IdNumber, "999999199001010017", Code::IdentifierCheckDigit),
+        (
+            IdType::IdNumber,
+            "999999199001010017",
+            Code::IdentifierCheckDigit,
+        ),
         (IdType::IdNumber, "99999919900101", Code::IdentifierLength),
-        (IdType::IdNumber, "99999919900101a016", Code::IdentifierCharacter),
+        (
+            IdType::IdNumber,
+            "99999919900101a016",
+            Code::IdentifierCharacter,
+        ),
         (IdType::BankCard, "62220212", Code::IdentifierLength),
     ] {
         let own = Cause::from(normalise(id_type, value, NEWEST_RULES).expect_err("invalid"));
         for code in [code, Code::Unspecified] {
-            assert_eq!(message(&of_node(code, &format!("customer C-1: {own}"))), message(&own));
+            assert_eq!(
+                message(&of_node(code, &format!("customer C-1: {own}"))),
+                message(&own)
+            );
         }
     }
 }
@@ -182,23 +237,48 @@ fn an_invalid_identifier_reads_the_same_from_the_reader_and_from_any_node() {
 #[test]
 fn a_waiting_row_shows_its_most_important_warning() {
     for (kind, code, warning) in [
-        (CauseKind::HistoryAdded, Code::LoanSuperseded, msg!(ui_cause_history_added)),
-        (CauseKind::HistoryAdded, Code::LoanHistoryWaits, msg!(ui_cause_history_waits)),
-        (CauseKind::Relief, Code::OverQuotaHeld, msg!(ui_cause_relief)),
-        (CauseKind::Relief, Code::LoanFlagWaits, msg!(ui_cause_flag_waits)),
+        (
+            CauseKind::HistoryAdded,
+            Code::LoanSuperseded,
+            msg!(ui_cause_history_added),
+        ),
+        (
+            CauseKind::HistoryAdded,
+            Code::LoanHistoryWaits,
+            msg!(ui_cause_history_waits),
+        ),
+        (
+            CauseKind::Relief,
+            Code::OverQuotaHeld,
+            msg!(ui_cause_relief),
+        ),
+        (
+            CauseKind::Relief,
+            Code::LoanFlagWaits,
+            msg!(ui_cause_flag_waits),
+        ),
         (CauseKind::Node, Code::Unspecified, Message::verbatim("odd")),
     ] {
         let mut cause = of_node(code, "waiting; odd");
         cause.class.kind = kind;
         cause.class.is_waiting = true;
-        assert_eq!(message(&cause), msg!(ui_import_waiting, warning = Some(warning)));
+        assert_eq!(
+            message(&cause),
+            msg!(ui_import_waiting, warning = Some(warning))
+        );
     }
 }
 
 #[test]
 fn notes_keep_their_lines_and_do_not_repeat_the_counts() {
     let cause = of_node(Code::ActionKept, "reworded").at(Place::Lines("line 2".into()));
-    assert_eq!(note(&cause), Some((msg!(ui_cause_action_kept), Some(Message::verbatim("line 2")))));
+    assert_eq!(
+        note(&cause),
+        Some((
+            msg!(ui_cause_action_kept),
+            Some(Message::verbatim("line 2"))
+        ))
+    );
     let list = read(format!("loan,id_number,dpd\nL,{ID}\n")).expect("a table");
     assert_eq!(note(&list.input.gaps[0]), None);
 }
@@ -207,16 +287,30 @@ fn notes_keep_their_lines_and_do_not_repeat_the_counts() {
 fn the_nodes_sentences_that_share_a_code_are_told_apart() {
     let source = include_str!("../../../../../node/src/services/loans/outcome.rs");
     for (caveat, code, expected) in [
-        ("OtherBorrower", Code::LoanPastMismatch, msg!(ui_cause_past_mismatch)),
-        ("UnconfirmedBorrower", Code::LoanNeedsConfirmation, msg!(ui_cause_unconfirmed_borrower)),
+        (
+            "OtherBorrower",
+            Code::LoanPastMismatch,
+            msg!(ui_cause_past_mismatch),
+        ),
+        (
+            "UnconfirmedBorrower",
+            Code::LoanNeedsConfirmation,
+            msg!(ui_cause_unconfirmed_borrower),
+        ),
         (
             "NothingCorrected(Some(at))",
             Code::LoanNothingCorrected,
             msg!(ui_cause_nothing_corrected),
         ),
-        ("AlreadyCorrected", Code::LoanConflict, msg!(ui_cause_corrected_since)),
+        (
+            "AlreadyCorrected",
+            Code::LoanConflict,
+            msg!(ui_cause_corrected_since),
+        ),
     ] {
-        let (_, arm) = source.split_once(&format!("::{caveat} => (")).expect(caveat);
+        let (_, arm) = source
+            .split_once(&format!("::{caveat} => ("))
+            .expect(caveat);
         let sentence = arm.split("LoanCaveat::").next().expect("a sentence");
         assert_eq!(message(&of_node(code, sentence)), expected);
     }

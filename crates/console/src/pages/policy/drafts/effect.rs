@@ -28,11 +28,20 @@ impl DraftEffect {
                 (Exception::Unconfirmed, effect.unconfirmed),
                 (Exception::Kept, effect.kept),
             ];
-            Moves::new(title, Population::Customers(staff), effect.moves, exceptions)
+            Moves::new(
+                title,
+                Population::Customers(staff),
+                effect.moves,
+                exceptions,
+            )
         };
         let lead = msg!(ui_draft_evaluated, count = words::number(review.accounts));
         let (notices, has_customers) = (notices(&review), review.accounts > 0);
-        let time = review.after_notice.at.map(|at| staff.locale.time(at)).unwrap_or_default();
+        let time = review
+            .after_notice
+            .at
+            .map(|at| staff.locale.time(at))
+            .unwrap_or_default();
         let mut groups = Vec::new();
         let mut add = |titles: [Message; 2],
                        effect: CustomerEffectView,
@@ -49,23 +58,51 @@ impl DraftEffect {
         };
         // This comes first, because lenders will renew many flags that decay in the dated figures.
         if let Some(today) = review.differs_today().cloned() {
-            let titles = [msg!(ui_draft_customers_today), msg!(ui_draft_borrowers_today)];
-            add(titles, today.customers, today.borrowers, today.borrowers_kept);
+            let titles = [
+                msg!(ui_draft_customers_today),
+                msg!(ui_draft_borrowers_today),
+            ];
+            add(
+                titles,
+                today.customers,
+                today.borrowers,
+                today.borrowers_kept,
+            );
         }
-        let titles = [msg!(ui_draft_customers_then, time), msg!(ui_draft_borrowers_then)];
-        add(titles, review.after_notice, review.borrowers, review.borrowers_kept);
+        let titles = [
+            msg!(ui_draft_customers_then, time),
+            msg!(ui_draft_borrowers_then),
+        ];
+        add(
+            titles,
+            review.after_notice,
+            review.borrowers,
+            review.borrowers_kept,
+        );
         // A policy has no effect before its date, and zeros would suggest that it is harmless.
         let immediate = customers(msg!(ui_draft_customers_now), review.now);
         groups.extend(immediate.affects_anyone().then_some(immediate));
-        Self { lead, notices, groups }
+        Self {
+            lead,
+            notices,
+            groups,
+        }
     }
 }
 
 pub(super) fn notices(review: &CharterReviewView) -> Vec<(&'static str, Message)> {
     let degraded = (!review.readiness.ready).then(|| ("error", msg!(ui_degraded)));
-    let warnings = review.voided.iter().map(voided).chain(review.caveats.iter().map(caveat));
+    let warnings = review
+        .voided
+        .iter()
+        .map(voided)
+        .chain(review.caveats.iter().map(caveat));
     let brake = (review.accounts > 0).then(|| brake(review));
-    degraded.into_iter().chain(warnings.map(|it| ("warning", it))).chain(brake).collect()
+    degraded
+        .into_iter()
+        .chain(warnings.map(|it| ("warning", it)))
+        .chain(brake)
+        .collect()
 }
 
 fn brake(review: &CharterReviewView) -> (&'static str, Message) {
@@ -79,13 +116,27 @@ fn brake(review: &CharterReviewView) -> (&'static str, Message) {
 }
 
 fn voided(voided: &VoidedFeedView) -> Message {
-    let VoidedFeedView { feed, records, repaid_flags, repaid_loans, partial, .. } = voided;
+    let VoidedFeedView {
+        feed,
+        records,
+        repaid_flags,
+        repaid_loans,
+        partial,
+        ..
+    } = voided;
     let [records, flags, loans] = [records, repaid_flags, repaid_loans].map(words::number);
     let text = msg!(ui_draft_voided, feed, records, flags, loans);
-    if *partial { msg!(ui_draft_voided_partial, text) } else { text }
+    if *partial {
+        msg!(ui_draft_voided_partial, text)
+    } else {
+        text
+    }
 }
 
 pub(in crate::pages::policy) fn caveat(caveat: &ReviewCaveatView) -> Message {
-    let translated = caveat.message_diagnostic.as_ref().and_then(diagnostic::message);
+    let translated = caveat
+        .message_diagnostic
+        .as_ref()
+        .and_then(diagnostic::message);
     translated.unwrap_or_else(|| Message::verbatim(caveat.message.as_str()))
 }

@@ -14,11 +14,18 @@ pub(super) fn table(charter: &Charter, base: &Charter, locale: &Locale) -> Table
     let mut rows = vec![
         Row::fact(msg!(ui_charter_name), text(&charter.name)),
         Row::fact(msg!(ui_charter_quorum), text(&charter.quorum.to_string())),
-        Row::fact(msg!(ui_charter_pepper), [msg!(ui_charter_epoch, epoch = charter.pepper_epoch)]),
+        Row::fact(
+            msg!(ui_charter_pepper),
+            [msg!(ui_charter_epoch, epoch = charter.pepper_epoch)],
+        ),
     ];
     for (id, member) in &charter.members {
         let name = base.members.get(id).map(|it| it.name.as_str());
-        let row = msg!(ui_charter_member, id, name = name.filter(|name| *name != id.as_str()));
+        let row = msg!(
+            ui_charter_member,
+            id,
+            name = name.filter(|name| *name != id.as_str())
+        );
         for (column, lines) in facts(member, locale) {
             rows.push(Row::fact(msg!(ui_policy_topic, row, column), lines));
         }
@@ -50,25 +57,51 @@ fn facts(member: &Member, locale: &Locale) -> Vec<(Message, Vec<Message>)> {
         (msg!(ui_charter_member_name), text(name)),
         (msg!(ui_charter_group), text(group)),
         (msg!(report_contact), text(contact)),
-        (msg!(ui_charter_borrower_contact), text(borrower_contact.as_deref().unwrap_or_default())),
+        (
+            msg!(ui_charter_borrower_contact),
+            text(borrower_contact.as_deref().unwrap_or_default()),
+        ),
         (msg!(ui_charter_address), text(address)),
-        (msg!(ui_charter_governance_key), key(governance_key.as_ref())),
+        (
+            msg!(ui_charter_governance_key),
+            key(governance_key.as_ref()),
+        ),
         (msg!(ui_charter_recovery_key), key(recovery_key.as_ref())),
     ];
-    facts
-        .extend(feeds.iter().map(|(number, it)| (msg!(ui_charter_feed, number), feed(it, locale))));
+    facts.extend(
+        feeds
+            .iter()
+            .map(|(number, it)| (msg!(ui_charter_feed, number), feed(it, locale))),
+    );
     facts
 }
 
 fn feed(feed: &Feed, locale: &Locale) -> Vec<Message> {
-    let Feed { key, quota, allowance, last, trustee } = feed;
+    let Feed {
+        key,
+        quota,
+        allowance,
+        last,
+        trustee,
+    } = feed;
     let quota = quota.map_or_else(
         || msg!(ui_charter_no_quota),
-        |it| msg!(ui_charter_quota, flags = words::number(it.flags), period = duration(it.window)),
+        |it| {
+            msg!(
+                ui_charter_quota,
+                flags = words::number(it.flags),
+                period = duration(it.window)
+            )
+        },
     );
     let allowance = allowance.map(|it| {
         let (from, until) = (locale.time(it.from), locale.time(it.until));
-        msg!(ui_charter_allowance, flags = words::number(it.flags), from, until)
+        msg!(
+            ui_charter_allowance,
+            flags = words::number(it.flags),
+            from,
+            until
+        )
     });
     let lines = [
         last.map(|it| msg!(ui_charter_feed_ends, sequence = it.sequence)),
@@ -81,5 +114,9 @@ fn feed(feed: &Feed, locale: &Locale) -> Vec<Message> {
 }
 
 fn text(value: &str) -> Vec<Message> {
-    if value.is_empty() { Vec::new() } else { vec![Message::verbatim(value)] }
+    if value.is_empty() {
+        Vec::new()
+    } else {
+        vec![Message::verbatim(value)]
+    }
 }

@@ -45,8 +45,16 @@ impl Drafts {
         let unreadable = names(staff, &listed.members_with_unreadable_drafts)
             .map(|members| msg!(ui_drafts_unreadable, members));
         Self {
-            summaries: listed.drafts.iter().map(|draft| DraftSummary::new(staff, draft)).collect(),
-            overtaken: listed.overtaken_drafts.iter().map(overtaken_notice).collect(),
+            summaries: listed
+                .drafts
+                .iter()
+                .map(|draft| DraftSummary::new(staff, draft))
+                .collect(),
+            overtaken: listed
+                .overtaken_drafts
+                .iter()
+                .map(overtaken_notice)
+                .collect(),
             problem: failure.or(unreadable),
             unreachable: unreachable_members(staff, &listed),
         }
@@ -81,7 +89,11 @@ fn unreachable_members(staff: &Staff, listed: &v1::ListDraftsResponse) -> Option
 }
 
 fn names(staff: &Staff, members: &[String]) -> Option<Message> {
-    words::items(members.iter().map(|it| Message::verbatim(staff.member_name(it))))
+    words::items(
+        members
+            .iter()
+            .map(|it| Message::verbatim(staff.member_name(it))),
+    )
 }
 
 #[cfg(test)]

@@ -51,7 +51,10 @@ pub(crate) async fn show(
     let listed = staff.client.call(&v1::ListDraftsRequest {}).await?;
     let charters = staff.client.verified_charters().await?;
     let closed = || Problem::Other(StatusCode::NOT_FOUND, msg!(ui_draft_closed));
-    let draft = listed.drafts.iter().find(|it| it.proposer == proposer && hex(&it.hash) == hash);
+    let draft = listed
+        .drafts
+        .iter()
+        .find(|it| it.proposer == proposer && hex(&it.hash) == hash);
     let draft = draft.ok_or_else(closed)?;
     let next = Charter::parse("the draft", &String::from_utf8_lossy(&draft.document))
         .map_err(|error| Error::InvalidResponse(error.to_string()))?;
@@ -76,7 +79,11 @@ pub(crate) async fn show(
             .map(|members| msg!(ui_draft_need_files, members)),
         unreachable_members(&staff, &listed),
     ];
-    let late = if next.is_late(base, staff.source.as_of) { " --late" } else { "" };
+    let late = if next.is_late(base, staff.source.as_of) {
+        " --late"
+    } else {
+        ""
+    };
     let page = DraftPage {
         summary: DraftSummary::new(&staff, draft),
         dates: msg!(ui_draft_dates, from, until),
@@ -94,9 +101,16 @@ pub(crate) async fn show(
 }
 
 async fn effect(staff: &Staff, draft: &Charter) -> Result<DraftEffect, Message> {
-    match staff.client.review_charter(draft.text.clone(), |_| ()).await {
+    match staff
+        .client
+        .review_charter(draft.text.clone(), |_| ())
+        .await
+    {
         Ok(review) => Ok(DraftEffect::new(staff, review)),
-        Err(error) => Err(msg!(ui_draft_review_failed, why = problem::describe(&error))),
+        Err(error) => Err(msg!(
+            ui_draft_review_failed,
+            why = problem::describe(&error)
+        )),
     }
 }
 
@@ -108,17 +122,27 @@ pub(super) fn changes(base: &Charter, next: &Charter, locale: &Locale) -> Change
     };
     Changes {
         changes: table::changes(&tables(base), &tables(next)),
-        headings: [msg!(ui_draft_base, version = base.version), msg!(ui_draft_proposed)],
+        headings: [
+            msg!(ui_draft_base, version = base.version),
+            msg!(ui_draft_proposed),
+        ],
     }
 }
 
 /// What a draft does that its list of changes does not show.
 pub(super) fn cautions(base: &Charter, next: &Charter, now: Time, locale: &Locale) -> Vec<Message> {
     let schedule = if next.effective_from <= base.effective_from {
-        next.effective_from.map(|at| msg!(ui_draft_supersedes, date = locale.time(at)))
+        next.effective_from
+            .map(|at| msg!(ui_draft_supersedes, date = locale.time(at)))
     } else {
         let pending = base.effective_from.filter(|at| *at > now);
-        pending.map(|at| msg!(ui_draft_follows, version = base.version, date = locale.time(at)))
+        pending.map(|at| {
+            msg!(
+                ui_draft_follows,
+                version = base.version,
+                date = locale.time(at)
+            )
+        })
     };
     let cautions = [
         next.is_late(base, now).then(|| msg!(ui_draft_late)),
@@ -134,7 +158,10 @@ pub(super) fn cautions(base: &Charter, next: &Charter, now: Time, locale: &Local
 /// The two quorums are shown as one unless the draft changes who must sign.
 fn quorums(staff: &Staff, quorums: &[v1::CharterQuorum]) -> Vec<Quorum> {
     let mut distinct = quorums.to_vec();
-    distinct.dedup_by_key(|it| v1::CharterQuorum { of_version: 0, ..it.clone() });
+    distinct.dedup_by_key(|it| v1::CharterQuorum {
+        of_version: 0,
+        ..it.clone()
+    });
     // A member without affiliates is a group that has the member's id.
     let groups = |groups: &[String]| names(staff, groups).unwrap_or_else(|| msg!(ui_draft_nobody));
     let quorum = |it: &v1::CharterQuorum| Quorum {

@@ -18,8 +18,16 @@ pub(crate) enum Stage {
 
 impl Stage {
     pub(super) fn of(draft: &v1::CharterDraft) -> Self {
-        if draft.quorums.iter().all(|quorum| Signers::from(quorum.clone()).suffice()) {
-            if draft.own { Self::ReadyToApply } else { Self::AwaitsProposer }
+        if draft
+            .quorums
+            .iter()
+            .all(|quorum| Signers::from(quorum.clone()).suffice())
+        {
+            if draft.own {
+                Self::ReadyToApply
+            } else {
+                Self::AwaitsProposer
+            }
         } else if draft.awaits_signature {
             Self::AwaitsOurSignature
         } else if draft.vote_undelivered {
@@ -59,7 +67,10 @@ pub(super) fn commands(
     let name = format!("v{version}-{}", words::record_reference(&hash));
     let mut commands = match Stage::of(draft) {
         Stage::AwaitsOurSignature => vec![
-            (msg!(ui_draft_step_save), format!("review {hash} --out {name}.json")),
+            (
+                msg!(ui_draft_step_save),
+                format!("review {hash} --out {name}.json"),
+            ),
             (
                 msg!(ui_draft_step_sign),
                 format!(
@@ -74,5 +85,8 @@ pub(super) fn commands(
     if draft.own {
         commands.push((msg!(ui_draft_step_withdraw), format!("withdraw {hash}")));
     }
-    commands.into_iter().map(|(text, rest)| (text, format!("interlock charter {rest}"))).collect()
+    commands
+        .into_iter()
+        .map(|(text, rest)| (text, format!("interlock charter {rest}")))
+        .collect()
 }

@@ -10,7 +10,10 @@ use crate::locale::Locale;
 use crate::pages::policy::tests::charter;
 
 fn english() -> Locale {
-    Locale { language: Language::English, zone: TimeZone::UTC }
+    Locale {
+        language: Language::English,
+        zone: TimeZone::UTC,
+    }
 }
 
 fn day(number: i64) -> Time {
@@ -18,19 +21,38 @@ fn day(number: i64) -> Time {
 }
 
 fn acme(charter: &mut Charter) -> &mut Member {
-    charter.members.values_mut().next().expect("acme is the first member")
+    charter
+        .members
+        .values_mut()
+        .next()
+        .expect("acme is the first member")
 }
 
 fn feed(charter: &mut Charter) -> &mut Feed {
-    acme(charter).feeds.values_mut().next().expect("acme has a feed")
+    acme(charter)
+        .feeds
+        .values_mut()
+        .next()
+        .expect("acme has a feed")
 }
 
 /// A draft with one signature, and so many needed in each quorum.
 fn draft(needed: [u32; 2]) -> v1::CharterDraft {
     let signed_groups = vec!["bolt".to_owned()];
-    let quorum = v1::CharterQuorum { signed_groups, ..Default::default() };
-    let quorums = needed.map(|needed| v1::CharterQuorum { needed, ..quorum.clone() }).into();
-    v1::CharterDraft { quorums, ..Default::default() }
+    let quorum = v1::CharterQuorum {
+        signed_groups,
+        ..Default::default()
+    };
+    let quorums = needed
+        .map(|needed| v1::CharterQuorum {
+            needed,
+            ..quorum.clone()
+        })
+        .into();
+    v1::CharterDraft {
+        quorums,
+        ..Default::default()
+    }
 }
 
 #[test]
@@ -44,17 +66,37 @@ fn a_failed_listing_is_announced_unless_the_node_is_too_old_for_drafts() {
 
 #[test]
 fn the_next_commands_follow_from_the_signatures() {
-    let sent = v1::CharterDraft { vote_undelivered: true, ..draft([2, 2]) };
+    let sent = v1::CharterDraft {
+        vote_undelivered: true,
+        ..draft([2, 2])
+    };
     for (draft, expected, verbs) in [
         // That vote may have been another member's.
         (
-            v1::CharterDraft { awaits_signature: true, ..sent.clone() },
+            v1::CharterDraft {
+                awaits_signature: true,
+                ..sent.clone()
+            },
             Stage::AwaitsOurSignature,
             "review sign vote",
         ),
         (sent, Stage::SendingSignature, ""),
-        (v1::CharterDraft { own: true, ..draft([1, 2]) }, Stage::AwaitsOthers, "withdraw"),
-        (v1::CharterDraft { own: true, ..draft([1, 1]) }, Stage::ReadyToApply, "apply withdraw"),
+        (
+            v1::CharterDraft {
+                own: true,
+                ..draft([1, 2])
+            },
+            Stage::AwaitsOthers,
+            "withdraw",
+        ),
+        (
+            v1::CharterDraft {
+                own: true,
+                ..draft([1, 1])
+            },
+            Stage::ReadyToApply,
+            "apply withdraw",
+        ),
         (draft([1, 1]), Stage::AwaitsProposer, ""),
     ] {
         let commands = stage::commands(&draft, "acme", " --late");
@@ -62,8 +104,14 @@ fn the_next_commands_follow_from_the_signatures() {
             let takes_late = command.contains(" sign ") || command.contains(" apply ");
             assert_eq!(command.ends_with(" --late"), takes_late, "{command}");
         }
-        let got: Vec<_> = commands.iter().filter_map(|it| it.1.split(' ').nth(2)).collect();
-        assert_eq!((Stage::of(&draft), got.join(" ").as_str()), (expected, verbs));
+        let got: Vec<_> = commands
+            .iter()
+            .filter_map(|it| it.1.split(' ').nth(2))
+            .collect();
+        assert_eq!(
+            (Stage::of(&draft), got.join(" ").as_str()),
+            (expected, verbs)
+        );
     }
 }
 
@@ -81,9 +129,25 @@ fn every_change_outside_the_policy_is_listed_once_and_as_text() {
         |it| acme(it).status = Status::Removed,
         |it| acme(it).governance_key = Some(SigningKey::from_seed([9; 32]).public()),
         |it| acme(it).recovery_key = Some(SigningKey::from_seed([9; 32]).public()),
-        |it| feed(it).quota = Some(Quota { flags: 7, window: Span::from_days(1) }),
-        |it| feed(it).allowance = Some(Allowance { flags: 7, from: day(1), until: day(2) }),
-        |it| feed(it).last = Some(LastHead { sequence: 0, id: None }),
+        |it| {
+            feed(it).quota = Some(Quota {
+                flags: 7,
+                window: Span::from_days(1),
+            })
+        },
+        |it| {
+            feed(it).allowance = Some(Allowance {
+                flags: 7,
+                from: day(1),
+                until: day(2),
+            })
+        },
+        |it| {
+            feed(it).last = Some(LastHead {
+                sequence: 0,
+                id: None,
+            })
+        },
         |it| feed(it).trustee = "bolt".parse().ok(),
     ];
     let base = charter();
@@ -91,7 +155,12 @@ fn every_change_outside_the_policy_is_listed_once_and_as_text() {
         let mut next = base.clone();
         edit(&mut next);
         let changes = review::changes(&base, &next, &english());
-        assert_eq!(changes.changes.len(), 1, "edit {index}: {:?}", changes.changes);
+        assert_eq!(
+            changes.changes.len(),
+            1,
+            "edit {index}: {:?}",
+            changes.changes
+        );
         assert!(!english().render(&changes).contains("<img"), "edit {index}");
     }
 }
@@ -104,7 +173,11 @@ fn cautions_name_what_the_changes_do_not_show() {
     for (now, from, expected) in [
         (6, 7, vec![]),
         (8, 7, vec![msg!(ui_draft_late)]),
-        (4, 7, vec![msg!(ui_draft_follows, version = base.version, date)]),
+        (
+            4,
+            7,
+            vec![msg!(ui_draft_follows, version = base.version, date)],
+        ),
         (4, 5, vec![msg!(ui_draft_supersedes, date)]),
     ] {
         next.effective_from = Some(day(from));
@@ -114,11 +187,17 @@ fn cautions_name_what_the_changes_do_not_show() {
     rotation.pepper_epoch += 1;
     rotation.effective_from = Some(day(8));
     assert!(review::cautions(&base, &rotation, day(6), &locale).is_empty());
-    assert_eq!(review::cautions(&base, &rotation, day(7), &locale), [msg!(ui_draft_early_pepper)]);
+    assert_eq!(
+        review::cautions(&base, &rotation, day(7), &locale),
+        [msg!(ui_draft_early_pepper)]
+    );
     (next.effective_from, next.rules, next.resolves) = (Some(day(7)), 4, [base.id()].into());
     assert_eq!(
         review::cautions(&base, &next, day(6), &locale),
-        [msg!(ui_draft_resolves), msg!(ui_draft_newer_rules, rules = next.rules)]
+        [
+            msg!(ui_draft_resolves),
+            msg!(ui_draft_newer_rules, rules = next.rules)
+        ]
     );
 }
 
@@ -130,22 +209,42 @@ fn a_review_says_what_it_cannot_tell_and_whether_the_draft_engages_the_brake() {
     review.accounts = 1;
     assert_eq!(effect::notices(&review), [("", msg!(ui_draft_no_brake))]);
     review.has_brake = true;
-    assert_eq!(effect::notices(&review), [("", msg!(ui_draft_brake_stays_off))]);
+    assert_eq!(
+        effect::notices(&review),
+        [("", msg!(ui_draft_brake_stays_off))]
+    );
     review.now.brake_engaged = true;
-    assert_eq!(effect::notices(&review), [("error", msg!(ui_draft_brake_engages))]);
+    assert_eq!(
+        effect::notices(&review),
+        [("error", msg!(ui_draft_brake_engages))]
+    );
     review.now.brake_engaged_without = true;
-    assert_eq!(effect::notices(&review), [("warning", msg!(ui_draft_brake_engaged_anyway))]);
+    assert_eq!(
+        effect::notices(&review),
+        [("warning", msg!(ui_draft_brake_engaged_anyway))]
+    );
 
     let (member, message) = ("bolt".to_owned(), "a caveat of a newer node".to_owned());
     let mut review = CharterReviewView::from(v1::CharterReview {
-        voided: vec![v1::VoidedFeed { member, feed: 1, partial: true, ..Default::default() }],
-        caveats: vec![v1::ReviewCaveat { message, message_diagnostic: None }],
+        voided: vec![v1::VoidedFeed {
+            member,
+            feed: 1,
+            partial: true,
+            ..Default::default()
+        }],
+        caveats: vec![v1::ReviewCaveat {
+            message,
+            message_diagnostic: None,
+        }],
         ..Default::default()
     });
     review.readiness.ready = false;
     let notices = effect::notices(&review);
     assert_eq!(notices[0], ("error", msg!(ui_degraded)));
     let voided = notices[1].1.text(Language::English);
-    assert!(voided.contains("bolt/1") && voided.ends_with("may be higher."), "{voided}");
+    assert!(
+        voided.contains("bolt/1") && voided.ends_with("may be higher."),
+        "{voided}"
+    );
     assert_eq!(notices[2].1, Message::verbatim("a caveat of a newer node"));
 }

@@ -25,9 +25,20 @@ impl RecentTimes {
 
 pub(in crate::ledger::rows) fn encode(row: &DecisionRow, out: &mut Writer) {
     // Without `..`, so that a new field cannot be forgotten.
-    let DecisionRow { consortium, own, due, applied, applied_since, protection, applied_before } =
-        row;
-    let mut encoder = Encoder { out, times: RecentTimes::default(), ids: Vec::new() };
+    let DecisionRow {
+        consortium,
+        own,
+        due,
+        applied,
+        applied_since,
+        protection,
+        applied_before,
+    } = row;
+    let mut encoder = Encoder {
+        out,
+        times: RecentTimes::default(),
+        ids: Vec::new(),
+    };
     encoder.list(consortium.as_slice(), Encoder::scope);
     encoder.list(own.as_slice(), Encoder::scope);
     for times in [due.as_slice(), applied_since.as_slice(), protection] {
@@ -38,8 +49,11 @@ pub(in crate::ledger::rows) fn encode(row: &DecisionRow, out: &mut Writer) {
 }
 
 pub(in crate::ledger::rows) fn decode(bytes: &[u8]) -> Option<DecisionRow> {
-    let mut decoder =
-        Decoder { from: Reader::new(bytes), times: RecentTimes::default(), ids: Vec::new() };
+    let mut decoder = Decoder {
+        from: Reader::new(bytes),
+        times: RecentTimes::default(),
+        ids: Vec::new(),
+    };
     let row = DecisionRow {
         consortium: decoder.optional(Decoder::scope)?,
         own: decoder.optional(Decoder::scope)?,
@@ -68,20 +82,35 @@ impl<'a> Encoder<'a, '_> {
     }
 
     fn scope(&mut self, scope: &'a ScopeRow) {
-        let ScopeRow { transitions, effective, journaled_measure, journaled_through, earlier } =
-            scope;
+        let ScopeRow {
+            transitions,
+            effective,
+            journaled_measure,
+            journaled_through,
+            earlier,
+        } = scope;
         self.list(transitions, Self::transition);
         self.effective(effective);
         self.out.number((*journaled_measure).into());
         self.time(*journaled_through);
-        self.list(earlier.as_slice(), |encoder, EarlierRow { rows, at_least }| {
-            encoder.list(rows, |encoder, row| encoder.out.number((*row).into()));
-            encoder.effective(at_least);
-        });
+        self.list(
+            earlier.as_slice(),
+            |encoder, EarlierRow { rows, at_least }| {
+                encoder.list(rows, |encoder, row| encoder.out.number((*row).into()));
+                encoder.effective(at_least);
+            },
+        );
     }
 
     fn transition(&mut self, step: &'a TransitionRow) {
-        let TransitionRow { at, from, to, because, number, activities } = step;
+        let TransitionRow {
+            at,
+            from,
+            to,
+            because,
+            number,
+            activities,
+        } = step;
         self.time(*at);
         self.out.number(*number);
         for ids in [because, activities] {
@@ -111,7 +140,12 @@ impl<'a> Encoder<'a, '_> {
 
     /// How many ids back it was written, or 0 and its bytes.
     fn id(&mut self, id: &'a [u8]) {
-        let recent = self.ids.iter().rev().take(RECENT_IDS).position(|other| *other == id);
+        let recent = self
+            .ids
+            .iter()
+            .rev()
+            .take(RECENT_IDS)
+            .position(|other| *other == id);
         self.out.number(recent.map_or(0, |back| back as u64 + 1));
         if recent.is_none() {
             self.out.bytes(id);
@@ -129,8 +163,9 @@ struct Decoder<'a> {
 impl Decoder<'_> {
     fn list<T>(&mut self, read: impl Fn(&mut Self) -> Option<T>) -> Option<Vec<T>> {
         // Each item takes at least a byte, which bounds what a damaged count can allocate.
-        let count =
-            usize::try_from(self.from.number()?).ok().filter(|it| *it <= self.from.left())?;
+        let count = usize::try_from(self.from.number()?)
+            .ok()
+            .filter(|it| *it <= self.from.left())?;
         let mut items = Vec::with_capacity(count);
         for _ in 0..count {
             items.push(read(self)?);
@@ -138,7 +173,10 @@ impl Decoder<'_> {
         Some(items)
     }
 
-    #[expect(clippy::option_option, reason = "the outer one says whether the bytes decode")]
+    #[expect(
+        clippy::option_option,
+        reason = "the outer one says whether the bytes decode"
+    )]
     fn optional<T>(&mut self, read: impl Fn(&mut Self) -> Option<T>) -> Option<Option<T>> {
         match self.from.byte()? {
             0 => Some(None),
@@ -155,7 +193,10 @@ impl Decoder<'_> {
             journaled_through: self.time()?,
             earlier: self.optional(|decoder| {
                 let rows = decoder.list(|decoder| decoder.from.small())?;
-                Some(EarlierRow { rows, at_least: decoder.effective()? })
+                Some(EarlierRow {
+                    rows,
+                    at_least: decoder.effective()?,
+                })
             })?,
         })
     }
@@ -173,7 +214,10 @@ impl Decoder<'_> {
 
     fn effective(&mut self) -> Option<Vec<EffectiveRow>> {
         self.list(|decoder| {
-            Some(EffectiveRow { at: decoder.time()?, measure: decoder.from.small()? })
+            Some(EffectiveRow {
+                at: decoder.time()?,
+                measure: decoder.from.small()?,
+            })
         })
     }
 
@@ -211,7 +255,10 @@ mod tests {
     }
 
     fn effective() -> impl Strategy<Value = Vec<EffectiveRow>> {
-        vec((time(), any::<u32>()).prop_map(|(at, measure)| EffectiveRow { at, measure }), 0..4)
+        vec(
+            (time(), any::<u32>()).prop_map(|(at, measure)| EffectiveRow { at, measure }),
+            0..4,
+        )
     }
 
     fn scope() -> impl Strategy<Value = Option<ScopeRow>> {
@@ -229,17 +276,24 @@ mod tests {
         let earlier = (vec(any::<u32>(), 0..3), effective())
             .prop_map(|(rows, at_least)| EarlierRow { rows, at_least });
         option::of(
-            (vec(step, 0..5), effective(), any::<u32>(), time(), option::of(earlier)).prop_map(
-                |(transitions, effective, journaled_measure, journaled_through, earlier)| {
-                    ScopeRow {
-                        transitions,
-                        effective,
-                        journaled_measure,
-                        journaled_through,
-                        earlier,
-                    }
-                },
-            ),
+            (
+                vec(step, 0..5),
+                effective(),
+                any::<u32>(),
+                time(),
+                option::of(earlier),
+            )
+                .prop_map(
+                    |(transitions, effective, journaled_measure, journaled_through, earlier)| {
+                        ScopeRow {
+                            transitions,
+                            effective,
+                            journaled_measure,
+                            journaled_through,
+                            earlier,
+                        }
+                    },
+                ),
         )
     }
 

@@ -45,8 +45,15 @@ fn row(micros: i64, statement: &[u8]) -> StatementRow {
 
 #[test]
 fn evidence_comes_back_as_it_was_and_does_not_repeat_its_subject() {
-    let withdraw = Withdraw { statement: StatementId([0xab; 32]), cause: WithdrawCause::Error };
-    let cure = Cure { subject: SUBJECT, kind: CureKind::Repaid, case_ref: None };
+    let withdraw = Withdraw {
+        statement: StatementId([0xab; 32]),
+        cause: WithdrawCause::Error,
+    };
+    let cure = Cure {
+        subject: SUBJECT,
+        kind: CureKind::Repaid,
+        case_ref: None,
+    };
     let said = [
         flag(SUBJECT, ""),
         // Long enough for a length of two bytes.
@@ -57,23 +64,44 @@ fn evidence_comes_back_as_it_was_and_does_not_repeat_its_subject() {
         flag(SubjectTag([0xcd; 32]), ""),
         Vec::new(),
     ];
-    let statements: Vec<StatementRow> =
-        (0..).zip(said).map(|(micros, statement)| row(micros, &statement)).collect();
+    let statements: Vec<StatementRow> = (0..)
+        .zip(said)
+        .map(|(micros, statement)| row(micros, &statement))
+        .collect();
     let evidence = EvidenceRow { statements };
     let bytes = evidence.to_bytes(SUBJECT);
-    assert_eq!(EvidenceRow::from_bytes(SUBJECT, &bytes).expect("it reads"), evidence);
-    assert!(!bytes.windows(32).any(|window| window == SUBJECT.0), "it is the row's key");
+    assert_eq!(
+        EvidenceRow::from_bytes(SUBJECT, &bytes).expect("it reads"),
+        evidence
+    );
+    assert!(
+        !bytes.windows(32).any(|window| window == SUBJECT.0),
+        "it is the row's key"
+    );
     for end in 1..bytes.len() {
         let cut = EvidenceRow::from_bytes(SUBJECT, &bytes[..end]);
-        assert!(cut.is_err() || cut.is_ok_and(|cut| cut.statements.len() < 6), "{end} bytes");
+        assert!(
+            cut.is_err() || cut.is_ok_and(|cut| cut.statements.len() < 6),
+            "{end} bytes"
+        );
     }
 }
 
 #[test]
 fn statements_are_kept_in_their_order_and_once() {
     let mut bytes = Vec::new();
-    for (micros, is_new) in [(5, true), (7, true), (5, false), (6, true), (1, true), (7, false)] {
-        let said = flag(SUBJECT, &"x".repeat(usize::try_from(micros).expect("small")));
+    for (micros, is_new) in [
+        (5, true),
+        (7, true),
+        (5, false),
+        (6, true),
+        (1, true),
+        (7, false),
+    ] {
+        let said = flag(
+            SUBJECT,
+            &"x".repeat(usize::try_from(micros).expect("small")),
+        );
         let inserted =
             EvidenceRow::insert(SUBJECT, bytes.clone(), &row(micros, &said), Encoding::Plain);
         let inserted = inserted.expect("it reads");
@@ -81,8 +109,11 @@ fn statements_are_kept_in_their_order_and_once() {
         bytes = inserted.unwrap_or(bytes);
     }
     let evidence = EvidenceRow::from_bytes(SUBJECT, &bytes).expect("it reads");
-    let times: Vec<i64> =
-        evidence.statements.iter().map(|row| row.position.time.micros()).collect();
+    let times: Vec<i64> = evidence
+        .statements
+        .iter()
+        .map(|row| row.position.time.micros())
+        .collect();
     assert_eq!(times, [1, 5, 6, 7]);
     assert_eq!(evidence.to_bytes(SUBJECT), bytes);
 }
@@ -91,17 +122,35 @@ fn statements_are_kept_in_their_order_and_once() {
 fn rows_of_statements_come_back_as_they_were() {
     let by = vec![row(1, &flag(SUBJECT, "")), row(2, &[])];
     let awaited = AwaitedRow { by: by.clone() };
-    assert_eq!(AwaitedRow::decode(&awaited.encode()).expect("it reads"), awaited);
+    assert_eq!(
+        AwaitedRow::decode(&awaited.encode()).expect("it reads"),
+        awaited
+    );
     for done in [false, true] {
-        let erasure = ErasureRow { erases: by.clone(), done };
-        assert_eq!(ErasureRow::decode(&erasure.encode()).expect("it reads"), erasure);
+        let erasure = ErasureRow {
+            erases: by.clone(),
+            done,
+        };
+        assert_eq!(
+            ErasureRow::decode(&erasure.encode()).expect("it reads"),
+            erasure
+        );
     }
     for subject in [None, Some(SUBJECT)] {
-        let dispute = DisputeDayRow { dispute: by[0].clone(), subject };
-        assert_eq!(DisputeDayRow::decode(&dispute.encode()).expect("it reads"), dispute);
+        let dispute = DisputeDayRow {
+            dispute: by[0].clone(),
+            subject,
+        };
+        assert_eq!(
+            DisputeDayRow::decode(&dispute.encode()).expect("it reads"),
+            dispute
+        );
     }
     let bytes = by[0].to_bytes();
-    assert_eq!(StatementRow::from_bytes(Column::Recalls, &bytes).expect("it reads"), by[0]);
+    assert_eq!(
+        StatementRow::from_bytes(Column::Recalls, &bytes).expect("it reads"),
+        by[0]
+    );
 }
 
 proptest! {

@@ -40,7 +40,9 @@ impl StoredRow for PackedLoanRow {
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
-        Message::decode(bytes).map(Self).map_err(|error| corrupt(Self::COLUMN, &error))
+        Message::decode(bytes)
+            .map(Self)
+            .map_err(|error| corrupt(Self::COLUMN, &error))
     }
 }
 
@@ -73,8 +75,13 @@ impl LoanRow {
 
     /// The states from an `as_of` on, whether or not they are packed.
     pub(crate) fn states_from(&self, as_of: i64) -> impl Iterator<Item = DatedState> {
-        let first = self.history.partition_point(|it| it.state.as_of <= as_of).saturating_sub(1);
-        self.history[first..].iter().flat_map(move |it| it.run_from(as_of))
+        let first = self
+            .history
+            .partition_point(|it| it.state.as_of <= as_of)
+            .saturating_sub(1);
+        self.history[first..]
+            .iter()
+            .flat_map(move |it| it.run_from(as_of))
     }
 
     /// Unpacks the runs whose first state matches.
@@ -101,10 +108,15 @@ impl LoanRow {
         for index in 1..history.len() {
             let (first, state) = (&history[kept], &history[index]);
             if state.repeats.is_none()
-                && first.repeats.as_ref().is_none_or(|it| it.count < MAX_REPEATS)
+                && first
+                    .repeats
+                    .as_ref()
+                    .is_none_or(|it| it.count < MAX_REPEATS)
                 && is_past(first)
                 && is_past(state)
-                && history.get(index + 1).is_some_and(|next| state.is_like(next))
+                && history
+                    .get(index + 1)
+                    .is_some_and(|next| state.is_like(next))
                 && first.is_like(state)
             {
                 let numbers = state.numbers();
@@ -126,39 +138,58 @@ impl DatedState {
 
     /// Replaces the state with the first one that it carries. Returns whether there was one.
     pub(crate) fn advance(&mut self) -> bool {
-        let Some(mut repeats) = self.repeats.take() else { return false };
+        let Some(mut repeats) = self.repeats.take() else {
+            return false;
+        };
         let mut changes = Reader::new(&repeats.changes);
-        let Some(numbers) = read_change(self.numbers(), &mut changes) else { return false };
+        let Some(numbers) = read_change(self.numbers(), &mut changes) else {
+            return false;
+        };
         let read = repeats.changes.len() - changes.left();
         repeats.changes.drain(..read);
         repeats.count = repeats.count.saturating_sub(1);
-        *self =
-            Self { repeats: Some(repeats).filter(|it| it.count > 0), ..self.with_numbers(numbers) };
+        *self = Self {
+            repeats: Some(repeats).filter(|it| it.count > 0),
+            ..self.with_numbers(numbers)
+        };
         true
     }
 
     /// This state and those that it carries, from an `as_of` on.
     pub(crate) fn run_from(&self, as_of: i64) -> impl Iterator<Item = Self> {
-        self.run().filter(move |it| it[0] >= as_of).map(|it| self.with_numbers(it))
+        self.run()
+            .filter(move |it| it[0] >= as_of)
+            .map(|it| self.with_numbers(it))
     }
 
     fn run(&self) -> impl Iterator<Item = Numbers> {
         let mut changes = Reader::new(self.repeats.as_ref().map_or(&[], |it| &it.changes));
-        std::iter::successors(Some(self.numbers()), move |last| read_change(*last, &mut changes))
+        std::iter::successors(Some(self.numbers()), move |last| {
+            read_change(*last, &mut changes)
+        })
     }
 
     fn push(&mut self, numbers: Numbers) {
         let last = self.run().last().expect("a run has its first state");
         let deviations: Numbers = std::array::from_fn(|index| {
-            numbers[index].wrapping_sub(last[index]).wrapping_sub(USUAL_CHANGE[index])
+            numbers[index]
+                .wrapping_sub(last[index])
+                .wrapping_sub(USUAL_CHANGE[index])
         });
         let RepeatedStates { count, changes } = self.repeats.take().unwrap_or_default();
         let mut out = Writer::from(changes);
-        out.byte(deviations.iter().rfold(0, |mask, it| mask << 1 | u8::from(*it != 0)));
+        out.byte(
+            deviations
+                .iter()
+                .rfold(0, |mask, it| mask << 1 | u8::from(*it != 0)),
+        );
         for deviation in deviations.into_iter().filter(|it| *it != 0) {
             out.number(((deviation << 1) ^ (deviation >> 63)).cast_unsigned());
         }
-        self.repeats = Some(RepeatedStates { count: count + 1, changes: out.into_bytes() });
+        self.repeats = Some(RepeatedStates {
+            count: count + 1,
+            changes: out.into_bytes(),
+        });
     }
 
     /// Whether another state can be rebuilt from this one and its own numbers.
@@ -168,7 +199,12 @@ impl DatedState {
     }
 
     fn single(&self) -> Self {
-        let Self { state, flagged, imported, .. } = self;
+        let Self {
+            state,
+            flagged,
+            imported,
+            ..
+        } = self;
         Self {
             state: state.clone(),
             flagged: flagged.clone(),
@@ -237,7 +273,10 @@ mod tests {
             },
             ..DatedState::default()
         });
-        LoanRow { history: states.collect(), ..LoanRow::default() }
+        LoanRow {
+            history: states.collect(),
+            ..LoanRow::default()
+        }
     }
 
     #[test]
@@ -247,14 +286,23 @@ mod tests {
             (dated.state.overdue_amount, dated.imported) = (Some(0), Some(ImportMark::default()));
         }
         let third = &mut row.history[2];
-        (third.state.as_of, third.state.days_overdue, third.state.overdue_amount) =
-            (third.state.as_of + 1, 2, Some(3));
+        (
+            third.state.as_of,
+            third.state.days_overdue,
+            third.state.overdue_amount,
+        ) = (third.state.as_of + 1, 2, Some(3));
         (third.arrived_at, third.covered_by) = (Some(third.state.as_of - 4), Some(5));
-        third.imported = Some(ImportMark { id: 6, ..ImportMark::default() });
+        third.imported = Some(ImportMark {
+            id: 6,
+            ..ImportMark::default()
+        });
         row.pack();
         assert_eq!(
             row.history[0].repeats,
-            Some(RepeatedStates { count: 2, changes: vec![0, 127, 2, 4, 3, 6, 8, 10, 12] })
+            Some(RepeatedStates {
+                count: 2,
+                changes: vec![0, 127, 2, 4, 3, 6, 8, 10, 12]
+            })
         );
     }
 
@@ -265,7 +313,12 @@ mod tests {
         packed.pack();
         let reread = |row: &LoanRow| <LoanRow as StoredRow>::decode(&row.encode_to_vec()).ok();
         assert_eq!((packed.history.len(), reread(&packed)), (4, Some(plain)));
-        packed.history[0].repeats.as_mut().expect("it is packed").changes.pop();
+        packed.history[0]
+            .repeats
+            .as_mut()
+            .expect("it is packed")
+            .changes
+            .pop();
         assert_eq!(reread(&packed), None);
     }
 }

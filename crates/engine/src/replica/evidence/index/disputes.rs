@@ -20,8 +20,11 @@ pub fn disputes_resume_at(
 ) -> Result<Option<Time>, LedgerError> {
     let midnight = Time::from_micros((day_of(at) + 1) * DAY_MICROS).unwrap_or(Time::MAX);
     // The whole day counts, since records can be dated slightly ahead of the clock.
-    let used =
-        disputes_counted_before(ledger, charters, Position::last(member, midnight.just_before()))?;
+    let used = disputes_counted_before(
+        ledger,
+        charters,
+        Position::last(member, midnight.just_before()),
+    )?;
     Ok((used >= charters.limits_at(at).disputes_a_day).then_some(midnight))
 }
 
@@ -36,7 +39,10 @@ pub(crate) fn touch_later_disputes(
     let mut from = dispute_day_key(position);
     from.push(0);
     work.touched.extend(also);
-    for (_, value) in work.draft.range(Column::DisputeDays, &from, &to, usize::MAX)? {
+    for (_, value) in work
+        .draft
+        .range(Column::DisputeDays, &from, &to, usize::MAX)?
+    {
         work.touched.extend(DisputeDayRow::decode(&value)?.subject);
     }
     Ok(())

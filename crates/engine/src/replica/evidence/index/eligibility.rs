@@ -82,7 +82,11 @@ pub(crate) struct Eligibility<'a> {
 
 impl<'a> Eligibility<'a> {
     pub(crate) const fn new(ledger: &'a dyn Ledger, charters: &'a Charters) -> Self {
-        Self { ledger, charters, voids: Voids::new() }
+        Self {
+            ledger,
+            charters,
+            voids: Voids::new(),
+        }
     }
 
     /// Decodes a statement, and returns with it why it does not count, if so.
@@ -118,7 +122,10 @@ impl<'a> Eligibility<'a> {
         if last.is_none_or(|last| last.is_some_and(|last| row.position.sequence > last.sequence)) {
             return Ok(Some(Ineligible::FeedEnded));
         }
-        if self.void_from(feed)?.is_some_and(|from| row.position.sequence >= from) {
+        if self
+            .void_from(feed)?
+            .is_some_and(|from| row.position.sequence >= from)
+        {
             return Ok(Some(Ineligible::Void));
         }
         let most = self.charters.limits_at(row.position.time).statements_a_day;
@@ -140,7 +147,11 @@ impl<'a> Eligibility<'a> {
         let most = self.charters.limits_at(at.time).disputes_a_day;
         // Counting the rows is much cheaper than checking each, and gives an upper bound.
         let (from, _) = dispute_day(at.member, at.time);
-        if self.ledger.count(Column::DisputeDays, &from, &dispute_day_key(at))? < most {
+        if self
+            .ledger
+            .count(Column::DisputeDays, &from, &dispute_day_key(at))?
+            < most
+        {
             return Ok(None);
         }
         Ok((self.disputes_before(at)? >= most).then_some(Ineligible::TooManyDisputes))
@@ -150,7 +161,8 @@ impl<'a> Eligibility<'a> {
         let (from, _) = dispute_day(at.member, at.time);
         let mut before = 0;
         for (_, value) in
-            self.ledger.range(Column::DisputeDays, &from, &dispute_day_key(at), usize::MAX)?
+            self.ledger
+                .range(Column::DisputeDays, &from, &dispute_day_key(at), usize::MAX)?
         {
             let dispute = DisputeDayRow::decode(&value)?.dispute;
             before += u64::from(self.check_place(&dispute)?.is_none());

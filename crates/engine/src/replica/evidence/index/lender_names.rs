@@ -39,9 +39,15 @@ pub fn event_names_lender(ledger: &dyn Ledger, event: &JournalEvent) -> Result<b
     else {
         return Ok(false);
     };
-    let Some(log) = row::<LogRow>(ledger, &number_key(place.arrival))? else { return Ok(true) };
+    let Some(log) = row::<LogRow>(ledger, &number_key(place.arrival))? else {
+        return Ok(true);
+    };
     let record = log.verified()?;
-    let bytes = record.signed().body.get(place.index as usize).and_then(Entry::statement);
+    let bytes = record
+        .signed()
+        .body
+        .get(place.index as usize)
+        .and_then(Entry::statement);
     let statement =
         bytes.and_then(|bytes| Statement::decode(bytes, NEWEST_RULES, record.header().time).ok());
     statement.map_or(Ok(true), |it| statement_names_lender(ledger, &it))

@@ -23,7 +23,10 @@ pub(crate) struct SearchLimits {
 }
 
 impl SearchLimits {
-    pub(crate) const NONE: Self = Self { statements: u64::MAX, subjects: usize::MAX };
+    pub(crate) const NONE: Self = Self {
+        statements: u64::MAX,
+        subjects: usize::MAX,
+    };
 
     pub(crate) const fn are_reached(&self) -> bool {
         self.statements == 0 || self.subjects == 0
@@ -111,7 +114,11 @@ fn first_since(
     let mut first = earlier + step;
     while first - earlier > 1 {
         let middle = earlier + (first - earlier) / 2;
-        if is_earlier(middle)? { earlier = middle } else { first = middle }
+        if is_earlier(middle)? {
+            earlier = middle
+        } else {
+            first = middle
+        }
     }
     Ok(first)
 }
@@ -131,7 +138,9 @@ pub(crate) fn subjects_flagged_in(
     ledger: &dyn Ledger,
 ) -> Result<Vec<SubjectTag>, LedgerError> {
     let row = record_at(ledger, release.feed, release.sequence)?;
-    let Some(row) = row.filter(|row| row.held) else { return Ok(Vec::new()) };
+    let Some(row) = row.filter(|row| row.held) else {
+        return Ok(Vec::new());
+    };
     let record = row.verified()?;
     let decoded = record.statements(charters.rules_at(record.header().time));
     let flagged = decoded.filter_map(|(_, _, decoded)| match decoded {

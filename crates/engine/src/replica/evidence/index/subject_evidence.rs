@@ -37,7 +37,9 @@ pub(crate) fn subject_evidence_by(
     ledger: &dyn Ledger,
     subject: SubjectTag,
 ) -> Result<SubjectEvidence, LedgerError> {
-    let Some(rows) = evidence_of(ledger, subject)? else { return Ok(SubjectEvidence::default()) };
+    let Some(rows) = evidence_of(ledger, subject)? else {
+        return Ok(SubjectEvidence::default());
+    };
     let mut statements = Vec::with_capacity(rows.statements.len());
     for row in &rows.statements {
         if let (placed, None) = eligibility.check(row)? {
@@ -45,7 +47,11 @@ pub(crate) fn subject_evidence_by(
         }
     }
     let (evidence, ids) = assemble(&statements);
-    Ok(SubjectEvidence { statements, evidence, ids })
+    Ok(SubjectEvidence {
+        statements,
+        evidence,
+        ids,
+    })
 }
 
 /// Adds a statement to the evidence on a subject, which is decided anew in this step.

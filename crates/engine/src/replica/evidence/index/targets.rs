@@ -40,7 +40,10 @@ pub(crate) struct Target {
 
 impl Target {
     pub(crate) const fn feed(&self) -> FeedId {
-        FeedId { member: self.position.member, number: self.position.feed }
+        FeedId {
+            member: self.position.member,
+            number: self.position.feed,
+        }
     }
 }
 
@@ -49,19 +52,40 @@ impl Target {
 /// # Errors
 /// [`LedgerError`].
 pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Target>, LedgerError> {
-    let Some(KnownStatement { key, value, position, entry, .. }) = known_statement(ledger, id)?
+    let Some(KnownStatement {
+        key,
+        value,
+        position,
+        entry,
+        ..
+    }) = known_statement(ledger, id)?
     else {
         return Ok(None);
     };
     let (kind, subject) = if let Some(statement) = entry.statement() {
         of_content(statement, position, &value)
     } else {
-        let feed = FeedId { member: position.member, number: position.feed };
+        let feed = FeedId {
+            member: position.member,
+            number: position.feed,
+        };
         let hole = hole_key(feed, position.sequence, position.index);
         let missing = row::<MissingContentRow>(ledger, &hole)?.is_some();
-        (if missing { TargetKind::Missing } else { TargetKind::Destroyed }, None)
+        (
+            if missing {
+                TargetKind::Missing
+            } else {
+                TargetKind::Destroyed
+            },
+            None,
+        )
     };
-    Ok(Some(Target { key, position, kind, subject }))
+    Ok(Some(Target {
+        key,
+        position,
+        kind,
+        subject,
+    }))
 }
 
 /// The salt of a statement, unless its content is missing or destroyed.
@@ -102,16 +126,34 @@ pub(crate) fn known_statement(
     id: StatementId,
 ) -> Result<Option<KnownStatement>, LedgerError> {
     for (key, value) in ledger.prefix(Column::Targets, target_prefix(&id))? {
-        let Some((arrival, index)) = place_of_target(&key) else { continue };
-        let Some(stored) = ledger.get(Column::Log, &number_key(arrival))? else { continue };
+        let Some((arrival, index)) = place_of_target(&key) else {
+            continue;
+        };
+        let Some(stored) = ledger.get(Column::Log, &number_key(arrival))? else {
+            continue;
+        };
         let log = EncodedLogRow::new(stored)?;
-        let Some((StoredEntry { id: found, position, entry }, sealed_case)) = log.entry(index)?
+        let Some((
+            StoredEntry {
+                id: found,
+                position,
+                entry,
+            },
+            sealed_case,
+        )) = log.entry(index)?
         else {
             continue;
         };
         // Another statement may have an id with the same prefix.
         if found == id {
-            return Ok(Some(KnownStatement { key, value, position, entry, sealed_case, log }));
+            return Ok(Some(KnownStatement {
+                key,
+                value,
+                position,
+                entry,
+                sealed_case,
+                log,
+            }));
         }
     }
     Ok(None)

@@ -49,7 +49,11 @@ pub(crate) struct DelayedReport {
 impl DelayedReport {
     /// What decides a report's flag. It shows whether the report has been corrected since.
     pub(crate) fn facts(state: &LoanState) -> Vec<u32> {
-        vec![state.status.cast_unsigned(), state.days_overdue, state.applied_measure]
+        vec![
+            state.status.cast_unsigned(),
+            state.days_overdue,
+            state.applied_measure,
+        ]
     }
 
     pub(crate) fn store(&self, draft: &mut Draft<'_>) {
@@ -60,12 +64,18 @@ impl DelayedReport {
 
     /// Removes one page of the delays that began before `end`.
     pub(crate) fn remove_before(end: Time, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
-        Self::remove(draft.range(Column::Meta, DELAYS, &time_key(end.micros()), PAGE)?, draft)
+        Self::remove(
+            draft.range(Column::Meta, DELAYS, &time_key(end.micros()), PAGE)?,
+            draft,
+        )
     }
 
     /// Removes the delays of an erased flag.
     pub(crate) fn remove_of(flag: StatementId, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
-        Self::remove(draft.prefix(Column::Meta, &[BY_FLAG, &flag.0].concat())?, draft)
+        Self::remove(
+            draft.prefix(Column::Meta, &[BY_FLAG, &flag.0].concat())?,
+            draft,
+        )
     }
 
     fn remove(rows: Vec<Row>, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
@@ -82,7 +92,12 @@ impl DelayedReport {
     }
 
     pub(crate) fn matches(&self, recall: &Recall) -> bool {
-        recalls(recall, self.time(), Reason::Overdue, self.rule_version.as_deref())
+        recalls(
+            recall,
+            self.time(),
+            Reason::Overdue,
+            self.rule_version.as_deref(),
+        )
     }
 
     fn time(&self) -> Time {
@@ -92,13 +107,20 @@ impl DelayedReport {
     fn keys(&self) -> [Vec<u8>; 2] {
         [
             [time_key(self.since).as_slice(), self.flag.as_slice()].concat(),
-            [BY_FLAG, self.flag.as_slice(), self.since.to_be_bytes().as_slice()].concat(),
+            [
+                BY_FLAG,
+                self.flag.as_slice(),
+                self.since.to_be_bytes().as_slice(),
+            ]
+            .concat(),
         ]
     }
 
     fn read(bytes: &[u8]) -> Result<Self, LedgerError> {
-        Self::decode(bytes)
-            .map_err(|why| LedgerError::Corrupt { column: "meta", what: why.to_string() })
+        Self::decode(bytes).map_err(|why| LedgerError::Corrupt {
+            column: "meta",
+            what: why.to_string(),
+        })
     }
 }
 
@@ -139,11 +161,19 @@ impl EvidenceReader<'_> {
         let mut withdrawals = Vec::new();
         let is_left =
             |it: &KnownFlag<'_>| !it.is_recalled_by(recall) && it.retracted_at().is_none();
-        for statement in
-            delays.iter().filter(|it| it.eased_as_of.is_none()).filter_map(DelayedReport::id)
+        for statement in delays
+            .iter()
+            .filter(|it| it.eased_as_of.is_none())
+            .filter_map(DelayedReport::id)
         {
-            let Some(tag) = subject_of(self.ledger, statement)? else { continue };
-            if self.tag(tag)?.flags().any(|it| it.placed.id == statement && is_left(&it)) {
+            let Some(tag) = subject_of(self.ledger, statement)? else {
+                continue;
+            };
+            if self
+                .tag(tag)?
+                .flags()
+                .any(|it| it.placed.id == statement && is_left(&it))
+            {
                 withdrawals.push(late_withdrawal(statement, recall));
             }
         }
@@ -152,12 +182,19 @@ impl EvidenceReader<'_> {
 
     /// The delay of a flag that was signed late.
     pub(crate) fn delay(self, flag: StatementId) -> Result<Option<DelayedReport>, LedgerError> {
-        Ok(self.delays(flag)?.into_iter().find(|it| it.eased_as_of.is_none()))
+        Ok(self
+            .delays(flag)?
+            .into_iter()
+            .find(|it| it.eased_as_of.is_none()))
     }
 
     /// The reports that have waited to take the place of a withdrawn flag, the oldest first.
     pub(crate) fn easings(self, flag: StatementId) -> Result<Vec<DelayedReport>, LedgerError> {
-        Ok(self.delays(flag)?.into_iter().filter(|it| it.eased_as_of.is_some()).collect())
+        Ok(self
+            .delays(flag)?
+            .into_iter()
+            .filter(|it| it.eased_as_of.is_some())
+            .collect())
     }
 
     /// Whether a flag was signed late, and a signed recall or one of `planned` matches its report.
@@ -166,12 +203,17 @@ impl EvidenceReader<'_> {
         flag: StatementId,
         planned: &[&Recall],
     ) -> Result<bool, LedgerError> {
-        let Some(delay) = self.delay(flag)? else { return Ok(false) };
+        let Some(delay) = self.delay(flag)? else {
+            return Ok(false);
+        };
         Ok(planned.iter().any(|it| delay.matches(it)) || self.has_recalled(&delay)?)
     }
 
     pub(crate) fn has_recalled(self, delay: &DelayedReport) -> Result<bool, LedgerError> {
-        Ok(self.recalls_since(delay.time())?.iter().any(|(_, it)| delay.matches(it)))
+        Ok(self
+            .recalls_since(delay.time())?
+            .iter()
+            .any(|(_, it)| delay.matches(it)))
     }
 
     /// This member's valid recalls from a time on, each with its time.
@@ -180,7 +222,10 @@ impl EvidenceReader<'_> {
         let to = end_of_prefix(&from[..MemberId::MAX_LEN]);
         let mut found = Vec::new();
         for (_, value) in self.ledger.range(Column::Recalls, &from, &to, usize::MAX)? {
-            found.extend(self.valid_recall(&value)?.map(|(at, recall)| (at.time, recall)));
+            found.extend(
+                self.valid_recall(&value)?
+                    .map(|(at, recall)| (at.time, recall)),
+            );
         }
         Ok(found)
     }
@@ -199,7 +244,9 @@ impl EvidenceReader<'_> {
     }
 
     fn delays(self, flag: StatementId) -> Result<Vec<DelayedReport>, LedgerError> {
-        let rows = self.ledger.prefix(Column::Meta, &[BY_FLAG, flag.0.as_slice()].concat())?;
+        let rows = self
+            .ledger
+            .prefix(Column::Meta, &[BY_FLAG, flag.0.as_slice()].concat())?;
         rows.iter().map(|(_, it)| DelayedReport::read(it)).collect()
     }
 }
@@ -207,8 +254,15 @@ impl EvidenceReader<'_> {
 /// A recall retracts flags whatever its cause, but a withdrawal only as a mistake.
 pub(crate) fn late_withdrawal(flag: StatementId, recall: &Recall) -> Statement {
     let is_error = recall.cause == WithdrawCause::Error;
-    let cause = if is_error { recall.cause } else { WithdrawCause::SystemFault };
-    Statement::Withdraw(Withdraw { statement: flag, cause })
+    let cause = if is_error {
+        recall.cause
+    } else {
+        WithdrawCause::SystemFault
+    };
+    Statement::Withdraw(Withdraw {
+        statement: flag,
+        cause,
+    })
 }
 
 fn time_key(micros: i64) -> Vec<u8> {

@@ -75,6 +75,8 @@ impl DigestCache {
     ) -> bool {
         let mut last = self.0.borrow_mut();
         last.take_if(|(known, _)| known != case);
-        last.get_or_insert_with(|| (case.to_owned(), case_digest(member, tag, case))).1 == signed
+        last.get_or_insert_with(|| (case.to_owned(), case_digest(member, tag, case)))
+            .1
+            == signed
     }
 }

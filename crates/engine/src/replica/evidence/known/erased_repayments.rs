@@ -21,27 +21,44 @@ pub(crate) fn keep_repayment(
     charters: &Charters,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let reader = EvidenceReader { ledger: &work.draft, charters, member, now: work.now };
+    let reader = EvidenceReader {
+        ledger: &work.draft,
+        charters,
+        member,
+        now: work.now,
+    };
     let history = reader.history([subject])?;
-    let signed =
-        history.own_statements().find(|it| it.id == erased).and_then(|placed| {
-            match &placed.statement {
-                Statement::Flag(flag) if flag.reason == Reason::Overdue => flag.case_ref.as_deref(),
-                Statement::Cure(cure) if cure.kind == CureKind::Repaid && !is_error => {
-                    cure.case_ref.as_deref()
-                }
-                _ => None,
+    let signed = history
+        .own_statements()
+        .find(|it| it.id == erased)
+        .and_then(|placed| match &placed.statement {
+            Statement::Flag(flag) if flag.reason == Reason::Overdue => flag.case_ref.as_deref(),
+            Statement::Cure(cure) if cure.kind == CureKind::Repaid && !is_error => {
+                cure.case_ref.as_deref()
             }
+            _ => None,
         });
     let Some(signed) = signed else { return Ok(()) };
-    let repaid_at = history.repayment(Reason::Overdue, Some(signed)).map(|it| it.position.time);
+    let repaid_at = history
+        .repayment(Reason::Overdue, Some(signed))
+        .map(|it| it.position.time);
     // A flag that was observed before so old a repayment would not count anyway.
     let matters = |at: &Time| !reader.policy().outlived(Reason::Overdue, *at, work.now);
     if let Some(at) = repaid_at.filter(matters) {
         let key = key(member, subject, signed);
-        let earlier = work.draft.row::<RequestRow>(&key)?.and_then(|row| row.repaid_at);
+        let earlier = work
+            .draft
+            .row::<RequestRow>(&key)?
+            .and_then(|row| row.repaid_at);
         let (time, repaid_at) = (work.now.micros(), earlier.max(Some(at.micros())));
-        work.draft.put(key, &RequestRow { time, repaid_at, ..RequestRow::default() });
+        work.draft.put(
+            key,
+            &RequestRow {
+                time,
+                repaid_at,
+                ..RequestRow::default()
+            },
+        );
     }
     Ok(())
 }
@@ -61,6 +78,14 @@ impl History<'_> {
 
 /// `case` is a case number, or the digest that was signed for it. That digest is erased content too.
 fn key(member: MemberId, subject: SubjectTag, case: &str) -> Vec<u8> {
-    let digest = if is_digest(case) { case.to_owned() } else { case_digest(member, subject, case) };
-    Sha256::new().chain_update(b"interlock/repaid/v1\0").chain_update(digest).finalize().to_vec()
+    let digest = if is_digest(case) {
+        case.to_owned()
+    } else {
+        case_digest(member, subject, case)
+    };
+    Sha256::new()
+        .chain_update(b"interlock/repaid/v1\0")
+        .chain_update(digest)
+        .finalize()
+        .to_vec()
 }

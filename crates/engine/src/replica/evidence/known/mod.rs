@@ -53,7 +53,11 @@ impl<'a> EvidenceReader<'a> {
     }
 
     pub(crate) fn tag(self, tag: SubjectTag) -> Result<TagHistory<'a>, LedgerError> {
-        Ok(TagHistory::new(self, tag, subject_evidence(self.ledger, self.charters, tag)?))
+        Ok(TagHistory::new(
+            self,
+            tag,
+            subject_evidence(self.ledger, self.charters, tag)?,
+        ))
     }
 
     /// The row of a loan, unless it has expired.
@@ -124,7 +128,10 @@ impl<'a> EvidenceReader<'a> {
         self,
         tags: impl IntoIterator<Item = SubjectTag>,
     ) -> Result<History<'a>, LedgerError> {
-        let mut history = History { reader: self, tags: Vec::new() };
+        let mut history = History {
+            reader: self,
+            tags: Vec::new(),
+        };
         history.extend(tags)?;
         Ok(history)
     }
@@ -208,10 +215,11 @@ impl History<'_> {
         &self,
         id: StatementId,
     ) -> impl Iterator<Item = (&PositionedStatement, WithdrawCause)> {
-        self.own_statements().filter_map(move |placed| match &placed.statement {
-            Statement::Withdraw(it) if it.statement == id => Some((placed, it.cause)),
-            _ => None,
-        })
+        self.own_statements()
+            .filter_map(move |placed| match &placed.statement {
+                Statement::Withdraw(it) if it.statement == id => Some((placed, it.cause)),
+                _ => None,
+            })
     }
 
     /// This member's latest statement that a case was repaid: a cure in force, or a withdrawal.
@@ -234,17 +242,22 @@ impl History<'_> {
                 signed => is_signed_case(signed, (at.member, cure.subject), case),
             };
             names_case
-                && policy.cures.get(&cure.kind).is_some_and(|it| it.reasons.contains(&reason))
+                && policy
+                    .cures
+                    .get(&cure.kind)
+                    .is_some_and(|it| it.reasons.contains(&reason))
         };
-        let repayments = self.own_statements().filter(|placed| match &placed.statement {
-            Statement::Withdraw(withdraw) if withdraw.cause == WithdrawCause::Repaid => {
-                flags.iter().any(|it| it.placed.id == withdraw.statement && it.has_case(case))
-            }
-            Statement::Cure(cure) if cure.kind == CureKind::Repaid => {
-                covers(cure, placed.position) && self.withdrawals(placed.id).next().is_none()
-            }
-            _ => false,
-        });
+        let repayments = self
+            .own_statements()
+            .filter(|placed| match &placed.statement {
+                Statement::Withdraw(withdraw) if withdraw.cause == WithdrawCause::Repaid => flags
+                    .iter()
+                    .any(|it| it.placed.id == withdraw.statement && it.has_case(case)),
+                Statement::Cure(cure) if cure.kind == CureKind::Repaid => {
+                    covers(cure, placed.position) && self.withdrawals(placed.id).next().is_none()
+                }
+                _ => false,
+            });
         repayments.max_by_key(|placed| placed.position)
     }
 }
@@ -262,16 +275,35 @@ pub(crate) struct TagHistory<'a> {
 
 impl<'a> TagHistory<'a> {
     pub(super) fn new(reader: EvidenceReader<'a>, tag: SubjectTag, known: SubjectEvidence) -> Self {
-        let at = known.statements.last().map_or(reader.now, |it| it.position.time.max(reader.now));
-        Self { reader, tag, known, at, accounts: OnceCell::new(), digests: DigestCache::default() }
+        let at = known
+            .statements
+            .last()
+            .map_or(reader.now, |it| it.position.time.max(reader.now));
+        Self {
+            reader,
+            tag,
+            known,
+            at,
+            accounts: OnceCell::new(),
+            digests: DigestCache::default(),
+        }
     }
 
     pub(crate) fn flags(&self) -> impl Iterator<Item = KnownFlag<'_>> {
-        let flags = self.known.statements.iter().filter_map(|placed| match &placed.statement {
-            Statement::Flag(flag) => Some((placed, flag)),
-            _ => None,
-        });
-        flags.enumerate().map(|(index, (placed, flag))| KnownFlag { on: self, index, placed, flag })
+        let flags = self
+            .known
+            .statements
+            .iter()
+            .filter_map(|placed| match &placed.statement {
+                Statement::Flag(flag) => Some((placed, flag)),
+                _ => None,
+            });
+        flags.enumerate().map(|(index, (placed, flag))| KnownFlag {
+            on: self,
+            index,
+            placed,
+            flag,
+        })
     }
 
     /// The evidence as it would be if this member signed `statements` next, in one record.
@@ -279,13 +311,25 @@ impl<'a> TagHistory<'a> {
         let mut placed = self.known.statements.clone();
         let time = Time::from_micros(self.at.micros() + 1).unwrap_or(self.at);
         for (index, mut statement) in (0..).zip(statements) {
-            if let Statement::Flag(Flag { case_ref: Some(case), .. })
-            | Statement::Cure(Cure { case_ref: Some(case), .. }) = &mut statement
+            if let Statement::Flag(Flag {
+                case_ref: Some(case),
+                ..
+            })
+            | Statement::Cure(Cure {
+                case_ref: Some(case),
+                ..
+            }) = &mut statement
             {
                 *case = self.signed_case(case);
             }
             let (member, feed) = (self.reader.member, FeedNumber(u32::MAX));
-            let position = Position { time, member, feed, sequence: u64::MAX, index };
+            let position = Position {
+                time,
+                member,
+                feed,
+                sequence: u64::MAX,
+                index,
+            };
             placed.push(PositionedStatement {
                 position,
                 statement,
@@ -294,12 +338,23 @@ impl<'a> TagHistory<'a> {
             });
         }
         let (evidence, ids) = assemble(&placed);
-        Self::new(self.reader, self.tag, SubjectEvidence { statements: placed, evidence, ids })
+        Self::new(
+            self.reader,
+            self.tag,
+            SubjectEvidence {
+                statements: placed,
+                evidence,
+                ids,
+            },
+        )
     }
 
     /// The text that this member signs for a case number on this tag.
     pub(crate) fn signed_case(&self, case: &str) -> String {
-        if self.flags().any(|it| it.is_own() && it.flag.case_ref.as_deref() == Some(case)) {
+        if self
+            .flags()
+            .any(|it| it.is_own() && it.flag.case_ref.as_deref() == Some(case))
+        {
             case.to_owned()
         } else {
             case_digest(self.reader.member, self.tag, case)
@@ -331,7 +386,13 @@ pub(crate) struct KnownFlag<'a> {
 
 impl<'a> KnownFlag<'a> {
     pub(crate) fn account(&self) -> &FlagScore {
-        let TagHistory { reader, known, at, accounts, .. } = self.on;
+        let TagHistory {
+            reader,
+            known,
+            at,
+            accounts,
+            ..
+        } = self.on;
         &accounts.get_or_init(|| explain(&reader.setting(), &known.evidence, *at).flags)[self.index]
     }
 
@@ -342,7 +403,10 @@ impl<'a> KnownFlag<'a> {
     /// Whether the flag has not ended. It may be held or cured.
     pub(crate) fn is_live(&self) -> bool {
         use FlagStatus::{Echo, Expired, Replaced, Settled, TakenBack};
-        !matches!(self.account().standing, Expired | TakenBack | Replaced | Settled | Echo)
+        !matches!(
+            self.account().standing,
+            Expired | TakenBack | Replaced | Settled | Echo
+        )
     }
 
     /// When it was withdrawn, if only as over and not as untrue. Such a flag is still history.
@@ -353,7 +417,11 @@ impl<'a> KnownFlag<'a> {
 
     /// Whether a later recall by its issuer names it.
     pub(crate) fn is_recalled_by(&self, recall: &interlock_record::Recall) -> bool {
-        let Flag { reason, rule_version, .. } = self.flag;
+        let Flag {
+            reason,
+            rule_version,
+            ..
+        } = self.flag;
         crate::evidence::recalls(
             recall,
             self.placed.position.time,
@@ -374,7 +442,10 @@ impl<'a> KnownFlag<'a> {
 
     /// Whether this member's flag has this case number.
     pub(crate) fn has_case(&self, case: Option<&str>) -> bool {
-        let (signed, on) = (self.flag.case_ref.as_deref(), (self.on.reader.member, self.on.tag));
+        let (signed, on) = (
+            self.flag.case_ref.as_deref(),
+            (self.on.reader.member, self.on.tag),
+        );
         signed == case
             || signed
                 .zip(case)
@@ -412,18 +483,28 @@ impl<'a> KnownFlag<'a> {
             return Vec::new();
         }
         let disputes = Disputes::new(self.on.reader.charters.policies(), evidence);
-        disputes.covering(&evidence.flags[self.index]).cloned().collect()
+        disputes
+            .covering(&evidence.flags[self.index])
+            .cloned()
+            .collect()
     }
 
     pub(crate) fn open_dispute(&self) -> Option<FlagDispute<'a>> {
-        self.disputes().into_iter().find(|it| it.is_open(self.on.at))
+        self.disputes()
+            .into_iter()
+            .find(|it| it.is_open(self.on.at))
     }
 
     pub(crate) fn closed_disputes(&self) -> Vec<ClosedDispute> {
         if self.on.known.evidence.disputes.is_empty() {
             return Vec::new();
         }
-        closed_disputes(&self.on.reader.setting(), &self.on.known.evidence, self.index, self.on.at)
+        closed_disputes(
+            &self.on.reader.setting(),
+            &self.on.known.evidence,
+            self.index,
+            self.on.at,
+        )
     }
 
     /// Whether a dispute says that the flag's case is somebody else's.
@@ -434,7 +515,9 @@ impl<'a> KnownFlag<'a> {
     /// The grounds that a dispute gives against the flag's case.
     pub(crate) fn grounds_in(&self, dispute: &FlagDispute<'_>) -> Vec<DisputeGround> {
         let flags = &self.on.known.evidence.flags;
-        let of_case = dispute.statements().filter(|it| flags[it.flag].case == self.flag.case_ref);
+        let of_case = dispute
+            .statements()
+            .filter(|it| flags[it.flag].case == self.flag.case_ref);
         of_case.filter_map(|it| it.ground).collect()
     }
 
@@ -454,7 +537,9 @@ impl<'a> KnownFlag<'a> {
 
     /// Whether `cure` would apply to this flag if this member raised it on the same tag.
     pub(crate) fn is_covered_by(&self, cure: &Cure) -> bool {
-        let Some(rule) = self.on.reader.policy().cures.get(&cure.kind) else { return false };
+        let Some(rule) = self.on.reader.policy().cures.get(&cure.kind) else {
+            return false;
+        };
         let in_scope = match cure.case_ref.as_deref() {
             None => self.is_own() || rule.scope == CureScope::Any,
             case => self.is_own() && self.has_case(case),
@@ -463,6 +548,11 @@ impl<'a> KnownFlag<'a> {
     }
 
     pub(crate) fn dispute(&self) -> DisputeState {
-        dispute_state(&self.on.reader.setting(), &self.on.known.evidence, self.index, self.on.at)
+        dispute_state(
+            &self.on.reader.setting(),
+            &self.on.known.evidence,
+            self.index,
+            self.on.at,
+        )
     }
 }

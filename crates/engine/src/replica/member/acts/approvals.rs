@@ -70,7 +70,9 @@ pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, Ledg
 fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerError> {
     let mut tags = checked.subjects();
     for member in checked.changes.values().flat_map(|local| &local.customers) {
-        let customer = work.draft.row::<CustomerRow>(&customer_key(&member.reference))?;
+        let customer = work
+            .draft
+            .row::<CustomerRow>(&customer_key(&member.reference))?;
         tags.extend(customer.iter().flat_map(CustomerRow::subjects));
     }
     is_guarded(tags, work)
@@ -79,10 +81,16 @@ fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerEr
 /// Whether FREEZE or more is set by an override, in force, announced or scheduled on any of these tags.
 pub(crate) fn is_guarded(tags: BTreeSet<SubjectTag>, work: &Work<'_>) -> Result<bool, LedgerError> {
     for tag in tags {
-        let overriding = work.draft.row::<LocalRow>(&tag.0)?.and_then(|local| local.overriding);
+        let overriding = work
+            .draft
+            .row::<LocalRow>(&tag.0)?
+            .and_then(|local| local.overriding);
         let decided = work.draft.row::<DecisionRow>(&tag.0)?.unwrap_or_default();
         let scope = decided.own.or(decided.consortium).unwrap_or_default();
-        let later = scope.transitions.iter().filter(|step| step.at > work.now.micros());
+        let later = scope
+            .transitions
+            .iter()
+            .filter(|step| step.at > work.now.micros());
         let mut measures = later
             .map(|step| measure(step.to))
             .chain([scope.announced(work.now), scope.in_force(work.now)])
@@ -105,7 +113,8 @@ pub(super) fn perform_alone(
     let audit = audit_after(&work.draft)?;
     for local in checked.changes.values_mut() {
         let acts = local.exemption.iter_mut().chain(&mut local.overriding);
-        acts.filter(|act| act.audit == audit).for_each(|act| act.yields = true);
+        acts.filter(|act| act.audit == audit)
+            .for_each(|act| act.yields = true);
     }
     checked.apply(decisions, feeds, work)
 }
@@ -120,8 +129,17 @@ pub(super) fn request(
     if ApprovalRow::stored(&work.draft)?.len() >= MAX_PENDING_APPROVALS {
         return Ok(ActionError::TooManyPending);
     }
-    let Checked { target, act, person, terms, .. } = checked;
-    let end = work.now.plus(APPROVAL_LIFETIME).min(terms.until.unwrap_or(Time::MAX));
+    let Checked {
+        target,
+        act,
+        person,
+        terms,
+        ..
+    } = checked;
+    let end = work
+        .now
+        .plus(APPROVAL_LIFETIME)
+        .min(terms.until.unwrap_or(Time::MAX));
     let row = ApprovalRow {
         terms: terms.fill(&authored(person, work)?),
         is_override: matches!(
@@ -131,17 +149,28 @@ pub(super) fn request(
         is_lift: matches!(act, ManualAction::Lift(_)),
         identifiers: target.identifiers.iter().map(Into::into).collect(),
         customer: target.customer.clone(),
-        tags: checked.subjects().iter().map(|tag| tag.0.to_vec()).collect(),
+        tags: checked
+            .subjects()
+            .iter()
+            .map(|tag| tag.0.to_vec())
+            .collect(),
         token,
         uid: person.uid(),
         expires_at: end.micros(),
-        request_key: request.as_ref().map(|request| request.stored_key().to_owned()),
+        request_key: request
+            .as_ref()
+            .map(|request| request.stored_key().to_owned()),
         superseded_by: None,
     };
     let (subject, mut detail) = (Some(checked.subject()), detail(act, *terms));
     detail.text = format!("{} {}", act.name(), detail.text);
     (detail.facts.approval, detail.facts.requested) = (Some(row.id()), act.name().to_owned());
-    let entry = AuditEntry { person, act: "APPROVAL_REQUESTED", subject, detail };
+    let entry = AuditEntry {
+        person,
+        act: "APPROVAL_REQUESTED",
+        subject,
+        detail,
+    };
     let id = append_audit(&mut work.draft, work.now, entry)?;
     work.draft.put(approval_key(id), &row);
     if let Some(request) = request {
@@ -157,15 +186,25 @@ pub(crate) fn remember_unapproved(
     is_rejected: bool,
     work: &mut Work<'_>,
 ) {
-    let unapproved = UnapprovedRow { id, digest: request.digest.0.to_vec(), is_rejected };
-    let stored = RequestRow { unapproved: Some(unapproved), ..RequestRow::default() };
+    let unapproved = UnapprovedRow {
+        id,
+        digest: request.digest.0.to_vec(),
+        is_rejected,
+    };
+    let stored = RequestRow {
+        unapproved: Some(unapproved),
+        ..RequestRow::default()
+    };
     work.draft.put(request.stored_key().into(), &stored);
 }
 
 /// The answer to a retry of a write that has not been approved.
 pub(crate) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<ActionError, LedgerError> {
     Ok(match ApprovalRow::find(&work.draft, row.id, work.now)? {
-        Some(ApprovalRow { superseded_by: Some(audit), .. }) => conflict::with(audit, work)?,
+        Some(ApprovalRow {
+            superseded_by: Some(audit),
+            ..
+        }) => conflict::with(audit, work)?,
         Some(_) => ActionError::Pending(row.id),
         None if row.is_rejected => ActionError::Rejected(row.id),
         None => match PendingChangeRow::find(&work.draft, row.id, work.now)? {
@@ -257,7 +296,11 @@ pub(super) fn reject(
     };
     let audit = refuse(&row, "APPROVAL_REJECTED", person, work)?;
     let applied = applied_to(&work.draft, row.target().identifiers[0].current)?;
-    Ok(Ok(ActionOutcome { audit, applied, repeated: Repeated::No }))
+    Ok(Ok(ActionOutcome {
+        audit,
+        applied,
+        repeated: Repeated::No,
+    }))
 }
 
 /// Discards the requests in `pending` that a registration outdates, and returns their ids. The ledger
@@ -271,9 +314,14 @@ pub(crate) fn drop_outdated_requests(
     if pending.is_empty() {
         return Ok(Vec::new());
     }
-    let old = work.draft.row::<CustomerRow>(&customer_key(new.reference))?.unwrap_or_default();
+    let old = work
+        .draft
+        .row::<CustomerRow>(&customer_key(new.reference))?
+        .unwrap_or_default();
     let outdated = pending.extract_if(.., |row| row.is_outdated_by(&old, new));
-    outdated.map(|row| refuse(&row, "APPROVAL_DROPPED", person, work).map(|_| row.id())).collect()
+    outdated
+        .map(|row| refuse(&row, "APPROVAL_DROPPED", person, work).map(|_| row.id()))
+        .collect()
 }
 
 /// Removes a request so that a retry finds it rejected, and returns the number of the audit entry.
@@ -284,7 +332,10 @@ fn refuse(
     work: &mut Work<'_>,
 ) -> Result<u64, LedgerError> {
     update_request(row, work, |unapproved| RequestRow {
-        unapproved: Some(UnapprovedRow { is_rejected: true, ..unapproved }),
+        unapproved: Some(UnapprovedRow {
+            is_rejected: true,
+            ..unapproved
+        }),
         ..RequestRow::default()
     })?;
     close(row, act, person, work)
@@ -298,8 +349,13 @@ pub(super) fn supersede(
 ) -> Result<(), LedgerError> {
     for row in ApprovalRow::stored(&work.draft)? {
         if row.subjects().any(|tag| tags.contains(&tag)) {
-            work.draft
-                .put(approval_key(row.id()), &ApprovalRow { superseded_by: Some(audit), ..row });
+            work.draft.put(
+                approval_key(row.id()),
+                &ApprovalRow {
+                    superseded_by: Some(audit),
+                    ..row
+                },
+            );
         }
     }
     Ok(())
@@ -326,9 +382,18 @@ pub(crate) fn audit_answer(
     let requested = read_audit(&work.draft, id)?.unwrap_or_default();
     let detail = AuditDetail {
         text: format!("request {id}, {}", requested.detail),
-        facts: AuditFacts { approval: Some(id), effect: None, ..requested.facts() },
+        facts: AuditFacts {
+            approval: Some(id),
+            effect: None,
+            ..requested.facts()
+        },
     };
-    let entry = AuditEntry { person, act, subject: requested.subject(), detail };
+    let entry = AuditEntry {
+        person,
+        act,
+        subject: requested.subject(),
+        detail,
+    };
     append_audit(&mut work.draft, work.now, entry)
 }
 
@@ -339,7 +404,12 @@ pub(crate) fn audit_bypass(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let detail = format!("entry {audit}, without a second token").into();
-    let entry = AuditEntry { person, act: "APPROVAL_BYPASSED", subject, detail };
+    let entry = AuditEntry {
+        person,
+        act: "APPROVAL_BYPASSED",
+        subject,
+        detail,
+    };
     append_audit(&mut work.draft, work.now, entry).map(drop)
 }
 
@@ -349,7 +419,9 @@ fn update_request(
     work: &mut Work<'_>,
     answer: impl FnOnce(UnapprovedRow) -> RequestRow,
 ) -> Result<(), LedgerError> {
-    let Some(key) = &row.request_key else { return Ok(()) };
+    let Some(key) = &row.request_key else {
+        return Ok(());
+    };
     let stored = work.draft.row::<RequestRow>(key.as_bytes())?;
     if let Some(unapproved) = stored.and_then(|stored| stored.unapproved) {
         work.draft.put(key.as_bytes().to_vec(), &answer(unapproved));

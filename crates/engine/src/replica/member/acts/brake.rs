@@ -20,16 +20,25 @@ pub(crate) fn answer_brake(
 ) -> Result<Result<BrakeAnswered, ActionError>, LedgerError> {
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
-        PriorRequest::Done(RequestRow { unapproved: Some(row), .. }) => {
+        PriorRequest::Done(RequestRow {
+            unapproved: Some(row),
+            ..
+        }) => {
             return Ok(Err(state(&row, work)?));
         }
         PriorRequest::Done(done) => {
             let repeated = Repeated::Yes;
-            return Ok(Ok(BrakeAnswered { audit: done.sequence, subjects: 0, repeated }));
+            return Ok(Ok(BrakeAnswered {
+                audit: done.sequence,
+                subjects: 0,
+                repeated,
+            }));
         }
         PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
     }
-    let waiting = work.draft.range(Column::Local, BRAKED, &end_of_prefix(BRAKED), limit)?;
+    let waiting = work
+        .draft
+        .range(Column::Local, BRAKED, &end_of_prefix(BRAKED), limit)?;
     if waiting.is_empty() {
         return Ok(Err(ActionError::NotBraked));
     }
@@ -47,15 +56,32 @@ pub(crate) fn answer_brake(
         why: person.why().to_owned(),
         audit,
     });
-    work.draft.put(MetaKey::Brake.bytes().to_vec(), &decisions.brake.row);
-    let act = if lets_through { "BRAKE_LET_THROUGH" } else { "BRAKE_KEPT_BACK" };
-    let detail =
-        if subjects == 1 { "1 subject".to_owned() } else { format!("{subjects} subjects") };
+    work.draft
+        .put(MetaKey::Brake.bytes().to_vec(), &decisions.brake.row);
+    let act = if lets_through {
+        "BRAKE_LET_THROUGH"
+    } else {
+        "BRAKE_KEPT_BACK"
+    };
+    let detail = if subjects == 1 {
+        "1 subject".to_owned()
+    } else {
+        format!("{subjects} subjects")
+    };
     append_audit(
         &mut work.draft,
         work.now,
-        AuditEntry { person, act, subject: None, detail: detail.into() },
+        AuditEntry {
+            person,
+            act,
+            subject: None,
+            detail: detail.into(),
+        },
     )?;
     remember_audited(request, audit, work);
-    Ok(Ok(BrakeAnswered { audit, subjects, repeated: Repeated::No }))
+    Ok(Ok(BrakeAnswered {
+        audit,
+        subjects,
+        repeated: Repeated::No,
+    }))
 }

@@ -31,19 +31,31 @@ pub(super) fn since(
             return with(number, work).map(Some);
         }
     }
-    latest_stored(profile).filter(|audit| *audit > seen).map(|audit| with(audit, work)).transpose()
+    latest_stored(profile)
+        .filter(|audit| *audit > seen)
+        .map(|audit| with(audit, work))
+        .transpose()
 }
 
 /// The audit number of the person's latest stored action. Its audit entry may name another tag, or none.
 pub(super) fn latest_stored(profile: &Profile) -> Option<u64> {
     let locals = profile.tags.iter().filter_map(|rows| rows.local.as_deref());
     let answers = locals.flat_map(|local| local.confirmations.iter().chain(&local.refusal));
-    let limits = profile.actions(ActKind::Override).chain(profile.actions(ActKind::Exemption));
-    answers.chain(limits.map(|(_, act)| act)).map(|act| act.audit).max()
+    let limits = profile
+        .actions(ActKind::Override)
+        .chain(profile.actions(ActKind::Exemption));
+    answers
+        .chain(limits.map(|(_, act)| act))
+        .map(|act| act.audit)
+        .max()
 }
 
 /// The conflict with the action that has this audit number.
 pub(super) fn with(audit: u64, work: &Work<'_>) -> Result<ActionError, LedgerError> {
     let entry = read_audit(&work.draft, audit)?.unwrap_or_default();
-    Ok(ActionError::Conflict { audit, by: entry.by, act: entry.act })
+    Ok(ActionError::Conflict {
+        audit,
+        by: entry.by,
+        act: entry.act,
+    })
 }

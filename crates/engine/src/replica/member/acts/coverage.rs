@@ -38,7 +38,16 @@ impl Coverage {
     ) -> Result<Self, LedgerError> {
         let epoch = charters.at(work.now).pepper_epoch;
         let bare_tag = match (&target.identifiers[..], &target.customer) {
-            ([IdentifierTags { id_type: None, current, .. }], None) => Some(*current),
+            (
+                [
+                    IdentifierTags {
+                        id_type: None,
+                        current,
+                        ..
+                    },
+                ],
+                None,
+            ) => Some(*current),
             _ => None,
         };
         let is_answer = matches!(
@@ -52,10 +61,16 @@ impl Coverage {
             .map(|tag| registered(tag, epoch, work))
             .transpose()?
             .flatten();
-        let given = registered.as_ref().map_or(&target.identifiers[..], std::slice::from_ref);
+        let given = registered
+            .as_ref()
+            .map_or(&target.identifiers[..], std::slice::from_ref);
         let profile = Profile::read(&work.draft, given, target.customer.as_deref(), epoch)?;
         let has_other_tags = charters.chain()[0].pepper_epoch != charters.newest().pepper_epoch;
-        Ok(Self { profile, bare_tag, has_other_tags })
+        Ok(Self {
+            profile,
+            bare_tag,
+            has_other_tags,
+        })
     }
 
     /// Stores an exemption or override in place of the person's earlier one.
@@ -68,7 +83,9 @@ impl Coverage {
         let (mut covers, mut holder) = (self.profile.subjects(), self.holder());
         for (source, earlier) in self.live(kind, work.now) {
             let may_identify = holder.contains(&source.tag)
-                || self.profile.identifiers[source.identifier].id_type.is_none();
+                || self.profile.identifiers[source.identifier]
+                    .id_type
+                    .is_none();
             if may_identify && tags(&earlier.holder).any(|tag| tag == source.tag) {
                 covers.extend(tags(&earlier.covers));
                 holder.extend(tags(&earlier.holder));
@@ -115,7 +132,11 @@ impl Coverage {
             act.holder.is_empty() || tags(&act.holder).any(|tag| subjects.contains(&tag))
         });
         let (direct, others): (Vec<_>, Vec<_>) = own.into_iter().partition(is_direct);
-        let lifted = if direct.is_empty() && self.bare_tag.is_none() { others } else { direct };
+        let lifted = if direct.is_empty() && self.bare_tag.is_none() {
+            others
+        } else {
+            direct
+        };
         let Some((_, latest)) = lifted.iter().max_by_key(|(_, act)| act.audit) else {
             return Ok(Err(if foreign.is_empty() {
                 ActionError::NothingToLift(kind)
@@ -123,7 +144,9 @@ impl Coverage {
                 ActionError::HolderNotNamed(kind)
             }));
         };
-        let copies = lifted.iter().flat_map(|(source, act)| tags(&act.covers).chain([source.tag]));
+        let copies = lifted
+            .iter()
+            .flat_map(|(source, act)| tags(&act.covers).chain([source.tag]));
         let mut changes = LocalUpdates::new();
         for tag in copies.collect::<BTreeSet<_>>() {
             let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
@@ -169,7 +192,9 @@ impl Coverage {
     }
 
     fn live(&self, kind: ActKind, now: Time) -> impl Iterator<Item = (&TagRows, &ActRow)> {
-        self.profile.actions(kind).filter(move |(_, act)| act.is_live(now))
+        self.profile
+            .actions(kind)
+            .filter(move |(_, act)| act.is_live(now))
     }
 
     /// The person's documents; for a customer without one, the tags that no other customer has, or else all.
@@ -179,13 +204,23 @@ impl Coverage {
         if !documents.is_empty() || self.profile.customers.is_empty() {
             return documents;
         }
-        let exclusive = self.profile.tags.iter().filter(|rows| rows.references().count() == 1);
+        let exclusive = self
+            .profile
+            .tags
+            .iter()
+            .filter(|rows| rows.references().count() == 1);
         let exclusive: BTreeSet<SubjectTag> = exclusive.map(|rows| rows.tag).collect();
-        if exclusive.is_empty() { self.profile.subjects() } else { exclusive }
+        if exclusive.is_empty() {
+            self.profile.subjects()
+        } else {
+            exclusive
+        }
     }
 
     fn is_named(&self, tag: SubjectTag) -> bool {
-        self.profile.identifiers[..self.profile.given].iter().any(|it| it.all.contains(&tag))
+        self.profile.identifiers[..self.profile.given]
+            .iter()
+            .any(|it| it.all.contains(&tag))
     }
 }
 
@@ -195,9 +230,19 @@ fn registered(
     epoch: u32,
     work: &Work<'_>,
 ) -> Result<Option<IdentifierTags>, LedgerError> {
-    for member in work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default().customers {
-        let customer = work.draft.row::<CustomerRow>(&customer_key(&member.reference))?;
-        let mut identifiers = customer.unwrap_or_default().identifier_tags(epoch).into_iter();
+    for member in work
+        .draft
+        .row::<LocalRow>(&tag.0)?
+        .unwrap_or_default()
+        .customers
+    {
+        let customer = work
+            .draft
+            .row::<CustomerRow>(&customer_key(&member.reference))?;
+        let mut identifiers = customer
+            .unwrap_or_default()
+            .identifier_tags(epoch)
+            .into_iter();
         if let Some(found) = identifiers.find(|it| it.id_type.is_some() && it.all.contains(&tag)) {
             return Ok(Some(found));
         }
@@ -206,5 +251,7 @@ fn registered(
 }
 
 fn tags(stored: &[Vec<u8>]) -> impl Iterator<Item = SubjectTag> {
-    stored.iter().filter_map(|bytes| SubjectTag::from_slice(bytes))
+    stored
+        .iter()
+        .filter_map(|bytes| SubjectTag::from_slice(bytes))
 }

@@ -44,21 +44,39 @@ pub(crate) fn perform(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<Performed, LedgerError> {
-    let ActRequest { action, person, token, request } = request;
+    let ActRequest {
+        action,
+        person,
+        token,
+        request,
+    } = request;
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
-        PriorRequest::Done(RequestRow { unapproved: Some(unapproved), .. }) => {
+        PriorRequest::Done(RequestRow {
+            unapproved: Some(unapproved),
+            ..
+        }) => {
             return Ok(Err(approvals::state(&unapproved, work)?));
         }
-        PriorRequest::Done(RequestRow { sequence: audit, .. }) => {
+        PriorRequest::Done(RequestRow {
+            sequence: audit, ..
+        }) => {
             let subject = read_audit(&work.draft, audit)?.and_then(|entry| entry.subject());
             let applied = subject.map_or(Ok(Measure::None), |it| applied_to(&work.draft, it))?;
-            return Ok(Ok(ActionOutcome { audit, applied, repeated: Repeated::Yes }));
+            return Ok(Ok(ActionOutcome {
+                audit,
+                applied,
+                repeated: Repeated::Yes,
+            }));
         }
         PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
     }
     let performed = match action {
-        Action::Take { target, act, unchanged_since } => {
+        Action::Take {
+            target,
+            act,
+            unchanged_since,
+        } => {
             let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
             if let Some(seen) = unchanged_since
                 && let Some(refused) = conflict::since(seen, &coverage.profile, work)?
@@ -127,7 +145,14 @@ impl Checked {
     ) -> Result<Result<Self, ActionError>, LedgerError> {
         let policies = decisions.own_policies(&feeds.charters);
         let planned = plan(&act, &authored(&person, work)?, &coverage, &policies, work)?;
-        Ok(planned.map(|(terms, changes)| Self { target, act, person, coverage, terms, changes }))
+        Ok(planned.map(|(terms, changes)| Self {
+            target,
+            act,
+            person,
+            coverage,
+            terms,
+            changes,
+        }))
     }
 
     /// The changed tag that the audit log and the journal name. A document goes before the other
@@ -135,16 +160,29 @@ impl Checked {
     fn subject(&self) -> SubjectTag {
         let named = &self.target.identifiers[0];
         let rank = |tag: &SubjectTag| {
-            let is_document = self.coverage.profile.documents().any(|rows| rows.tag == *tag);
+            let is_document = self
+                .coverage
+                .profile
+                .documents()
+                .any(|rows| rows.tag == *tag);
             (*tag == named.current, named.all.contains(tag), is_document)
         };
-        let best = self.changes.keys().copied().min_by_key(|tag| Reverse(rank(tag)));
+        let best = self
+            .changes
+            .keys()
+            .copied()
+            .min_by_key(|tag| Reverse(rank(tag)));
         best.unwrap_or(named.current)
     }
 
     /// The person's tags, and any others that the action changes.
     fn subjects(&self) -> BTreeSet<SubjectTag> {
-        self.coverage.profile.subjects().into_iter().chain(self.changes.keys().copied()).collect()
+        self.coverage
+            .profile
+            .subjects()
+            .into_iter()
+            .chain(self.changes.keys().copied())
+            .collect()
     }
 
     fn apply(
@@ -155,7 +193,12 @@ impl Checked {
     ) -> Result<ActionOutcome, LedgerError> {
         let (act, subject) = (self.act.name(), self.subject());
         let detail = detail(&self.act, self.terms);
-        let entry = AuditEntry { person: &self.person, act, subject: Some(subject), detail };
+        let entry = AuditEntry {
+            person: &self.person,
+            act,
+            subject: Some(subject),
+            detail,
+        };
         let audit = append_audit(&mut work.draft, work.now, entry)?;
         for (tag, local) in &self.changes {
             if *local == LocalRow::default() {
@@ -217,20 +260,39 @@ fn plan(
         ManualAction::Lift(kind @ (ActKind::Exemption | ActKind::Override)) => {
             let lifted = coverage.lift(kind, row.audit, work)?;
             return Ok(lifted.map(|(measure, changes)| {
-                (ActTerms { measure, until: None, announced_since: None }, changes)
+                (
+                    ActTerms {
+                        measure,
+                        until: None,
+                        announced_since: None,
+                    },
+                    changes,
+                )
             }));
         }
         ManualAction::Lift(kind) => {
-            return Ok(on_each_tag(act, row, coverage, |_, local| check_lift(local, kind, now)));
+            return Ok(on_each_tag(act, row, coverage, |_, local| {
+                check_lift(local, kind, now)
+            }));
         }
-        ManualAction::Confirm { measure, seen_since }
-        | ManualAction::Refuse { measure, seen_since } => {
+        ManualAction::Confirm {
+            measure,
+            seen_since,
+        }
+        | ManualAction::Refuse {
+            measure,
+            seen_since,
+        } => {
             let refuses = matches!(act, ManualAction::Refuse { .. });
             let answer = |seen: Option<Time>| {
                 on_each_tag(act, row, coverage, |scope, local| {
                     let seen = seen.map(|seen| coverage.exact_since(seen, scope, now));
                     check_answer(
-                        &ApplyInputs { scope, policies, local },
+                        &ApplyInputs {
+                            scope,
+                            policies,
+                            local,
+                        },
                         measure,
                         seen,
                         refuses,
@@ -245,7 +307,11 @@ fn plan(
     if until <= now {
         return Ok(Err(ActionError::UntilPast { until, now }));
     }
-    let terms = ActTerms { measure, until: Some(until), announced_since: None };
+    let terms = ActTerms {
+        measure,
+        until: Some(until),
+        announced_since: None,
+    };
     Ok(Ok((terms, coverage.set(kind, terms.fill(row), work)?)))
 }
 
@@ -269,7 +335,9 @@ fn on_each_tag(
         Err(_) => (1, Measure::None),
         Ok(ActTerms { measure, .. }) => (2, *measure),
     });
-    most_relevant.expect("a target has at least one tag").map(|terms| (terms, changes))
+    most_relevant
+        .expect("a target has at least one tag")
+        .map(|terms| (terms, changes))
 }
 
 /// The terms of an act: what it sets, and for how long.
@@ -302,7 +370,10 @@ fn check_answer(
 ) -> Result<ActTerms, ActionError> {
     let announced = ground.scope.announced(now);
     let not_proposed = ActionError::NotProposed { measure, announced };
-    let latest = ground.scope.latest(now).and_then(|step| Time::from_micros(step.at));
+    let latest = ground
+        .scope
+        .latest(now)
+        .and_then(|step| Time::from_micros(step.at));
     let Some(since) = latest.filter(|_| ground.answerable(measure, now).is_some()) else {
         return Err(not_proposed);
     };
@@ -312,9 +383,17 @@ fn check_answer(
         return Err(not_proposed);
     }
     if let Some(seen) = seen_since.filter(|seen| *seen != since) {
-        return Err(ActionError::AnotherProposal { measure, since, seen });
+        return Err(ActionError::AnotherProposal {
+            measure,
+            since,
+            seen,
+        });
     }
-    Ok(ActTerms { measure, until: None, announced_since: Some(since) })
+    Ok(ActTerms {
+        measure,
+        until: None,
+        announced_since: Some(since),
+    })
 }
 
 /// Checks that an act of this kind is in force, so that it can be lifted.
@@ -327,18 +406,30 @@ fn check_lift(local: &LocalRow, kind: ActKind, now: Time) -> Result<ActTerms, Ac
     };
     let act = act.filter(|act| act.ends_at().is_none_or(|end| end > now));
     let act = act.ok_or(ActionError::NothingToLift(kind))?;
-    Ok(ActTerms { measure: act.measure(), until: None, announced_since: None })
+    Ok(ActTerms {
+        measure: act.measure(),
+        until: None,
+        announced_since: None,
+    })
 }
 
 fn detail(act: &ManualAction, terms: ActTerms) -> AuditDetail {
-    let ActTerms { measure, until, announced_since } = terms;
+    let ActTerms {
+        measure,
+        until,
+        announced_since,
+    } = terms;
     let facts = AuditFacts {
         measure: Some(measure.number().into()),
         until: until.map(Time::micros),
         ..AuditFacts::default()
     };
-    let until = until.map(|until| format!(" until {until}")).unwrap_or_default();
-    let since = announced_since.map(|at| format!(", announced since {at}")).unwrap_or_default();
+    let until = until
+        .map(|until| format!(" until {until}"))
+        .unwrap_or_default();
+    let since = announced_since
+        .map(|at| format!(", announced since {at}"))
+        .unwrap_or_default();
     let text = match act {
         ManualAction::Exempt { .. } => format!("at most {measure}{until}"),
         ManualAction::Override { .. } => format!("{measure}{until}"),
@@ -361,5 +452,7 @@ pub(crate) fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditR
 
 fn applied_to(draft: &Draft<'_>, subject: SubjectTag) -> Result<Measure, LedgerError> {
     let row = draft.row::<DecisionRow>(subject.as_bytes())?;
-    Ok(row.map_or(Measure::None, |row| crate::ledger::rows::measure(row.applied)))
+    Ok(row.map_or(Measure::None, |row| {
+        crate::ledger::rows::measure(row.applied)
+    }))
 }

@@ -38,8 +38,15 @@ pub(super) fn own_activities<'a>(
     number: &str,
 ) -> Vec<(StatementId, &'a evidence::Activity)> {
     let own = activities_of_case(&on.known, history.reader.member, (on.tag, number));
-    let all = on.known.ids.activities.iter().copied().zip(&on.known.evidence.activities);
-    all.filter(|(id, it)| it.kind == kind && own.iter().any(|own| own.id == *id)).collect()
+    let all = on
+        .known
+        .ids
+        .activities
+        .iter()
+        .copied()
+        .zip(&on.known.evidence.activities);
+    all.filter(|(id, it)| it.kind == kind && own.iter().any(|own| own.id == *id))
+        .collect()
 }
 
 /// Whether a dispute has ended an activity.
@@ -52,11 +59,15 @@ pub(super) fn is_disproved(history: &History<'_>, activity: &evidence::Activity)
 
 /// Whether the previous report got the warning that the loan was granted too long ago to count.
 fn was_already_too_old(row: &LoanRow) -> bool {
-    let Some(previous) = &row.previous else { return false };
+    let Some(previous) = &row.previous else {
+        return false;
+    };
     let kept = activity_kept(ActivityKind::Granted);
     !previous.status().has_ended()
         && previous.granted_at == row.latest.granted_at
-        && previous.granted_at.is_some_and(|at| time(at).plus(kept) <= time(previous.as_of))
+        && previous
+            .granted_at
+            .is_some_and(|at| time(at).plus(kept) <= time(previous.as_of))
 }
 
 impl<'a> Derivation<'a> {
@@ -65,8 +76,10 @@ impl<'a> Derivation<'a> {
         let is_disproved = known.iter().any(|(_, it)| is_disproved(history, it));
         let requested = row.grant.map(|grant| time(grant.granted_at));
         let previous = self.loan.stored.grant.map(|grant| time(grant.granted_at));
-        let valid =
-            row.history.iter().filter(|it| it.state.status() != LoanStatus::ReportedInError);
+        let valid = row
+            .history
+            .iter()
+            .filter(|it| it.state.status() != LoanStatus::ReportedInError);
         let mut shared = valid.skip_while(|it| it.state.granted_at.is_none());
         let has_run = shared.any(|it| !it.state.status().has_ended());
         let is_void = !has_run && row.voided_at != self.loan.stored.voided_at;
@@ -94,7 +107,9 @@ impl<'a> Derivation<'a> {
             }
             _ if !is_disproved && running().any(|(_, it)| stays(it)) => return,
             _ => {
-                let new = self.activity(requested, known.last().copied()).filter(|_| !is_disproved);
+                let new = self
+                    .activity(requested, known.last().copied())
+                    .filter(|_| !is_disproved);
                 let Some(new) = new else {
                     if row.latest.granted_at.and(requested).is_some() && !was_already_too_old(row) {
                         self.derived.caveat.get_or_insert(LoanCaveat::NotCounted);
@@ -105,7 +120,9 @@ impl<'a> Derivation<'a> {
                 WithdrawCause::ExpiredEarly
             }
         };
-        self.derived.statements.extend(running().map(|(id, _)| withdrawal(*id, cause)));
+        self.derived
+            .statements
+            .extend(running().map(|(id, _)| withdrawal(*id, cause)));
         let was_voided = |id| {
             history
                 .withdrawals(id)
@@ -126,15 +143,22 @@ impl<'a> Derivation<'a> {
     /// recorded, or records again the one from another call that it ended.
     pub(super) fn undo_activity(&mut self) {
         let (loan, known) = (self.loan, self.grants());
-        let Some(&(id, last)) = known.iter().max_by_key(|(_, it)| it.position) else { return };
+        let Some(&(id, last)) = known.iter().max_by_key(|(_, it)| it.position) else {
+            return;
+        };
         if loan.row.has_derived(id) {
             if loan.stored.grant.is_some() {
                 self.withdraw_as_error(id);
             }
-        } else if self.history.withdrawals(id).any(|(end, _)| loan.is_undone_end(end.id)) {
-            self.derived
-                .statements
-                .extend(self.activity(None, Some((id, last))).map(Statement::Activity));
+        } else if self
+            .history
+            .withdrawals(id)
+            .any(|(end, _)| loan.is_undone_end(end.id))
+        {
+            self.derived.statements.extend(
+                self.activity(None, Some((id, last)))
+                    .map(Statement::Activity),
+            );
         }
     }
 
@@ -149,7 +173,9 @@ impl<'a> Derivation<'a> {
     }
 
     fn grants(&self) -> Vec<(StatementId, &'a evidence::Activity)> {
-        self.borrower_tags().flat_map(|on| grants(self.history, on, self.number)).collect()
+        self.borrower_tags()
+            .flat_map(|on| grants(self.history, on, self.number))
+            .collect()
     }
 
     /// The activity of a running loan, if a report asked for it or an earlier report had ended it.
@@ -173,7 +199,9 @@ impl<'a> Derivation<'a> {
         let (kind, now) = (ActivityKind::Granted, self.history.reader.now);
         let identifier = self.loan.borrower.first()?;
         Some(Activity {
-            observed_at: granted_at.filter(|at| at.plus(activity_kept(kind)) > now)?.min(now),
+            observed_at: granted_at
+                .filter(|at| at.plus(activity_kept(kind)) > now)?
+                .min(now),
             subject: self.history.tag_for_activity(identifier, kind),
             id_type: identifier.id_type?,
             kind,

@@ -24,7 +24,11 @@ pub(super) fn adopt<'a>(
     };
     let (mut history, former) = (related(&loan.borrower)?, related(&loan.former)?);
     loan.retracted = former.tags.iter().map(|on| on.tag).collect();
-    let removed: Vec<_> = loan.removed.iter().flat_map(|it| it.all.iter().copied()).collect();
+    let removed: Vec<_> = loan
+        .removed
+        .iter()
+        .flat_map(|it| it.all.iter().copied())
+        .collect();
     loan.retracted.extend(&removed);
     let stored = loan.stored.borrower();
     let is_adopted = |it: &KnownFlag<'_>| it.has_case(Some(number)) && it.is_live();
@@ -33,13 +37,18 @@ pub(super) fn adopt<'a>(
         // For example, the tag's pepper was missing when the report first came.
         loan.has_new_identifier |= stored.iter().all(|known| !known.all.contains(&tag));
         if loan.tags().all(|known| known != tag) {
-            loan.borrower.push(IdentifierTags::of_tag(tag, Some(it.flag.id_type)));
+            loan.borrower
+                .push(IdentifierTags::of_tag(tag, Some(it.flag.id_type)));
         }
     }
     loan.borrower.sort_by_key(IdentifierTags::rank);
     // A repayment that was itself reported is in the row, with its true date.
     let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
-    loan.erased_repayment = if is_reported { None } else { history.erased_repayment(number)? };
+    loan.erased_repayment = if is_reported {
+        None
+    } else {
+        history.erased_repayment(number)?
+    };
     loan.upheld_entry = history.upheld_entry(number)?;
     history.extend(loan.retracted.iter().copied())?;
     if loan.row.latest != loan.stored.latest {
@@ -51,15 +60,23 @@ pub(super) fn adopt<'a>(
 /// A repayment that this report accounts for dates from its `as_of`, and no longer from when it was sent.
 fn date_repayment(number: &str, row: &mut LoanRow, history: &History<'_>) {
     let flags = history.own_flags(|it| it.has_case(Some(number)));
-    let follows_flag =
-        flags.last().is_some_and(|it| it.flag.observed_at.micros() <= row.latest.as_of);
+    let follows_flag = flags
+        .last()
+        .is_some_and(|it| it.flag.observed_at.micros() <= row.latest.as_of);
     let is_settled = row.latest.status() == LoanStatus::Settled;
     let is_paid = row.latest.status().is_paid();
-    let cure = history.repayment(Reason::Overdue, Some(number)).filter(|_| is_paid && follows_flag);
-    let activities =
-        history.tags.iter().filter(|_| is_settled).flat_map(|on| grants(history, on, number));
+    let cure = history
+        .repayment(Reason::Overdue, Some(number))
+        .filter(|_| is_paid && follows_flag);
+    let activities = history
+        .tags
+        .iter()
+        .filter(|_| is_settled)
+        .flat_map(|on| grants(history, on, number));
     let ends = activities.flat_map(|(id, _)| history.withdrawals(id));
-    let ends = ends.filter(|(_, cause)| *cause == WithdrawCause::Repaid).map(|(placed, _)| placed);
+    let ends = ends
+        .filter(|(_, cause)| *cause == WithdrawCause::Repaid)
+        .map(|(placed, _)| placed);
     for placed in ends.chain(cure) {
         if !row.has_derived(placed.id) {
             row.derived.push(LoanRow::id_prefix(placed.id));

@@ -17,7 +17,11 @@ pub(super) fn audit(
 ) -> Result<(), LedgerError> {
     let (person, loan) = (&batch.author, &write.loan);
     let has_reports = batch.undo.is_none() && !batch.signs_waiting;
-    for index in write.reports.iter().filter(|it| has_reports && outcomes[**it].is_change) {
+    for index in write
+        .reports
+        .iter()
+        .filter(|it| has_reports && outcomes[**it].is_change)
+    {
         let (report, outcome) = (&batch.reports[*index], &outcomes[*index]);
         let act = match report.state.status() {
             LoanStatus::ReportedInError => "LOAN_REPORTED_IN_ERROR",
@@ -28,17 +32,29 @@ pub(super) fn audit(
             _ if person.is_always_audited() => "LOAN_REPORTED",
             _ => continue,
         };
-        let statement = outcome.ids.first().map(|id| id.0.to_vec()).unwrap_or_default();
+        let statement = outcome
+            .ids
+            .first()
+            .map(|id| id.0.to_vec())
+            .unwrap_or_default();
         let detail = AuditDetail {
             text: format!("as of {}", time(report.state.as_of)),
-            facts: AuditFacts { statement, ..AuditFacts::default() },
+            facts: AuditFacts {
+                statement,
+                ..AuditFacts::default()
+            },
         };
         // A loan that changes its borrower appears in the history of both.
         let borrowers = loan.former.first().into_iter().chain(loan.borrower.first());
         let mut subjects: Vec<_> = borrowers.map(|it| Some(it.current)).collect();
         subjects.resize(subjects.len().max(1), None);
         for subject in subjects {
-            let entry = AuditEntry { person, act, subject, detail: detail.clone() };
+            let entry = AuditEntry {
+                person,
+                act,
+                subject,
+                detail: detail.clone(),
+            };
             append_audit(&mut work.draft, work.now, entry)?;
         }
     }

@@ -18,7 +18,13 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
     for key in changes.purged {
         purge(Column::Retention, &key, work);
     }
-    for ErasedLoan { number, tag, at, updates } in changes.erased_loans {
+    for ErasedLoan {
+        number,
+        tag,
+        at,
+        updates,
+    } in changes.erased_loans
+    {
         if ErasedLoan::known_until(&work.draft, &number, tag)? < Some(at) {
             bar_loan(&number, tag, at, work)?;
             for update in updates {

@@ -33,7 +33,10 @@ const UPHELD_AS_REPAID: &str = "interlock/upheld-as-repaid/v1\0";
 impl LoanRow {
     /// The date of the latest state, if that ends the loan.
     fn ended_at(&self) -> Option<i64> {
-        self.latest.status().has_ended().then_some(self.latest.as_of)
+        self.latest
+            .status()
+            .has_ended()
+            .then_some(self.latest.as_of)
     }
 
     /// Whether a call has closed it, and no report has resumed it.
@@ -49,13 +52,25 @@ impl LoanRow {
     }
 
     fn counted_with(&self, counted: CountedLoanRow) -> CountedLoan {
-        let CountedLoanRow { has_defaulted, defaulted_at, is_disowned, closed_at, .. } = counted;
-        let states =
-            self.history.iter().map(|it| &it.state).skip_while(|it| it.granted_at.is_none());
-        let running =
-            states.chain([&self.latest]).filter(|it| self.has_latest() && !it.status().has_ended());
+        let CountedLoanRow {
+            has_defaulted,
+            defaulted_at,
+            is_disowned,
+            closed_at,
+            ..
+        } = counted;
+        let states = self
+            .history
+            .iter()
+            .map(|it| &it.state)
+            .skip_while(|it| it.granted_at.is_none());
+        let running = states
+            .chain([&self.latest])
+            .filter(|it| self.has_latest() && !it.status().has_ended());
         let last_run = running.map(|it| it.as_of).max();
-        let grant = self.grant.filter(|_| last_run.is_some() || self.voided_at.is_none());
+        let grant = self
+            .grant
+            .filter(|_| last_run.is_some() || self.voided_at.is_none());
         let grant = grant.filter(|_| !counted.is_unshared);
         CountedLoan {
             as_of: self.latest.as_of,
@@ -100,10 +115,18 @@ impl MergedLoan {
 
     /// Remembers the closes and ends that these reports replace.
     fn note_closes(&self, row: &LoanRow, mut counted: CountedLoanRow) -> CountedLoanRow {
-        counted.closed_until = counted.closed_until.max(counted.closed_at).max(row.voided_at);
-        counted.ended_until =
-            self.stored.counted.and_then(|it| it.ended_until).max(self.stored.ended_at());
-        counted.closed_at.take_if(|_| self.is_correction || self.borrower_corrected);
+        counted.closed_until = counted
+            .closed_until
+            .max(counted.closed_at)
+            .max(row.voided_at);
+        counted.ended_until = self
+            .stored
+            .counted
+            .and_then(|it| it.ended_until)
+            .max(self.stored.ended_at());
+        counted
+            .closed_at
+            .take_if(|_| self.is_correction || self.borrower_corrected);
         counted
     }
 
@@ -116,8 +139,15 @@ impl MergedLoan {
     /// The loan after these reports, if it is shared and running.
     pub(super) fn running(&self, now: Time) -> Option<Box<CountedLoan>> {
         let counted = self.note_closes(&self.row, self.row.counted.unwrap_or_default());
-        let reported_at = if self.is_changed() { now.micros() } else { self.row.reported_at };
-        let loan = CountedLoan { reported_at, ..self.row.counted_with(counted) };
+        let reported_at = if self.is_changed() {
+            now.micros()
+        } else {
+            self.row.reported_at
+        };
+        let loan = CountedLoan {
+            reported_at,
+            ..self.row.counted_with(counted)
+        };
         loan.is_running().then(|| Box::new(loan))
     }
 
@@ -137,11 +167,16 @@ impl MergedLoan {
         let (loan, was_running) = (self.row.counted(), self.was_running());
         if !loan.is_running() {
             return was_running.then(|| {
-                withdrawal(StatementId([0; 32]), loan.end.unwrap_or(WithdrawCause::Error))
+                withdrawal(
+                    StatementId([0; 32]),
+                    loan.end.unwrap_or(WithdrawCause::Error),
+                )
             });
         }
-        let identifier =
-            self.borrower.first().filter(|_| !was_running || self.borrower_corrected)?;
+        let identifier = self
+            .borrower
+            .first()
+            .filter(|_| !was_running || self.borrower_corrected)?;
         Some(Statement::Activity(Activity {
             subject: identifier.current,
             id_type: identifier.id_type?,
@@ -165,7 +200,9 @@ pub(super) fn queue(
 ) -> Result<bool, LedgerError> {
     let stored = &loan.stored;
     if loan.retracted.is_empty()
-        && [stored, row].iter().all(|it| it.grant.is_none() && !it.latest.status().has_ended())
+        && [stored, row]
+            .iter()
+            .all(|it| it.grant.is_none() && !it.latest.status().has_ended())
     {
         return Ok(false);
     }
@@ -180,21 +217,37 @@ pub(super) fn queue(
         return Ok(false);
     }
     let had_run = stored.counted.is_some() && stored.counted().has_run;
-    let CountedLoan { has_run, end, as_of, .. } = row.counted();
+    let CountedLoan {
+        has_run,
+        end,
+        as_of,
+        ..
+    } = row.counted();
     if !had_run && has_run && is_replaying(&work.draft)? {
         counted.resumed_at = Some(work.now.micros());
     }
     counted.sent = None;
     // Another call can record a sold loan again, and the next report must then end it.
     if news.is_some() && has_run && matches!(end, None | Some(WithdrawCause::Repaid)) {
-        counted.sent = Some(SentReportRow { item: OutboxRow::read(&work.draft)?.last + 1, as_of });
+        counted.sent = Some(SentReportRow {
+            item: OutboxRow::read(&work.draft)?.last + 1,
+            as_of,
+        });
     }
     row.counted = Some(counted);
-    let lost = if row.identifiers.is_empty() { &stored.identifiers[..] } else { &[] };
+    let lost = if row.identifiers.is_empty() {
+        &stored.identifiers[..]
+    } else {
+        &[]
+    };
     let item = QueuedLoan {
         key: loan_key(number),
         tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
-        undone: if loan.undone.is_empty() { Vec::new() } else { lost.to_vec() },
+        undone: if loan.undone.is_empty() {
+            Vec::new()
+        } else {
+            lost.to_vec()
+        },
         former: bytes(loan.retracted.iter().copied()),
         overrules,
         is_correction: loan.is_correction,
@@ -214,28 +267,44 @@ pub(crate) fn keep_upheld(
 ) {
     keep_marker(marker_key(UPHELD, number, tag), work.now.micros(), work);
     if ground == Some(DisputeGround::Repaid) {
-        keep_marker(marker_key(UPHELD_AS_REPAID, number, tag), work.now.micros(), work);
+        keep_marker(
+            marker_key(UPHELD_AS_REPAID, number, tag),
+            work.now.micros(),
+            work,
+        );
     }
 }
 
 /// Stores a time under `key`, for as long as a loan's entry can last.
 pub(super) fn keep_marker(key: Vec<u8>, time: i64, work: &mut Work<'_>) {
     let kept_until = Some(work.now.plus(activity_kept(ActivityKind::Granted)).micros());
-    let row = RequestRow { time, kept_until, ..RequestRow::default() };
+    let row = RequestRow {
+        time,
+        kept_until,
+        ..RequestRow::default()
+    };
     work.draft.put(key, &row);
 }
 
 impl History<'_> {
     fn disproved_activity(&self, kind: ActivityKind, number: &str) -> Option<StatementId> {
-        let mut own = self.tags.iter().flat_map(|on| own_activities(self, on, kind, number));
-        let is_conceded =
-            |id| self.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::DisputeUpheld);
-        own.find(|(id, it)| is_disproved(self, it) || is_conceded(*id)).map(|(id, _)| id)
+        let mut own = self
+            .tags
+            .iter()
+            .flat_map(|on| own_activities(self, on, kind, number));
+        let is_conceded = |id| {
+            self.withdrawals(id)
+                .any(|(_, cause)| cause == WithdrawCause::DisputeUpheld)
+        };
+        own.find(|(id, it)| is_disproved(self, it) || is_conceded(*id))
+            .map(|(id, _)| id)
     }
 
     /// The last upheld dispute of a loan's entry.
     pub(super) fn upheld_entry(&self, number: &str) -> Result<Option<UpheldActivity>, LedgerError> {
-        let Some(at) = self.latest_marker(UPHELD, number)? else { return Ok(None) };
+        let Some(at) = self.latest_marker(UPHELD, number)? else {
+            return Ok(None);
+        };
         let is_repaid = self.latest_marker(UPHELD_AS_REPAID, number)? == Some(at);
         Ok(Some(UpheldActivity { at, is_repaid }))
     }
@@ -283,7 +352,9 @@ impl DefaultWatch {
                 _ => {}
             }
         }
-        self.pass.defaulted.extend(std::mem::take(&mut work.defaulted));
+        self.pass
+            .defaulted
+            .extend(std::mem::take(&mut work.defaulted));
         if self.pass.begin(work.now) {
             unreadable::expire(work)?;
         }
@@ -304,20 +375,37 @@ fn follow_flag(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let Some(number) = own_case_number(&work.draft, flag)? else { return Ok(()) };
+    let Some(number) = own_case_number(&work.draft, flag)? else {
+        return Ok(());
+    };
     let reader = reader(feeds, work);
     let (row, is_disowned) = (
         reader.loan_row(&number)?,
-        reader.tag(tag)?.flags().any(|it| it.placed.id == flag && it.is_disowned()),
+        reader
+            .tag(tag)?
+            .flags()
+            .any(|it| it.placed.id == flag && it.is_disowned()),
     );
     if is_disowned {
         // A stranger's document that a correction has removed says nothing about the real borrower.
-        let is_stranger =
-            row.as_ref().is_some_and(|it| it.borrower().iter().all(|it| !it.all.contains(&tag)));
-        let tags = if is_stranger { vec![tag] } else { reader.activity_tags(flag, tag)? };
-        enqueue(QueuedWrite::Disown { number, tags: bytes(tags) }, work)?;
+        let is_stranger = row
+            .as_ref()
+            .is_some_and(|it| it.borrower().iter().all(|it| !it.all.contains(&tag)));
+        let tags = if is_stranger {
+            vec![tag]
+        } else {
+            reader.activity_tags(flag, tag)?
+        };
+        enqueue(
+            QueuedWrite::Disown {
+                number,
+                tags: bytes(tags),
+            },
+            work,
+        )?;
     }
-    row.filter(|it| it.counted.is_some()).map_or(Ok(()), |row| reassess(row, feeds, work))
+    row.filter(|it| it.counted.is_some())
+        .map_or(Ok(()), |row| reassess(row, feeds, work))
 }
 
 pub(super) fn reassess(
@@ -325,8 +413,10 @@ pub(super) fn reassess(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let (key, counted) =
-        (loan_key(row.number()), Some(reader(feeds, work).assess(row.number(), &row)?));
+    let (key, counted) = (
+        loan_key(row.number()),
+        Some(reader(feeds, work).assess(row.number(), &row)?),
+    );
     if counted == row.counted {
         return Ok(());
     }
@@ -344,8 +434,12 @@ impl EvidenceReader<'_> {
         activity: &Activity,
         tags: Vec<SubjectTag>,
     ) -> Result<Option<StatementId>, LedgerError> {
-        let Some(number) = &activity.case_ref else { return Ok(None) };
-        Ok(self.history(tags)?.disproved_activity(activity.kind, number))
+        let Some(number) = &activity.case_ref else {
+            return Ok(None);
+        };
+        Ok(self
+            .history(tags)?
+            .disproved_activity(activity.kind, number))
     }
 
     fn assess(self, number: &str, row: &LoanRow) -> Result<CountedLoanRow, LedgerError> {
@@ -354,7 +448,9 @@ impl EvidenceReader<'_> {
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
         let defaults: Vec<_> = row.defaults(self.now).collect();
         let scored_default = |it: &KnownFlag<'_>| {
-            let dated = defaults.iter().rfind(|dated| dated.is_flagged_by(it.flag.observed_at))?;
+            let dated = defaults
+                .iter()
+                .rfind(|dated| dated.is_flagged_by(it.flag.observed_at))?;
             scored_arrears(&self.setting(), &it.on.known.evidence, it.on.at)
                 .iter()
                 .any(|scored| scored.position == it.placed.position)
@@ -367,7 +463,9 @@ impl EvidenceReader<'_> {
             has_defaulted: latest.is_some(),
             defaulted_at: latest.and_then(|as_of| row.default_began(as_of)),
             is_disowned: flags.iter().any(KnownFlag::is_disowned)
-                || history.disproved_activity(ActivityKind::Granted, number).is_some(),
+                || history
+                    .disproved_activity(ActivityKind::Granted, number)
+                    .is_some(),
             ..row.counted.unwrap_or_default()
         })
     }

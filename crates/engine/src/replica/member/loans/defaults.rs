@@ -14,9 +14,13 @@ impl LoanRow {
     /// The recent states that are defaults. Back-filled ones are left out, because they must raise no measure.
     pub(super) fn defaults(&self, now: Time) -> impl Iterator<Item = DatedState> {
         let from = now.minus(DEFAULT_SENT_FOR).micros() + 1;
-        let candidates =
-            self.history.iter().filter(|it| !it.is_backfilled && !it.state.status().is_paid());
-        candidates.flat_map(move |it| it.run_from(from)).filter(|it| default_date(it).is_some())
+        let candidates = self
+            .history
+            .iter()
+            .filter(|it| !it.is_backfilled && !it.state.status().is_paid());
+        candidates
+            .flat_map(move |it| it.run_from(from))
+            .filter(|it| default_date(it).is_some())
     }
 
     /// Whether the loan has a recent default, or the counter was told that it has.
@@ -31,7 +35,10 @@ impl LoanRow {
         // A full history may have dropped the state that gave the date.
         let known = self.counted.and_then(|it| it.defaulted_at);
         let mut began = known.filter(|at| *at < oldest && self.state_count() >= Self::MAX_STATES);
-        for dated in self.states_from(oldest).take_while(|it| it.state.as_of <= as_of) {
+        for dated in self
+            .states_from(oldest)
+            .take_while(|it| it.state.as_of <= as_of)
+        {
             let earliest = began.into_iter().chain(default_date(&dated)).min();
             began = earliest.filter(|_| dated.is_backfilled || !dated.state.is_caught_up());
         }
@@ -57,10 +64,21 @@ mod tests {
     fn loan(states: impl IntoIterator<Item = (i64, LoanStatus, u32)>) -> LoanRow {
         let history = states.into_iter().map(|(day, status, days_overdue)| {
             let (as_of, status) = (day * DAY_MICROS, status.into());
-            let state = LoanState { as_of, status, days_overdue, ..LoanState::default() };
-            DatedState { state, ..DatedState::default() }
+            let state = LoanState {
+                as_of,
+                status,
+                days_overdue,
+                ..LoanState::default()
+            };
+            DatedState {
+                state,
+                ..DatedState::default()
+            }
         });
-        LoanRow { history: history.collect(), ..LoanRow::default() }
+        LoanRow {
+            history: history.collect(),
+            ..LoanRow::default()
+        }
     }
 
     #[test]
@@ -73,8 +91,17 @@ mod tests {
             (430, Current, 0),
             (460, WrittenOff, 20),
         ]);
-        for (day, began) in [(100, None), (130, Some(101)), (400, Some(101)), (460, Some(460))] {
-            assert_eq!(row.default_began(day * DAY_MICROS).map(|at| at / DAY_MICROS), began);
+        for (day, began) in [
+            (100, None),
+            (130, Some(101)),
+            (400, Some(101)),
+            (460, Some(460)),
+        ] {
+            assert_eq!(
+                row.default_began(day * DAY_MICROS)
+                    .map(|at| at / DAY_MICROS),
+                began
+            );
         }
     }
 
@@ -89,8 +116,10 @@ mod tests {
     fn only_a_full_history_keeps_the_date_of_a_dropped_state() {
         for (states, began) in [(LoanRow::MAX_STATES, 1), (LoanRow::MAX_STATES - 1, 10)] {
             let mut row = loan((10..).take(states).map(|day| (day, WrittenOff, 0)));
-            row.counted =
-                Some(CountedLoanRow { defaulted_at: Some(DAY_MICROS), ..Default::default() });
+            row.counted = Some(CountedLoanRow {
+                defaulted_at: Some(DAY_MICROS),
+                ..Default::default()
+            });
             row.pack();
             assert_eq!(row.default_began(i64::MAX), Some(began * DAY_MICROS));
         }

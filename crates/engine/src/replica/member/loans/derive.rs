@@ -26,7 +26,10 @@ const UNDATED_WITHIN: Span = Span::from_secs(1);
 
 /// What a loan's row calls for.
 #[derive(Default)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts about a loan")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about a loan"
+)]
 pub(super) struct Derived {
     pub statements: Vec<Statement>,
     /// The links between tags that the statements need, and the dispute that must cover them.
@@ -98,7 +101,11 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
         .or_else(|| this.missing_history());
     this.derived.uncovered = this.uncovered_states();
     let last = this.signed.iter().max_by_key(|it| {
-        (it.flag.expires_at.is_none(), it.placed.position.time, Reverse(it.placed.position.index))
+        (
+            it.flag.expires_at.is_none(),
+            it.placed.position.time,
+            Reverse(it.placed.position.index),
+        )
     });
     this.derived.last_flag = last.map(|it| (it.placed.id, it.flag.observed_at));
     this.derived
@@ -117,16 +124,27 @@ impl<'a> Derivation<'a> {
     /// Withdraws what was reported in error, or about the wrong person.
     fn retract(&mut self) {
         let (history, loan, case) = (self.history, self.loan, Some(self.number));
-        for on in history.tags.iter().filter(|on| loan.retracted.contains(&on.tag)) {
+        for on in history
+            .tags
+            .iter()
+            .filter(|on| loan.retracted.contains(&on.tag))
+        {
             // A phone, card or device may be the fraudster's, whoever the loan was in the name of.
             let is_fraud = |it: &KnownFlag<'_>| {
                 it.flag.reason == Reason::FraudSuspected && !it.flag.id_type.is_document()
             };
-            let own = on.flags().filter(|it| it.is_own() && it.is_of_loan(self.number));
+            let own = on
+                .flags()
+                .filter(|it| it.is_own() && it.is_of_loan(self.number));
             let (kept, wrong): (Vec<_>, Vec<_>) = own.partition(is_fraud);
             self.derived.keeps_fraud_flags |= kept.iter().any(KnownFlag::is_live);
             let member = history.reader.member;
-            for placed in on.known.statements.iter().filter(|it| it.position.member == member) {
+            for placed in on
+                .known
+                .statements
+                .iter()
+                .filter(|it| it.position.member == member)
+            {
                 if let Statement::Cure(Cure { case_ref, .. }) = &placed.statement
                     && is_signed_case(case_ref.as_deref(), (member, on.tag), case)
                 {
@@ -141,9 +159,14 @@ impl<'a> Derivation<'a> {
             }
         }
         // A report in error or about another person voids what preceded it, even if it arrives late.
-        let voided_at = loan.row.voided_at.filter(|_| loan.row.voided_at != loan.stored.voided_at);
-        for it in
-            self.all_flags().iter().filter(|it| Some(it.flag.observed_at.micros()) < voided_at)
+        let voided_at = loan
+            .row
+            .voided_at
+            .filter(|_| loan.row.voided_at != loan.stored.voided_at);
+        for it in self
+            .all_flags()
+            .iter()
+            .filter(|it| Some(it.flag.observed_at.micros()) < voided_at)
         {
             self.withdraw_as_error(it.placed.id);
         }
@@ -208,7 +231,11 @@ impl<'a> Derivation<'a> {
 
     fn cure(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
         self.withdraw_corrected();
-        let open: Vec<_> = self.flags().into_iter().filter(|it| self.is_open(it)).collect();
+        let open: Vec<_> = self
+            .flags()
+            .into_iter()
+            .filter(|it| self.is_open(it))
+            .collect();
         let as_of = time(state.as_of);
         // An undated flag shows when it was sent, not when the loan was last seen unpaid.
         let yields = |it: &KnownFlag<'_>| {
@@ -218,17 +245,28 @@ impl<'a> Derivation<'a> {
                 && (state.status() == LoanStatus::Settled
                     || it.flag.observed_at < as_of.plus(Span::from_days(1)))
         };
-        if let Some(later) = open.iter().find(|it| self.is_later(it, as_of) && !yields(it)) {
+        if let Some(later) = open
+            .iter()
+            .find(|it| self.is_later(it, as_of) && !yields(it))
+        {
             return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
         }
         let mut result = Ok(());
         for it in open {
             let case_ref = Some(self.number.to_owned());
-            let cure = Cure { subject: it.on.tag, kind: CureKind::Repaid, case_ref };
+            let cure = Cure {
+                subject: it.on.tag,
+                kind: CureKind::Repaid,
+                case_ref,
+            };
             if !it.is_covered_by(&cure) {
                 result = Err(LoanCaveat::NoCureRule);
             }
-            if !self.derived.statements.contains(&Statement::Cure(cure.clone())) {
+            if !self
+                .derived
+                .statements
+                .contains(&Statement::Cure(cure.clone()))
+            {
                 self.derived.statements.push(Statement::Cure(cure));
             }
         }
@@ -236,14 +274,21 @@ impl<'a> Derivation<'a> {
     }
 
     fn flag(&mut self, state: &LoanState, severity: Severity) -> Result<(), LoanCaveat> {
-        let Some(identifier) = self.identifier_for_flag() else { return Ok(()) };
-        let Some(flag) = self.flag_for(state, severity, identifier) else { return Ok(()) };
+        let Some(identifier) = self.identifier_for_flag() else {
+            return Ok(());
+        };
+        let Some(flag) = self.flag_for(state, severity, identifier) else {
+            return Ok(());
+        };
         let further = self.further_documents(identifier, &flag);
-        let (copies, flags): (Vec<_>, Vec<_>) =
-            self.flags().into_iter().partition(|it| is_on_any(it, &further));
+        let (copies, flags): (Vec<_>, Vec<_>) = self
+            .flags()
+            .into_iter()
+            .partition(|it| is_on_any(it, &further));
         let latest = |flags: &[KnownFlag<'a>]| {
-            let latest =
-                flags.iter().max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
+            let latest = flags
+                .iter()
+                .max_by_key(|it| (it.placed.position.time, it.on.tag == flag.subject));
             latest.copied().filter(|it| self.states(it, &flag, state))
         };
         let same = latest(&flags).or_else(|| latest(&copies));
@@ -314,16 +359,26 @@ impl<'a> Derivation<'a> {
             return Err(LoanCaveat::TooOld);
         }
         let flags = self.flags();
-        if let Some(later) = flags.iter().find(|it| self.is_later(it, as_of) && it.is_live()) {
+        if let Some(later) = flags
+            .iter()
+            .find(|it| self.is_later(it, as_of) && it.is_live())
+        {
             return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
         }
-        let repaid = self.history.repayment(flag.reason, Some(self.number)).filter(|it| {
-            it.position.time >= as_of
-                && flags.last().is_none_or(|last| last.placed.position < it.position)
-                && self.overrules_report(it.id)
-                && self.loan.row.new_facts_at < Some(as_of.micros())
-        });
-        let erased = self.erased_repayment(as_of).filter(|_| !self.loan.is_correction);
+        let repaid = self
+            .history
+            .repayment(flag.reason, Some(self.number))
+            .filter(|it| {
+                it.position.time >= as_of
+                    && flags
+                        .last()
+                        .is_none_or(|last| last.placed.position < it.position)
+                    && self.overrules_report(it.id)
+                    && self.loan.row.new_facts_at < Some(as_of.micros())
+            });
+        let erased = self
+            .erased_repayment(as_of)
+            .filter(|_| !self.loan.is_correction);
         let repaid_at = repaid.map(|it| it.position.time).or(erased);
         repaid_at.map_or(Ok(()), |at| Err(LoanCaveat::RepaidLater(at)))
     }
@@ -332,7 +387,10 @@ impl<'a> Derivation<'a> {
     pub(super) fn erased_repayment(&self, observed_at: Time) -> Option<Time> {
         self.loan.erased_repayment.filter(|at| {
             *at >= observed_at
-                && self.flags().last().is_none_or(|last| last.placed.position.time < *at)
+                && self
+                    .flags()
+                    .last()
+                    .is_none_or(|last| last.placed.position.time < *at)
                 && self.loan.row.new_facts_at < Some(observed_at.micros())
         })
     }
@@ -344,7 +402,9 @@ impl<'a> Derivation<'a> {
         let (kept, others): (Vec<_>, Vec<_>) = flags.into_iter().partition(|it| {
             it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
         });
-        let Derived { statements, links, .. } = &mut self.derived;
+        let Derived {
+            statements, links, ..
+        } = &mut self.derived;
         let moved = others.iter().filter(|it| it.is_live());
         statements.extend(moved.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)));
         if let Some(on) = self.history.tag(flag.subject) {
@@ -363,9 +423,14 @@ impl<'a> Derivation<'a> {
     }
 
     pub(super) fn withdraw_as_error(&mut self, id: StatementId) {
-        let is_done = self.history.withdrawals(id).any(|(_, cause)| cause == WithdrawCause::Error);
+        let is_done = self
+            .history
+            .withdrawals(id)
+            .any(|(_, cause)| cause == WithdrawCause::Error);
         if !is_done && !self.is_retracted(id) {
-            self.derived.statements.push(withdrawal(id, WithdrawCause::Error));
+            self.derived
+                .statements
+                .push(withdrawal(id, WithdrawCause::Error));
         }
     }
 }

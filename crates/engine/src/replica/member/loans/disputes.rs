@@ -19,19 +19,31 @@ impl<'a> Derivation<'a> {
     /// The preferred identifier, unless moving there would shake off a dispute.
     pub(super) fn identifier_for_flag(&self) -> Option<&'a IdentifierTags> {
         let borrower = &self.loan.borrower;
-        borrower.iter().find(|it| self.is_disputed(it)).or(borrower.first())
+        borrower
+            .iter()
+            .find(|it| self.is_disputed(it))
+            .or(borrower.first())
     }
 
     fn is_disputed(&self, identifier: &IdentifierTags) -> bool {
-        let mut flags = self.flags().into_iter().filter(|it| identifier.all.contains(&it.on.tag));
+        let mut flags = self
+            .flags()
+            .into_iter()
+            .filter(|it| identifier.all.contains(&it.on.tag));
         flags.any(|it| it.dispute() != DisputeState::Quiet)
     }
 
     /// Refuses a flag that a closed dispute rules out.
     pub(super) fn check_disputes(&mut self, flag: &Flag) -> Result<(), LoanCaveat> {
-        let closed: Vec<_> =
-            self.borrower_tags().flat_map(|on| on.disputes_binding(flag).1).collect();
-        let upheld = || closed.iter().filter(|it| it.outcome == Some(Outcome::Upheld));
+        let closed: Vec<_> = self
+            .borrower_tags()
+            .flat_map(|on| on.disputes_binding(flag).1)
+            .collect();
+        let upheld = || {
+            closed
+                .iter()
+                .filter(|it| it.outcome == Some(Outcome::Upheld))
+        };
         let flags = self.flags();
         let upheld_at = self
             .upheld_at()
@@ -42,17 +54,23 @@ impl<'a> Derivation<'a> {
             self.derived.upheld_as_repaid_at = self.derived.upheld_at;
         }
         // The dispute may have missed a flag that only this report ties to the borrower.
-        let missed = flags.iter().filter(|it| upheld_at.is_some() && it.is_live());
+        let missed = flags
+            .iter()
+            .filter(|it| upheld_at.is_some() && it.is_live());
         let ends = missed.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
         self.derived.statements.extend(ends);
         // Whichever loan was disputed, the engine ignores flags in its scope that were observed earlier.
         let settles = upheld().map(|it| it.at).find(|at| flag.observed_at <= *at);
-        if let Some(caveat) =
-            upheld_at.map(LoanCaveat::Upheld).or(settles.map(LoanCaveat::UpheldLater))
+        if let Some(caveat) = upheld_at
+            .map(LoanCaveat::Upheld)
+            .or(settles.map(LoanCaveat::UpheldLater))
         {
             return Err(caveat);
         }
-        if closed.iter().any(|it| it.outcome.is_none() && flag.observed_at <= it.at) {
+        if closed
+            .iter()
+            .any(|it| it.outcome.is_none() && flag.observed_at <= it.at)
+        {
             return Err(LoanCaveat::FlagEnded);
         }
         Ok(())
@@ -69,15 +87,22 @@ impl<'a> Derivation<'a> {
                 if self.signed.iter().any(|it| it.placed.id == statement))
         });
         // The borrower may have denied the loan by disputing a flag with another reason.
-        let disowned = self.borrower_tags().flat_map(TagHistory::flags).filter(|it| {
-            it.flag.reason != Reason::Overdue
-                && it.flag.id_type.is_document()
-                && it.is_own()
-                && it.is_of_loan(self.number)
-                && it.is_disowned()
-        });
-        let closed =
-            self.signed.iter().copied().chain(disowned).flat_map(|it| it.closed_disputes());
+        let disowned = self
+            .borrower_tags()
+            .flat_map(TagHistory::flags)
+            .filter(|it| {
+                it.flag.reason != Reason::Overdue
+                    && it.flag.id_type.is_document()
+                    && it.is_own()
+                    && it.is_of_loan(self.number)
+                    && it.is_disowned()
+            });
+        let closed = self
+            .signed
+            .iter()
+            .copied()
+            .chain(disowned)
+            .flat_map(|it| it.closed_disputes());
         closed
             .filter(|it| it.outcome == Some(Outcome::Upheld) && it.names_case)
             .map(|it| it.at)
@@ -89,11 +114,19 @@ impl<'a> Derivation<'a> {
 
     /// When a report declared or showed arrears that are new since a dispute was upheld.
     pub(super) fn new_facts_after(&self, upheld_at: Time) -> Option<Time> {
-        let declared = self.loan.row.new_facts_at.map(time).filter(|at| *at > upheld_at);
+        let declared = self
+            .loan
+            .row
+            .new_facts_at
+            .map(time)
+            .filter(|at| *at > upheld_at);
         if !self.is_only_upheld_as_repaid() {
             return declared;
         }
-        declared.into_iter().chain(self.first_new_arrears(upheld_at)).min()
+        declared
+            .into_iter()
+            .chain(self.first_new_arrears(upheld_at))
+            .min()
     }
 
     /// The first report of arrears that began after the answer, once the loan has been reported as current.
@@ -130,7 +163,11 @@ impl<'a> Derivation<'a> {
 
     /// The latest observation time of the loan's flags, up to `until`.
     fn last_flagged_by(&self, until: Time) -> Option<Time> {
-        self.signed.iter().map(|it| it.flag.observed_at).filter(|at| *at <= until).max()
+        self.signed
+            .iter()
+            .map(|it| it.flag.observed_at)
+            .filter(|at| *at <= until)
+            .max()
     }
 
     fn is_upheld_as_repaid(&self, at: Time) -> bool {
@@ -140,8 +177,10 @@ impl<'a> Derivation<'a> {
         let mut grounds = Vec::new();
         for flag in &self.signed {
             // A withdrawal can concede a dispute before its answer does.
-            for dispute in
-                flag.disputes().iter().filter(|it| it.since() <= at && at <= it.closes_at())
+            for dispute in flag
+                .disputes()
+                .iter()
+                .filter(|it| it.since() <= at && at <= it.closes_at())
             {
                 grounds.extend(flag.grounds_in(dispute));
             }

@@ -21,7 +21,10 @@ impl<'a> Derivation<'a> {
     ) -> Vec<&'a IdentifierTags> {
         // Before policy version 3, the dispute may be about another loan.
         let is_disputed = |identifier: &IdentifierTags| {
-            let mut tags = identifier.all.iter().filter_map(|tag| self.history.tag(*tag));
+            let mut tags = identifier
+                .all
+                .iter()
+                .filter_map(|tag| self.history.tag(*tag));
             tags.any(|on| on.disputes_binding(flag).0 != DisputeState::Quiet)
         };
         let is_bound = is_disputed(preferred);
@@ -38,14 +41,25 @@ impl<'a> Derivation<'a> {
         flag: &Flag,
         state: &LoanState,
     ) {
-        let Some(id_type) = document.id_type else { return };
-        let mut copy = Flag { subject: document.current, id_type, ..flag.clone() };
+        let Some(id_type) = document.id_type else {
+            return;
+        };
+        let mut copy = Flag {
+            subject: document.current,
+            id_type,
+            ..flag.clone()
+        };
         copy.subject = self.history.tag_for_flag(document, &copy);
-        let Some(on) = self.history.tag(copy.subject) else { return };
+        let Some(on) = self.history.tag(copy.subject) else {
+            return;
+        };
         self.link(flag.subject, copy.subject);
         let mut earlier = self.flags();
         earlier.retain(|it| document.all.contains(&it.on.tag));
-        let is_new = self.derived.statements.contains(&Statement::Flag(flag.clone()));
+        let is_new = self
+            .derived
+            .statements
+            .contains(&Statement::Flag(flag.clone()));
         // A repeated report revives no copy that has ended.
         let dated = self.loan.row.state_at(state.as_of);
         let is_backfilled = |it: &KnownFlag<'_>| {
@@ -64,7 +78,9 @@ impl<'a> Derivation<'a> {
             return;
         }
         self.derived.links.replace(&copy, on, &earlier);
-        self.derived.statements.append(&mut self.derived.links.statements);
+        self.derived
+            .statements
+            .append(&mut self.derived.links.statements);
         self.derived.statements.push(Statement::Flag(copy));
     }
 

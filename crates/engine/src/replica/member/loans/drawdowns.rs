@@ -24,7 +24,9 @@ pub(crate) fn forget_mistaken_drawdowns(
         let known = subject_evidence(&work.draft, &feeds.charters, subject)?;
         for number in &numbers {
             let own = activities_of_case(&known, feeds.own.member, (subject, number.as_str()));
-            let is_loan = own.iter().any(|it| it.id == id && it.kind == ActivityKind::Granted);
+            let is_loan = own
+                .iter()
+                .any(|it| it.id == id && it.kind == ActivityKind::Granted);
             if is_loan && !is_reported(number, subject, work)? {
                 feeds.erasures.checks.delete_loan(number, subject, work)?;
             }

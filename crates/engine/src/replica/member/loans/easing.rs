@@ -34,7 +34,10 @@ impl Derivation<'_> {
                     && it.account().standing == FlagStatus::Counts
                     && self.is_open(it)
             });
-            counting.map(|it| compare(it.flag)).min().unwrap_or_default()
+            counting
+                .map(|it| compare(it.flag))
+                .min()
+                .unwrap_or_default()
         };
         // A waiting easing has already withdrawn the flag before it.
         let waiting = loan.stored.dated_payment().filter(|it| {
@@ -49,12 +52,23 @@ impl Derivation<'_> {
         let waiting = waiting.and_then(|it| {
             let (severity, applied_measure) =
                 (self.severity(&it.state)?, measure(it.state.applied_measure));
-            Some(match compare(&Flag { severity, applied_measure, ..new.clone() }) {
-                FlagTrend::Renewal if it.waiting?.is_easing => FlagTrend::Easing,
-                trend => trend,
-            })
+            Some(
+                match compare(&Flag {
+                    severity,
+                    applied_measure,
+                    ..new.clone()
+                }) {
+                    FlagTrend::Renewal if it.waiting?.is_easing => FlagTrend::Easing,
+                    trend => trend,
+                },
+            )
         });
-        identifiers.iter().map(under).max().unwrap_or_default().min(waiting.unwrap_or_default())
+        identifiers
+            .iter()
+            .map(under)
+            .max()
+            .unwrap_or_default()
+            .min(waiting.unwrap_or_default())
     }
 
     /// Finds the open flags that overstate the current arrears, or date from before the loan last caught up.
@@ -76,7 +90,12 @@ impl Derivation<'_> {
     }
 
     fn caught_up_at(&self) -> Option<i64> {
-        self.loan.row.history.iter().rfind(|it| it.state.is_caught_up()).map(|it| it.state.as_of)
+        self.loan
+            .row
+            .history
+            .iter()
+            .rfind(|it| it.state.is_caught_up())
+            .map(|it| it.state.as_of)
     }
 }
 

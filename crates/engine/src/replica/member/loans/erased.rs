@@ -101,7 +101,8 @@ impl MergedLoan {
             && self.shares_again(row, erased_at)
         {
             for tag in self.tags() {
-                work.draft.remove(Column::Requests, marker_key(BARRED, number, tag));
+                work.draft
+                    .remove(Column::Requests, marker_key(BARRED, number, tag));
                 keep_marker(marker_key(KNOWN, number, tag), row.latest.as_of, work);
             }
         }

@@ -22,7 +22,13 @@ impl<'a> Derivation<'a> {
             upheld_as_repaid_at: loan.row.upheld_as_repaid_at,
             ..Derived::default()
         };
-        Self { number, loan, history, signed, derived }
+        Self {
+            number,
+            loan,
+            history,
+            signed,
+            derived,
+        }
     }
 
     pub(super) fn borrower_tags(&self) -> impl Iterator<Item = &'a TagHistory<'a>> + use<'a> {
@@ -81,7 +87,11 @@ impl<'a> Derivation<'a> {
     pub(super) fn is_flag_of(&self, it: &KnownFlag<'_>, state: &LoanState) -> bool {
         let observed_at = it.flag.observed_at;
         observed_at.micros() == state.as_of
-            || self.loan.row.state_at(state.as_of).is_some_and(|it| it.is_flagged_by(observed_at))
+            || self
+                .loan
+                .row
+                .state_at(state.as_of)
+                .is_some_and(|it| it.is_flagged_by(observed_at))
     }
 
     pub(super) fn is_later(&self, it: &KnownFlag<'_>, as_of: Time) -> bool {
@@ -97,6 +107,8 @@ impl<'a> Derivation<'a> {
     }
 
     pub(super) fn is_retracted(&self, id: StatementId) -> bool {
-        self.derived.statements.contains(&withdrawal(id, WithdrawCause::Error))
+        self.derived
+            .statements
+            .contains(&withdrawal(id, WithdrawCause::Error))
     }
 }

@@ -25,8 +25,11 @@ struct Cleared {
 impl MergedLoan {
     /// Unpacks the states that may need a history flag.
     pub(super) fn unpack_incomplete(&mut self) {
-        let runs =
-            self.row.history.iter().filter(|it| it.repeats.is_some() && !self.is_complete(it));
+        let runs = self
+            .row
+            .history
+            .iter()
+            .filter(|it| it.repeats.is_some() && !self.is_complete(it));
         let starts: Vec<_> = runs.map(|it| it.state.as_of).collect();
         self.unpack(|it| starts.contains(&it.state.as_of));
     }
@@ -43,8 +46,10 @@ impl<'a> Derivation<'a> {
     /// Withdraws the flags that contradict a corrected state.
     pub(super) fn withdraw_corrected_states(&mut self) {
         let loan = self.loan;
-        for DatedState { state, .. } in
-            loan.corrected.iter().filter_map(|it| loan.row.state_at(*it))
+        for DatedState { state, .. } in loan
+            .corrected
+            .iter()
+            .filter_map(|it| loan.row.state_at(*it))
         {
             let facts = (self.severity(state), measure(state.applied_measure));
             for it in self.all_flags() {
@@ -89,7 +94,11 @@ impl<'a> Derivation<'a> {
     ) -> Result<(), LoanCaveat> {
         let (state, reader) = (&dated.state, self.history.reader);
         let Some(severity) = self.severity(state) else {
-            return if state.is_trivial { Err(LoanCaveat::BelowMinimum) } else { Ok(()) };
+            return if state.is_trivial {
+                Err(LoanCaveat::BelowMinimum)
+            } else {
+                Ok(())
+            };
         };
         let observed_at = time(dated.observed_at());
         // After a correction, a flag that no longer stands belongs to the report that was corrected.
@@ -100,7 +109,9 @@ impl<'a> Derivation<'a> {
             .filter(|it| dated.is_flagged_by(it.flag.observed_at) && (!is_restated || it.stands()))
             .collect();
         let standing = known.iter().filter(|it| it.stands());
-        self.derived.standing.extend(standing.map(|it| (state.as_of, it.on.tag)));
+        self.derived
+            .standing
+            .extend(standing.map(|it| (state.as_of, it.on.tag)));
         let mut planned = self.derived.statements.iter();
         if planned.any(|it| matches!(it, Statement::Flag(flag) if flag.observed_at == observed_at))
         {
@@ -115,11 +126,18 @@ impl<'a> Derivation<'a> {
         if !(is_reported || (was_flagged && !missing.is_empty())) {
             return Ok(());
         }
-        if let Some(held) = known.iter().find(|it| it.account().standing == FlagStatus::Held) {
+        if let Some(held) = known
+            .iter()
+            .find(|it| it.account().standing == FlagStatus::Held)
+        {
             return Err(LoanCaveat::Held(held.placed.position.sequence));
         }
         // Further documents get a copy of the current flag instead, as soon as no dispute prevents it.
-        let is_current = self.loan.row.payment().is_some_and(|it| it.as_of == state.as_of);
+        let is_current = self
+            .loan
+            .row
+            .payment()
+            .is_some_and(|it| it.as_of == state.as_of);
         if is_current && known.iter().any(|it| self.is_open(it)) && self.stays_flagged() {
             return Ok(());
         }
@@ -128,14 +146,20 @@ impl<'a> Derivation<'a> {
             if let Some(at) = cleared.upheld_at {
                 return Err(LoanCaveat::Upheld(at));
             }
-            if let Some(at) = self.erased_repayment(observed_at).filter(|_| !dated.is_corrected) {
+            if let Some(at) = self
+                .erased_repayment(observed_at)
+                .filter(|_| !dated.is_corrected)
+            {
                 return Err(LoanCaveat::RepaidLater(at));
             }
             if was_flagged || Some(observed_at) <= cleared.until {
                 return Err(LoanCaveat::FlagEnded);
             }
         }
-        if self.loan.is_too_old(state.as_of, reader.charters.limits_at(reader.now).retention) {
+        if self
+            .loan
+            .is_too_old(state.as_of, reader.charters.limits_at(reader.now).retention)
+        {
             return Err(LoanCaveat::TooOld);
         }
         // New documents get a copy of the covering flag instead.
@@ -144,11 +168,17 @@ impl<'a> Derivation<'a> {
         }
         let mut first = source.map(|it| it.on.tag);
         for document in missing {
-            let Some(flag) = self.flag_for(state, severity, document) else { continue };
+            let Some(flag) = self.flag_for(state, severity, document) else {
+                continue;
+            };
             self.link(*first.get_or_insert(flag.subject), flag.subject);
-            self.derived
-                .history
-                .push((state.as_of, Flag { expires_at: Some(observed_at), ..flag }));
+            self.derived.history.push((
+                state.as_of,
+                Flag {
+                    expires_at: Some(observed_at),
+                    ..flag
+                },
+            ));
         }
         Ok(())
     }
@@ -163,9 +193,13 @@ impl<'a> Derivation<'a> {
         {
             return None;
         }
-        let voided_at =
-            row.voided_at.filter(|at| row.states_from(*at).all(|it| it.state.as_of != *at));
-        let stored: Vec<_> = row.states_from(i64::MIN).map(|it| it.observed_at()).collect();
+        let voided_at = row
+            .voided_at
+            .filter(|at| row.states_from(*at).all(|it| it.state.as_of != *at));
+        let stored: Vec<_> = row
+            .states_from(i64::MIN)
+            .map(|it| it.observed_at())
+            .collect();
         let mut flags = self.all_flags();
         flags.retain(|it| {
             let observed_at = it.flag.observed_at.micros();
@@ -173,27 +207,47 @@ impl<'a> Derivation<'a> {
                 && !self.is_retracted(it.placed.id)
                 && !stored.contains(&observed_at)
         });
-        flags.iter().map(|it| it.flag.observed_at).max().map(LoanCaveat::HistoryIncomplete)
+        flags
+            .iter()
+            .map(|it| it.flag.observed_at)
+            .max()
+            .map(LoanCaveat::HistoryIncomplete)
     }
 
     fn cleared(&self, flags: &[KnownFlag<'_>]) -> Cleared {
         let row = &self.loan.row;
         // Before policy version 3, a dispute of another loan covers this one too, flagged or not.
-        let any =
-            self.loan.borrower.first().and_then(|it| self.flag_for(&row.latest, Severity::Low, it));
+        let any = self
+            .loan
+            .borrower
+            .first()
+            .and_then(|it| self.flag_for(&row.latest, Severity::Low, it));
         let binding = self
             .borrower_tags()
             .flat_map(|on| any.iter().flat_map(|flag| on.disputes_binding(flag).1));
-        let closed = flags.iter().flat_map(KnownFlag::closed_disputes).chain(binding);
+        let closed = flags
+            .iter()
+            .flat_map(KnownFlag::closed_disputes)
+            .chain(binding);
         let ended = closed.filter(|it| it.outcome.is_none_or(|it| it == Outcome::Upheld));
         let upheld_at = self.upheld_at();
         let new_facts_at = upheld_at.and_then(|at| self.new_facts_after(at));
-        let later = flags.iter().map(|it| it.flag.observed_at).chain(new_facts_at);
+        let later = flags
+            .iter()
+            .map(|it| it.flag.observed_at)
+            .chain(new_facts_at);
         let resumed_at = upheld_at.and_then(|upheld| later.filter(|at| *at > upheld).min());
-        let times = [row.cleared_until.map(time), upheld_at, resumed_at.map(Time::just_before)];
+        let times = [
+            row.cleared_until.map(time),
+            upheld_at,
+            resumed_at.map(Time::just_before),
+        ];
         Cleared {
             upheld_at: upheld_at.filter(|_| resumed_at.is_none()),
-            until: ended.map(|it| it.at).chain(times.into_iter().flatten()).max(),
+            until: ended
+                .map(|it| it.at)
+                .chain(times.into_iter().flatten())
+                .max(),
         }
     }
 }

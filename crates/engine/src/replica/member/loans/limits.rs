@@ -48,7 +48,11 @@ impl<'a> Budget<'a> {
         let reserve = queue.map_or(0, |it| it.reserve(self.whole_quota));
         let own = derived.statements.iter().filter(|it| is_flag(it)).count() as u64;
         let needed = own + reserve.min(self.whole_quota.saturating_sub(own));
-        let pending = if self.within_quota { self.flags.min(self.quota) } else { self.flags };
+        let pending = if self.within_quota {
+            self.flags.min(self.quota)
+        } else {
+            self.flags
+        };
         if own > 0
             && self.flags + needed > self.quota
             && let Some(room_at) = self.feeds.room_at(self.reader.now, (pending, needed))
@@ -65,7 +69,12 @@ impl<'a> Budget<'a> {
         history: &History<'_>,
     ) -> Result<bool, LoanCaveat> {
         let limits = self.reader.charters.limits_at(self.reader.now);
-        let flagged = || statements.iter().filter(|it| is_flag(it)).filter_map(Statement::subject);
+        let flagged = || {
+            statements
+                .iter()
+                .filter(|it| is_flag(it))
+                .filter_map(Statement::subject)
+        };
         let total = self.statements + statements.len() as u64;
         let limit = match statements.iter().find(|it| is_activity(it)) {
             Some(_) => limits.activities_a_day(),
@@ -110,7 +119,12 @@ impl<'a> Budget<'a> {
             .iter()
             .map(|id| withdrawal(*id, WithdrawCause::ExpiredEarly))
             .collect();
-        ends.retain(|end| derived.statements.iter().all(|it| it.target() != end.target()));
+        ends.retain(|end| {
+            derived
+                .statements
+                .iter()
+                .all(|it| it.target() != end.target())
+        });
         if self.admit(&ends, history).is_ok() {
             derived.statements.append(&mut ends);
         }
@@ -121,7 +135,11 @@ impl<'a> Budget<'a> {
         let (now, mut waiting) = (self.reader.now, Vec::new());
         let reserve = WaitingQueue::History.reserve(self.whole_quota);
         let daily = self.reader.charters.limits_at(now).activities_a_day();
-        let Derived { history: flags, past_caveats, .. } = derived;
+        let Derived {
+            history: flags,
+            past_caveats,
+            ..
+        } = derived;
         flags.retain(|(as_of, Flag { subject, .. })| {
             let today = history.tag(*subject).map_or(0, |on| self.flags_today(on));
             if self.statements >= daily || today >= MAX_FLAGS_ON_SUBJECT_A_DAY / 2 {
@@ -137,18 +155,24 @@ impl<'a> Budget<'a> {
             true
         });
         if !waiting.is_empty() {
-            let room_for =
-                |flags| self.feeds.room_at(now, (self.flags.min(self.quota), reserve + flags));
+            let room_for = |flags| {
+                self.feeds
+                    .room_at(now, (self.flags.min(self.quota), reserve + flags))
+            };
             let room_at = room_for(waiting.len() as u64).or_else(|| room_for(1));
-            past_caveats
-                .extend(waiting.into_iter().map(|it| (it, LoanCaveat::HistoryOverQuota(room_at))));
+            past_caveats.extend(
+                waiting
+                    .into_iter()
+                    .map(|it| (it, LoanCaveat::HistoryOverQuota(room_at))),
+            );
         }
     }
 
     fn flags_today(&self, on: &TagHistory<'_>) -> u64 {
         let today = day_of(self.reader.now);
-        let signed =
-            on.flags().filter(|it| it.is_own() && day_of(it.placed.position.time) == today);
+        let signed = on
+            .flags()
+            .filter(|it| it.is_own() && day_of(it.placed.position.time) == today);
         signed.count() as u64 + self.flags_by_tag.get(&on.tag).copied().unwrap_or(0)
     }
 }

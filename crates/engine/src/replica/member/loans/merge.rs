@@ -28,7 +28,10 @@ const MAX_IDENTIFIERS: usize = 64;
 /// A loan while the reports of one batch are merged into it. Its rows stay packed while reports only add
 /// to the end of its history.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts about a batch")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about a batch"
+)]
 pub(super) struct MergedLoan {
     /// The row before the batch.
     pub stored: LoanRow,
@@ -82,7 +85,12 @@ pub(super) struct Merged {
 
 impl Merged {
     pub(super) const fn past(result: LoanResult) -> Self {
-        Self { result, caveat: None, is_past: true, reading: None }
+        Self {
+            result,
+            caveat: None,
+            is_past: true,
+            reading: None,
+        }
     }
 
     /// Why a late report is left out of the history.
@@ -95,7 +103,10 @@ impl Merged {
 
 impl MergedLoan {
     pub(super) fn new(stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
-        let mut stored = stored.unwrap_or(LoanRow { latest: never(), ..LoanRow::default() });
+        let mut stored = stored.unwrap_or(LoanRow {
+            latest: never(),
+            ..LoanRow::default()
+        });
         let is_upgraded = stored.history.is_empty();
         upgrade(&mut stored);
         Self {
@@ -158,7 +169,12 @@ impl MergedLoan {
             self.merge_past(report)?
         } else {
             let result = self.merge_latest(report)?;
-            Merged { result, caveat: self.kept_document(report), is_past: false, reading: None }
+            Merged {
+                result,
+                caveat: self.kept_document(report),
+                is_past: false,
+                reading: None,
+            }
         };
         if merged.dropped().is_none() {
             self.reported.push(report.state.as_of);
@@ -173,7 +189,8 @@ impl MergedLoan {
     pub(super) fn newest_as_of(&self) -> i64 {
         let row = &self.row;
         let last = row.history.last().map(|it| it.state.as_of);
-        last.max(row.corrected_until).map_or(row.latest.as_of, |it| it.max(row.latest.as_of))
+        last.max(row.corrected_until)
+            .map_or(row.latest.as_of, |it| it.max(row.latest.as_of))
     }
 
     /// Whether this correction was stored before.
@@ -182,7 +199,10 @@ impl MergedLoan {
         // 0.2.0 hashed only the preferred identifier.
         let as_released = || {
             let borrower = report.borrower.iter().take(1).cloned().collect();
-            fingerprint(&LoanReport { borrower, ..report.clone() })
+            fingerprint(&LoanReport {
+                borrower,
+                ..report.clone()
+            })
         };
         self.row.corrections.contains(&hash)
             || self.row.past_corrections.contains(&hash)
@@ -222,13 +242,20 @@ impl MergedLoan {
         }
         if is_later || is_replaced {
             if is_later {
-                self.row.previous =
-                    self.row.payment().filter(|_| !self.borrower.is_empty()).cloned();
+                self.row.previous = self
+                    .row
+                    .payment()
+                    .filter(|_| !self.borrower.is_empty())
+                    .cloned();
                 self.row.past_corrections.append(&mut self.row.corrections);
             }
-            self.row.corrections.extend(report.correction.then(|| fingerprint(report)));
+            self.row
+                .corrections
+                .extend(report.correction.then(|| fingerprint(report)));
             self.row.grant.take_if(|grant| grant.as_of == state.as_of);
-            self.row.flagged_as_of.take_if(|as_of| *as_of == state.as_of);
+            self.row
+                .flagged_as_of
+                .take_if(|as_of| *as_of == state.as_of);
             self.row.latest = state.clone();
             // A later sale says nothing about the flag, so it cannot correct it.
             self.is_correction =
@@ -253,7 +280,11 @@ impl MergedLoan {
         }
         let is_same = !is_other
             && before.is_some_and(|(row, count)| row == self.row && count == self.borrower.len());
-        Ok(if is_same { LoanResult::Unchanged } else { LoanResult::Stored })
+        Ok(if is_same {
+            LoanResult::Unchanged
+        } else {
+            LoanResult::Stored
+        })
     }
 
     /// Forgets the borrower and everything that was reported about them.
@@ -317,7 +348,10 @@ impl MergedLoan {
             identifiers
                 .retain(|new| is_new_correction || self.borrower.iter().any(|it| overlap(it, new)));
         }
-        let leading = identifiers.iter().min_by_key(|it| it.rank()).and_then(|it| it.id_type);
+        let leading = identifiers
+            .iter()
+            .min_by_key(|it| it.rank())
+            .and_then(|it| it.id_type);
         // An identity number needs no entry, because nothing is preferred to it.
         if let Some(id_type) = leading.filter(|it| it.is_document() && *it != IdType::IdNumber)
             && let Err(place) = row.leading_types.binary_search(&id_type.number().into())
@@ -352,12 +386,18 @@ pub(super) fn time(micros: i64) -> Time {
 
 /// The current state of a loan that has none.
 fn never() -> LoanState {
-    LoanState { as_of: i64::MIN, ..LoanState::default() }
+    LoanState {
+        as_of: i64::MIN,
+        ..LoanState::default()
+    }
 }
 
 /// Whether a list of tag prefixes names an identifier.
 pub(super) fn is_listed(prefixes: &[u32], identifier: &IdentifierTags) -> bool {
-    identifier.all.iter().any(|tag| prefixes.contains(&LoanRow::tag_prefix(*tag)))
+    identifier
+        .all
+        .iter()
+        .any(|tag| prefixes.contains(&LoanRow::tag_prefix(*tag)))
 }
 
 /// Whether two reports with one `as_of` cannot both be true. Either may omit the amounts.

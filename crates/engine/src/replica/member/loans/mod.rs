@@ -87,7 +87,9 @@ impl EvidenceReader<'_> {
     /// # Errors
     /// [`LedgerError`].
     pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
-        let Some(mut row) = self.loan_row(number)? else { return Ok(None) };
+        let Some(mut row) = self.loan_row(number)? else {
+            return Ok(None);
+        };
         upgrade(&mut row);
         // An undo has removed all of its states.
         if row.history.is_empty() {
@@ -99,7 +101,10 @@ impl EvidenceReader<'_> {
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));
         // Of the copies in one record, the first is under the preferred document.
         flags.dedup_by_key(|it| (it.placed.position.time, it.flag.observed_at));
-        let mut grants = history.tags.iter().flat_map(|on| grants(&history, on, number));
+        let mut grants = history
+            .tags
+            .iter()
+            .flat_map(|on| grants(&history, on, number));
         let is_running = match row.counted {
             Some(_) => row.counted().is_running(),
             None => grants.any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(&history, it)),
@@ -114,10 +119,15 @@ impl EvidenceReader<'_> {
 
     /// Whether a report after `since` says that the loan has caught up, or was sold to a member.
     pub(crate) fn have_arrears_ended(self, number: &str, since: Time) -> Result<bool, LedgerError> {
-        let Some(mut row) = self.loan_row(number)? else { return Ok(false) };
+        let Some(mut row) = self.loan_row(number)? else {
+            return Ok(false);
+        };
         upgrade(&mut row);
-        let mut later =
-            row.history.iter().map(|it| &it.state).filter(|it| it.as_of >= since.micros());
+        let mut later = row
+            .history
+            .iter()
+            .map(|it| &it.state)
+            .filter(|it| it.as_of >= since.micros());
         Ok(later.any(|it| it.is_caught_up() || self.is_member(it.buyer.as_deref())))
     }
 
@@ -146,9 +156,15 @@ pub(crate) fn report_loans(
     let keys: Vec<_> = batch.reports.iter().map(|it| loan_key(&it.loan)).collect();
     prefetch(batch, &keys, work)?;
     let news = NewsFilter::read(settings.loans.renewal(reader(feeds, work).policy()), work)?;
-    let Plan { outcomes, mut writes, grants } =
-        plan(batch, &keys, feeds, settings, reader(feeds, work))?;
-    let mut answer = LoansReported { outcomes, sequence: 0 };
+    let Plan {
+        outcomes,
+        mut writes,
+        grants,
+    } = plan(batch, &keys, feeds, settings, reader(feeds, work))?;
+    let mut answer = LoansReported {
+        outcomes,
+        sequence: 0,
+    };
     for (id, report) in grants {
         keep_known_case(id, &batch.reports[report].loan, work)?;
     }
@@ -159,10 +175,19 @@ pub(crate) fn report_loans(
         let (mut drafts, mut atomic) = (Vec::new(), Vec::new());
         for write in &writes {
             // A measure would end between a withdrawal and the flag that corrects it.
-            if write.statements.iter().any(|(_, it)| matches!(it, Statement::Withdraw(_))) {
+            if write
+                .statements
+                .iter()
+                .any(|(_, it)| matches!(it, Statement::Withdraw(_)))
+            {
                 atomic.push(drafts.len()..drafts.len() + write.statements.len());
             }
-            drafts.extend(write.statements.iter().map(|(_, it)| draft(it, write, &mut seed)));
+            drafts.extend(
+                write
+                    .statements
+                    .iter()
+                    .map(|(_, it)| draft(it, write, &mut seed)),
+            );
         }
         let mut signed = match publisher.sign_derived(&drafts, atomic, feeds, work)? {
             Ok(signed) => signed.into_iter(),
@@ -181,7 +206,10 @@ pub(crate) fn report_loans(
                 if write.is_held && matches!(statement, Statement::Flag(_)) {
                     answer.outcomes[*report].caveat = Some(LoanCaveat::Held(sequence));
                 }
-                let cause = write.derived.activity_ended.filter(|_| is_activity(statement));
+                let cause = write
+                    .derived
+                    .activity_ended
+                    .filter(|_| is_activity(statement));
                 ends.extend(
                     cause.map(|cause| SaltedDraft::new(seed.bytes(), withdrawal(id, cause))),
                 );
@@ -191,15 +219,28 @@ pub(crate) fn report_loans(
             Ok(signed) => signed,
             Err(refused) => return Ok(Err(refused)),
         };
-        for (write, signed) in
-            writes.iter_mut().filter(|it| it.derived.activity_ended.is_some()).zip(signed)
+        for (write, signed) in writes
+            .iter_mut()
+            .filter(|it| it.derived.activity_ended.is_some())
+            .zip(signed)
         {
             note(write, write.report, signed, &mut answer);
         }
         for write in &mut writes {
             let number = &batch.reports[write.report].loan;
-            let simulated = write.simulated.as_ref().map(|flag| draft(flag, write, &mut seed));
-            store(number, write, &mut answer.outcomes, news.as_ref(), &mut seed, feeds, work)?;
+            let simulated = write
+                .simulated
+                .as_ref()
+                .map(|flag| draft(flag, write, &mut seed));
+            store(
+                number,
+                write,
+                &mut answer.outcomes,
+                news.as_ref(),
+                &mut seed,
+                feeds,
+                work,
+            )?;
             audit::audit(batch, write, &answer.outcomes, work)?;
             if let Some(flag) = simulated
                 && let Err(refused) = publisher.raise_simulated(&[flag], None, feeds, work)?
@@ -221,7 +262,8 @@ fn prefetch(batch: &LoanBatch, keys: &[Vec<u8>], work: &mut Work<'_>) -> Result<
     for column in [Column::Evidence, Column::Decisions, Column::Local] {
         work.draft.prefetch(column, &tags)?;
     }
-    work.draft.prefetch_keys(Column::Retention, keys.iter().map(Vec::as_slice))
+    work.draft
+        .prefetch_keys(Column::Retention, keys.iter().map(Vec::as_slice))
 }
 
 /// Notes the id and sequence number of a signed statement in its report's outcome and its loan's row.
@@ -231,7 +273,11 @@ fn note(
     (id, sequence): (StatementId, u64),
     answer: &mut LoansReported,
 ) {
-    let row = if write.is_refused { &mut write.loan.stored } else { &mut write.loan.row };
+    let row = if write.is_refused {
+        &mut write.loan.stored
+    } else {
+        &mut write.loan.row
+    };
     row.derived.push(LoanRow::id_prefix(id));
     answer.outcomes[report].ids.push(id);
     answer.sequence = sequence;
@@ -240,19 +286,33 @@ fn note(
 fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDraft {
     let row = &write.loan.row;
     let state = match statement {
-        Statement::Flag(flag) => {
-            row.history.iter().find(|it| it.observed_at() == flag.observed_at.micros())
-        }
+        Statement::Flag(flag) => row
+            .history
+            .iter()
+            .find(|it| it.observed_at() == flag.observed_at.micros()),
         _ => None,
     };
-    let notice = state.map(|it| &it.state).or(row.payment()).and_then(|it| it.notice.clone());
-    SaltedDraft { notice, ..SaltedDraft::new(seed.bytes(), statement.clone()) }
+    let notice = state
+        .map(|it| &it.state)
+        .or(row.payment())
+        .and_then(|it| it.notice.clone());
+    SaltedDraft {
+        notice,
+        ..SaltedDraft::new(seed.bytes(), statement.clone())
+    }
 }
 
 /// Moves the merged row out of a write and into the ledger.
 fn store(
     number: &str,
-    LoanWrite { key, reports, loan, derived, is_refused, .. }: &mut LoanWrite,
+    LoanWrite {
+        key,
+        reports,
+        loan,
+        derived,
+        is_refused,
+        ..
+    }: &mut LoanWrite,
     outcomes: &mut [LoanOutcome],
     news: Option<&NewsFilter>,
     seed: &mut Seed,
@@ -266,7 +326,10 @@ fn store(
         let mut stored = loan.stored.clone();
         if stored.latest != loan.row.latest
             && !derived.statements.is_empty()
-            && let Some(dated) = loan.stored.payment().and_then(|it| stored.state_at_mut(it.as_of))
+            && let Some(dated) = loan
+                .stored
+                .payment()
+                .and_then(|it| stored.state_at_mut(it.as_of))
         {
             dated.waiting = None;
         }

@@ -27,10 +27,15 @@ impl NewsFilter {
         interval: Option<Span>,
         work: &Work<'_>,
     ) -> Result<Option<Self>, LedgerError> {
-        let Some(interval) = interval else { return Ok(None) };
+        let Some(interval) = interval else {
+            return Ok(None);
+        };
         // A counter without `history` returns no copies, so only the next reports repair its losses.
         let has_copies = work.uses_counter
-            && work.draft.get(Column::Retention, CopyKey::Progress.prefix())?.is_some();
+            && work
+                .draft
+                .get(Column::Retention, CopyKey::Progress.prefix())?
+                .is_some();
         if !has_copies || is_replaying(&work.draft)? {
             return Ok(None);
         }
@@ -44,7 +49,9 @@ impl NewsFilter {
 
     /// Whether the counter has a recent state of the loan, from which `row` differs only in its dates.
     pub(super) fn is_repeat(&self, stored: &LoanRow, row: &LoanRow) -> bool {
-        let Some(sent) = stored.counted.and_then(|it| it.sent) else { return false };
+        let Some(sent) = stored.counted.and_then(|it| it.sent) else {
+            return false;
+        };
         self.delivered.contains(&sent.item)
             && row.latest.as_of.saturating_sub(sent.as_of) < self.interval.micros()
             && Some(stored.reported_at) > self.loss_acknowledged_at
@@ -67,10 +74,22 @@ pub(super) fn forget_sent(key: Vec<u8>, work: &mut Work<'_>) -> Result<(), Ledge
 /// Has the next report of every loan sent.
 pub(super) fn doubt_all_sent(work: &mut Work<'_>) -> Result<(), LedgerError> {
     let outbox = OutboxRow::read(&work.draft)?;
-    work.draft.put(OutboxRow::KEY.to_vec(), &OutboxRow { doubted_until: outbox.last, ..outbox });
+    work.draft.put(
+        OutboxRow::KEY.to_vec(),
+        &OutboxRow {
+            doubted_until: outbox.last,
+            ..outbox
+        },
+    );
     Ok(())
 }
 
 fn undated(row: &LoanRow) -> CountedLoan {
-    CountedLoan { as_of: 0, reported_at: 0, last_run: None, ended_until: None, ..row.counted() }
+    CountedLoan {
+        as_of: 0,
+        reported_at: 0,
+        last_run: None,
+        ended_until: None,
+        ..row.counted()
+    }
 }

@@ -34,8 +34,9 @@ pub(super) fn judge(
                 .or(derived.erased)
                 .or(Some(LaterReport(time(loan.newest_as_of()))))
         }
-        _ if merged.is_past => past
-            .or(merged.caveat.filter(|it| derived.is_flagged || !matches!(it, LaterFlagStands(_)))),
+        _ if merged.is_past => past.or(merged
+            .caveat
+            .filter(|it| derived.is_flagged || !matches!(it, LaterFlagStands(_)))),
         _ => derived.caveat.or(merged.caveat),
     };
     let is_repeat =
@@ -52,10 +53,20 @@ pub(super) fn judge(
         result == merged.result && merged.caveat.is_none() && caveat != Some(LoanCaveat::Simulated);
     let doubt = reading.filter(|it| is_remark && !matches!(it, LoanCaveat::CorrectionMatched(_)));
     let caveat = doubt.or(caveat);
-    let id_numbers = report.borrower.iter().filter(|it| it.id_type == Some(IdType::IdNumber));
+    let id_numbers = report
+        .borrower
+        .iter()
+        .filter(|it| it.id_type == Some(IdType::IdNumber));
     let warning = (id_numbers.count() > 1).then_some(LoanCaveat::SeveralIdNumbers);
-    let waiting = derived.past_caveats.values().copied().find(waits).filter(|_| !merged.is_past);
-    let kept = derived.keeps_fraud_flags.then_some(LoanCaveat::FraudFlagsKept);
+    let waiting = derived
+        .past_caveats
+        .values()
+        .copied()
+        .find(waits)
+        .filter(|_| !merged.is_past);
+    let kept = derived
+        .keeps_fraud_flags
+        .then_some(LoanCaveat::FraudFlagsKept);
     let removed =
         (report.correction && !loan.removed.is_empty()).then_some(LoanCaveat::DocumentRemoved);
     let unflagged =
@@ -105,10 +116,15 @@ fn later_flag_ended(
     loan: &MergedLoan,
     derived: &Derived,
 ) -> Option<LoanCaveat> {
-    let later =
-        loan.row.history.iter().map(|it| &it.state).filter(|it| it.as_of >= report.state.as_of);
-    let is_unpaid =
-        later.chain([&report.state]).all(|it| it.status().is_in_arrears() && !it.is_trivial);
+    let later = loan
+        .row
+        .history
+        .iter()
+        .map(|it| &it.state)
+        .filter(|it| it.as_of >= report.state.as_of);
+    let is_unpaid = later
+        .chain([&report.state])
+        .all(|it| it.status().is_in_arrears() && !it.is_trivial);
     (is_unpaid && !derived.is_flagged && derived.caveat == Some(LoanCaveat::FlagEnded))
         .then(|| LoanCaveat::LaterFlagEnded(time(loan.newest_as_of())))
 }
@@ -122,7 +138,11 @@ pub(super) fn left_moot(
     let errors = || derived.statements.iter().filter(|it| is_error(it)).cloned();
     errors().next()?;
     let mut deadline = None;
-    for on in history.tags.iter().filter(|on| !on.known.evidence.disputes.is_empty()) {
+    for on in history
+        .tags
+        .iter()
+        .filter(|on| !on.known.evidence.disputes.is_empty())
+    {
         let is_flag = |it: &Statement| matches!(it, Statement::Flag(it) if it.subject == on.tag);
         if derived.statements.iter().any(is_flag)
             || derived.history.iter().any(|it| it.1.subject == on.tag)
@@ -192,7 +212,10 @@ const fn qualified(result: LoanResult, caveat: LoanCaveat, is_repeat: bool) -> L
 /// Whether this member has ever flagged or shared the loan under the borrower's tags.
 pub(super) fn has_statements(number: &str, history: &History<'_>) -> bool {
     !history.own_flags(|it| it.is_of_loan(number)).is_empty()
-        || history.tags.iter().any(|on| !grants(history, on, number).is_empty())
+        || history
+            .tags
+            .iter()
+            .any(|on| !grants(history, on, number).is_empty())
 }
 
 /// For a repayment that matches no flag: the open cases that may be the same loan.
@@ -207,7 +230,9 @@ pub(super) fn similar_cases(
         return Ok(Vec::new());
     }
     let folded = |text: &str| {
-        let text = text.to_lowercase().replace(|it: char| !it.is_alphanumeric(), "");
+        let text = text
+            .to_lowercase()
+            .replace(|it: char| !it.is_alphanumeric(), "");
         text.trim_start_matches('0').to_owned()
     };
     let mut cases = history.open_cases(CureKind::Repaid)?;
@@ -227,7 +252,11 @@ mod tests {
             erased: Some(LoanCaveat::Erased),
             ..Derived::default()
         };
-        let found = warnings(LoanResult::Stored, Merged::past(LoanResult::Stored), &derived);
+        let found = warnings(
+            LoanResult::Stored,
+            Merged::past(LoanResult::Stored),
+            &derived,
+        );
         assert_eq!(found, [LoanCaveat::Erased]);
     }
 }

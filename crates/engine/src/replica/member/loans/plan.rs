@@ -84,7 +84,11 @@ pub(super) fn plan(
         running: None,
         unshared_end: None,
     };
-    let undo = batch.undo.map(|id| ImportRow::find(reader.ledger, id)).transpose()?.flatten();
+    let undo = batch
+        .undo
+        .map(|id| ImportRow::find(reader.ledger, id))
+        .transpose()?
+        .flatten();
     let mut planner = Planner {
         batch,
         reports: batch.reports.iter().map(Cow::Borrowed).collect(),
@@ -97,7 +101,9 @@ pub(super) fn plan(
             writes: Vec::with_capacity(loans.len()),
             grants: Vec::new(),
         },
-        undo: undo.as_ref().map(|import| UndoScope::new(reader.ledger, import)),
+        undo: undo
+            .as_ref()
+            .map(|import| UndoScope::new(reader.ledger, import)),
         planned: BTreeMap::new(),
         budget: Budget::new(batch, feeds, reader),
     };
@@ -139,20 +145,39 @@ impl Planner<'_> {
             self.batch.is_backfill,
         );
         let mut accepted = self.merge(&mut loan, reports)?;
-        let report = accepted.iter().max_by_key(|(_, it)| rank(*it)).map_or(reports[0], |it| it.0);
+        let report = accepted
+            .iter()
+            .max_by_key(|(_, it)| rank(*it))
+            .map_or(reports[0], |it| it.0);
         let history = adopt(number, &mut loan, self.reader)?;
         // After an error report, the loan has no borrower left.
         let mut named: Vec<_> = loan.tags().collect();
         named.extend(self.reports[report].borrower.iter().flat_map(|it| &it.all));
-        let unread =
-            self.reader.history(named.iter().copied().filter(|it| history.tag(*it).is_none()))?;
-        let named: Vec<_> =
-            history.tags.iter().chain(&unread.tags).filter(|on| named.contains(&on.tag)).collect();
+        let unread = self.reader.history(
+            named
+                .iter()
+                .copied()
+                .filter(|it| history.tag(*it).is_none()),
+        )?;
+        let named: Vec<_> = history
+            .tags
+            .iter()
+            .chain(&unread.tags)
+            .filter(|on| named.contains(&on.tag))
+            .collect();
         let before = self.measure(&named);
-        let former: Vec<_> = loan.retracted.iter().filter_map(|it| history.tag(*it)).collect();
-        let former = loan.borrower_corrected.then(|| (self.measure(&former), former));
+        let former: Vec<_> = loan
+            .retracted
+            .iter()
+            .filter_map(|it| history.tag(*it))
+            .collect();
+        let former = loan
+            .borrower_corrected
+            .then(|| (self.measure(&former), former));
         let (mut derived, mut simulated) = self.derive(number, &mut loan, &accepted, &history)?;
-        self.plan.grants.extend(loan.numbered(number, &history).map(|id| (id, report)));
+        self.plan
+            .grants
+            .extend(loan.numbered(number, &history).map(|id| (id, report)));
         let admitted = self.admit(&mut derived, &history);
         if admitted.is_ok() && !accepted.is_empty() {
             let next = self.feeds.heads.get(self.feeds.own).and_then(|it| it.time);
@@ -161,10 +186,16 @@ impl Planner<'_> {
                 time(next.map_or(0, |it| it.micros() + 1)).max(self.reader.now),
             );
         }
-        derived.advice = derived.advice.or_else(|| left_moot(number, &derived, &history));
+        derived.advice = derived
+            .advice
+            .or_else(|| left_moot(number, &derived, &history));
         simulated.take_if(|_| admitted.is_err() || !loan.is_changed());
         let statements = self.attribute(&derived, report, &accepted);
-        let after = if derived.statements.is_empty() { before } else { self.measure(&named) };
+        let after = if derived.statements.is_empty() {
+            before
+        } else {
+            self.measure(&named)
+        };
         for index in reports {
             let outcome = &mut self.plan.outcomes[*index];
             (outcome.before, outcome.after) = (before, after);
@@ -176,7 +207,9 @@ impl Planner<'_> {
         let is_unsent = is_counted && loan.is_unsent();
         // One report is answered for sending the loan: a repeat of its current state, unless there is a new one.
         let mut needs_answer = is_unsent
-            && accepted.iter().all(|(_, it)| it.is_past || it.result != LoanResult::Stored);
+            && accepted
+                .iter()
+                .all(|(_, it)| it.is_past || it.result != LoanResult::Stored);
         for (index, merged) in &mut accepted {
             let outcome = &mut self.plan.outcomes[*index];
             let own = statements.iter().filter(|(owner, _)| owner == index);
@@ -197,7 +230,9 @@ impl Planner<'_> {
                 Err(why) => (LoanResult::Refused, Some(why)),
             };
             let is_applied = matches!(outcome.result, LoanResult::Stored | LoanResult::Unchanged);
-            outcome.standing_flag = derived.standing_flag.filter(|_| is_applied && !merged.is_past);
+            outcome.standing_flag = derived
+                .standing_flag
+                .filter(|_| is_applied && !merged.is_past);
         }
         if !self.batch.is_backfill {
             self.plan.outcomes[report].similar_cases = similar_cases(number, &loan.row, &history)?;
@@ -209,13 +244,18 @@ impl Planner<'_> {
         // A person's repeat needs no approval and has no undo, so it must not block a colleague's undo.
         let may_confirm = import.is_some() || self.batch.author.person.is_none();
         if is_change || is_unsent || (may_confirm && loan.confirms_import()) {
-            import.into_iter().filter(|_| !is_change).for_each(|id| loan.mark_repeated(id));
+            import
+                .into_iter()
+                .filter(|_| !is_change)
+                .for_each(|id| loan.mark_repeated(id));
             let former = former.map(|(before, it)| (before, self.measure(&it)));
             let outcome = &mut self.plan.outcomes[report];
             outcome.former = former.unwrap_or(outcome.former);
             outcome.borrower_corrected = loan.borrower_corrected;
             // The activity has no id yet.
-            let end = derived.activity_ended.map(|cause| withdrawal(StatementId([0; 32]), cause));
+            let end = derived
+                .activity_ended
+                .map(|cause| withdrawal(StatementId([0; 32]), cause));
             outcome.statements.extend(end);
             self.finish_row(&mut loan, &derived, &history);
             if is_change || may_confirm {
@@ -252,7 +292,10 @@ impl Planner<'_> {
             loan.unpack(|_| true);
         }
         Ok(if let Some(scope) = &mut self.undo {
-            vec![(indexes[0], loan.undo(scope.import, &scope.states(&loan.row)?))]
+            vec![(
+                indexes[0],
+                loan.undo(scope.import, &scope.states(&loan.row)?),
+            )]
         } else if self.batch.signs_waiting {
             let waiting = loan.row.history.iter().filter(|it| it.waiting.is_some());
             loan.due = waiting.map(|it| it.state.as_of).collect();
@@ -291,7 +334,9 @@ impl Planner<'_> {
             outcome.is_correction =
                 outcome.is_change && loan.is_corrected_by(&self.reports[*index]);
             let stored = loan.stored.state_at(self.reports[*index].state.as_of);
-            outcome.imports.extend(stored.into_iter().flat_map(DatedState::imports));
+            outcome
+                .imports
+                .extend(stored.into_iter().flat_map(DatedState::imports));
         }
     }
 
@@ -316,10 +361,13 @@ impl Planner<'_> {
         let announced = |on: &TagHistory<'_>| {
             timeline(&self.reader.setting(), &on.known.evidence).announced(on.at)
         };
-        let measures = tags.iter().copied().map(|on| match self.planned.get(&on.tag) {
-            Some(planned) => announced(&on.with(planned.iter().cloned())),
-            None => announced(on),
-        });
+        let measures = tags
+            .iter()
+            .copied()
+            .map(|on| match self.planned.get(&on.tag) {
+                Some(planned) => announced(&on.with(planned.iter().cloned())),
+                None => announced(on),
+            });
         measures.max().unwrap_or(Measure::None)
     }
 
@@ -341,7 +389,10 @@ impl Planner<'_> {
             .iter()
             .filter(|it| is_flag(it))
             .filter_map(|it| payment.zip(it.subject()));
-        let past = derived.history.iter().map(|(as_of, it)| (*as_of, it.subject));
+        let past = derived
+            .history
+            .iter()
+            .map(|(as_of, it)| (*as_of, it.subject));
         for (as_of, tag) in current.chain(past).chain(derived.standing.iter().copied()) {
             let prefix = LoanRow::tag_prefix(tag);
             let dated = row.state_at_mut(as_of);
@@ -354,8 +405,10 @@ impl Planner<'_> {
         row.upheld_as_repaid_at = derived.upheld_as_repaid_at;
         // The history lacks the statements about a former borrower, to whom the loan may return.
         if row.voided_at.is_none() {
-            let known: BTreeSet<_> =
-                history.own_statements().map(|it| LoanRow::id_prefix(it.id)).collect();
+            let known: BTreeSet<_> = history
+                .own_statements()
+                .map(|it| LoanRow::id_prefix(it.id))
+                .collect();
             row.derived.retain(|prefix| known.contains(prefix));
         }
         loan.trim(self.reader.charters.limits_at(now).retention);

@@ -54,14 +54,19 @@ impl DefaultPass {
     fn next_rows(&mut self, work: &Work<'_>) -> Result<Vec<Row>, LedgerError> {
         if let Some(from) = self.scan_from.take() {
             let end = end_of_prefix(LOANS);
-            let mut rows = work.draft.range(Column::Retention, &from, &end, LOANS_PER_TICK + 1)?;
+            let mut rows = work
+                .draft
+                .range(Column::Retention, &from, &end, LOANS_PER_TICK + 1)?;
             if rows.len() > LOANS_PER_TICK {
                 self.scan_from = rows.pop().map(|(key, _)| key);
             }
             return Ok(rows);
         }
         let mut rows = Vec::new();
-        for key in self.due.split_off(self.due.len().saturating_sub(LOANS_PER_TICK)) {
+        for key in self
+            .due
+            .split_off(self.due.len().saturating_sub(LOANS_PER_TICK))
+        {
             if let Some(value) = work.draft.get(Column::Retention, &key)? {
                 rows.push((key, value));
             }

@@ -37,7 +37,9 @@ pub(crate) struct LossRecovery {
 impl LossRecovery {
     pub(crate) fn read(feeds: &Feeds, ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let loss = row::<LossRow>(ledger, MetaKey::Loss.bytes())?;
-        let Some(loss) = loss.filter(|it| !it.is_store_intact) else { return Ok(Self::default()) };
+        let Some(loss) = loss.filter(|it| !it.is_store_intact) else {
+            return Ok(Self::default());
+        };
         let earlier_feeds = feeds
             .heads
             .all()
@@ -68,7 +70,10 @@ impl LossRecovery {
         reports: impl Iterator<Item = &'a LoanReport>,
     ) -> Vec<i64> {
         let mut trusted = Vec::new();
-        for LoanReport { state, correction, .. } in reports {
+        for LoanReport {
+            state, correction, ..
+        } in reports
+        {
             let is_resent = Some(state.as_of) <= self.until;
             loan.is_resent |= is_resent;
             if loan.reported.contains(&state.as_of)
@@ -97,8 +102,11 @@ impl MergedLoan {
             !trusted.contains(&as_of)
                 && (is_resent || self.row.state_at(as_of).is_some_and(|it| it.is_withheld))
         };
-        let mut withheld: Vec<_> =
-            derived.history.extract_if(.., |it| is_withheld(it.0)).map(|it| it.0).collect();
+        let mut withheld: Vec<_> = derived
+            .history
+            .extract_if(.., |it| is_withheld(it.0))
+            .map(|it| it.0)
+            .collect();
         let is_new_easing = |as_of| {
             derived.trend == FlagTrend::Easing
                 && derived.last_flag.is_some_and(|(_, at)| at.micros() < as_of)
@@ -113,13 +121,17 @@ impl MergedLoan {
                 matches!(it, Statement::Withdraw(it) if it.cause == WithdrawCause::ExpiredEarly
                     && history.tags.iter().any(|on| on.known.ids.flags.contains(&it.statement)))
             };
-            derived.statements.retain(|it| !is_flag(it) && !is_replaced(it));
+            derived
+                .statements
+                .retain(|it| !is_flag(it) && !is_replaced(it));
             // A sale calls for no flag, so it succeeds without the earlier one.
             derived.caveat = (as_of == self.row.latest.as_of).then_some(LoanCaveat::BeforeRestore);
             withheld.push(as_of);
         }
         for as_of in withheld.into_iter().filter(|it| self.reported.contains(it)) {
-            derived.past_caveats.insert(as_of, LoanCaveat::BeforeRestore);
+            derived
+                .past_caveats
+                .insert(as_of, LoanCaveat::BeforeRestore);
             if let Some(dated) = self.row.state_at_mut(as_of) {
                 dated.is_withheld = true;
             }
@@ -132,7 +144,10 @@ impl MergedLoan {
         number: &str,
         history: &History<'_>,
     ) -> impl Iterator<Item = StatementId> + use<> {
-        let recorded = history.tags.iter().flat_map(|on| grants(history, on, number));
+        let recorded = history
+            .tags
+            .iter()
+            .flat_map(|on| grants(history, on, number));
         let mut ids: Vec<_> = recorded.map(|(id, _)| id).collect();
         if self.is_resent {
             let flags = history.own_flags(|it| it.has_case(Some(number)) && it.is_live());
@@ -147,15 +162,22 @@ impl MergedLoan {
             return false;
         }
         let (number, status) = (report.loan.as_str(), report.state.status());
-        let Some(dated) = self.row.state_at(report.state.as_of) else { return false };
+        let Some(dated) = self.row.state_at(report.state.as_of) else {
+            return false;
+        };
         let flags = history.own_flags(|it| {
             it.flag.reason == Reason::Overdue && it.is_of_loan(number) && it.stands()
         });
         if status.is_in_arrears() {
             return !dated.is_withheld
-                && flags.iter().any(|it| dated.is_flagged_by(it.flag.observed_at));
+                && flags
+                    .iter()
+                    .any(|it| dated.is_flagged_by(it.flag.observed_at));
         }
-        let mut recorded = history.tags.iter().flat_map(|on| grants(history, on, number));
+        let mut recorded = history
+            .tags
+            .iter()
+            .flat_map(|on| grants(history, on, number));
         status.is_paid()
             && (history
                 .repayment(Reason::Overdue, Some(number))
@@ -174,7 +196,12 @@ impl MergedLoan {
         else {
             return Ok(());
         };
-        let activities = || history.tags.iter().flat_map(|on| grants(history, on, number));
+        let activities = || {
+            history
+                .tags
+                .iter()
+                .flat_map(|on| grants(history, on, number))
+        };
         for placed in history.own_statements() {
             let mut states = self.undone.iter();
             let is_match = match &placed.statement {
@@ -202,12 +229,19 @@ impl EvidenceReader<'_> {
         recall: &Recall,
     ) -> Result<Option<LoanCaveat>, LedgerError> {
         let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
-        if let Some(ReturnedRow { feed: Some(number), last, .. }) = returned
+        if let Some(ReturnedRow {
+            feed: Some(number),
+            last,
+            ..
+        }) = returned
             && let (Some(end), None | Some(Reason::Overdue)) = (recall.to, recall.reason)
             && Feature::Loans.is_used_by(self.ledger)?
             && let Some(last) = record_at(
                 self.ledger,
-                FeedId { member: self.member, number: FeedNumber(number) },
+                FeedId {
+                    member: self.member,
+                    number: FeedNumber(number),
+                },
                 last,
             )?
             && last.verified()?.header().time >= end
@@ -223,15 +257,30 @@ impl EvidenceReader<'_> {
         import: &ImportRow,
     ) -> Result<[Option<LoanCaveat>; 2], LedgerError> {
         let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
-        let (Some(as_of), Some(ReturnedRow { feed: Some(number), latest_from, last, .. })) =
-            (import.file.as_of.map(time), returned)
+        let (
+            Some(as_of),
+            Some(ReturnedRow {
+                feed: Some(number),
+                latest_from,
+                last,
+                ..
+            }),
+        ) = (import.file.as_of.map(time), returned)
         else {
             return Ok([None; 2]);
         };
-        let (feed, mut searched) = (FeedId { member: self.member, number: FeedNumber(number) }, 0);
+        let (feed, mut searched) = (
+            FeedId {
+                member: self.member,
+                number: FeedNumber(number),
+            },
+            0,
+        );
         let (mut has_flags, mut cleared_at) = (false, None);
         for sequence in (latest_from..=last).rev() {
-            let Some(stored) = record_at(self.ledger, feed, sequence)? else { continue };
+            let Some(stored) = record_at(self.ledger, feed, sequence)? else {
+                continue;
+            };
             let record = stored.verified()?;
             if record.header().time < as_of {
                 break;
@@ -270,7 +319,10 @@ impl EvidenceReader<'_> {
         let tag = match statement {
             Statement::Cure(it) if it.kind == CureKind::Repaid => Some(it.subject),
             Statement::Withdraw(it)
-                if matches!(it.cause, WithdrawCause::Repaid | WithdrawCause::ExpiredEarly) =>
+                if matches!(
+                    it.cause,
+                    WithdrawCause::Repaid | WithdrawCause::ExpiredEarly
+                ) =>
             {
                 subject_of(self.ledger, it.statement)?
             }
@@ -279,8 +331,10 @@ impl EvidenceReader<'_> {
         let history = self.history(tag)?;
         let flags = history
             .own_flags(|it| it.flag.reason == Reason::Overdue && it.retracted_at().is_none());
-        let latest: BTreeMap<_, _> =
-            flags.iter().map(|it| (it.flag.case_ref.as_deref(), it.placed)).collect();
+        let latest: BTreeMap<_, _> = flags
+            .iter()
+            .map(|it| (it.flag.case_ref.as_deref(), it.placed))
+            .collect();
         Ok(latest.into_iter().any(|(case, flag)| {
             statement.target() == Some(flag.id)
                 || history

@@ -48,7 +48,11 @@ impl Derivation<'_> {
     /// The `as_of` of each state that needs no flag, with the observation time of the flag that covers it.
     fn covered_states(&self, interval: Span) -> Vec<(i64, Time)> {
         let loan = self.loan;
-        let states = loan.reported.iter().chain(&loan.due).filter_map(|it| loan.row.state_at(*it));
+        let states = loan
+            .reported
+            .iter()
+            .chain(&loan.due)
+            .filter_map(|it| loan.row.state_at(*it));
         let unflagged = states.filter(|it| it.flagged.is_empty() && it.covered_by.is_none());
         unflagged
             .filter_map(|it| Some((it.state.as_of, self.covering_flag(it, interval)?)))
@@ -61,17 +65,30 @@ impl Derivation<'_> {
         let (new, current) = (self.flag_for(state, severity, preferred)?, self.flags());
         let is_current = self.loan.is_current()
             && row.payment().is_some_and(|it| it.as_of == state.as_of)
-            && current.iter().all(|it| it.flag.observed_at <= new.observed_at);
-        let mut flags = if is_current { current } else { self.all_flags() };
-        let at =
-            flags.iter().map(|it| it.flag.observed_at).filter(|at| *at <= new.observed_at).max()?;
-        let mut between =
-            row.states_from(at.micros()).take_while(|it| it.state.as_of < state.as_of);
+            && current
+                .iter()
+                .all(|it| it.flag.observed_at <= new.observed_at);
+        let mut flags = if is_current {
+            current
+        } else {
+            self.all_flags()
+        };
+        let at = flags
+            .iter()
+            .map(|it| it.flag.observed_at)
+            .filter(|at| *at <= new.observed_at)
+            .max()?;
+        let mut between = row
+            .states_from(at.micros())
+            .take_while(|it| it.state.as_of < state.as_of);
         if at == new.observed_at
             || new.observed_at.since(at) >= interval
             || between.any(|it| self.severity(&it.state) != Some(severity))
             || self.upheld_at() >= Some(at)
-            || (is_current && flags.iter().any(|it| overstates(it.flag, &new) && self.is_open(it)))
+            || (is_current
+                && flags
+                    .iter()
+                    .any(|it| overstates(it.flag, &new) && self.is_open(it)))
         {
             return None;
         }
@@ -83,7 +100,9 @@ impl Derivation<'_> {
                     .any(|it| identifier.all.contains(&it.on.tag) && it.has_counted());
             }
             // After a pepper rotation, the flag may have to move to another tag.
-            let tag = self.flag_for(state, severity, identifier).map(|it| it.subject);
+            let tag = self
+                .flag_for(state, severity, identifier)
+                .map(|it| it.subject);
             flags.iter().any(|it| {
                 Some(it.on.tag) == tag
                     && it.account().standing == FlagStatus::Counts
@@ -110,20 +129,35 @@ impl Derivation<'_> {
                     && ends().all(|end| row.has_derived(end.id))
             }
         };
-        if row.history.iter().all(|it| it.covered_by.is_none() && it.repeats.is_none())
+        if row
+            .history
+            .iter()
+            .all(|it| it.covered_by.is_none() && it.repeats.is_none())
             || !self.signed.iter().any(is_corrected)
         {
             return Vec::new();
         }
-        let is_uncovered = |DatedState { state, covered_by, .. }: &DatedState| {
-            let facts = (*covered_by, self.severity(state), measure(state.applied_measure));
+        let is_uncovered = |DatedState {
+                                state, covered_by, ..
+                            }: &DatedState| {
+            let facts = (
+                *covered_by,
+                self.severity(state),
+                measure(state.applied_measure),
+            );
             let mut covering = self.signed.iter().filter(|KnownFlag { flag, .. }| {
-                (Some(flag.observed_at.micros()), Some(flag.severity), flag.applied_measure)
-                    == facts
+                (
+                    Some(flag.observed_at.micros()),
+                    Some(flag.severity),
+                    flag.applied_measure,
+                ) == facts
             });
             covering.next_back().is_some_and(is_corrected)
         };
-        row.states_from(i64::MIN).filter(is_uncovered).map(|it| it.state.as_of).collect()
+        row.states_from(i64::MIN)
+            .filter(is_uncovered)
+            .map(|it| it.state.as_of)
+            .collect()
     }
 }
 

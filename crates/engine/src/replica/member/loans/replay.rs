@@ -60,7 +60,12 @@ impl LoanReplay {
     pub fn new(members: &BTreeSet<MemberId>, policies: &Schedule) -> Self {
         let key = Arc::new(SigningKey::from_seed([0; 32]));
         let charters = Charters::hypothetical(members, policies, key.public(), Self::EPOCH);
-        Self { charters, key, seed: Seed::new([0; 32]), lenders: BTreeMap::new() }
+        Self {
+            charters,
+            key,
+            seed: Seed::new([0; 32]),
+            lenders: BTreeMap::new(),
+        }
     }
 
     /// Applies a batch as the member's node would at `now`, which must be later than its last batch.
@@ -77,7 +82,13 @@ impl LoanReplay {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(new) => new.insert(Lender::new(member, &self.charters, &self.key)?),
         };
-        let Lender { ledger, feeds, publisher, counters, reported_at } = lender;
+        let Lender {
+            ledger,
+            feeds,
+            publisher,
+            counters,
+            reported_at,
+        } = lender;
         let settings = LocalSettings::default();
         let mut work = Work::new(&*ledger, now, *counters, false, settings.mode);
         work.member = Some(member);
@@ -97,7 +108,12 @@ impl LoanReplay {
     /// [`ReplayError::Ledger`].
     pub fn evidence(&self, subject: SubjectTag) -> Result<SubjectEvidence, ReplayError> {
         let mut statements = Vec::new();
-        for Lender { ledger, reported_at, .. } in self.lenders.values() {
+        for Lender {
+            ledger,
+            reported_at,
+            ..
+        } in self.lenders.values()
+        {
             for row in evidence_of(ledger, subject)?.unwrap_or_default().statements {
                 let mut placed = row.placed()?;
                 // A batch's records are a microsecond apart, so an application at the time of the
@@ -110,7 +126,11 @@ impl LoanReplay {
         }
         statements.sort_by_key(|it| it.position);
         let (evidence, ids) = assemble(&statements);
-        Ok(SubjectEvidence { statements, evidence, ids })
+        Ok(SubjectEvidence {
+            statements,
+            evidence,
+            ids,
+        })
     }
 }
 
@@ -120,11 +140,20 @@ impl Lender {
         charters: &Charters,
         key: &Arc<SigningKey>,
     ) -> Result<Self, LedgerError> {
-        let (ledger, feed) = (MemoryLedger::default(), FeedId { member, number: FeedNumber(1) });
+        let (ledger, feed) = (
+            MemoryLedger::default(),
+            FeedId {
+                member,
+                number: FeedNumber(1),
+            },
+        );
         let mut feeds = Feeds::read(&ledger, feed, charters.clone(), Vec::new())?;
         feeds.clock.switch_off();
         feeds.clock.is_start_forced = true;
-        let start = SigningPrecondition::Forced { reason: String::new(), last_signed: None };
+        let start = SigningPrecondition::Forced {
+            reason: String::new(),
+            last_signed: None,
+        };
         let gate = SigningGate::new(charters.newest(), &feeds, start, &ledger)?;
         Ok(Self {
             ledger,

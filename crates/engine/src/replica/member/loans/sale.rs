@@ -14,15 +14,26 @@ impl Derivation<'_> {
         let (row, reader) = (&self.loan.row, self.history.reader);
         self.withdraw_corrected();
         // A list may repeat the sale in later months without its buyer.
-        let sales = row.history.iter().rev().take_while(|it| it.state.status() == LoanStatus::Sold);
+        let sales = row
+            .history
+            .iter()
+            .rev()
+            .take_while(|it| it.state.status() == LoanStatus::Sold);
         let buyer = sales.into_iter().find_map(|it| it.state.buyer.as_deref());
         let is_member = reader.is_member(buyer);
-        let payment = row.payment().filter(|it| !is_member || self.severity(it).is_none());
+        let payment = row
+            .payment()
+            .filter(|it| !is_member || self.severity(it).is_none());
         // A sale calls for no flag, so it succeeds even if the earlier one no longer counts.
-        let caveat = payment.and_then(|state| self.follow(state).err()).filter(|it| {
-            use LoanCaveat::{FlagEnded, RepaidLater, TooOld, Upheld, UpheldLater};
-            !matches!(it, FlagEnded | RepaidLater(_) | TooOld | Upheld(_) | UpheldLater(_))
-        });
+        let caveat = payment
+            .and_then(|state| self.follow(state).err())
+            .filter(|it| {
+                use LoanCaveat::{FlagEnded, RepaidLater, TooOld, Upheld, UpheldLater};
+                !matches!(
+                    it,
+                    FlagEnded | RepaidLater(_) | TooOld | Upheld(_) | UpheldLater(_)
+                )
+            });
         self.derived.caveat = if is_member {
             self.end_flags().err()
         } else {
@@ -47,27 +58,38 @@ impl Derivation<'_> {
     pub(super) fn check_sold_arrears(&self, state: &LoanState) -> Result<(), LoanCaveat> {
         let (row, mut known) = (&self.loan.row, self.all_flags());
         known.retain(|it| self.is_flag_of(it, state));
-        let was_flagged =
-            !known.is_empty() || row.state_at(state.as_of).is_some_and(|it| !it.flagged.is_empty());
+        let was_flagged = !known.is_empty()
+            || row
+                .state_at(state.as_of)
+                .is_some_and(|it| !it.flagged.is_empty());
         let is_taken_back = state.as_of != row.latest.as_of
             && !self.loan.corrected.contains(&state.as_of)
             && was_flagged
             && !known.iter().any(KnownFlag::stands);
-        if is_taken_back { Err(LoanCaveat::FlagEnded) } else { Ok(()) }
+        if is_taken_back {
+            Err(LoanCaveat::FlagEnded)
+        } else {
+            Ok(())
+        }
     }
 
     /// Ends the open flags, which stay as history.
     fn end_flags(&mut self) -> Result<(), LoanCaveat> {
         let (row, mut open) = (&self.loan.row, self.flags());
         open.retain(|it| self.is_open(it));
-        if let Some(later) = open.iter().find(|it| self.is_later(it, time(row.latest.as_of))) {
+        if let Some(later) = open
+            .iter()
+            .find(|it| self.is_later(it, time(row.latest.as_of)))
+        {
             return Err(LoanCaveat::FlaggedLater(later.flag.observed_at));
         }
         let is_unpaid = row.payment().is_some_and(|it| self.severity(it).is_some());
         if !is_unpaid && !self.stays_flagged() {
             return Ok(());
         }
-        let ends = open.iter().map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
+        let ends = open
+            .iter()
+            .map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly));
         self.derived.statements.extend(ends);
         Err(LoanCaveat::SoldToMember)
     }

@@ -42,7 +42,9 @@ pub struct FeedActivity {
 impl FeedActivity {
     /// Whether a dispute awaits this member's answer.
     pub fn is_disputed(&self) -> bool {
-        self.dispute.as_ref().is_some_and(|(it, ..)| it.answer.is_none())
+        self.dispute
+            .as_ref()
+            .is_some_and(|(it, ..)| it.answer.is_none())
     }
 
     /// The key of its loan's row, if a dispute or a call has ended it.
@@ -85,14 +87,20 @@ impl EvidenceReader<'_> {
         self,
         named: &FeedActivityRef,
     ) -> Result<Option<FeedActivity>, LedgerError> {
-        let (Some(id), Some(tag)) =
-            (StatementId::from_slice(&named.id), SubjectTag::from_slice(&named.subject))
-        else {
+        let (Some(id), Some(tag)) = (
+            StatementId::from_slice(&named.id),
+            SubjectTag::from_slice(&named.subject),
+        ) else {
             return Ok(None);
         };
         let mut history = self.history([tag])?;
-        let signed = history.own_statements().find(|it| it.id == id).map(|it| it.statement.clone());
-        let Some(Statement::Activity(signed)) = signed else { return Ok(None) };
+        let signed = history
+            .own_statements()
+            .find(|it| it.id == id)
+            .map(|it| it.statement.clone());
+        let Some(Statement::Activity(signed)) = signed else {
+            return Ok(None);
+        };
         let number = named.number.as_deref();
         let loan = match (signed.kind, number) {
             (_, None) if signed.case_ref.is_some() => return Ok(None),
@@ -105,13 +113,22 @@ impl EvidenceReader<'_> {
                 row.has_derived(end) && (names_tag(row) || cause == WithdrawCause::Error)
             })
         };
-        let closes = history.withdrawals(id).filter(|(end, cause)| !is_reported(end.id, *cause));
+        let closes = history
+            .withdrawals(id)
+            .filter(|(end, cause)| !is_reported(end.id, *cause));
         let closed = closes.last().map(|(_, cause)| cause);
         let loan = loan.filter(names_tag);
         let given = [IdentifierTags::of_tag(tag, Some(signed.id_type))];
-        let profile =
-            Profile::read(self.ledger, &given, None, self.charters.at(self.now).pepper_epoch)?;
-        let borrower = loan.iter().flat_map(LoanRow::borrower).chain(profile.identifiers);
+        let profile = Profile::read(
+            self.ledger,
+            &given,
+            None,
+            self.charters.at(self.now).pepper_epoch,
+        )?;
+        let borrower = loan
+            .iter()
+            .flat_map(LoanRow::borrower)
+            .chain(profile.identifiers);
         history.extend(borrower.flat_map(|it| it.all))?;
 
         let known = &history.tags[0].known;
@@ -136,7 +153,10 @@ impl EvidenceReader<'_> {
             self.now < it.deadline && (it.answer.is_some() || state.withdrawn_at.is_none())
         });
         let dispute = dispute.and_then(|dispute| {
-            let mut opened = known.statements.iter().filter(|it| it.position.time == dispute.since);
+            let mut opened = known
+                .statements
+                .iter()
+                .filter(|it| it.position.time == dispute.since);
             opened.find_map(|placed| match &placed.statement {
                 Statement::Dispute(it) if it.flag == id => {
                     Some((dispute, placed.position.member, it.ground))
@@ -147,7 +167,10 @@ impl EvidenceReader<'_> {
         let lost = is_disproved(&history, state).then_some(WithdrawCause::DisputeUpheld);
         Ok(Some(FeedActivity {
             id,
-            activity: Activity { case_ref: named.number.clone(), ..signed },
+            activity: Activity {
+                case_ref: named.number.clone(),
+                ..signed
+            },
             tags: history.tags.iter().map(|on| on.tag).collect(),
             loan,
             is_retracted: state.retracted_at.is_some(),
@@ -164,16 +187,22 @@ pub(crate) fn move_activity(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     for MovedActivity { named, update } in moved {
-        let Some(state) = reader(feeds, work).feed_activity(&named)? else { continue };
+        let Some(state) = reader(feeds, work).feed_activity(&named)? else {
+            continue;
+        };
         if let Some(update) = update {
             enqueue(QueuedWrite::update(update), work)?;
         }
         let closed_loan = state.closed_loan();
         let is_followed = state.end.is_some() || state.is_disputed();
-        if let Some(row) =
-            state.loan.filter(|it| it.grant.is_some() || it.latest.status().has_ended())
+        if let Some(row) = state
+            .loan
+            .filter(|it| it.grant.is_some() || it.latest.status().has_ended())
         {
-            let row = LoanRow { number: named.number.clone(), ..row };
+            let row = LoanRow {
+                number: named.number.clone(),
+                ..row
+            };
             // Its end may have been sent before there was an entry to close.
             if row.counted.is_some() {
                 enqueue(QueuedWrite::loan(loan_key(row.number())), work)?;
@@ -198,10 +227,18 @@ pub(super) fn follow_activity(
 ) -> Result<(), LedgerError> {
     let reader = reader(feeds, work);
     let number = own_case_number(reader.ledger, id)?;
-    let named = FeedActivityRef { id: id.0.to_vec(), subject: tag.0.to_vec(), number };
-    let Some(state) = reader.feed_activity(&named)? else { return Ok(()) };
+    let named = FeedActivityRef {
+        id: id.0.to_vec(),
+        subject: tag.0.to_vec(),
+        number,
+    };
+    let Some(state) = reader.feed_activity(&named)? else {
+        return Ok(());
+    };
     let statements = reader.tag(tag)?.known.statements;
-    let last = statements.iter().rfind(|it| it.statement.target() == Some(id));
+    let last = statements
+        .iter()
+        .rfind(|it| it.statement.target() == Some(id));
     let is_new =
         last.is_some_and(|it| it.position.member == reader.member && it.position.time >= since);
     if state.is_disputed() || (is_new && (state.end.is_some() || state.dispute.is_some())) {

@@ -26,13 +26,21 @@ pub(super) fn respect_claims(
     if loan.row.grant.is_some() || loan.stored.grant.is_none() {
         return Ok(());
     }
-    for (id, activity) in history.tags.iter().flat_map(|on| grants(history, on, number)) {
-        let (claims, end) =
-            (scope.claims(activity.position)?, withdrawal(id, WithdrawCause::Error));
+    for (id, activity) in history
+        .tags
+        .iter()
+        .flat_map(|on| grants(history, on, number))
+    {
+        let (claims, end) = (
+            scope.claims(activity.position)?,
+            withdrawal(id, WithdrawCause::Error),
+        );
         if claims.is_kept {
             derived.statements.retain(|it| *it != end);
         } else if claims.is_imported && activity.retracted_at.is_none() {
-            derived.statements.retain(|it| it.target() != Some(id) && !is_activity(it));
+            derived
+                .statements
+                .retain(|it| it.target() != Some(id) && !is_activity(it));
             derived.statements.push(end);
         }
     }
@@ -97,9 +105,12 @@ impl Derivation<'_> {
         {
             return None;
         }
-        let sales = self.history.withdrawals(last.placed.id).filter(|(end, cause)| {
-            *cause == WithdrawCause::ExpiredEarly && !loan.row.has_derived(end.id)
-        });
+        let sales = self
+            .history
+            .withdrawals(last.placed.id)
+            .filter(|(end, cause)| {
+                *cause == WithdrawCause::ExpiredEarly && !loan.row.has_derived(end.id)
+            });
         sales
             .map(|it| it.0)
             .chain(self.history.repayment(Reason::Overdue, Some(self.number)))
@@ -112,9 +123,15 @@ impl Derivation<'_> {
         if !self.loan.is_restored() {
             return Ok(());
         }
-        let last = self.all_flags().into_iter().rfind(|it| self.is_flag_of(it, state));
-        let was_flagged =
-            self.loan.row.state_at(state.as_of).is_some_and(|it| !it.flagged.is_empty());
+        let last = self
+            .all_flags()
+            .into_iter()
+            .rfind(|it| self.is_flag_of(it, state));
+        let was_flagged = self
+            .loan
+            .row
+            .state_at(state.as_of)
+            .is_some_and(|it| !it.flagged.is_empty());
         if last.map_or(was_flagged, |it| !self.is_intact(&it)) {
             Err(LoanCaveat::FlagEnded)
         } else {
@@ -126,14 +143,24 @@ impl Derivation<'_> {
     fn restore_other_flags(&mut self) {
         let flags = self.flags();
         for on in self.borrower_tags() {
-            let Some(last) = flags.iter().rfind(|it| it.on.tag == on.tag) else { continue };
-            if matches!(last.account().standing, FlagStatus::Replaced | FlagStatus::TakenBack)
-                && self.is_intact(last)
+            let Some(last) = flags.iter().rfind(|it| it.on.tag == on.tag) else {
+                continue;
+            };
+            if matches!(
+                last.account().standing,
+                FlagStatus::Replaced | FlagStatus::TakenBack
+            ) && self.is_intact(last)
                 && !self.is_repaid(last)
                 && last.flag.expires_at.is_none_or(|end| end > on.at)
-                && self.check_age(last.flag).and_then(|()| self.check_disputes(last.flag)).is_ok()
+                && self
+                    .check_age(last.flag)
+                    .and_then(|()| self.check_disputes(last.flag))
+                    .is_ok()
             {
-                let flag = Flag { case_ref: Some(self.number.to_owned()), ..last.flag.clone() };
+                let flag = Flag {
+                    case_ref: Some(self.number.to_owned()),
+                    ..last.flag.clone()
+                };
                 self.derived.statements.push(Statement::Flag(flag));
             }
         }
@@ -143,6 +170,10 @@ impl Derivation<'_> {
     pub(super) fn is_intact(&self, it: &KnownFlag<'_>) -> bool {
         let ends: Vec<_> = self.history.withdrawals(it.placed.id).collect();
         let is_recalled = ends.is_empty() && it.closed_at().is_some();
-        it.stands() && !is_recalled && ends.iter().all(|(end, _)| self.loan.row.has_derived(end.id))
+        it.stands()
+            && !is_recalled
+            && ends
+                .iter()
+                .all(|(end, _)| self.loan.row.has_derived(end.id))
     }
 }

@@ -49,7 +49,9 @@ impl WaitingQueue {
     }
 
     pub(crate) fn has_room(self, feeds: &Feeds, now: Time) -> bool {
-        feeds.quota_use(now).is_none_or(|it| it.used + self.reserve(it.flags) < it.flags)
+        feeds
+            .quota_use(now)
+            .is_none_or(|it| it.used + self.reserve(it.flags) < it.flags)
             && feeds.has_room_for_activities(now, 1)
     }
 
@@ -66,11 +68,15 @@ impl WaitingQueue {
             &end_of_prefix(&prefix),
             PAGE + 1,
         )?;
-        let next = entries.drain(PAGE.min(entries.len())..).next().map(|(key, _)| key);
+        let next = entries
+            .drain(PAGE.min(entries.len())..)
+            .next()
+            .map(|(key, _)| key);
         for (key, _) in entries {
             let found = loans.len();
-            for (_, value) in
-                work.draft.prefix(Column::Retention, &[LOANS, &key[prefix.len()..]].concat())?
+            for (_, value) in work
+                .draft
+                .prefix(Column::Retention, &[LOANS, &key[prefix.len()..]].concat())?
             {
                 let row = LoanRow::decode(&value)?;
                 if self.contains(&row) {
@@ -105,19 +111,29 @@ impl WaitingQueue {
 
 /// Queues a loan if it has waiting flags, and gives its row the number that they will need.
 pub(super) fn enqueue(number: &str, key: &[u8], row: &mut LoanRow, work: &mut Work<'_>) {
-    if row.history.iter().filter_map(|it| it.waiting).any(|it| it.since >= work.now.micros()) {
+    if row
+        .history
+        .iter()
+        .filter_map(|it| it.waiting)
+        .any(|it| it.since >= work.now.micros())
+    {
         work.draft.put_key(Column::Meta, hour_key(work.now));
     }
     for queue in WaitingQueue::ALL {
         if queue.contains(row) {
-            work.draft.put_key(Column::Meta, queue.key(&key[LOANS.len()..][..BUCKET_BYTES]));
+            work.draft
+                .put_key(Column::Meta, queue.key(&key[LOANS.len()..][..BUCKET_BYTES]));
             (row.number, work.has_queued_flags) = (Some(number.to_owned()), true);
         }
     }
 }
 
 fn hour_key(at: Time) -> Vec<u8> {
-    [HOURS, &(at.micros().max(0) / Span::from_secs(3_600).micros()).to_be_bytes()].concat()
+    [
+        HOURS,
+        &(at.micros().max(0) / Span::from_secs(3_600).micros()).to_be_bytes(),
+    ]
+    .concat()
 }
 
 impl EvidenceReader<'_> {
@@ -142,15 +158,22 @@ impl MergedLoan {
         statement: &Statement,
         work: &mut Work<'_>,
     ) {
-        let Statement::Flag(flag) = statement else { return };
+        let Statement::Flag(flag) = statement else {
+            return;
+        };
         let dated = self.stored.history.iter().rfind(|it| {
             it.observed_at() == flag.observed_at.micros()
                 && !self.corrected.contains(&it.state.as_of)
         });
         if let Some(WaitingFlag { since, .. }) = dated.and_then(|it| it.waiting) {
             let rule_version = flag.rule_version.clone();
-            DelayedReport { since, flag: id.0.to_vec(), rule_version, ..DelayedReport::default() }
-                .store(&mut work.draft);
+            DelayedReport {
+                since,
+                flag: id.0.to_vec(),
+                rule_version,
+                ..DelayedReport::default()
+            }
+            .store(&mut work.draft);
         }
     }
 
@@ -161,7 +184,11 @@ impl MergedLoan {
         feeds: &Feeds,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Some(DatedState { state, waiting: Some(waiting), .. }) = self.row.dated_payment()
+        let Some(DatedState {
+            state,
+            waiting: Some(waiting),
+            ..
+        }) = self.row.dated_payment()
         else {
             return Ok(());
         };
@@ -202,34 +229,61 @@ impl MergedLoan {
         let payment = self.row.payment().map(|it| it.as_of);
         let current = payment.filter(|_| self.is_current());
         let follows = derived.last_flag.map(|(id, _)| LoanRow::id_prefix(id));
-        for &as_of in
-            self.reported.iter().chain(&self.due).chain(&current).chain(derived.past_caveats.keys())
+        for &as_of in self
+            .reported
+            .iter()
+            .chain(&self.due)
+            .chain(&current)
+            .chain(derived.past_caveats.keys())
         {
             let is_due = self.is_due(as_of) || derived.past_caveats.contains_key(&as_of);
-            let Some(dated) = self.row.state_at_mut(as_of) else { continue };
+            let Some(dated) = self.row.state_at_mut(as_of) else {
+                continue;
+            };
             let is_current =
                 Some(as_of) == current && matches!(derived.caveat, Some(LoanCaveat::FlagWaits(_)));
             let was_current =
                 Some(as_of) == payment && dated.waiting.is_some_and(|it| it.is_current);
             // A back-fill does not derive the current flag, and a report derives only its own history flag.
-            if !is_current && (if was_current { self.is_backfill } else { !is_due }) {
+            if !is_current
+                && (if was_current {
+                    self.is_backfill
+                } else {
+                    !is_due
+                })
+            {
                 continue;
             }
             let waits = is_current
-                || derived.past_caveats.get(&as_of).is_some_and(|it| is_waiting_history(*it));
+                || derived
+                    .past_caveats
+                    .get(&as_of)
+                    .is_some_and(|it| is_waiting_history(*it));
             let known = dated.waiting.filter(|_| !self.corrected.contains(&as_of));
             let (since, follows) =
                 known.map_or((since.micros(), follows), |it| (it.since, it.follows));
             let is_easing = is_current && derived.trend == FlagTrend::Easing;
-            dated.waiting = waits.then_some(WaitingFlag { since, is_current, follows, is_easing });
+            dated.waiting = waits.then_some(WaitingFlag {
+                since,
+                is_current,
+                follows,
+                is_easing,
+            });
         }
     }
 
     /// Treats a waiting flag as signed and ended if the lender has since recalled it, erased the flag that it
     /// follows, or withdrawn the flag that it would replace.
     pub(super) fn cancel_waiting(&mut self, history: &History<'_>) -> Result<(), LedgerError> {
-        let waiting = || self.row.history.iter().filter_map(|it| Some((&it.state, it.waiting?)));
-        let Some(first) = waiting().map(|(_, it)| it.since).min() else { return Ok(()) };
+        let waiting = || {
+            self.row
+                .history
+                .iter()
+                .filter_map(|it| Some((&it.state, it.waiting?)))
+        };
+        let Some(first) = waiting().map(|(_, it)| it.since).min() else {
+            return Ok(());
+        };
         let later_recalls = history.reader.recalls_since(time(first))?;
         let mut cancelled = Vec::new();
         for (state, flag) in waiting() {
@@ -249,9 +303,11 @@ impl MergedLoan {
             }
             if let Some(dated) = self.row.state_at_mut(as_of) {
                 dated.waiting = None;
-                dated
-                    .flagged
-                    .extend(self.borrower.iter().map(|it| LoanRow::tag_prefix(it.current)));
+                dated.flagged.extend(
+                    self.borrower
+                        .iter()
+                        .map(|it| LoanRow::tag_prefix(it.current)),
+                );
             }
         }
         Ok(())
@@ -262,13 +318,20 @@ impl MergedLoan {
         flag: WaitingFlag,
         history: &History<'_>,
     ) -> Result<bool, LedgerError> {
-        let Some(prefix) = flag.follows else { return Ok(false) };
-        let previous = history.own_statements().find(|it| LoanRow::id_prefix(it.id) == prefix);
-        let Some(previous) = previous else { return Ok(true) };
+        let Some(prefix) = flag.follows else {
+            return Ok(false);
+        };
+        let previous = history
+            .own_statements()
+            .find(|it| LoanRow::id_prefix(it.id) == prefix);
+        let Some(previous) = previous else {
+            return Ok(true);
+        };
         // A recall of the earlier report says nothing about this one.
         let by_recall = usize::from(history.reader.is_late_and_recalled(previous.id, &[])?);
-        let ends =
-            history.withdrawals(previous.id).filter(|(end, _)| !self.row.has_derived(end.id));
+        let ends = history
+            .withdrawals(previous.id)
+            .filter(|(end, _)| !self.row.has_derived(end.id));
         // After a repayment, the arrears still count as history.
         Ok(flag.is_current
             && ends.skip(by_recall).any(|(end, cause)| {
@@ -278,5 +341,8 @@ impl MergedLoan {
 }
 
 pub(super) const fn is_waiting_history(caveat: LoanCaveat) -> bool {
-    matches!(caveat, LoanCaveat::HistoryOverQuota(_) | LoanCaveat::HistoryOverDailyLimit)
+    matches!(
+        caveat,
+        LoanCaveat::HistoryOverQuota(_) | LoanCaveat::HistoryOverDailyLimit
+    )
 }

@@ -53,21 +53,30 @@ pub fn deferred_items(
     ledger: &dyn Ledger,
     from: &mut Option<Vec<u8>>,
 ) -> Result<Vec<QueuedItem>, LedgerError> {
-    Ok(next_page(ledger, from)?.iter().filter_map(|(_, value)| QueuedItem::decode(value)).collect())
+    Ok(next_page(ledger, from)?
+        .iter()
+        .filter_map(|(_, value)| QueuedItem::decode(value))
+        .collect())
 }
 
 /// Reads a page of items, and sets `from` to the key of the next one.
 fn next_page(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<Row>, LedgerError> {
-    let Some(first) = from.take() else { return Ok(Vec::new()) };
+    let Some(first) = from.take() else {
+        return Ok(Vec::new());
+    };
     let mut rows = ledger.range(Column::Meta, &first.max(key(0)), &key(u64::MAX), PAGE + 1)?;
-    *from = rows.drain(PAGE.min(rows.len())..).next().map(|(key, _)| key);
+    *from = rows
+        .drain(PAGE.min(rows.len())..)
+        .next()
+        .map(|(key, _)| key);
     Ok(rows)
 }
 
 pub(super) fn store(number: u64, write: QueuedWrite, work: &mut Work<'_>) {
     let key = key(number);
     if let Some(entry) = write.entry() {
-        work.draft.put_bytes(Column::Meta, index_key(entry, &key), key.clone());
+        work.draft
+            .put_bytes(Column::Meta, index_key(entry, &key), key.clone());
     }
     let is_dated = matches!(write, QueuedWrite::Update(_) | QueuedWrite::Loan(_));
     let queued_at = if is_dated { work.now.micros() } else { 0 };
@@ -81,7 +90,9 @@ fn remove_all(
 ) -> Result<Vec<QueuedItem>, LedgerError> {
     let mut items = Vec::new();
     for key in keys {
-        let Some(item) = take(&key, work)? else { continue };
+        let Some(item) = take(&key, work)? else {
+            continue;
+        };
         if let Some(entry) = item.write.entry() {
             work.draft.remove(Column::Meta, index_key(entry, &key));
         }
@@ -97,15 +108,33 @@ pub(crate) fn defer(
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
     if (change.cancels_deferred || change.releases_deferred) && is_replaying(&work.draft)? {
-        let rows = work.draft.prefix(Column::Meta, &index_key(&change.id, ITEMS))?;
+        let rows = work
+            .draft
+            .prefix(Column::Meta, &index_key(&change.id, ITEMS))?;
         let items = remove_all(rows.into_iter().map(|(_, key)| key), work)?;
         if change.releases_deferred {
             let undone = release_all(items, work)?;
-            for import in undone.iter().filter_map(QueuedWrite::import).collect::<BTreeSet<_>>() {
-                enqueue(QueuedWrite::Undo { import, is_deferred: true }, work)?;
+            for import in undone
+                .iter()
+                .filter_map(QueuedWrite::import)
+                .collect::<BTreeSet<_>>()
+            {
+                enqueue(
+                    QueuedWrite::Undo {
+                        import,
+                        is_deferred: true,
+                    },
+                    work,
+                )?;
             }
             if !undone.is_empty() {
-                enqueue(QueuedWrite::Barrier { entry: change.id.clone(), import: None }, work)?;
+                enqueue(
+                    QueuedWrite::Barrier {
+                        entry: change.id.clone(),
+                        import: None,
+                    },
+                    work,
+                )?;
             }
         }
     }
@@ -119,11 +148,18 @@ pub(crate) fn defer(
         entry: change.id.clone(),
         loan,
         tags: subject.into_iter().collect(),
-        import: if write.closes { None } else { work.import.as_ref().map(|it| it.id) },
+        import: if write.closes {
+            None
+        } else {
+            work.import.as_ref().map(|it| it.id)
+        },
         is_repeat: change.is_repeat,
     };
     if let Some(key) = item.loan.clone()
-        && let Some(mut row) = work.draft.row::<LoanRow>(&key)?.filter(|it| closes(&item, it))
+        && let Some(mut row) = work
+            .draft
+            .row::<LoanRow>(&key)?
+            .filter(|it| closes(&item, it))
         && let Some(counted) = &mut row.counted
     {
         // The time of a resent close is unknown, so it covers only the reports that came before it.
@@ -139,7 +175,13 @@ pub(crate) fn defer(
 /// Repeats an undo after the recordings that wait, which may take over the entries of lost imports.
 pub(crate) fn defer_undo(import: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
     if is_replaying(&work.draft)? {
-        append(QueuedWrite::Undo { import, is_deferred: true }, work)?;
+        append(
+            QueuedWrite::Undo {
+                import,
+                is_deferred: true,
+            },
+            work,
+        )?;
     }
     Ok(())
 }
@@ -186,7 +228,11 @@ impl DeferredItems {
                     continue;
                 };
                 let barrier = QueuedWrite::Barrier { entry, import };
-                if self.from.is_some() { append(barrier, work) } else { enqueue(barrier, work) }?;
+                if self.from.is_some() {
+                    append(barrier, work)
+                } else {
+                    enqueue(barrier, work)
+                }?;
             }
             if self.from.is_none() && is_replaying(&work.draft)? {
                 work.draft.remove(Column::Meta, ITEMS.to_vec());
@@ -202,11 +248,16 @@ fn release_all(
     work: &mut Work<'_>,
 ) -> Result<Vec<QueuedWrite>, LedgerError> {
     let has_imports = items.iter().any(|it| it.write.import().is_some());
-    let imports =
-        if has_imports { ImportRow::list(&work.draft, u64::MAX, usize::MAX)? } else { Vec::new() };
+    let imports = if has_imports {
+        ImportRow::list(&work.draft, u64::MAX, usize::MAX)?
+    } else {
+        Vec::new()
+    };
     let mut undone = Vec::new();
     for item in items {
-        let Some(write) = item.released(&imports, &work.draft)? else { continue };
+        let Some(write) = item.released(&imports, &work.draft)? else {
+            continue;
+        };
         if write.import().is_some() {
             undone.push(write.clone());
         }
@@ -261,5 +312,8 @@ fn undone_by(update: &QueuedUpdate, imports: &[ImportRow]) -> Option<u64> {
     if own.undo.is_some() {
         return Some(own.id);
     }
-    imports.iter().find(|it| update.is_repeat && own.is_undone_with(it)).map(|it| it.id)
+    imports
+        .iter()
+        .find(|it| update.is_repeat && own.is_undone_with(it))
+        .map(|it| it.id)
 }

@@ -21,7 +21,8 @@ pub fn unreadable_writes(ledger: &dyn Ledger) -> Result<usize, LedgerError> {
 
 pub(crate) fn set_aside(key: &[u8], work: &mut Work<'_>) -> Result<(), LedgerError> {
     if let Some(bytes) = work.draft.get(Column::Meta, key)? {
-        work.draft.put_bytes(Column::Meta, key_at(work.now, key), bytes);
+        work.draft
+            .put_bytes(Column::Meta, key_at(work.now, key), bytes);
         work.draft.remove(Column::Meta, key.to_vec());
         purge(Column::Meta, key, work);
     }

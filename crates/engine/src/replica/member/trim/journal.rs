@@ -37,16 +37,28 @@ impl JournalTrim {
     pub(super) fn step(&mut self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
         let horizon = work.horizon();
         if self.run.is_none() {
-            if self.started_at.is_some_and(|at| (at..at.plus(TRIM_INTERVAL)).contains(&horizon)) {
+            if self
+                .started_at
+                .is_some_and(|at| (at..at.plus(TRIM_INTERVAL)).contains(&horizon))
+            {
                 return Ok(false);
             }
             self.started_at = Some(horizon);
         }
         let key = MetaKey::JournalFloor.bytes();
-        let whole = || JournalFloorRow { recorded_at: Time::MIN.micros(), ..Default::default() };
-        let before = work.draft.row::<JournalFloorRow>(key)?.unwrap_or_else(whole);
+        let whole = || JournalFloorRow {
+            recorded_at: Time::MIN.micros(),
+            ..Default::default()
+        };
+        let before = work
+            .draft
+            .row::<JournalFloorRow>(key)?
+            .unwrap_or_else(whole);
         let (mut floor, cutoff) = (before.clone(), horizon.minus(keep));
-        let run = self.run.get_or_insert_with(|| Run { scanned: floor.through, ..Run::default() });
+        let run = self.run.get_or_insert_with(|| Run {
+            scanned: floor.through,
+            ..Run::default()
+        });
         if run.expired <= floor.through {
             run.scan(cutoff, work)?;
         }
@@ -99,9 +111,14 @@ fn rows_between(
     work: &Work<'_>,
 ) -> Result<Vec<(u64, JournalRow)>, LedgerError> {
     let (from, to) = (number_key(after + 1), number_key(last + 1));
-    let rows = work.draft.range(Column::Journal, &from, &to, MAX_TRIMMED_PER_STEP)?;
+    let rows = work
+        .draft
+        .range(Column::Journal, &from, &to, MAX_TRIMMED_PER_STEP)?;
     let decoded = rows.iter().map(|(key, value)| {
-        Ok((number_of_key(key).unwrap_or_default(), JournalRow::decode(value)?))
+        Ok((
+            number_of_key(key).unwrap_or_default(),
+            JournalRow::decode(value)?,
+        ))
     });
     decoded.collect()
 }
@@ -122,7 +139,13 @@ mod tests {
     #[test]
     fn few_prefixes_cover_any_range_and_little_else() {
         assert_eq!(covering_prefixes(8, 7).count(), 0);
-        for (first, last) in [(1, 1), (1, 256), (1, 257), (65_000, 3_000_000), (1 << 40, 1 << 50)] {
+        for (first, last) in [
+            (1, 1),
+            (1, 256),
+            (1, 257),
+            (65_000, 3_000_000),
+            (1 << 40, 1 << 50),
+        ] {
             let prefixes: Vec<_> = covering_prefixes(first, last).collect();
             let covers = |number| prefixes.iter().any(|it| number_key(number).starts_with(it));
             assert!(prefixes.len() as u64 <= MAX_PREFIXES);

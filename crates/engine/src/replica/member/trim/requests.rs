@@ -25,7 +25,13 @@ pub(super) fn sweep(keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError
             let row = RequestRow::decode(value)?;
             match executed_by(&row).filter(|at| *at <= latest) {
                 _ if row.kept_until > Some(work.horizon().micros()) => {}
-                None => work.draft.put(key.clone(), &RequestRow { swept_at: Some(latest), ..row }),
+                None => work.draft.put(
+                    key.clone(),
+                    &RequestRow {
+                        swept_at: Some(latest),
+                        ..row
+                    },
+                ),
                 Some(at) if at < cutoff && !awaits_approval(&row, work)? => {
                     work.draft.remove(Column::Requests, key.clone());
                 }
@@ -39,11 +45,16 @@ pub(super) fn sweep(keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError
 /// A time by which the request had been executed, µs. The row of an approval has no time, and a
 /// request that wrote nothing has the time of the older statement that stands in its place.
 fn executed_by(row: &RequestRow) -> Option<i64> {
-    row.swept_at.or((row.time != 0 && row.outcomes.is_empty()).then_some(row.time))
+    row.swept_at
+        .or((row.time != 0 && row.outcomes.is_empty()).then_some(row.time))
 }
 
 fn awaits_approval(row: &RequestRow, work: &Work<'_>) -> Result<bool, LedgerError> {
-    let Some(unapproved) = &row.unapproved else { return Ok(false) };
-    Ok(ApprovalRow::find(&work.draft, unapproved.id, work.horizon())?.is_some()
-        || PendingChangeRow::find(&work.draft, unapproved.id, work.horizon())?.is_some())
+    let Some(unapproved) = &row.unapproved else {
+        return Ok(false);
+    };
+    Ok(
+        ApprovalRow::find(&work.draft, unapproved.id, work.horizon())?.is_some()
+            || PendingChangeRow::find(&work.draft, unapproved.id, work.horizon())?.is_some(),
+    )
 }

@@ -24,7 +24,12 @@ use crate::timeline::{EvaluationContext, FlagStatus, explain};
 
 const SWEEP: Sweep = Sweep {
     key: MetaKey::SubjectSweep,
-    scanned: &[Column::Evidence, Column::Local, Column::Decisions, Column::Simulated],
+    scanned: &[
+        Column::Evidence,
+        Column::Local,
+        Column::Decisions,
+        Column::Simulated,
+    ],
     // Every column with tags that is not purged by key ranges. Even a deleted row's tombstone has its key.
     purged: &[
         Column::Evidence,
@@ -70,7 +75,9 @@ impl Leftovers<'_> {
 
     /// Continues the sweep, or starts one that is due; returns whether it did.
     pub(super) fn sweep(&self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
-        SWEEP.step(keep, work, |page, progress, work| self.sweep_page(page, progress, work))
+        SWEEP.step(keep, work, |page, progress, work| {
+            self.sweep_page(page, progress, work)
+        })
     }
 
     fn sweep_page(
@@ -86,9 +93,15 @@ impl Leftovers<'_> {
                 std::mem::replace(&mut progress.oldest_action_so_far, next_action);
         }
         for (key, value) in &page.rows {
-            let tag = if page.column == Column::Simulated { value } else { key };
+            let tag = if page.column == Column::Simulated {
+                value
+            } else {
+                key
+            };
             // Other keys belong to customers, or to further rows of a subject.
-            let Some(subject) = SubjectTag::from_slice(tag) else { continue };
+            let Some(subject) = SubjectTag::from_slice(tag) else {
+                continue;
+            };
             match page.column {
                 Column::Evidence => remove_orphans(subject, work)?,
                 Column::Local => {
@@ -135,13 +148,17 @@ impl Leftovers<'_> {
         }
         let is_unlinked = cases.is_empty() && !has_cure;
         edit_local(subject, work, |local| {
-            local.cases.retain(|case| cases.iter().flatten().any(|it| *it == case.digest));
+            local
+                .cases
+                .retain(|case| cases.iter().flatten().any(|it| *it == case.digest));
             local.notices.retain(|_| !cases.is_empty());
             local.case_links.retain(|_| !is_unlinked);
         })?;
         let links = local.case_links.iter().filter(|_| is_unlinked);
         for other in links.filter_map(|link| SubjectTag::from_slice(&link.other)) {
-            edit_local(other, work, |it| it.case_links.retain(|link| link.other != subject.0))?;
+            edit_local(other, work, |it| {
+                it.case_links.retain(|link| link.other != subject.0)
+            })?;
         }
         Ok(())
     }
@@ -153,7 +170,10 @@ impl Leftovers<'_> {
         let has_peers = self.feeds.charters.member_ids().len() > 1;
         Ok(self.publisher.has_pending_record()
             || (has_peers
-                && !work.draft.range(Column::Holes, member, &end_of_prefix(member), 1)?.is_empty()))
+                && !work
+                    .draft
+                    .range(Column::Holes, member, &end_of_prefix(member), 1)?
+                    .is_empty()))
     }
 
     /// Removes local state that has no effect any more.
@@ -168,13 +188,16 @@ impl Leftovers<'_> {
             progress.oldest_action_so_far = progress.oldest_action_so_far.min(act.audit);
         }
         let horizon = work.horizon();
-        let was_applicant =
-            local.looked_up_at.is_some_and(|at| at <= horizon.minus(APPLICANT_FOR).micros());
+        let was_applicant = local
+            .looked_up_at
+            .is_some_and(|at| at <= horizon.minus(APPLICANT_FOR).micros());
         let voids_nothing = |from: u64| (1..=progress.oldest_action).contains(&from);
         let is_simulation_over = self.is_simulation_over(local, horizon)?;
         if was_applicant
             || is_simulation_over
-            || [local.exemptions_from, local.overrides_from].into_iter().any(voids_nothing)
+            || [local.exemptions_from, local.overrides_from]
+                .into_iter()
+                .any(voids_nothing)
         {
             edit_local(subject, work, |local| {
                 local.looked_up_at.take_if(|_| was_applicant);
@@ -196,7 +219,10 @@ impl Leftovers<'_> {
         let flags = flags.collect::<Result<Vec<_>, _>>()?;
         let charters = &self.feeds.charters;
         let ended_by = horizon.minus(charters.limits_at(horizon).retention);
-        if flags.last().is_none_or(|last| last.position.time > ended_by) {
+        if flags
+            .last()
+            .is_none_or(|last| last.position.time > ended_by)
+        {
             return Ok(false);
         }
         let setting = EvaluationContext::consortium(charters);
@@ -212,7 +238,13 @@ impl Leftovers<'_> {
 fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<(), LedgerError> {
     let statements = statements_on(subject, work)?;
     let mut is_changed = false;
-    for PositionedStatement { statement, position, id, .. } in orphans(&statements) {
+    for PositionedStatement {
+        statement,
+        position,
+        id,
+        ..
+    } in orphans(&statements)
+    {
         let is_removed = match (statement, statement.target()) {
             // Its own erasure removes it, and needs its subject.
             (Statement::Dispute(_), _) => false,
@@ -251,7 +283,9 @@ fn edit_local(
     edit: impl FnOnce(&mut LocalRow),
 ) -> Result<(), LedgerError> {
     let key = subject.0.to_vec();
-    let Some(before) = work.draft.row::<LocalRow>(&key)? else { return Ok(()) };
+    let Some(before) = work.draft.row::<LocalRow>(&key)? else {
+        return Ok(());
+    };
     let mut local = before.clone();
     edit(&mut local);
     if local == before {

@@ -46,12 +46,21 @@ impl Sweep {
         let stored = work.draft.row::<SweepRow>(&key)?;
         if stored.is_none() && work.counters.arrivals == 0 && work.counters.journal == 0 {
             // A new ledger has nothing to sweep yet.
-            work.draft.put(key, &SweepRow { started_at: horizon.micros(), ..SweepRow::default() });
+            work.draft.put(
+                key,
+                &SweepRow {
+                    started_at: horizon.micros(),
+                    ..SweepRow::default()
+                },
+            );
             return Ok(false);
         }
         let is_due = stored.as_ref().is_none_or(|row| is_due(row, keep, work));
         let mut progress = stored.unwrap_or_default();
-        let running = self.scanned.iter().position(|column| column.name() == progress.column);
+        let running = self
+            .scanned
+            .iter()
+            .position(|column| column.name() == progress.column);
         if running.is_none() {
             if !is_due {
                 return Ok(false);
@@ -60,13 +69,23 @@ impl Sweep {
         }
         let index = running.unwrap_or(0);
         let column = self.scanned[index];
-        let rows = work.draft.range_from(column, &progress.next, self.rows_per_step)?;
-        let page = Page { column, rows, is_first: running.is_none() };
+        let rows = work
+            .draft
+            .range_from(column, &progress.next, self.rows_per_step)?;
+        let page = Page {
+            column,
+            rows,
+            is_first: running.is_none(),
+        };
         visit(&page, &mut progress, work)?;
         let last = page.rows.get(self.rows_per_step - 1);
         let next = self.scanned.get(index + usize::from(last.is_none()));
-        progress.next = last.map(|(key, _)| [key, &[0][..]].concat()).unwrap_or_default();
-        progress.column = next.map(|column| column.name().to_owned()).unwrap_or_default();
+        progress.next = last
+            .map(|(key, _)| [key, &[0][..]].concat())
+            .unwrap_or_default();
+        progress.column = next
+            .map(|column| column.name().to_owned())
+            .unwrap_or_default();
         work.draft.put(key, &progress);
         if next.is_none() {
             purge(self.purged.iter().map(|column| (*column, Vec::new())), work);

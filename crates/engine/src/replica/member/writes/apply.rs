@@ -25,7 +25,13 @@ impl WriteExecutor<'_, '_> {
             notes.note_upheld_loan(&write, reader(self.feeds, self.work))?;
         }
         let answered = answered_by(&write, self.work)?;
-        let Self { feeds, decisions, publisher, work, .. } = self;
+        let Self {
+            feeds,
+            decisions,
+            publisher,
+            work,
+            ..
+        } = self;
         let result = match write {
             Write::Statements { drafts, is_audited } => {
                 let request = self.publish_request(drafts, is_audited.then_some(author), key)?;
@@ -39,11 +45,16 @@ impl WriteExecutor<'_, '_> {
                 }
                 reported.map(WriteOutcome::Loans).map_err(Into::into)
             }
-            Write::Customers(change) => {
-                Ok(WriteOutcome::Customers(change_customers(change, decisions, feeds, work)?))
-            }
+            Write::Customers(change) => Ok(WriteOutcome::Customers(change_customers(
+                change, decisions, feeds, work,
+            )?)),
             Write::Action { action, token } => {
-                let request = ActRequest { action, person: author.clone(), token, request: key };
+                let request = ActRequest {
+                    action,
+                    person: author.clone(),
+                    token,
+                    request: key,
+                };
                 let result = match answered {
                     Some(row) => self.answer(&row, request)?,
                     None => acts::perform(request, decisions, feeds, work)?,
@@ -55,7 +66,11 @@ impl WriteExecutor<'_, '_> {
             }
             Write::ReleaseBrake | Write::KeepBraked => {
                 let answer = (matches!(write, Write::ReleaseBrake), author, key);
-                let limit = self.notes.as_ref().and_then(|it| it.max_queued).unwrap_or(usize::MAX);
+                let limit = self
+                    .notes
+                    .as_ref()
+                    .and_then(|it| it.max_queued)
+                    .unwrap_or(usize::MAX);
                 acts::answer_brake(answer, limit, decisions, work)?.map(WriteOutcome::Brake)
             }
             Write::StartImport(file) => self.start_import(&file, author, false)?,
@@ -78,9 +93,14 @@ impl WriteExecutor<'_, '_> {
     ) -> Result<PublishRequest, LedgerError> {
         let number = self.publisher.next_number();
         if let Some(author) = author {
-            self.publisher.note_attestation(number, &drafts, author, self.work)?;
+            self.publisher
+                .note_attestation(number, &drafts, author, self.work)?;
         }
-        Ok(PublishRequest { number, drafts, request: key })
+        Ok(PublishRequest {
+            number,
+            drafts,
+            request: key,
+        })
     }
 
     /// Publishes requests in as few records as possible, and returns the result of each.
@@ -88,7 +108,14 @@ impl WriteExecutor<'_, '_> {
         &mut self,
         mut requests: Vec<PublishRequest>,
     ) -> Result<Vec<Result<WriteOutcome, ActionError>>, LedgerError> {
-        let Self { feeds, decisions, publisher, returned, work, .. } = self;
+        let Self {
+            feeds,
+            decisions,
+            publisher,
+            returned,
+            work,
+            ..
+        } = self;
         let numbers: Vec<_> = requests.iter().map(|it| it.number).collect();
         // Before that, more of its own records may come back, and nothing is written anyway.
         if publisher.not_signing(feeds, work.now).is_none() {

@@ -46,11 +46,17 @@ impl TrialComparison<'_> {
                 interrupted.extend(documents());
                 warnings.push(EffectWarning::Interrupted);
             }
-            let Some(moved) = self.compare(&profiles)? else { return Ok(()) };
+            let Some(moved) = self.compare(&profiles)? else {
+                return Ok(());
+            };
             // A customer who is removed has documents only before.
             let person = &profiles[usize::from(!profiles[1].tags.is_empty())];
             let documents = || person.documents().map(|it| (it.tag, moved.from, moved.to));
-            moves.extend(documents().all(|it| !counted.contains(&it)).then_some(moved));
+            moves.extend(
+                documents()
+                    .all(|it| !counted.contains(&it))
+                    .then_some(moved),
+            );
             counted.extend(documents().filter(|_| !counts_accounts));
             Ok::<_, LedgerError>(())
         };
@@ -65,11 +71,19 @@ impl TrialComparison<'_> {
         }
         for tag in subjects {
             if !seen.contains(&tag) {
-                let links = self.before.row::<LocalRow>(&tag.0)?.unwrap_or_default().case_links;
-                let linked = links.iter().filter_map(|it| SubjectTag::from_slice(&it.other));
+                let links = self
+                    .before
+                    .row::<LocalRow>(&tag.0)?
+                    .unwrap_or_default()
+                    .case_links;
+                let linked = links
+                    .iter()
+                    .filter_map(|it| SubjectTag::from_slice(&it.other));
                 let tags = linked.filter(|it| self.subjects.contains(it) && !seen.contains(it));
-                let tags: Vec<_> =
-                    tags.chain([tag]).map(|it| IdentifierTags::of_tag(it, None)).collect();
+                let tags: Vec<_> = tags
+                    .chain([tag])
+                    .map(|it| IdentifierTags::of_tag(it, None))
+                    .collect();
                 count(self.profiles(&tags, None, &mut seen)?)?;
             }
         }
@@ -103,7 +117,9 @@ impl TrialComparison<'_> {
         // On the same tags, because a registration changes nothing for other lenders.
         let mut shared = (Measure::None, Measure::None);
         for rows in &after.tags {
-            shared.0 = shared.0.max(announced(self.before.row(&rows.tag.0)?.as_ref()));
+            shared.0 = shared
+                .0
+                .max(announced(self.before.row(&rows.tag.0)?.as_ref()));
             shared.1 = shared.1.max(announced(rows.decision.as_deref()));
         }
         let changes = [shared, (self.applied(before), self.applied(after))].into_iter();
@@ -121,11 +137,17 @@ impl TrialComparison<'_> {
     fn is_interrupted(&self, profiles: &[Profile; 2]) -> bool {
         let now = self.after.now;
         let restarts = |scope: fn(&DecisionRow) -> Option<&ScopeRow>| {
-            let scopes = profiles
-                .each_ref()
-                .map(|it| it.tags.iter().filter_map(|rows| scope(rows.decision.as_deref()?)));
-            let [old, new] = scopes.clone().map(|all| all.map(|it| it.announced(now)).max());
-            let Some(kept) = old.min(new).filter(|it| *it > Measure::None) else { return false };
+            let scopes = profiles.each_ref().map(|it| {
+                it.tags
+                    .iter()
+                    .filter_map(|rows| scope(rows.decision.as_deref()?))
+            });
+            let [old, new] = scopes
+                .clone()
+                .map(|all| all.map(|it| it.announced(now)).max());
+            let Some(kept) = old.min(new).filter(|it| *it > Measure::None) else {
+                return false;
+            };
             let [old, new] =
                 scopes.map(|all| all.filter_map(|it| it.at_least_since(kept, now)).min());
             new > old && new >= Some(self.start)
@@ -136,11 +158,17 @@ impl TrialComparison<'_> {
 
     /// What this member applies to a person once the notice delay is over.
     fn applied(&self, person: &Profile) -> Measure {
-        let tags = person.tags.iter().filter(|_| self.settings.mode == Mode::Real);
+        let tags = person
+            .tags
+            .iter()
+            .filter(|_| self.settings.mode == Mode::Real);
         let measures = tags.map(|rows| {
             let local = person.local(rows, self.settings);
-            let inputs =
-                ApplyInputs { scope: rows.scope(), policies: self.policies, local: &local };
+            let inputs = ApplyInputs {
+                scope: rows.scope(),
+                policies: self.policies,
+                local: &local,
+            };
             inputs.apply_at_once(self.after.now).measure
         });
         measures.max().unwrap_or(Measure::None)

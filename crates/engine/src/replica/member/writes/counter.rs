@@ -38,8 +38,16 @@ impl WriteExecutor<'_, '_> {
             if !defer(write, item, self.work)? {
                 if let Some(update) = item.update.clone() {
                     let is_barrier = write.closes && item.loan.is_none();
-                    let entry = if is_barrier { item.id.clone() } else { Vec::new() };
-                    let update = QueuedUpdate { update, entry, ..QueuedUpdate::default() };
+                    let entry = if is_barrier {
+                        item.id.clone()
+                    } else {
+                        Vec::new()
+                    };
+                    let update = QueuedUpdate {
+                        update,
+                        entry,
+                        ..QueuedUpdate::default()
+                    };
                     enqueue(QueuedWrite::Update(update), self.work)?;
                 }
                 self.note_in_loan(write, item)?;
@@ -76,7 +84,10 @@ impl WriteExecutor<'_, '_> {
         if let Some(import) = &mut self.work.import {
             import.is_at_counter = true;
         }
-        let unknown = request.as_ref().map(|it| it.unknown.clone()).unwrap_or_default();
+        let unknown = request
+            .as_ref()
+            .map(|it| it.unknown.clone())
+            .unwrap_or_default();
         let published = Published {
             statements,
             outcomes,
@@ -115,7 +126,10 @@ impl WriteExecutor<'_, '_> {
         write: &CounterWrite,
         item: &CounterWriteItem,
     ) -> Result<(), LedgerError> {
-        let (tag, now) = (SubjectTag::from_slice(&item.subject), self.work.now.micros());
+        let (tag, now) = (
+            SubjectTag::from_slice(&item.subject),
+            self.work.now.micros(),
+        );
         if let Some(case_ref) = item.deleted_application.as_deref()
             && let Some(application) = tag.zip(StatementId::from_slice(&item.id))
         {
@@ -128,11 +142,16 @@ impl WriteExecutor<'_, '_> {
         // Only a close as a mistake cancels deferred updates.
         let deletes = write.act == CounterWrite::ERASE || (write.closes && item.cancels_deferred);
         if deletes && let Some((number, tag)) = item.loan.as_deref().zip(tag) {
-            self.feeds.erasures.checks.delete_loan(number, tag, self.work)?;
+            self.feeds
+                .erasures
+                .checks
+                .delete_loan(number, tag, self.work)?;
         }
         if write.act == CounterWrite::ERASE {
             let key = CopyKey::Erasure.of(&item.id);
-            self.work.draft.put_bytes(Column::Retention, key, now.encode_to_vec());
+            self.work
+                .draft
+                .put_bytes(Column::Retention, key, now.encode_to_vec());
             if let Some((number, tag)) = item.loan.as_deref().zip(tag) {
                 bar_loan(number, tag, now, self.work)?;
             }
@@ -146,16 +165,25 @@ impl WriteExecutor<'_, '_> {
         write: &CounterWrite,
         item: &CounterWriteItem,
     ) -> Result<(), LedgerError> {
-        let Some(number) = item.loan.as_ref().filter(|_| !item.is_repeat) else { return Ok(()) };
-        if let Some(tag) = write.upholds_until.and(SubjectTag::from_slice(&item.subject)) {
+        let Some(number) = item.loan.as_ref().filter(|_| !item.is_repeat) else {
+            return Ok(());
+        };
+        if let Some(tag) = write
+            .upholds_until
+            .and(SubjectTag::from_slice(&item.subject))
+        {
             let ground = write.upheld_ground.and_then(DisputeGround::from_number);
             keep_upheld(number, tag, ground, self.work);
         }
-        let (row, now) =
-            (reader(self.feeds, self.work).loan_row(number)?, Some(self.work.now.micros()));
-        if let Some(mut row) =
-            row.filter(|row| row.identifiers.iter().any(|it| it.tags.contains(&item.subject)))
-        {
+        let (row, now) = (
+            reader(self.feeds, self.work).loan_row(number)?,
+            Some(self.work.now.micros()),
+        );
+        if let Some(mut row) = row.filter(|row| {
+            row.identifiers
+                .iter()
+                .any(|it| it.tags.contains(&item.subject))
+        }) {
             row.upheld_at = row.upheld_at.max(write.upholds_until.and(now));
             if let Some(counted) = row.counted.as_mut().filter(|_| write.closes) {
                 counted.closed_at = now.max(Some(row.latest.as_of));

@@ -52,14 +52,22 @@ impl EffectNotes {
                 }
             }
             Write::Loans(batch) => {
-                self.borrowers.extend(batch.reports.iter().map(|it| it.borrower.clone()));
+                self.borrowers
+                    .extend(batch.reports.iter().map(|it| it.borrower.clone()));
             }
-            Write::Action { action: Action::Take { target, .. }, .. } => {
+            Write::Action {
+                action: Action::Take { target, .. },
+                ..
+            } => {
                 self.borrowers.push(target.identifiers.clone());
             }
-            Write::Action { action: Action::Approve(id), .. } => {
+            Write::Action {
+                action: Action::Approve(id),
+                ..
+            } => {
                 let request = ApprovalRow::find(&work.draft, *id, work.now)?;
-                self.borrowers.extend(request.map(|it| it.target().identifiers));
+                self.borrowers
+                    .extend(request.map(|it| it.target().identifiers));
             }
             Write::Customers(_) => self.counts_accounts = true,
             Write::StartImport(file) => self.plan = Some(file.plan()),
@@ -90,9 +98,11 @@ impl EffectNotes {
             _ => Vec::new(),
         };
         if !withdrawals.is_empty() {
-            self.warnings.push(EffectWarning::Loan(LoanCaveat::Disowned));
+            self.warnings
+                .push(EffectWarning::Loan(LoanCaveat::Disowned));
         } else if reader.upholds_flagged_loan(write)? {
-            self.warnings.push(EffectWarning::Loan(LoanCaveat::FlagsStay));
+            self.warnings
+                .push(EffectWarning::Loan(LoanCaveat::FlagsStay));
         }
         Ok(())
     }
@@ -101,8 +111,10 @@ impl EffectNotes {
         use StatementOutcome::{Held, InEffect};
         let effective = match outcome {
             WriteOutcome::Statements(published) => {
-                let outcomes =
-                    published.outcomes.iter().take(self.statements.unwrap_or(usize::MAX));
+                let outcomes = published
+                    .outcomes
+                    .iter()
+                    .take(self.statements.unwrap_or(usize::MAX));
                 let unusual = outcomes.clone().filter(|it| **it != InEffect);
                 self.warnings.extend(unusual.map(|outcome| match outcome {
                     StatementOutcome::NoEffect { .. } if self.restores_flags => {
@@ -115,21 +127,25 @@ impl EffectNotes {
                 outcomes.filter(|it| matches!(it, InEffect | Held)).count()
             }
             WriteOutcome::Loans(reported) => {
-                self.warnings.extend(reported.outcomes.iter().filter_map(|it| match it.caveat {
-                    Some(caveat) => Some(EffectWarning::Loan(caveat)),
-                    None if it.similar_cases.is_empty() => None,
-                    None => Some(EffectWarning::Shortfall(WriteWarning::NothingMatched(
-                        it.similar_cases.clone(),
-                    ))),
-                }));
+                self.warnings
+                    .extend(reported.outcomes.iter().filter_map(|it| match it.caveat {
+                        Some(caveat) => Some(EffectWarning::Loan(caveat)),
+                        None if it.similar_cases.is_empty() => None,
+                        None => Some(EffectWarning::Shortfall(WriteWarning::NothingMatched(
+                            it.similar_cases.clone(),
+                        ))),
+                    }));
                 let outcomes = reported.outcomes.iter();
                 let further = outcomes.clone().flat_map(LoanOutcome::further_warnings);
                 self.warnings.extend(further.map(EffectWarning::Loan));
-                outcomes.filter(|it| it.is_change || it.result == LoanResult::Stored).count()
+                outcomes
+                    .filter(|it| it.is_change || it.result == LoanResult::Stored)
+                    .count()
             }
             WriteOutcome::Customers(changed) => {
                 let warnings = changed.warnings.iter();
-                self.warnings.extend(warnings.map(|(_, it)| EffectWarning::Registration(*it)));
+                self.warnings
+                    .extend(warnings.map(|(_, it)| EffectWarning::Registration(*it)));
                 (changed.added + changed.changed + changed.removed) as usize
                     + changed.warnings.len()
             }
@@ -145,7 +161,15 @@ impl EffectNotes {
     ) -> Result<EffectSummary, LedgerError> {
         use WriteWarning::{NoCureRule, NothingMatched, StillFlagged};
         let (after, mut futile) = (comparison.after, 0);
-        for (_, SaltedDraft { statement, borrower, .. }) in &self.doubtful {
+        for (
+            _,
+            SaltedDraft {
+                statement,
+                borrower,
+                ..
+            },
+        ) in &self.doubtful
+        {
             let warning = after.warning(statement, borrower, after.now)?;
             futile += usize::from(match statement {
                 Statement::Recall(recall) => {
@@ -153,7 +177,10 @@ impl EffectNotes {
                         .extend(after.late_flags_unknown(recall)?.map(EffectWarning::Loan));
                     comparison.subjects.is_empty() && !after.has_waited_during(recall)?
                 }
-                _ => matches!(warning, Some(NoCureRule | NothingMatched(_) | StillFlagged(_))),
+                _ => matches!(
+                    warning,
+                    Some(NoCureRule | NothingMatched(_) | StillFlagged(_))
+                ),
             });
             self.warnings.extend(warning.map(EffectWarning::Shortfall));
         }
@@ -161,7 +188,10 @@ impl EffectNotes {
             && let Some(import) = ImportRow::find(after.ledger, id)?
         {
             is_partial |= import.state() == ImportState::Undoing;
-            let returned = after.returned_statements_left(&import)?.into_iter().flatten();
+            let returned = after
+                .returned_statements_left(&import)?
+                .into_iter()
+                .flatten();
             let repeat = UndoScope::new(after.ledger, &import).repeat_left()?;
             for left in returned.chain(repeat).map(EffectWarning::Loan) {
                 if !self.warnings.contains(&left) {
@@ -174,6 +204,9 @@ impl EffectNotes {
         people.is_partial |= is_partial;
         people.no_effect =
             self.effective == Some(futile) && people.measures.is_empty() && !is_partial;
-        Ok(EffectSummary { people, warnings: self.warnings })
+        Ok(EffectSummary {
+            people,
+            warnings: self.warnings,
+        })
     }
 }

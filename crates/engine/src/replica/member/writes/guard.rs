@@ -30,7 +30,10 @@ use crate::replica::step::interface::{
 use crate::replica::step::work::Work;
 
 /// How far a recall is searched. One that reaches further needs approval.
-const RECALL_SEARCH: SearchLimits = SearchLimits { statements: 4_096, subjects: 256 };
+const RECALL_SEARCH: SearchLimits = SearchLimits {
+    statements: 4_096,
+    subjects: 256,
+};
 
 impl WriteExecutor<'_, '_> {
     pub(super) fn is_harmless(
@@ -38,28 +41,50 @@ impl WriteExecutor<'_, '_> {
         write: &Write,
         trial: &TrialWrite,
     ) -> Result<bool, LedgerError> {
-        let (own, now) = (self.decisions.own_policies(&self.feeds.charters), self.work.now);
-        let policies =
-            self.feeds.charters.policies().from(now).chain(own.as_ref().from(now)).collect();
+        let (own, now) = (
+            self.decisions.own_policies(&self.feeds.charters),
+            self.work.now,
+        );
+        let policies = self
+            .feeds
+            .charters
+            .policies()
+            .from(now)
+            .chain(own.as_ref().from(now))
+            .collect();
         let (work, settings) = (&*self.work, &self.decisions.settings);
-        let guard = Guard { reader: reader(self.feeds, work), policies, settings, work };
+        let guard = Guard {
+            reader: reader(self.feeds, work),
+            policies,
+            settings,
+            work,
+        };
         Ok(match (write, &trial.result) {
             (Write::Statements { drafts, .. }, _) => {
-                all(&with_copies(drafts, guard.reader)?, |it| guard.allows_statement(it))?
+                all(&with_copies(drafts, guard.reader)?, |it| {
+                    guard.allows_statement(it)
+                })?
             }
             (Write::Loans(_), Ok(WriteOutcome::Loans(reported))) => {
                 all(&reported.outcomes, |it| guard.allows_report(it))?
             }
-            (Write::Customers(CustomersChange::Add { customers, kind, .. }), _) => {
-                all(customers, |it| guard.allows_registration(it, *kind))?
-            }
+            (
+                Write::Customers(CustomersChange::Add {
+                    customers, kind, ..
+                }),
+                _,
+            ) => all(customers, |it| guard.allows_registration(it, *kind))?,
             // Once a customer is removed, reports that name them by reference fail.
             (Write::Customers(CustomersChange::Remove(..)), _) => {
                 trial.count.effect.people.no_effect
             }
-            (Write::Action { action: Action::Take { target, act, .. }, .. }, _) => {
-                guard.allows_action(target, act)?
-            }
+            (
+                Write::Action {
+                    action: Action::Take { target, act, .. },
+                    ..
+                },
+                _,
+            ) => guard.allows_action(target, act)?,
             // An upheld dispute keeps the loan from being flagged.
             (Write::Counter(write), _) => {
                 let withdrawals = guard.reader.disowned_at_counter(write)?;
@@ -72,7 +97,10 @@ impl WriteExecutor<'_, '_> {
                 .is_none_or(|it| !it.can_undo() || it.file.kind() == ImportKind::Activity),
             // These answer what a colleague or the policy has proposed, or only close an import.
             (
-                Write::Action { action: Action::Approve(_) | Action::Reject(_), .. }
+                Write::Action {
+                    action: Action::Approve(_) | Action::Reject(_),
+                    ..
+                }
                 | Write::ReleaseBrake
                 | Write::FinishImport(_),
                 _,
@@ -138,9 +166,10 @@ impl Guard<'_> {
                         .has_severe(tag, |it| it.placed.position.member == release.feed.member)?)
                 })?
             }
-            Statement::Receipt(_) => {
-                self.policies.iter().all(|it| it.peer_receipts != PeerReceipts::Count)
-            }
+            Statement::Receipt(_) => self
+                .policies
+                .iter()
+                .all(|it| it.peer_receipts != PeerReceipts::Count),
             Statement::Activity(_) | Statement::Seen(_) => true,
             _ => false,
         })
@@ -160,7 +189,11 @@ impl Guard<'_> {
     ) -> Result<bool, LedgerError> {
         let new = customer.row();
         let identifiers = new.identifier_tags(new.epoch);
-        if let Some(old) = self.work.draft.row::<CustomerRow>(&customer_key(&customer.reference))? {
+        if let Some(old) = self
+            .work
+            .draft
+            .row::<CustomerRow>(&customer_key(&customer.reference))?
+        {
             let is_same = (&old.group, &old.tags, &old.identifiers)
                 == (&new.group, &new.tags, &new.identifiers);
             if is_same && kind == RegistrationKind::Update {
@@ -175,16 +208,22 @@ impl Guard<'_> {
         }
         let person = self.profiles(&identifiers, Some(&customer.reference))?;
         // A group's limit decides about a lock that arrives later.
-        let mut accounts = person.iter().flat_map(|it| it.customers.values()).chain([&new]);
-        Ok(accounts.all(|it| !self.settings.groups.contains_key(&it.group))
-            && self.is_unrestricted(&person)?)
+        let mut accounts = person
+            .iter()
+            .flat_map(|it| it.customers.values())
+            .chain([&new]);
+        Ok(
+            accounts.all(|it| !self.settings.groups.contains_key(&it.group))
+                && self.is_unrestricted(&person)?,
+        )
     }
 
     fn allows_action(&self, target: &ActTarget, act: &ManualAction) -> Result<bool, LedgerError> {
         let person = self.profiles(&target.identifiers, target.customer.as_deref())?;
         let tags = person.iter().flat_map(|it| &it.tags);
-        let is_refused =
-            tags.filter_map(|it| it.stored_local().refusal.as_ref()).any(|it| !it.ended);
+        let is_refused = tags
+            .filter_map(|it| it.stored_local().refusal.as_ref())
+            .any(|it| !it.ended);
         Ok(match act {
             // These store their own requests, under `four_eyes` too.
             ManualAction::Exempt { .. }
@@ -203,7 +242,12 @@ impl Guard<'_> {
         identifiers: &[IdentifierTags],
         customer: Option<&str>,
     ) -> Result<[Profile; 2], LedgerError> {
-        let EvidenceReader { ledger, charters, now, .. } = self.reader;
+        let EvidenceReader {
+            ledger,
+            charters,
+            now,
+            ..
+        } = self.reader;
         let epoch = charters.at(now).pepper_epoch;
         Ok([
             Profile::read(ledger, identifiers, None, epoch)?,
@@ -212,7 +256,10 @@ impl Guard<'_> {
     }
 
     fn is_unrestricted(&self, person: &[Profile]) -> Result<bool, LedgerError> {
-        Ok(!acts::is_guarded(person.iter().flat_map(Profile::subjects).collect(), self.work)?)
+        Ok(!acts::is_guarded(
+            person.iter().flat_map(Profile::subjects).collect(),
+            self.work,
+        )?)
     }
 
     /// Whether a flag can support FREEZE or more, now or later.
@@ -236,7 +283,11 @@ impl Guard<'_> {
         tag: SubjectTag,
         filter: impl Fn(&KnownFlag<'_>) -> bool,
     ) -> Result<bool, LedgerError> {
-        Ok(self.reader.tag(tag)?.flags().any(|it| self.is_severe(it.flag) && filter(&it)))
+        Ok(self
+            .reader
+            .tag(tag)?
+            .flags()
+            .any(|it| self.is_severe(it.flag) && filter(&it)))
     }
 
     /// Whether ending a statement concerns a severe flag. For a flag, these are its issuer's flags for
@@ -247,7 +298,9 @@ impl Guard<'_> {
         filter: impl Fn(&Flag, &KnownFlag<'_>) -> bool,
     ) -> Result<bool, LedgerError> {
         let target = target(self.reader.ledger, id)?.filter(|it| it.kind != TargetKind::Activity);
-        let Some(tag) = target.and_then(|it| it.subject) else { return Ok(false) };
+        let Some(tag) = target.and_then(|it| it.subject) else {
+            return Ok(false);
+        };
         if self.is_severe_reason(Reason::Overdue) && self.reader.has_waiting_successor(id)? {
             return Ok(true);
         }
@@ -270,7 +323,12 @@ impl Guard<'_> {
         if recall.reason.is_some_and(|it| !self.is_severe_reason(it)) {
             return Ok(true);
         }
-        let EvidenceReader { ledger, charters, member, .. } = self.reader;
+        let EvidenceReader {
+            ledger,
+            charters,
+            member,
+            ..
+        } = self.reader;
         let (end, mut limits) = (Position::last(member, Time::MAX), RECALL_SEARCH);
         let found = recalled_subjects((recall, end), &[], &mut limits, charters, ledger)?;
         let is_recalled =
@@ -278,7 +336,10 @@ impl Guard<'_> {
         Ok(found.next.is_none()
             && !(self.is_severe_reason(Reason::Overdue)
                 && self.reader.has_waited_during(recall)?)
-            && all(found.subjects, |tag| Ok(!self.has_severe(tag, is_recalled)?))?)
+            && all(
+                found.subjects,
+                |tag| Ok(!self.has_severe(tag, is_recalled)?),
+            )?)
     }
 }
 
@@ -288,10 +349,16 @@ impl Guard<'_> {
 fn keeps_identity(customer: &CustomerRow, other: &CustomerRow) -> bool {
     let identifiers = customer.identifier_tags(customer.epoch);
     let has_document = identifiers.iter().any(IdentifierTags::is_document);
-    let mut flagged = identifiers.iter().filter(|it| it.may_be_document() || !has_document);
+    let mut flagged = identifiers
+        .iter()
+        .filter(|it| it.may_be_document() || !has_document);
     flagged.all(|it| {
         let is_kept = |tag: &SubjectTag| {
-            if it.is_document() { other.documents().any(|it| it == *tag) } else { other.has(*tag) }
+            if it.is_document() {
+                other.documents().any(|it| it == *tag)
+            } else {
+                other.has(*tag)
+            }
         };
         it.all.iter().any(is_kept)
     })
@@ -302,5 +369,9 @@ fn all<T>(
     items: impl IntoIterator<Item = T>,
     test: impl Fn(T) -> Result<bool, LedgerError>,
 ) -> Result<bool, LedgerError> {
-    items.into_iter().map(test).find(|it| !matches!(it, Ok(true))).unwrap_or(Ok(true))
+    items
+        .into_iter()
+        .map(test)
+        .find(|it| !matches!(it, Ok(true)))
+        .unwrap_or(Ok(true))
 }

@@ -51,7 +51,14 @@ impl WriteExecutor<'_, '_> {
             return Ok(Err(ActionError::TooManyPending));
         }
         let id = audit_after(&self.work.draft)?;
-        let ImportFile { name, items, changes, refused, digest, .. } = file;
+        let ImportFile {
+            name,
+            items,
+            changes,
+            refused,
+            digest,
+            ..
+        } = file;
         let plan = file.plan();
         let detail = AuditDetail {
             text: format!(
@@ -68,7 +75,12 @@ impl WriteExecutor<'_, '_> {
         append_audit(
             &mut self.work.draft,
             now,
-            AuditEntry { person: author, act: "IMPORT", subject: None, detail },
+            AuditEntry {
+                person: author,
+                act: "IMPORT",
+                subject: None,
+                detail,
+            },
         )?;
         let import = ImportRow {
             id,
@@ -82,7 +94,9 @@ impl WriteExecutor<'_, '_> {
             ..ImportRow::default()
         };
         if needs_approval {
-            return Ok(self.hold_import(import, plan, author)?.map(|_| WriteOutcome::Import(id)));
+            return Ok(self
+                .hold_import(import, plan, author)?
+                .map(|_| WriteOutcome::Import(id)));
         }
         self.store_import(&import);
         Ok(Ok(WriteOutcome::Import(id)))
@@ -95,11 +109,16 @@ impl WriteExecutor<'_, '_> {
         plan: &ImportFile,
         author: &Actor,
     ) -> Outcome {
-        let (outcome, total) =
-            (WriteOutcome::Import(import.id), import.effect_with(&plan.measures));
+        let (outcome, total) = (
+            WriteOutcome::Import(import.id),
+            import.effect_with(&plan.measures),
+        );
         import.file.measures_unknown = plan.measures_unknown;
         import.file.warnings.clone_from(&plan.warnings);
-        match (import.state(), import.limit.as_ref().map(|it| it.covers(&total))) {
+        match (
+            import.state(),
+            import.limit.as_ref().map(|it| it.covers(&total)),
+        ) {
             (ImportState::Open, Some(false)) => {
                 return Ok(self.hold_import(import, total, author)?.map(|_| outcome));
             }
@@ -121,14 +140,25 @@ impl WriteExecutor<'_, '_> {
         author: &Actor,
     ) -> Outcome<u64> {
         import.file.measures = effect.measures;
-        Ok(match self.hold(&Write::AdmitImport(import.id), author, None, import.file.plan())? {
-            ActionError::Pending(id) => {
-                let state = ImportState::Pending.into();
-                self.store_import(&ImportRow { state, approval: Some(id), ..import });
-                Ok(id)
-            }
-            refused => Err(refused),
-        })
+        Ok(
+            match self.hold(
+                &Write::AdmitImport(import.id),
+                author,
+                None,
+                import.file.plan(),
+            )? {
+                ActionError::Pending(id) => {
+                    let state = ImportState::Pending.into();
+                    self.store_import(&ImportRow {
+                        state,
+                        approval: Some(id),
+                        ..import
+                    });
+                    Ok(id)
+                }
+                refused => Err(refused),
+            },
+        )
     }
 
     /// Stores the effect that an approver has accepted. What was approved earlier stays approved, and an
@@ -155,7 +185,9 @@ impl WriteExecutor<'_, '_> {
         key: Option<IdempotencyKey>,
         effect: Option<&EffectRow>,
     ) -> Outcome {
-        let Some(import) = &self.work.import else { return self.apply(write, author, key) };
+        let Some(import) = &self.work.import else {
+            return self.apply(write, author, key);
+        };
         let total = import.effect_with(effect.map_or(&[], |it| &it.measures));
         if import.limit.as_ref().is_some_and(|it| !it.covers(&total)) {
             // The request repeats the reason that was given at the start.
@@ -164,13 +196,18 @@ impl WriteExecutor<'_, '_> {
             let request = self.hold_import(import.clone(), total, &owner)?;
             return Ok(request.and_then(|id| Err(ActionError::Pending(id))));
         }
-        let answer = import.answer.map_or(Ok(None), |it| read_audit(&self.work.draft, it))?;
+        let answer = import
+            .answer
+            .map_or(Ok(None), |it| read_audit(&self.work.draft, it))?;
         let context = AuditFacts {
             approval: import.approval,
             approved_by: answer.map(|it| it.person.unwrap_or(it.by)),
             ..self.work.draft.audit_context.clone()
         };
-        let (sequence, salts) = (self.feeds.heads.sequence(self.feeds.own), activity_salts(&write));
+        let (sequence, salts) = (
+            self.feeds.heads.sequence(self.feeds.own),
+            activity_salts(&write),
+        );
         let records = !salts.is_empty() || matches!(&write, Write::Counter(it) if !it.closes);
         let was_unsigned = self.publisher.has_pending_record();
         self.work.affected = Some(BTreeSet::new());
@@ -178,9 +215,18 @@ impl WriteExecutor<'_, '_> {
         let result = self.apply(write, author, key)?;
         self.work.draft.audit_context = outer;
         let mut import = self.work.import.take().expect("a batch keeps its import");
-        let Work { affected, touched, grown, .. } = &mut *self.work;
+        let Work {
+            affected,
+            touched,
+            grown,
+            ..
+        } = &mut *self.work;
         let affected = affected.take().unwrap_or_default();
-        let tags: Vec<_> = affected.union(touched).chain(grown.keys()).map(|it| it.0).collect();
+        let tags: Vec<_> = affected
+            .union(touched)
+            .chain(grown.keys())
+            .map(|it| it.0)
+            .collect();
         self.link(import.id, tags.into_iter())?;
         // If only a signature is missing, the batch may still take effect.
         if result.is_ok()
@@ -210,8 +256,16 @@ impl WriteExecutor<'_, '_> {
         // An import that has stopped half-way may have been undone meanwhile.
         let import = ImportRow::find(&self.work.draft, id)?;
         if let Some(import) = import.filter(|it| it.state() == ImportState::Pending) {
-            let state = if is_approved { ImportState::Open } else { ImportState::NotApproved };
-            self.store_import(&ImportRow { state: state.into(), answer: Some(audit), ..import });
+            let state = if is_approved {
+                ImportState::Open
+            } else {
+                ImportState::NotApproved
+            };
+            self.store_import(&ImportRow {
+                state: state.into(),
+                answer: Some(audit),
+                ..import
+            });
         }
         Ok(())
     }
@@ -239,7 +293,10 @@ impl WriteExecutor<'_, '_> {
             return Ok(Ok(WriteOutcome::Import(id)));
         }
         Ok(self.open_import(id, author)?.map(|import| {
-            self.store_import(&ImportRow { state: ImportState::Finished.into(), ..import });
+            self.store_import(&ImportRow {
+                state: ImportState::Finished.into(),
+                ..import
+            });
             WriteOutcome::Import(id)
         }))
     }
@@ -253,8 +310,12 @@ impl WriteExecutor<'_, '_> {
     ) {
         let (applied, irreversible) = match changed {
             WriteOutcome::Loans(reported) => {
-                let outcomes =
-                    || reported.outcomes.iter().filter(|it| it.result != LoanResult::Refused);
+                let outcomes = || {
+                    reported
+                        .outcomes
+                        .iter()
+                        .filter(|it| it.result != LoanResult::Refused)
+                };
                 (
                     outcomes().filter(|it| it.is_change).count(),
                     outcomes().filter(|it| it.is_correction).count(),
@@ -277,9 +338,16 @@ impl WriteExecutor<'_, '_> {
         import.applied += applied as u64;
         import.irreversible += irreversible as u64;
         if let Some(after) = after {
-            let (feed, last) = (self.feeds.own.number.0, self.feeds.heads.sequence(self.feeds.own));
+            let (feed, last) = (
+                self.feeds.own.number.0,
+                self.feeds.heads.sequence(self.feeds.own),
+            );
             for sequence in after + 1..=last {
-                let record = ImportedRecord { feed, sequence, ..ImportedRecord::default() };
+                let record = ImportedRecord {
+                    feed,
+                    sequence,
+                    ..ImportedRecord::default()
+                };
                 note_written(&record, import.id, self.work);
                 import.records.push(record);
             }
@@ -288,16 +356,25 @@ impl WriteExecutor<'_, '_> {
 
     /// Notes activities whose signature was lost. They may still become the feed's next records.
     fn note_unsigned(&self, import: &mut ImportRow, salts: &[u64]) {
-        let (feed, head) = (self.feeds.own.number.0, self.feeds.heads.sequence(self.feeds.own));
+        let (feed, head) = (
+            self.feeds.own.number.0,
+            self.feeds.heads.sequence(self.feeds.own),
+        );
         // Only the first attempt has reached the signer.
-        if import.records.iter().all(|it| (it.feed, it.sequence) <= (feed, head)) {
+        if import
+            .records
+            .iter()
+            .all(|it| (it.feed, it.sequence) <= (feed, head))
+        {
             let sequences = (head + 1..).take(salts.len().div_ceil(MAX_STATEMENTS));
-            import.records.extend(sequences.map(|sequence| ImportedRecord {
-                feed,
-                sequence,
-                salts: salts.to_vec(),
-                is_repeated: false,
-            }));
+            import
+                .records
+                .extend(sequences.map(|sequence| ImportedRecord {
+                    feed,
+                    sequence,
+                    salts: salts.to_vec(),
+                    is_repeated: false,
+                }));
         }
     }
 
@@ -319,8 +396,12 @@ impl ImportRow {
 
 /// The salt prefixes of the activities that a change records.
 fn activity_salts(change: &Write) -> Vec<u64> {
-    let Write::Statements { drafts, .. } = change else { return Vec::new() };
-    let activities = drafts.iter().filter(|it| matches!(it.statement, Statement::Activity(_)));
+    let Write::Statements { drafts, .. } = change else {
+        return Vec::new();
+    };
+    let activities = drafts
+        .iter()
+        .filter(|it| matches!(it.statement, Statement::Activity(_)));
     activities.map(|it| salt_prefix(&it.salt)).collect()
 }
 
@@ -329,8 +410,8 @@ pub(super) fn salt_prefix(salt: &[u8; SALT_BYTES]) -> u64 {
 }
 
 fn owner(author: &Actor) -> String {
-    author
-        .person
-        .as_ref()
-        .map_or_else(|| format!("account {}", author.by()), |it| format!("person {it}"))
+    author.person.as_ref().map_or_else(
+        || format!("account {}", author.by()),
+        |it| format!("person {it}"),
+    )
 }

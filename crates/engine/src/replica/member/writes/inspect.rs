@@ -21,7 +21,9 @@ const LONGEST_DAY_MICROS: u64 = 25 * 3_600_000_000;
 impl Write {
     /// Whether it is a recall that is followed by the flags to restore.
     pub(super) fn restores_flags(&self) -> bool {
-        let Self::Statements { drafts, .. } = self else { return false };
+        let Self::Statements { drafts, .. } = self else {
+            return false;
+        };
         let ends = [drafts.first(), drafts.last()].map(|it| it.map(|it| &it.statement));
         matches!(ends, [Some(Statement::Recall(_)), Some(Statement::Flag(_))])
     }
@@ -30,15 +32,27 @@ impl Write {
     pub fn name(&self) -> String {
         let name = match self {
             Self::Statements { drafts, .. } => {
-                return drafts.first().map(|it| audit_name(&it.statement)).unwrap_or_default();
+                return drafts
+                    .first()
+                    .map(|it| audit_name(&it.statement))
+                    .unwrap_or_default();
             }
             Self::Counter(write) => &write.act,
             Self::Loans(_) => "LOAN_REPORTED",
             Self::Customers(CustomersChange::Add { .. }) => "CUSTOMER_REGISTERED",
             Self::Customers(CustomersChange::Remove(..)) => "CUSTOMER_REMOVED",
-            Self::Action { action: Action::Take { act, .. }, .. } => act.name(),
-            Self::Action { action: Action::Approve(_), .. } => "APPROVAL_GRANTED",
-            Self::Action { action: Action::Reject(_), .. } => "APPROVAL_REJECTED",
+            Self::Action {
+                action: Action::Take { act, .. },
+                ..
+            } => act.name(),
+            Self::Action {
+                action: Action::Approve(_),
+                ..
+            } => "APPROVAL_GRANTED",
+            Self::Action {
+                action: Action::Reject(_),
+                ..
+            } => "APPROVAL_REJECTED",
             Self::ReleaseBrake => "BRAKE_LET_THROUGH",
             Self::KeepBraked => "BRAKE_KEPT_BACK",
             Self::StartImport(_) | Self::AdmitImport(_) | Self::FinishImport(_) => "IMPORT",
@@ -61,12 +75,20 @@ impl WriteExecutor<'_, '_> {
             _ => (change.name(), None),
         };
         // The audit log is permanent, so it never names a borrower who is erased.
-        let subject = self.subjects(change)?.first().copied().filter(|_| text != "ERASE");
+        let subject = self
+            .subjects(change)?
+            .first()
+            .copied()
+            .filter(|_| text != "ERASE");
         Ok((
             subject,
             AuditDetail {
                 text,
-                facts: AuditFacts { import, requested: change.name(), ..AuditFacts::default() },
+                facts: AuditFacts {
+                    import,
+                    requested: change.name(),
+                    ..AuditFacts::default()
+                },
             },
         ))
     }
@@ -94,7 +116,9 @@ impl WriteExecutor<'_, '_> {
                         ));
                         hash.update([u8::from(reader.have_arrears_ended(number, *observed_at)?)]);
                     }
-                    let Statement::Cure(cure) = statement else { continue };
+                    let Statement::Cure(cure) = statement else {
+                        continue;
+                    };
                     let history = reader.tag(cure.subject)?;
                     history
                         .flags()
@@ -124,8 +148,10 @@ impl WriteExecutor<'_, '_> {
                             .copied()
                             .map(LoanRow::tag_prefix)
                     };
-                    for document in
-                        row.documents.iter().filter(|it| named().all(|tag| tag != it.tag))
+                    for document in row
+                        .documents
+                        .iter()
+                        .filter(|it| named().all(|tag| tag != it.tag))
                     {
                         hash.update(document.tag.to_be_bytes());
                     }
@@ -137,16 +163,22 @@ impl WriteExecutor<'_, '_> {
             Write::Customers(CustomersChange::Remove(removed, _)) => references.extend(removed),
             Write::Counter(write) => {
                 let open = counter_disputes(reader.ledger)?;
-                let is_open =
-                    open.values().any(|row| write.items.iter().any(|it| it.id == row.flag));
-                hash.update([u8::from(is_open && Some(reader.now.micros()) < write.upholds_until)]);
+                let is_open = open
+                    .values()
+                    .any(|row| write.items.iter().any(|it| it.id == row.flag));
+                hash.update([u8::from(
+                    is_open && Some(reader.now.micros()) < write.upholds_until,
+                )]);
             }
             Write::KeepBraked => hash.update(self.decisions.brake.row.engaged_at().to_be_bytes()),
             _ => {}
         }
         for reference in references {
-            let row =
-                self.work.draft.row::<CustomerRow>(&customer_key(reference))?.unwrap_or_default();
+            let row = self
+                .work
+                .draft
+                .row::<CustomerRow>(&customer_key(reference))?
+                .unwrap_or_default();
             hash.update([row.group.as_bytes(), &[0], &row.tags.concat()].concat());
         }
         Ok(hash.finalize().to_vec())
@@ -162,8 +194,11 @@ impl WriteExecutor<'_, '_> {
         match change {
             Write::Statements { drafts, .. } => {
                 for it in drafts {
-                    let target =
-                        it.statement.target().map(|id| subject_of(draft, id)).transpose()?;
+                    let target = it
+                        .statement
+                        .target()
+                        .map(|id| subject_of(draft, id))
+                        .transpose()?;
                     tags.extend(target.flatten().into_iter().chain(it.tags()));
                 }
             }
@@ -202,10 +237,16 @@ impl WriteExecutor<'_, '_> {
             }
             Write::Counter(write) => {
                 tags.extend(
-                    write.items.iter().filter_map(|it| SubjectTag::from_slice(&it.subject)),
+                    write
+                        .items
+                        .iter()
+                        .filter_map(|it| SubjectTag::from_slice(&it.subject)),
                 );
             }
-            Write::Action { action: Action::Take { target, .. }, .. } => {
+            Write::Action {
+                action: Action::Take { target, .. },
+                ..
+            } => {
                 tags.extend(target.identifiers.iter().map(|it| it.current));
             }
             _ => {}
@@ -219,6 +260,16 @@ impl WriteExecutor<'_, '_> {
 /// A loan's state at one time, and how far corrections have voided its reports.
 fn loan_basis(row: &LoanRow, as_of: i64) -> Vec<u8> {
     let previous = row.state_at(as_of).map(|it| it.state.clone());
-    let LoanRow { voided_at, corrected_until, .. } = *row;
-    LoanRow { previous, voided_at, corrected_until, ..LoanRow::default() }.encode_to_vec()
+    let LoanRow {
+        voided_at,
+        corrected_until,
+        ..
+    } = *row;
+    LoanRow {
+        previous,
+        voided_at,
+        corrected_until,
+        ..LoanRow::default()
+    }
+    .encode_to_vec()
 }

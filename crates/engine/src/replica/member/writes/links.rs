@@ -21,8 +21,13 @@ impl WriteExecutor<'_, '_> {
         if !prefixes.is_empty() {
             let now = self.work.now;
             let key = AuditLinkRow::key(now.plus(self.feeds.charters.limits_at(now).retention), id);
-            prefixes
-                .extend(self.work.draft.row::<AuditLinkRow>(&key)?.unwrap_or_default().prefixes);
+            prefixes.extend(
+                self.work
+                    .draft
+                    .row::<AuditLinkRow>(&key)?
+                    .unwrap_or_default()
+                    .prefixes,
+            );
             self.work.draft.put(key, &AuditLinkRow { id, prefixes });
         }
         Ok(())
@@ -33,7 +38,10 @@ impl WriteExecutor<'_, '_> {
         let is_recent = |at: Time| (at..at.plus(SWEEP_INTERVAL)).contains(&now);
         if !self.timers.links_swept_at.is_some_and(is_recent) {
             let (from, to) = (AuditLinkRow::PREFIX, AuditLinkRow::key(now, 0));
-            let expired = self.work.draft.range(Column::Meta, from, &to, MAX_REMOVED)?;
+            let expired = self
+                .work
+                .draft
+                .range(Column::Meta, from, &to, MAX_REMOVED)?;
             self.timers.links_swept_at = (expired.len() < MAX_REMOVED).then_some(now);
             for (key, _) in expired {
                 self.work.draft.remove(Column::Meta, key);

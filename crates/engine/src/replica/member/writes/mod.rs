@@ -87,7 +87,9 @@ impl WriteExecutor<'_, '_> {
         let response = match self.admit(&mut request)? {
             Err(refused) => WriteResponse::of(Err(refused)),
             Ok(false) if request.mode == WriteMode::Commit => {
-                let WriteRequest { write, author, key, .. } = request;
+                let WriteRequest {
+                    write, author, key, ..
+                } = request;
                 WriteResponse::of(self.apply_for_import(write, &author, key, None)?)
             }
             Ok(_) => self.execute_after_trial(request)?,
@@ -118,16 +120,31 @@ impl WriteExecutor<'_, '_> {
         if request.mode != WriteMode::Commit {
             return self.preview(&request, trial);
         }
-        let (effect, groups) = (&mut trial.count.effect, self.feeds.charters.newest().release_k);
-        effect.people.warnings.extend((request.encode_warnings)(&effect.warnings, groups));
+        let (effect, groups) = (
+            &mut trial.count.effect,
+            self.feeds.charters.newest().release_k,
+        );
+        effect
+            .people
+            .warnings
+            .extend((request.encode_warnings)(&effect.warnings, groups));
         let result = self.commit(request, &trial)?;
-        Ok(WriteResponse { effect: Some(trial.count.effect), ..WriteResponse::of(result) })
+        Ok(WriteResponse {
+            effect: Some(trial.count.effect),
+            ..WriteResponse::of(result)
+        })
     }
 
     /// Checks a write's import and idempotency key, either of which may show that it has been approved.
     /// Returns whether its effect must be known before it is committed.
     fn admit(&mut self, request: &mut WriteRequest) -> Outcome<bool> {
-        let WriteRequest { write, author, oversight, key, .. } = request;
+        let WriteRequest {
+            write,
+            author,
+            oversight,
+            key,
+            ..
+        } = request;
         let mut needs_trial = author.person.is_some();
         if let Some(id) = author.import {
             let import = match self.open_import(id, author)? {
@@ -141,7 +158,10 @@ impl WriteExecutor<'_, '_> {
             needs_trial = import.limit.is_some();
         }
         match PriorRequest::of(key.as_ref(), &self.work.draft)? {
-            PriorRequest::Done(RequestRow { unapproved: Some(row), .. }) => {
+            PriorRequest::Done(RequestRow {
+                unapproved: Some(row),
+                ..
+            }) => {
                 let is_other = pending::adds_restore(write, row.id, self.work)?;
                 return Ok(Err(if is_other {
                     ActionError::KeyReused
@@ -169,7 +189,14 @@ impl WriteExecutor<'_, '_> {
 
     /// Applies a write, unless its trial shows that it needs an approval or exceeds one.
     fn commit(&mut self, request: WriteRequest, trial: &TrialWrite) -> Outcome {
-        let WriteRequest { write, author, oversight, key, limit, .. } = request;
+        let WriteRequest {
+            write,
+            author,
+            oversight,
+            key,
+            limit,
+            ..
+        } = request;
         let effect = &trial.count.effect.people;
         let is_free = oversight == Oversight::None || self.is_harmless(&write, trial)?;
         let exception = match (if is_free { Oversight::None } else { oversight }, &write) {
@@ -183,9 +210,16 @@ impl WriteExecutor<'_, '_> {
             (Oversight::Refusal, _) => return Ok(Err(ActionError::Incomplete)),
             (Oversight::Bypass, _) => Some(self.describe(&write)?),
         };
-        let mut context = AuditFacts { effect: Some(effect.clone()), ..AuditFacts::default() };
+        let mut context = AuditFacts {
+            effect: Some(effect.clone()),
+            ..AuditFacts::default()
+        };
         let mut admitted = None;
-        if let Write::Action { action: Action::Approve(id), .. } = write {
+        if let Write::Action {
+            action: Action::Approve(id),
+            ..
+        } = write
+        {
             admitted = pending::answered_by(&write, self.work)?.and_then(|it| it.change.import);
             let is_covered = limit.as_ref().is_none_or(|limit| {
                 // Only an import is checked again later. A count that was cut short depends on timing.
@@ -201,7 +235,12 @@ impl WriteExecutor<'_, '_> {
         self.work.draft.audit_context = context;
         let result = self.apply_for_import(write, &author, key, Some(effect))?;
         if let (Ok(_), Some((subject, detail))) = (&result, exception) {
-            let entry = AuditEntry { person: &author, act: "APPROVAL_BYPASSED", subject, detail };
+            let entry = AuditEntry {
+                person: &author,
+                act: "APPROVAL_BYPASSED",
+                subject,
+                detail,
+            };
             append_audit(&mut self.work.draft, self.work.now, entry)?;
         }
         self.work.draft.audit_context = AuditFacts::default();
@@ -213,7 +252,13 @@ impl WriteExecutor<'_, '_> {
 
     /// Completes the step's earlier writes, so that the next one is judged by their result.
     fn catch_up(&mut self) -> Result<(), LedgerError> {
-        let Self { feeds, decisions, publisher, work, .. } = self;
+        let Self {
+            feeds,
+            decisions,
+            publisher,
+            work,
+            ..
+        } = self;
         publisher.retry_pending(feeds, work)?;
         decisions.decide_touched(&feeds.charters, &feeds.heads, work)
     }

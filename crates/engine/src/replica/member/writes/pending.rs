@@ -25,7 +25,11 @@ pub(super) fn answered_by(
     write: &Write,
     work: &Work<'_>,
 ) -> Result<Option<PendingChangeRow>, LedgerError> {
-    let Write::Action { action: Action::Approve(id) | Action::Reject(id), .. } = write else {
+    let Write::Action {
+        action: Action::Approve(id) | Action::Reject(id),
+        ..
+    } = write
+    else {
         return Ok(None);
     };
     PendingChangeRow::find(&work.draft, *id, work.now)
@@ -49,8 +53,9 @@ impl WriteExecutor<'_, '_> {
         trial: &TrialWrite,
     ) -> Result<ActionError, LedgerError> {
         // A node that cannot sign may lack the records that statements refer to.
-        let behind =
-            self.signing_refusal(trial).filter(|_| matches!(write, Write::Statements { .. }));
+        let behind = self
+            .signing_refusal(trial)
+            .filter(|_| matches!(write, Write::Statements { .. }));
         if let Some(refused) = behind.or_else(|| trial.refusal()) {
             return Ok(refused);
         }
@@ -70,7 +75,11 @@ impl WriteExecutor<'_, '_> {
     ) -> Result<(), LedgerError> {
         let mut tags = trial.count.affected.clone();
         tags.extend(self.subjects(write)?);
-        if write.name() == "ERASE" { Ok(()) } else { self.link(id, tags.iter().map(|it| it.0)) }
+        if write.name() == "ERASE" {
+            Ok(())
+        } else {
+            self.link(id, tags.iter().map(|it| it.0))
+        }
     }
 
     /// Stores a request for approval in place of applying a change.
@@ -83,16 +92,26 @@ impl WriteExecutor<'_, '_> {
     ) -> Result<ActionError, LedgerError> {
         let now = self.work.now;
         // Records can be dated slightly ahead of the clock.
-        let last = self.feeds.heads.state(self.feeds.own).time.map_or(now, |it| it.max(now));
+        let last = self
+            .feeds
+            .heads
+            .state(self.feeds.own)
+            .time
+            .map_or(now, |it| it.max(now));
         let signed_until = Time::from_micros(last.micros() + 1).unwrap_or(last);
         let stored = match ChangeRow::of(change, now, signed_until) {
             Ok(stored) => stored,
             Err(refused) => return Ok(refused.into()),
         };
-        let (pending, basis) =
-            (PendingChangeRow::pending(&self.work.draft, now)?, self.basis(change)?);
+        let (pending, basis) = (
+            PendingChangeRow::pending(&self.work.draft, now)?,
+            self.basis(change)?,
+        );
         // Loan reports and customers are retried without an idempotency key.
-        for row in pending.iter().filter(|it| request.is_none() && it.change == stored) {
+        for row in pending
+            .iter()
+            .filter(|it| request.is_none() && it.change == stored)
+        {
             if row.basis == basis && self.requester(row)?.person == author.person {
                 return Ok(ActionError::Pending(row.id));
             }
@@ -103,7 +122,12 @@ impl WriteExecutor<'_, '_> {
         let (id, (subject, mut detail)) =
             (acts::audit_after(&self.work.draft)?, self.describe(change)?);
         (detail.facts.approval, detail.facts.effect) = (Some(id), Some(effect));
-        let entry = AuditEntry { person: author, act: "APPROVAL_REQUESTED", subject, detail };
+        let entry = AuditEntry {
+            person: author,
+            act: "APPROVAL_REQUESTED",
+            subject,
+            detail,
+        };
         append_audit(&mut self.work.draft, now, entry)?;
         // With a key, a change whose signature was lost is not signed twice.
         let request = request
@@ -114,13 +138,23 @@ impl WriteExecutor<'_, '_> {
         let row = PendingChangeRow {
             id,
             change: stored,
-            due_at: now.plus(if is_dispute { DISPUTE_TIMEOUT } else { APPROVAL_LIFETIME }).micros(),
+            due_at: now
+                .plus(if is_dispute {
+                    DISPUTE_TIMEOUT
+                } else {
+                    APPROVAL_LIFETIME
+                })
+                .micros(),
             is_dispute,
             basis,
             granted: None,
             request_key: request.stored_key().to_owned(),
             request_digest: request.digest.0.to_vec(),
-            tags: self.subjects(change)?.iter().map(|tag| tag.0.to_vec()).collect(),
+            tags: self
+                .subjects(change)?
+                .iter()
+                .map(|tag| tag.0.to_vec())
+                .collect(),
         };
         self.work.draft.put(PendingChangeRow::key(id), &row);
         self.timers.pending = None;
@@ -133,8 +167,16 @@ impl WriteExecutor<'_, '_> {
         row: &PendingChangeRow,
         answer: ActRequest,
     ) -> Outcome<ActionOutcome> {
-        let ActRequest { action, person, token, request } = answer;
-        if !matches!(PriorRequest::of(request.as_ref(), &self.work.draft)?, PriorRequest::None) {
+        let ActRequest {
+            action,
+            person,
+            token,
+            request,
+        } = answer;
+        if !matches!(
+            PriorRequest::of(request.as_ref(), &self.work.draft)?,
+            PriorRequest::None
+        ) {
             return Ok(Err(ActionError::KeyReused));
         }
         let audit = match action {
@@ -144,7 +186,11 @@ impl WriteExecutor<'_, '_> {
         };
         Ok(audit.map(|audit| {
             acts::remember_audited(request, audit, self.work);
-            ActionOutcome { audit, applied: Measure::None, repeated: Repeated::No }
+            ActionOutcome {
+                audit,
+                applied: Measure::None,
+                repeated: Repeated::No,
+            }
         }))
     }
 
@@ -155,9 +201,12 @@ impl WriteExecutor<'_, '_> {
         person: &Actor,
         token: Option<&str>,
     ) -> Outcome<u64> {
-        if let Err(refused) =
-            acts::check_approver(row.id, &self.requester(row)?, (person, token), self.decisions)
-        {
+        if let Err(refused) = acts::check_approver(
+            row.id,
+            &self.requester(row)?,
+            (person, token),
+            self.decisions,
+        ) {
             return Ok(Err(refused));
         }
         let result = self.apply_pending(row)?;
@@ -199,10 +248,18 @@ impl WriteExecutor<'_, '_> {
                 next = next.min(Time::from_micros(row.due_at).unwrap_or(next));
             } else if !row.is_dispute && row.granted.is_none() {
                 self.close(&row, "APPROVAL_EXPIRED", &node)?;
-            } else if self.publisher.not_signing(self.feeds, self.work.now).is_some() {
+            } else if self
+                .publisher
+                .not_signing(self.feeds, self.work.now)
+                .is_some()
+            {
                 next = horizon;
             } else if may_sign {
-                let act = if row.granted.is_some() { GRANTED } else { "APPROVAL_TIMED_OUT" };
+                let act = if row.granted.is_some() {
+                    GRANTED
+                } else {
+                    "APPROVAL_TIMED_OUT"
+                };
                 self.catch_up()?;
                 match self.apply_pending(&row)? {
                     Ok(()) => _ = self.close(&row, act, &node)?,
@@ -225,7 +282,10 @@ impl WriteExecutor<'_, '_> {
     /// Applies a pending change in its requester's name.
     fn apply_pending(&mut self, row: &PendingChangeRow) -> Outcome<()> {
         let (requester, request) = (self.requester(row)?, request_of(row));
-        let stored = self.work.draft.row::<RequestRow>(row.request_key.as_bytes())?;
+        let stored = self
+            .work
+            .draft
+            .row::<RequestRow>(row.request_key.as_bytes())?;
         // An earlier attempt has succeeded after all, because its lost signature has arrived.
         if stored.is_some_and(|it| it.unapproved.is_none()) {
             return Ok(Ok(()));
@@ -262,7 +322,9 @@ impl WriteExecutor<'_, '_> {
             effect: outer.effect.clone().or(Some(trial.count.effect.people)),
             ..outer.clone()
         };
-        self.work.draft.remove(Column::Requests, row.request_key.clone().into());
+        self.work
+            .draft
+            .remove(Column::Requests, row.request_key.clone().into());
         let result = self.apply(change, &requester, Some(request.clone()))?;
         self.work.draft.audit_context = outer;
         match &result {
@@ -276,7 +338,9 @@ impl WriteExecutor<'_, '_> {
     }
 
     fn requester(&self, row: &PendingChangeRow) -> Result<Actor, LedgerError> {
-        Ok(Actor::of_entry(read_audit(&self.work.draft, row.id)?.unwrap_or_default()))
+        Ok(Actor::of_entry(
+            read_audit(&self.work.draft, row.id)?.unwrap_or_default(),
+        ))
     }
 
     /// Closes a request so that a retry finds it rejected.

@@ -40,7 +40,13 @@ impl StepWrites {
         request: WriteRequest,
         work: &Work<'_>,
     ) -> Result<(), LedgerError> {
-        let WriteRequest { write, author, oversight, mode, .. } = &request;
+        let WriteRequest {
+            write,
+            author,
+            oversight,
+            mode,
+            ..
+        } = &request;
         let is_batched =
             *oversight == Oversight::None && author.person.is_none() && author.import.is_none();
         let phase = match write {
@@ -52,7 +58,10 @@ impl StepWrites {
             Write::ReleaseBrake | Write::KeepBraked => WritePhase::Brake,
             _ => WritePhase::Isolated,
         };
-        self.queued.entry(phase).or_default().push((ticket, request));
+        self.queued
+            .entry(phase)
+            .or_default()
+            .push((ticket, request));
         Ok(())
     }
 }
@@ -83,9 +92,10 @@ impl WriteExecutor<'_, '_> {
         }
         if !packed.is_empty() {
             for (ticket, result) in tickets.into_iter().zip(self.publish(packed)?) {
-                writes
-                    .responses
-                    .push(Effect::Written { ticket, response: WriteResponse::of(result) });
+                writes.responses.push(Effect::Written {
+                    ticket,
+                    response: WriteResponse::of(result),
+                });
             }
         }
         Ok(())

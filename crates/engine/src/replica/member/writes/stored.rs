@@ -43,29 +43,46 @@ impl ChangeRow {
             }
             Write::Loans(batch) => {
                 (row.is_backfill, row.within_quota) = (batch.is_backfill, batch.within_quota);
-                row.reports.extend(batch.reports.iter().cloned().map(report_row));
+                row.reports
+                    .extend(batch.reports.iter().cloned().map(report_row));
             }
-            Write::Customers(CustomersChange::Add { customers, kind, .. }) => {
-                row.customers.extend(customers.iter().map(|it| RegistrationRow {
-                    reference: it.reference.clone(),
-                    customer: it.row(),
-                    is_correction: *kind == RegistrationKind::Correction,
-                }));
+            Write::Customers(CustomersChange::Add {
+                customers, kind, ..
+            }) => {
+                row.customers
+                    .extend(customers.iter().map(|it| RegistrationRow {
+                        reference: it.reference.clone(),
+                        customer: it.row(),
+                        is_correction: *kind == RegistrationKind::Correction,
+                    }));
             }
             Write::Customers(CustomersChange::Remove(references, _)) => {
                 row.removed.clone_from(references);
             }
-            Write::Action { action: Action::Take { target, act, .. }, .. } => {
+            Write::Action {
+                action: Action::Take { target, act, .. },
+                ..
+            } => {
                 let confirms = matches!(act, ManualAction::Confirm { .. });
-                let slot = if confirms { &mut row.confirmation } else { &mut row.answer };
+                let slot = if confirms {
+                    &mut row.confirmation
+                } else {
+                    &mut row.answer
+                };
                 let answer = slot.insert(AnswerRow {
                     identifiers: rows(&target.identifiers),
                     customer: target.customer.clone(),
                     lifts_refusal: *act == ManualAction::Lift(ActKind::Refusal),
                     ..AnswerRow::default()
                 });
-                if let ManualAction::Refuse { measure, seen_since }
-                | ManualAction::Confirm { measure, seen_since } = act
+                if let ManualAction::Refuse {
+                    measure,
+                    seen_since,
+                }
+                | ManualAction::Confirm {
+                    measure,
+                    seen_since,
+                } = act
                 {
                     answer.measure = Some(measure.number().into());
                     answer.seen_since = seen_since.map(Time::micros);
@@ -75,7 +92,10 @@ impl ChangeRow {
             Write::KeepBraked => row.keeps_braked = true,
             Write::AdmitImport(id) => row.import = Some(*id),
             Write::UndoImport(id) => row.undo = Some(*id),
-            Write::Action { action: Action::Approve(_) | Action::Reject(_), .. }
+            Write::Action {
+                action: Action::Approve(_) | Action::Reject(_),
+                ..
+            }
             | Write::ReleaseBrake
             | Write::StartImport(_)
             | Write::FinishImport(_) => unreachable!("these never wait"),
@@ -90,13 +110,19 @@ impl ChangeRow {
                 Some(SaltedDraft {
                     salt: seed.bytes(),
                     statement: Statement::reread(&it.statement)?,
-                    terms: PublishOptions { is_new: it.is_new, within_quota: it.within_quota },
+                    terms: PublishOptions {
+                        is_new: it.is_new,
+                        within_quota: it.within_quota,
+                    },
                     notice: it.notice.clone(),
                     borrower: identifiers(&it.borrower),
                     seed: Some(seed.split()),
                 })
             });
-            Write::Statements { drafts: drafts.collect::<Option<_>>()?, is_audited: true }
+            Write::Statements {
+                drafts: drafts.collect::<Option<_>>()?,
+                is_audited: true,
+            }
         } else if !self.reports.is_empty() {
             let reports = self.reports.iter().cloned().map(loan_report);
             let batch = LoanBatch::new(reports.collect(), seed, author);
@@ -112,16 +138,24 @@ impl ChangeRow {
                 RegistrationKind::Update
             };
             let customers = self.customers.iter().map(customer).collect();
-            Write::Customers(CustomersChange::Add { customers, kind, person: author })
+            Write::Customers(CustomersChange::Add {
+                customers,
+                kind,
+                person: author,
+            })
         } else if !self.removed.is_empty() {
             Write::Customers(CustomersChange::Remove(self.removed.clone(), author))
         } else if let Some(answer) = self.answer.as_ref().or(self.confirmation.as_ref()) {
             let seen_since = answer.seen_since.and_then(Time::from_micros);
             let act = match answer.measure.map(measure) {
-                Some(measure) if self.confirmation.is_some() => {
-                    ManualAction::Confirm { measure, seen_since }
-                }
-                Some(measure) => ManualAction::Refuse { measure, seen_since },
+                Some(measure) if self.confirmation.is_some() => ManualAction::Confirm {
+                    measure,
+                    seen_since,
+                },
+                Some(measure) => ManualAction::Refuse {
+                    measure,
+                    seen_since,
+                },
                 None if answer.lifts_refusal => ManualAction::Lift(ActKind::Refusal),
                 None => ManualAction::Lift(ActKind::Confirmation),
             };
@@ -130,7 +164,11 @@ impl ChangeRow {
                 customer: answer.customer.clone(),
             };
             Write::Action {
-                action: Action::Take { target, act, unchanged_since: Some(id) },
+                action: Action::Take {
+                    target,
+                    act,
+                    unchanged_since: Some(id),
+                },
                 token: None,
             }
         } else if let Some(write) = &self.counter {
@@ -138,7 +176,9 @@ impl ChangeRow {
         } else if self.keeps_braked {
             Write::KeepBraked
         } else {
-            self.import.map(Write::AdmitImport).or(self.undo.map(Write::UndoImport))?
+            self.import
+                .map(Write::AdmitImport)
+                .or(self.undo.map(Write::UndoImport))?
         })
     }
 }
@@ -148,14 +188,27 @@ fn rows(identifiers: &[IdentifierTags]) -> Vec<LoanIdentifierRow> {
 }
 
 fn identifiers(rows: &[LoanIdentifierRow]) -> Vec<IdentifierTags> {
-    rows.iter().filter_map(LoanIdentifierRow::identifier).collect()
+    rows.iter()
+        .filter_map(LoanIdentifierRow::identifier)
+        .collect()
 }
 
-fn customer(RegistrationRow { reference, customer, .. }: &RegistrationRow) -> CustomerDraft {
+fn customer(
+    RegistrationRow {
+        reference,
+        customer,
+        ..
+    }: &RegistrationRow,
+) -> CustomerDraft {
     let tag = |index: &u32| SubjectTag::from_slice(customer.tags.get(*index as usize)?);
     let identifiers = customer.identifiers.iter().map(|it| CustomerIdentifier {
         id_type: IdType::from_number(it.id_type),
-        tags: it.epochs.iter().copied().zip(it.tags.iter().filter_map(tag)).collect(),
+        tags: it
+            .epochs
+            .iter()
+            .copied()
+            .zip(it.tags.iter().filter_map(tag))
+            .collect(),
     });
     CustomerDraft {
         reference: reference.clone(),
@@ -178,12 +231,38 @@ fn report_row(report: LoanReport) -> ReportRow {
         application,
     } = report;
     let borrower = rows(&borrower);
-    ReportRow { loan, borrower, epochs, state, correction, new_facts, granted_at, application }
+    ReportRow {
+        loan,
+        borrower,
+        epochs,
+        state,
+        correction,
+        new_facts,
+        granted_at,
+        application,
+    }
 }
 
 fn loan_report(row: ReportRow) -> LoanReport {
-    let ReportRow { loan, borrower, epochs, state, correction, new_facts, granted_at, application } =
-        row;
+    let ReportRow {
+        loan,
+        borrower,
+        epochs,
+        state,
+        correction,
+        new_facts,
+        granted_at,
+        application,
+    } = row;
     let borrower = identifiers(&borrower);
-    LoanReport { loan, borrower, epochs, state, correction, new_facts, granted_at, application }
+    LoanReport {
+        loan,
+        borrower,
+        epochs,
+        state,
+        correction,
+        new_facts,
+        granted_at,
+        application,
+    }
 }

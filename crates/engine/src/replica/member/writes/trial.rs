@@ -23,7 +23,10 @@ use crate::replica::step::interface::{
 use crate::replica::step::work::Work;
 
 /// One batch of the work that a write leaves to later steps.
-const FOLLOW_UP: SearchLimits = SearchLimits { statements: 16_384, subjects: 1_024 };
+const FOLLOW_UP: SearchLimits = SearchLimits {
+    statements: 16_384,
+    subjects: 1_024,
+};
 
 /// What a write did to the copy.
 pub(super) struct TrialWrite {
@@ -38,16 +41,22 @@ impl TrialWrite {
         match &self.result {
             Err(refused) => Some(refused.clone()),
             Ok(WriteOutcome::Statements(published)) => {
-                published.outcomes.iter().rev().find_map(|outcome| match *outcome {
-                    StatementOutcome::OverQuota { room_at } => {
-                        Some(PublishRefused::OverQuota { room_at }.into())
-                    }
-                    _ => None,
-                })
+                published
+                    .outcomes
+                    .iter()
+                    .rev()
+                    .find_map(|outcome| match *outcome {
+                        StatementOutcome::OverQuota { room_at } => {
+                            Some(PublishRefused::OverQuota { room_at }.into())
+                        }
+                        _ => None,
+                    })
             }
             Ok(WriteOutcome::Loans(reported)) => {
-                let is_refused =
-                    reported.outcomes.iter().any(|it| it.result == LoanResult::Refused);
+                let is_refused = reported
+                    .outcomes
+                    .iter()
+                    .any(|it| it.result == LoanResult::Refused);
                 is_refused.then_some(ActionError::Incomplete)
             }
             Ok(_) => None,
@@ -67,7 +76,11 @@ impl WriteExecutor<'_, '_> {
         // An undo waits until the node can sign.
         let is_undo = matches!(&request.write, Write::Loans(batch) if batch.undo.is_some());
         let refusal = self.signing_refusal(&trial).filter(|_| !is_undo);
-        let TrialWrite { mut result, count, preview } = trial;
+        let TrialWrite {
+            mut result,
+            count,
+            preview,
+        } = trial;
         // The copy's records will never exist.
         if let Ok(WriteOutcome::Loans(reported)) = &mut result {
             reported.sequence = 0;
@@ -102,37 +115,66 @@ impl WriteExecutor<'_, '_> {
             Ok(WriteOutcome::Loans(_)) | Err(ActionError::Publish(_)) => true,
             _ => false,
         };
-        let why = self.publisher.not_signing(self.feeds, self.work.now).filter(|_| needs_key)?;
+        let why = self
+            .publisher
+            .not_signing(self.feeds, self.work.now)
+            .filter(|_| needs_key)?;
         Some(PublishRefused::NotSigning(why.to_string()).into())
     }
 
     /// A trial of this request that needs nothing more from the replica.
     pub(super) fn count_job(&self, request: &WriteRequest) -> Result<EffectCountJob, LedgerError> {
-        let WriteRequest { write, author, mode, .. } = request.clone();
+        let WriteRequest {
+            write,
+            author,
+            mode,
+            ..
+        } = request.clone();
         let mut feeds = self.feeds.for_preview(&self.work.draft, mode)?;
         let mut decisions = self.decisions.for_preview();
         let mut publisher = self.publisher.for_preview(&feeds, self.work)?;
-        let Work { member, trusted, uses_counter, limits, now: earliest, .. } = *self.work;
+        let Work {
+            member,
+            trusted,
+            uses_counter,
+            limits,
+            now: earliest,
+            ..
+        } = *self.work;
         let import = self.work.import.clone();
         Ok(Box::new(move |ledger, now, may_continue| {
             // The snapshot may be some steps ahead.
             (feeds.heads, _) = Heads::read(ledger)?;
             let counters = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
-            let work =
-                Work::new(ledger, now.max(earliest), counters, false, decisions.settings.mode);
+            let work = Work::new(
+                ledger,
+                now.max(earliest),
+                counters,
+                false,
+                decisions.settings.mode,
+            );
             let mut executor = WriteExecutor {
                 feeds: &mut feeds,
                 decisions: &mut decisions,
                 publisher: &mut publisher,
                 returned: &mut ReturnedRecords::default(),
                 timers: &mut WriteTimers::default(),
-                work: &mut Work { member, trusted, uses_counter, import, limits, ..work },
+                work: &mut Work {
+                    member,
+                    trusted,
+                    uses_counter,
+                    import,
+                    limits,
+                    ..work
+                },
                 notes: None,
             };
             let TrialWrite { result, count, .. } =
                 executor.trial(write, &author, mode, Some(may_continue))?;
             // A refusal says nothing about the effect, and may be over when the write is submitted again.
-            Ok(result.map_or(EffectCountMode::Partial, |_| EffectCountMode::Done(Box::new(count))))
+            Ok(result.map_or(EffectCountMode::Partial, |_| {
+                EffectCountMode::Done(Box::new(count))
+            }))
         }))
     }
 
@@ -163,17 +205,27 @@ impl WriteExecutor<'_, '_> {
         let mut result = copy.apply(write, author, None)?;
         // An override or an exemption stores its own request.
         if let (true, Err(ActionError::Pending(id))) = (is_action, &result) {
-            let approval = Write::Action { action: Action::Approve(*id), token: None };
+            let approval = Write::Action {
+                action: Action::Approve(*id),
+                token: None,
+            };
             (result, needs_approval) = (copy.apply(approval, author, None)?, true);
         }
         let is_cut_short = copy.follow_up(may_continue)?;
         let affected = work.affected.take().unwrap_or_default();
         let customers = std::mem::take(&mut decisions.touched_customers);
         // Records can be dated slightly ahead of the clock.
-        let now = feeds.heads.state(feeds.own).time.map_or(work.now, |it| it.max(work.now));
+        let now = feeds
+            .heads
+            .state(feeds.own)
+            .time
+            .map_or(work.now, |it| it.max(work.now));
         let comparison = TrialComparison {
             before: self.work.draft.fork(),
-            after: EvidenceReader { now, ..reader(&feeds, &work) },
+            after: EvidenceReader {
+                now,
+                ..reader(&feeds, &work)
+            },
             start: work.now,
             policies: &decisions.own_policies(&feeds.charters),
             settings: &decisions.settings,
@@ -192,7 +244,15 @@ impl WriteExecutor<'_, '_> {
             customers,
             needs_approval,
         };
-        Ok(TrialWrite { result, count: EffectCount { effect, affected, is_cut_short }, preview })
+        Ok(TrialWrite {
+            result,
+            count: EffectCount {
+                effect,
+                affected,
+                is_cut_short,
+            },
+            preview,
+        })
     }
 
     /// Does the work that the write has left to later steps. Returns whether some is still left.
@@ -210,7 +270,12 @@ impl WriteExecutor<'_, '_> {
             {
                 late.pop();
             }
-            let Self { feeds, decisions, work, .. } = self;
+            let Self {
+                feeds,
+                decisions,
+                work,
+                ..
+            } = self;
             let mut limits = FOLLOW_UP;
             while !limits.are_reached()
                 && let Some((key, from)) = tasks.pop_front()

@@ -68,15 +68,25 @@ impl EvidenceReader<'_> {
         }
         let mut page = UndoPage::default();
         let index = number_of_key(from).unwrap_or(0);
-        let Some(place) = usize::try_from(index).ok().and_then(|it| import.records.get(it)) else {
+        let Some(place) = usize::try_from(index)
+            .ok()
+            .and_then(|it| import.records.get(it))
+        else {
             return Ok(page);
         };
         page.next = Some(number_key(index + 1));
-        let feed = FeedId { member: self.member, number: FeedNumber(place.feed) };
-        let Some(row) = record_at(self.ledger, feed, place.sequence)? else { return Ok(page) };
+        let feed = FeedId {
+            member: self.member,
+            number: FeedNumber(place.feed),
+        };
+        let Some(row) = record_at(self.ledger, feed, place.sequence)? else {
+            return Ok(page);
+        };
         let record = row.verified()?;
         for (index, entry) in (0..).zip(&record.signed().body) {
-            let Entry::Kept { salt, .. } = entry else { continue };
+            let Entry::Kept { salt, .. } = entry else {
+                continue;
+            };
             if !place.salts.is_empty() && !place.salts.contains(&salt_prefix(salt)) {
                 continue;
             }
@@ -85,7 +95,10 @@ impl EvidenceReader<'_> {
                 continue;
             };
             let id = statement_id(&record.id(), index);
-            if self.history([activity.subject])?.is_undone(id, &mut scope)? {
+            if self
+                .history([activity.subject])?
+                .is_undone(id, &mut scope)?
+            {
                 page.withdrawals.push(withdrawal(id, WithdrawCause::Error));
             }
         }
@@ -111,7 +124,8 @@ impl EvidenceReader<'_> {
             }
             let row = LoanRow::decode(&value)?;
             let undone = scope.states(&row)?.first().and_then(|it| row.state_at(*it));
-            page.loans.extend(undone.and_then(|it| LoanReport::of_row(&row, &it.state)));
+            page.loans
+                .extend(undone.and_then(|it| LoanReport::of_row(&row, &it.state)));
         }
         Ok(page)
     }
@@ -152,11 +166,20 @@ impl WriteExecutor<'_, '_> {
                 "cannot be undone, because a trustee cannot raise the withdrawn flags again"
             }
             Some(import) if import.can_undo() => {
-                let facts = AuditFacts { import: Some(id), ..AuditFacts::default() };
-                let detail =
-                    AuditDetail { text: format!("import {id}, {:?}", import.file.name), facts };
-                let entry =
-                    AuditEntry { person: author, act: "IMPORT_UNDONE", subject: None, detail };
+                let facts = AuditFacts {
+                    import: Some(id),
+                    ..AuditFacts::default()
+                };
+                let detail = AuditDetail {
+                    text: format!("import {id}, {:?}", import.file.name),
+                    facts,
+                };
+                let entry = AuditEntry {
+                    person: author,
+                    act: "IMPORT_UNDONE",
+                    subject: None,
+                    detail,
+                };
                 let undo = Some(append_audit(&mut self.work.draft, self.work.now, entry)?);
                 self.store_import(&ImportRow {
                     state: ImportState::Undoing.into(),
@@ -164,14 +187,23 @@ impl WriteExecutor<'_, '_> {
                     ..import
                 });
                 if import.is_at_counter {
-                    enqueue(QueuedWrite::Undo { import: id, is_deferred: false }, self.work)?;
+                    enqueue(
+                        QueuedWrite::Undo {
+                            import: id,
+                            is_deferred: false,
+                        },
+                        self.work,
+                    )?;
                     defer_undo(id, self.work)?;
                     return Ok(Ok(WriteOutcome::Import(id)));
                 }
                 self.work.draft.put_key(Column::Meta, queue_key(id));
                 // Earlier undos go first, but are no part of the effect of this one.
                 let first = if self.notes.is_some() { id } else { 0 };
-                self.timers.undo = UndoProgress { import: first, ..UndoProgress::default() };
+                self.timers.undo = UndoProgress {
+                    import: first,
+                    ..UndoProgress::default()
+                };
                 // A small import is undone before its caller is answered.
                 self.continue_undo()?;
                 return Ok(Ok(WriteOutcome::Import(id)));
@@ -186,21 +218,31 @@ impl WriteExecutor<'_, '_> {
 
     pub(super) fn continue_undo(&mut self) -> Result<(), LedgerError> {
         let now = self.work.now;
-        if self.timers.undo.paused_at.is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now))
+        if self
+            .timers
+            .undo
+            .paused_at
+            .is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now))
             || self.publisher.not_signing(self.feeds, now).is_some()
         {
             return Ok(());
         }
-        let UndoProgress { import, from, has_left_some, .. } =
-            std::mem::take(&mut self.timers.undo);
+        let UndoProgress {
+            import,
+            from,
+            has_left_some,
+            ..
+        } = std::mem::take(&mut self.timers.undo);
         let first = self
             .work
             .draft
             .range(Column::Meta, &queue_key(import), &end_of_prefix(QUEUE), 1)?
             .pop();
         let id = first.and_then(|(key, _)| number_of_key(&key[QUEUE.len()..]));
-        let Some(import) =
-            id.map(|id| ImportRow::find(&self.work.draft, id)).transpose()?.flatten()
+        let Some(import) = id
+            .map(|id| ImportRow::find(&self.work.draft, id))
+            .transpose()?
+            .flatten()
         else {
             self.timers.undo.paused_at = Some(now);
             return Ok(());
@@ -210,8 +252,12 @@ impl WriteExecutor<'_, '_> {
         let next = page.next.take();
         let has_left_some = !self.undo(import.id, page)? || has_left_some;
         if let Some(from) = next {
-            self.timers.undo =
-                UndoProgress { import: import.id, from, has_left_some, paused_at: None };
+            self.timers.undo = UndoProgress {
+                import: import.id,
+                from,
+                has_left_some,
+                paused_at: None,
+            };
             return Ok(());
         }
         self.timers.undo.import = import.id + 1;
@@ -230,13 +276,20 @@ impl WriteExecutor<'_, '_> {
     fn undo(
         &mut self,
         import: u64,
-        UndoPage { loans, withdrawals, .. }: UndoPage,
+        UndoPage {
+            loans, withdrawals, ..
+        }: UndoPage,
     ) -> Result<bool, LedgerError> {
-        let (Ok(mut seed), now) = (self.seed(), self.work.now) else { return Ok(false) };
+        let (Ok(mut seed), now) = (self.seed(), self.work.now) else {
+            return Ok(false);
+        };
         if withdrawals.is_empty() {
             let batch = LoanBatch::new(loans, seed, Actor::node());
-            let change =
-                Write::Loans(LoanBatch { within_quota: true, undo: Some(import), ..batch });
+            let change = Write::Loans(LoanBatch {
+                within_quota: true,
+                undo: Some(import),
+                ..batch
+            });
             return Ok(matches!(self.apply(change, &Actor::node(), None)?,
                 Ok(WriteOutcome::Loans(done)) if done.outcomes.iter().all(|it| it.result != LoanResult::Refused)));
         }
@@ -245,8 +298,13 @@ impl WriteExecutor<'_, '_> {
         if self.feeds.statements_today(now) + withdrawals.len() as u64 > limit {
             return Ok(false);
         }
-        let drafts = withdrawals.into_iter().map(|it| SaltedDraft::new(seed.bytes(), it));
-        let write = Write::Statements { drafts: drafts.collect(), is_audited: false };
+        let drafts = withdrawals
+            .into_iter()
+            .map(|it| SaltedDraft::new(seed.bytes(), it));
+        let write = Write::Statements {
+            drafts: drafts.collect(),
+            is_audited: false,
+        };
         Ok(self.apply(write, &Actor::node(), None)?.is_ok())
     }
 }

@@ -30,7 +30,10 @@ impl WaitingPass {
     }
 
     fn is_due(&self, now: Time) -> bool {
-        !self.is_idle && self.paused_at.is_none_or(|at| !(at..at.plus(BACK_OFF)).contains(&now))
+        !self.is_idle
+            && self
+                .paused_at
+                .is_none_or(|at| !(at..at.plus(BACK_OFF)).contains(&now))
     }
 }
 
@@ -58,10 +61,19 @@ impl WriteExecutor<'_, '_> {
     /// Continues the oldest recall that has late flags left, or else removes expired delays.
     pub(super) fn continue_late_recalls(&mut self) -> Result<(), LedgerError> {
         let (now, end) = (self.work.now, end_of_prefix(LATE_RECALLS));
-        if self.timers.recall_failed_at.is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now)) {
+        if self
+            .timers
+            .recall_failed_at
+            .is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now))
+        {
             return Ok(());
         }
-        if let Some((task, _)) = self.work.draft.range(Column::Meta, LATE_RECALLS, &end, 1)?.pop() {
+        if let Some((task, _)) = self
+            .work
+            .draft
+            .range(Column::Meta, LATE_RECALLS, &end, 1)?
+            .pop()
+        {
             return self.withdraw_late_flags(&task).map(drop);
         }
         let retention = self.feeds.charters.limits_at(now).retention;
@@ -70,9 +82,14 @@ impl WriteExecutor<'_, '_> {
 
     /// Withdraws one page of a recall's late flags. Returns whether more are left.
     pub(super) fn withdraw_late_flags(&mut self, task: &[u8]) -> Result<bool, LedgerError> {
-        let Some(from) = self.work.draft.get(Column::Meta, task)? else { return Ok(false) };
+        let Some(from) = self.work.draft.get(Column::Meta, task)? else {
+            return Ok(false);
+        };
         // Without the row, the recall was retracted meanwhile. Another feed's was previewed and approved without these flags.
-        if let Some(bytes) = self.work.draft.get(Column::Recalls, &task[LATE_RECALLS.len()..])?
+        if let Some(bytes) = self
+            .work
+            .draft
+            .get(Column::Recalls, &task[LATE_RECALLS.len()..])?
             && let Some((at, recall)) = reader(self.feeds, self.work).valid_recall(&bytes)?
             && at.feed == self.feeds.own.number
         {
@@ -93,11 +110,19 @@ impl WriteExecutor<'_, '_> {
 
     /// Returns whether all were signed. They leave a part of the daily limit for new flags.
     fn sign_withdrawals(&mut self, withdrawals: Vec<Statement>) -> Result<bool, LedgerError> {
-        let Ok(mut seed) = self.seed() else { return Ok(false) };
-        let Self { feeds, publisher, work, .. } = self;
+        let Ok(mut seed) = self.seed() else {
+            return Ok(false);
+        };
+        let Self {
+            feeds,
+            publisher,
+            work,
+            ..
+        } = self;
         let count = withdrawals.len();
-        let room =
-            (1..=count).take_while(|it| feeds.has_room_for_activities(work.now, *it)).count();
+        let room = (1..=count)
+            .take_while(|it| feeds.has_room_for_activities(work.now, *it))
+            .count();
         let drafts: Vec<_> = withdrawals
             .into_iter()
             .take(room)
@@ -105,31 +130,51 @@ impl WriteExecutor<'_, '_> {
             .collect();
         Ok(room > 0
             && publisher.check_up_to_date(feeds, work)?.is_ok()
-            && publisher.sign_derived(&drafts, Vec::new(), feeds, work)?.is_ok()
+            && publisher
+                .sign_derived(&drafts, Vec::new(), feeds, work)?
+                .is_ok()
             && room == count)
     }
 
     fn sign_page(&mut self, queue: WaitingQueue) -> Result<WaitingPass, LedgerError> {
-        let paused = WaitingPass { paused_at: Some(self.work.now), ..WaitingPass::default() };
-        let WaitingPass { from, mut has_signed, .. } =
-            std::mem::take(&mut self.timers.waiting[queue as usize]);
+        let paused = WaitingPass {
+            paused_at: Some(self.work.now),
+            ..WaitingPass::default()
+        };
+        let WaitingPass {
+            from,
+            mut has_signed,
+            ..
+        } = std::mem::take(&mut self.timers.waiting[queue as usize]);
         let (loans, next) = queue.page(&from, self.work)?;
         let is_idle = from.is_empty() && next.is_none() && loans.is_empty();
         if !loans.is_empty() {
             // The lost reports may have corrected these.
             let is_outdated = LossRecovery::read(self.feeds, &self.work.draft)?.is_pending();
-            let (false, Ok(seed)) = (is_outdated, self.seed()) else { return Ok(paused) };
+            let (false, Ok(seed)) = (is_outdated, self.seed()) else {
+                return Ok(paused);
+            };
             let batch = LoanBatch::new(loans, seed, Actor::node());
-            let write =
-                Write::Loans(LoanBatch { within_quota: true, signs_waiting: true, ..batch });
+            let write = Write::Loans(LoanBatch {
+                within_quota: true,
+                signs_waiting: true,
+                ..batch
+            });
             let Ok(WriteOutcome::Loans(done)) = self.apply(write, &Actor::node(), None)? else {
                 return Ok(paused);
             };
             has_signed |= done.sequence > 0;
         }
         Ok(match next {
-            Some(from) => WaitingPass { from, has_signed, ..WaitingPass::default() },
-            None if is_idle || has_signed => WaitingPass { is_idle, ..WaitingPass::default() },
+            Some(from) => WaitingPass {
+                from,
+                has_signed,
+                ..WaitingPass::default()
+            },
+            None if is_idle || has_signed => WaitingPass {
+                is_idle,
+                ..WaitingPass::default()
+            },
             None => paused,
         })
     }

@@ -133,8 +133,16 @@ impl SigningBatch {
             sealed: sealed.clone(),
         };
         let kept = StoredBatch {
-            callers: self.callers.iter().map(|caller| write_caller(caller, attestations)).collect(),
-            sealed: self.sealed.iter().map(|record| record.signed().encode()).collect(),
+            callers: self
+                .callers
+                .iter()
+                .map(|caller| write_caller(caller, attestations))
+                .collect(),
+            sealed: self
+                .sealed
+                .iter()
+                .map(|record| record.signed().encode())
+                .collect(),
             record: record.encode(),
             rest: self.rest.iter().map(|body| write_body(body)).collect(),
             cases: self.cases.iter().map(case).collect(),
@@ -159,7 +167,10 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
                 why: it.person.why().to_owned(),
                 uid: it.person.uid(),
                 act: it.act.clone(),
-                subject: it.subject.map(|subject| subject.0.to_vec()).unwrap_or_default(),
+                subject: it
+                    .subject
+                    .map(|subject| subject.0.to_vec())
+                    .unwrap_or_default(),
                 detail: it.detail.clone(),
                 index: it.index,
                 person: it.person.person.clone(),
@@ -170,18 +181,30 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
 }
 
 fn write_skipped(
-    SkippedStatement { index, about, outcome }: &SkippedStatement,
+    SkippedStatement {
+        index,
+        about,
+        outcome,
+    }: &SkippedStatement,
 ) -> Option<StoredSkipped> {
     let (about, other) = match about {
         AnswerTarget::Nothing => (Vec::new(), None),
         AnswerTarget::Statement(id) => (id.0.to_vec(), None),
         AnswerTarget::Other(other) => (Vec::new(), Some(*other as u64)),
     };
-    Some(StoredSkipped { outcome: outcome.row(*index)?, about, other })
+    Some(StoredSkipped {
+        outcome: outcome.row(*index)?,
+        about,
+        other,
+    })
 }
 
 fn read_skipped(
-    StoredSkipped { outcome, about, other }: StoredSkipped,
+    StoredSkipped {
+        outcome,
+        about,
+        other,
+    }: StoredSkipped,
 ) -> Option<SkippedStatement> {
     let about = match (StatementId::from_slice(&about), other) {
         (Some(id), _) => AnswerTarget::Statement(id),
@@ -189,7 +212,11 @@ fn read_skipped(
         (None, None) => AnswerTarget::Nothing,
     };
     let index = outcome.index as usize;
-    Some(SkippedStatement { index, about, outcome: StatementOutcome::of_row(&outcome) })
+    Some(SkippedStatement {
+        index,
+        about,
+        outcome: StatementOutcome::of_row(&outcome),
+    })
 }
 
 fn write_body(body: &[SaltedStatement]) -> StoredBody {
@@ -197,20 +224,32 @@ fn write_body(body: &[SaltedStatement]) -> StoredBody {
         salt: salt.to_vec(),
         statement: statement.clone(),
     });
-    StoredBody { statements: statements.collect() }
+    StoredBody {
+        statements: statements.collect(),
+    }
 }
 
 impl Publisher {
     /// Restores the batch that was interrupted, if the feed has not grown since.
     pub(crate) fn restore_pending(&mut self, feeds: &Feeds) {
-        let Some(stored) = self.signer.pending_request().map(PendingRequest::load) else { return };
+        let Some(stored) = self.signer.pending_request().map(PendingRequest::load) else {
+            return;
+        };
         let head = feeds.heads.state(feeds.own);
-        self.pending = (!stored.is_empty()).then(|| self.read(&stored, head, feeds)).flatten();
+        self.pending = (!stored.is_empty())
+            .then(|| self.read(&stored, head, feeds))
+            .flatten();
     }
 
     fn read(&self, kept: &[u8], mut head: FeedHead, feeds: &Feeds) -> Option<PendingSignature> {
-        let StoredBatch { callers, sealed, record, rest, cases, context } =
-            StoredBatch::decode(kept).ok()?;
+        let StoredBatch {
+            callers,
+            sealed,
+            record,
+            rest,
+            cases,
+            context,
+        } = StoredBatch::decode(kept).ok()?;
         let (consortium, key) = (feeds.charters.consortium(), self.signer.public());
         let mut records: Vec<VerifiedRecord> = Vec::with_capacity(sealed.len());
         for bytes in sealed {
@@ -229,20 +268,39 @@ impl Publisher {
         let (mut callers_of_batch, mut attestations) = (Vec::new(), Vec::new());
         // These callers are gone: use numbers that no new request gets.
         for (number, caller) in (0..u64::MAX).rev().zip(callers) {
-            attestations
-                .extend(caller.attestations.into_iter().map(|it| read_attestation(number, it)));
+            attestations.extend(
+                caller
+                    .attestations
+                    .into_iter()
+                    .map(|it| read_attestation(number, it)),
+            );
             callers_of_batch.push(Caller {
                 number,
                 statements: usize::try_from(caller.statements).ok()?,
                 request: caller.request.and_then(|request| {
-                    Some(IdempotencyKey::new(request.key, Digest::from_slice(&request.digest)?))
+                    Some(IdempotencyKey::new(
+                        request.key,
+                        Digest::from_slice(&request.digest)?,
+                    ))
                 }),
-                skipped: caller.skipped.into_iter().filter_map(read_skipped).collect(),
+                skipped: caller
+                    .skipped
+                    .into_iter()
+                    .filter_map(read_skipped)
+                    .collect(),
             });
         }
-        let cases = cases.into_iter().filter_map(|it| Some((it.salt.try_into().ok()?, it.sealed)));
+        let cases = cases
+            .into_iter()
+            .filter_map(|it| Some((it.salt.try_into().ok()?, it.sealed)));
         let cases = cases.collect();
-        let batch = SigningBatch { callers: callers_of_batch, cases, head, sealed: records, rest };
+        let batch = SigningBatch {
+            callers: callers_of_batch,
+            cases,
+            head,
+            sealed: records,
+            rest,
+        };
         let why =
             SigningFailed::Unanswered("this node ended before there was an answer".to_owned());
         Some(PendingSignature {

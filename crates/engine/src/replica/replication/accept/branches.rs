@@ -25,8 +25,12 @@ impl Feeds {
     /// feed may have ended.
     pub(crate) fn update_all_finality(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         self.forks.clear_line_cache();
-        let heads: Vec<(FeedId, u64)> =
-            self.heads.all().iter().map(|(feed, head)| (*feed, head.sequence)).collect();
+        let heads: Vec<(FeedId, u64)> = self
+            .heads
+            .all()
+            .iter()
+            .map(|(feed, head)| (*feed, head.sequence))
+            .collect();
         for (feed, head) in &heads {
             let last = self.charters.feed(*feed).and_then(|feed| feed.last);
             if last.is_some_and(|last| last.sequence < *head) {
@@ -34,13 +38,17 @@ impl Feeds {
                 self.reread_seen(*feed, work)?;
             }
         }
-        heads.into_iter().try_for_each(|(feed, _)| self.update_finality(feed, work))
+        heads
+            .into_iter()
+            .try_for_each(|(feed, _)| self.update_finality(feed, work))
     }
 
     /// Resolves the forks that had to wait.
     pub(crate) fn resolve_postponed(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let unresolved = std::mem::take(&mut self.forks.unresolved);
-        unresolved.into_iter().try_for_each(|feed| self.update_finality(feed, work))
+        unresolved
+            .into_iter()
+            .try_for_each(|feed| self.update_finality(feed, work))
     }
 
     /// Recomputes up to where a feed is final, and resolves its fork.
@@ -50,8 +58,13 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         let branches =
-            self.forks.update_finality(feed, &self.charters, &self.heads, &work.draft)?;
-        if self.forks.may_resolve(feed) { self.resolve_fork(feed, branches, work) } else { Ok(()) }
+            self.forks
+                .update_finality(feed, &self.charters, &self.heads, &work.draft)?;
+        if self.forks.may_resolve(feed) {
+            self.resolve_fork(feed, branches, work)
+        } else {
+            Ok(())
+        }
     }
 
     /// Decides from where on a feed is void, and switches to another branch where that one is
@@ -71,8 +84,11 @@ impl Feeds {
             return Ok(());
         }
         let mut outcome =
-            self.forks.resolve(feed, branches, (&self.charters, head), &work.draft)?;
-        outcome.missing.extend(self.forks.missing_before_awaited(feed, &work.draft)?);
+            self.forks
+                .resolve(feed, branches, (&self.charters, head), &work.draft)?;
+        outcome
+            .missing
+            .extend(self.forks.missing_before_awaited(feed, &work.draft)?);
         if !outcome.missing.is_empty() {
             self.gossip.request_pull_check();
         }
@@ -103,8 +119,12 @@ impl Feeds {
 
     /// Re-reads all `Seen` statements of a feed, after fewer of them count than before.
     fn reread_seen(&mut self, source: FeedId, work: &mut Work<'_>) -> Result<(), LedgerError> {
-        let named = self.forks.reread_seen(source, &self.charters, &self.heads, work)?;
-        named.into_iter().try_for_each(|feed| self.update_finality(feed, work))
+        let named = self
+            .forks
+            .reread_seen(source, &self.charters, &self.heads, work)?;
+        named
+            .into_iter()
+            .try_for_each(|feed| self.update_finality(feed, work))
     }
 
     /// Applies a `Seen` statement: a member names heads that it has.
@@ -115,7 +135,10 @@ impl Feeds {
         source_sequence: u64,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        if !self.forks.is_seen_counted(&self.charters, source, source_sequence) {
+        if !self
+            .forks
+            .is_seen_counted(&self.charters, source, source_sequence)
+        {
             return Ok(());
         }
         let mut late = false;
@@ -123,17 +146,25 @@ impl Feeds {
             if self.charters.feed(head.feed).is_none() || head.feed.member == source.member {
                 continue;
             }
-            let noted = self.forks.note_seen(head, source, source_sequence, (&self.heads, work))?;
+            let noted = self
+                .forks
+                .note_seen(head, source, source_sequence, (&self.heads, work))?;
             late |= noted == SeenOrder::Late;
             let cache_updated = noted == SeenOrder::OnLine
-                && self.forks.advance_cached_line(&self.charters, head, source.member);
+                && self
+                    .forks
+                    .advance_cached_line(&self.charters, head, source.member);
             if !cache_updated {
                 self.update_finality(head.feed, work)?;
             }
         }
         // The statement arrived late, as missing content: which heads are the feed's latest depends
         // on the order, so read them all again.
-        if late { self.reread_seen(source, work) } else { Ok(()) }
+        if late {
+            self.reread_seen(source, work)
+        } else {
+            Ok(())
+        }
     }
 
     /// Sets from where on this node's branch of a feed is void, and re-evaluates the subjects
@@ -144,16 +175,24 @@ impl Feeds {
         from: Option<u64>,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let Some(changed) = self.forks.set_void(feed, from) else { return Ok(()) };
+        let Some(changed) = self.forks.set_void(feed, from) else {
+            return Ok(());
+        };
         self.put_head(feed, work);
-        work.events.push(JournalEvent::Void { feed, from: from.unwrap_or(0) });
+        work.events.push(JournalEvent::Void {
+            feed,
+            from: from.unwrap_or(0),
+        });
         revisit_feed(feed, changed, &self.charters, &self.heads, work)
     }
 
     /// Writes a feed's head, and from where on it is void.
     pub(crate) fn put_head(&self, feed: FeedId, work: &mut Work<'_>) {
         if let Some(head) = self.heads.get(feed) {
-            let row = HeadRow { head: head.to_bytes(), void_from: self.forks.void_from(feed) };
+            let row = HeadRow {
+                head: head.to_bytes(),
+                void_from: self.forks.void_from(feed),
+            };
             work.draft.put(feed_key(feed), &row);
         }
     }
@@ -195,11 +234,20 @@ impl Feeds {
         work.counters.arrivals += 1;
         let arrival = work.counters.arrivals;
         let received_at = work.now.micros();
-        let row = LogRow { record: record.signed().encode(), received_at, ..LogRow::default() };
+        let row = LogRow {
+            record: record.signed().encode(),
+            received_at,
+            ..LogRow::default()
+        };
         work.draft.put(number_key(arrival), &row);
-        work.draft.put(branch_key(feed, place.0, place.1), &BranchRow { arrival });
+        work.draft
+            .put(branch_key(feed, place.0, place.1), &BranchRow { arrival });
         // Any other record only leads to one that has not arrived yet.
-        if is_wanted { self.update_finality(feed, work) } else { Ok(()) }
+        if is_wanted {
+            self.update_finality(feed, work)
+        } else {
+            Ok(())
+        }
     }
 
     /// Removes a record from the other branches, because it moves onto this node's branch and into
@@ -214,7 +262,10 @@ impl Feeds {
             return Ok(0);
         }
         let key = branch_key(feed, place.0, place.1);
-        let arrival = work.draft.row::<BranchRow>(&key)?.map_or(0, |row| row.arrival);
+        let arrival = work
+            .draft
+            .row::<BranchRow>(&key)?
+            .map_or(0, |row| row.arrival);
         work.draft.remove(Column::Branches, key);
         let log = work.draft.row::<LogRow>(&number_key(arrival))?;
         if log.is_some_and(|log| log.journaled > 0) {
@@ -233,7 +284,9 @@ impl Feeds {
     ) -> Result<bool, LedgerError> {
         let line = record_at(&work.draft, feed, sequence)?;
         let branch = branch_record(&work.draft, feed, sequence, id)?;
-        let (Some(line), Some(branch)) = (line, branch) else { return Ok(false) };
+        let (Some(line), Some(branch)) = (line, branch) else {
+            return Ok(false);
+        };
         let proof = fork_proof(line.verified()?.signed(), branch.verified()?.signed());
         self.note_fork(feed, sequence, &proof, work)
     }
@@ -249,7 +302,9 @@ impl Feeds {
         let Lineage::Known(steps) = self.forks.links.lineage(&work.draft, feed, head)? else {
             return Ok(false);
         };
-        let Some((branch_start, _)) = steps.last().copied() else { return Ok(false) };
+        let Some((branch_start, _)) = steps.last().copied() else {
+            return Ok(false);
+        };
         let base = head_at(&work.draft, feed, branch_start - 1)?;
         let mut records = Vec::with_capacity(steps.len());
         let mut head = base.clone();
@@ -258,7 +313,9 @@ impl Feeds {
                 return Ok(false);
             };
             let record = row.verified()?;
-            let Ok(next) = head.next(&record) else { return Ok(false) };
+            let Ok(next) = head.next(&record) else {
+                return Ok(false);
+            };
             if self.must_defer(&record, work.now) {
                 self.forks.unresolved.insert(feed);
                 return Ok(false);
@@ -270,13 +327,20 @@ impl Feeds {
         self.forks.switching = Some(feed);
         self.leave_range(feed, branch_start, old, work)?;
         self.heads.set(feed, base);
-        self.volumes.fill(&work.draft, &self.charters, feed, branch_start - 1)?;
+        self.volumes
+            .fill(&work.draft, &self.charters, feed, branch_start - 1)?;
         if branch_start <= old {
-            work.events.push(JournalEvent::BranchTaken { feed, sequence: branch_start });
+            work.events.push(JournalEvent::BranchTaken {
+                feed,
+                sequence: branch_start,
+            });
         }
         for record in &records {
-            let head =
-                self.heads.state(feed).next(record).expect("the whole chain was checked above");
+            let head = self
+                .heads
+                .state(feed)
+                .next(record)
+                .expect("the whole chain was checked above");
             self.accept_record(record, head, Vec::new(), work)?;
         }
         self.gossip.announce_by(work.now);
@@ -297,14 +361,23 @@ impl Feeds {
         // The latest first: a recall finds the flags that it names only as long as these are there.
         for sequence in (from..=to).rev() {
             let key = index_key(feed, sequence);
-            let Some(index) = work.draft.row::<IndexRow>(&key)? else { continue };
-            let Some(row) = record_at(&work.draft, feed, sequence)? else { continue };
+            let Some(index) = work.draft.row::<IndexRow>(&key)? else {
+                continue;
+            };
+            let Some(row) = record_at(&work.draft, feed, sequence)? else {
+                continue;
+            };
             let record = row.verified()?;
             self.retract_statements(index.arrival, &record, work)?;
             work.draft.remove(Column::Index, key);
-            let branch = BranchRow { arrival: index.arrival };
-            work.draft.put(branch_key(feed, sequence, record.id()), &branch);
-            self.forks.links.insert((sequence, record.id()), record.header(), feed);
+            let branch = BranchRow {
+                arrival: index.arrival,
+            };
+            work.draft
+                .put(branch_key(feed, sequence, record.id()), &branch);
+            self.forks
+                .links
+                .insert((sequence, record.id()), record.header(), feed);
         }
         Ok(())
     }

@@ -23,7 +23,8 @@ impl Feeds {
     /// The version that this program cannot read, while no other one has taken its place.
     pub(crate) fn unreadable_charter(&self) -> Option<UnreadableCharter> {
         let mut chain = self.charters.chain().iter();
-        self.unreadable.filter(|charter| !chain.any(|held| held.resolves.contains(&charter.id)))
+        self.unreadable
+            .filter(|charter| !chain.any(|held| held.resolves.contains(&charter.id)))
     }
 
     fn note_unreadable(&mut self, charter: UnreadableCharter, work: &mut Work<'_>) {
@@ -36,7 +37,11 @@ impl Feeds {
     /// Whether a peer may be asked for its charters now; if so, the back-off begins.
     fn may_fetch(&mut self, from: MemberId, now: Time) -> bool {
         let is_behind = self.unreadable_charter().is_some();
-        let backoff = if is_behind { UNREADABLE_BACKOFF } else { FETCH_BACKOFF };
+        let backoff = if is_behind {
+            UNREADABLE_BACKOFF
+        } else {
+            FETCH_BACKOFF
+        };
         self.gossip.may_fetch(from, now, backoff)
     }
 
@@ -57,13 +62,19 @@ impl Feeds {
         if let Some(claim) = claim {
             self.gossip.note_claimed_version(from, claim.version);
         }
-        let Some(claim) = claim.filter(|claim| claim.known != own.known) else { return };
+        let Some(claim) = claim.filter(|claim| claim.known != own.known) else {
+            return;
+        };
         let is_retry = self.gossip.has_fetched(from) && self.unreadable_charter().is_none();
         if self.is_only_behind(claim) || !self.may_fetch(from, work.now) {
             return;
         }
         // Unless the peer is simply ahead, it has a branch that may begin at any number.
-        let version = if claim.version > own.version && !is_retry { own.version } else { 1 };
+        let version = if claim.version > own.version && !is_retry {
+            own.version
+        } else {
+            1
+        };
         work.effects.push(Effect::FetchCharters { from, version });
     }
 
@@ -83,29 +94,39 @@ impl Feeds {
         if claim.is_some() {
             self.compare_charters(from, claim, work);
         } else if version > own && self.may_fetch(from, work.now) {
-            work.effects.push(Effect::FetchCharters { from, version: own });
+            work.effects
+                .push(Effect::FetchCharters { from, version: own });
         }
     }
 
     /// Exchanges charter versions with a peer that does not reach this node and so can neither tell
     /// of its own nor fetch this node's; each such peer in turn.
     pub(crate) fn exchange_charters(&mut self, work: &mut Work<'_>) {
-        let Some((peer, named)) = self.gossip.next_silent_peer(work.now) else { return };
+        let Some((peer, named)) = self.gossip.next_silent_peer(work.now) else {
+            return;
+        };
         let own = CharterClaim::of(&self.charters);
         let Some(named) = named else {
             // A node of an older program does not tell when it has a new version, and takes no
             // offers.
             let version = own.version.saturating_add(1);
-            work.effects.push(Effect::FetchCharters { from: peer, version });
+            work.effects.push(Effect::FetchCharters {
+                from: peer,
+                version,
+            });
             return;
         };
         self.compare_charters(peer, Some(named), work);
         if named.known != own.known && named.version <= own.version {
             // With the same version in force, it may lack a rival of that one or of the next.
             let next = own.version.min(named.version.saturating_add(1));
-            let branch = self.charters.last_branching().filter(|_| !self.is_only_behind(named));
+            let branch = self
+                .charters
+                .last_branching()
+                .filter(|_| !self.is_only_behind(named));
             let version = branch.map_or(next, |branch| branch.min(next));
-            work.effects.push(Effect::OfferCharters { to: peer, version });
+            work.effects
+                .push(Effect::OfferCharters { to: peer, version });
         }
     }
 
@@ -126,8 +147,16 @@ impl Feeds {
                 self.gossip.count_refusal(from);
                 let (code, detail) = (error.code(), error.to_string());
                 // The peer itself is to blame: it should have checked the document.
-                let feed = FeedId { member: from, number: FeedNumber(0) };
-                work.effects.push(Effect::Refuse { peer: from, feed, code, detail });
+                let feed = FeedId {
+                    member: from,
+                    number: FeedNumber(0),
+                };
+                work.effects.push(Effect::Refuse {
+                    peer: from,
+                    feed,
+                    code,
+                    detail,
+                });
             }
         }
         Ok(())
@@ -157,7 +186,11 @@ impl Feeds {
     /// have been applied in time, and nodes would diverge.
     fn check_counter(&self, after: &Charters, now: Time) -> Result<(), BadCharter> {
         let from = after.counter().map(|it| it.from);
-        if self.charters.counter_at(now).is_some_and(|it| Some(it.from) != from) {
+        if self
+            .charters
+            .counter_at(now)
+            .is_some_and(|it| Some(it.from) != from)
+        {
             return Err(NotASuccessor::CounterStarted.into());
         }
         Ok(())
@@ -171,8 +204,9 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<Result<u32, BadCharter>, LedgerError> {
         if let Ok(Some(after)) = self.charters.with("charter", signed)
-            && let Err(conflict) =
-                self.check_conflicts(&after).and_then(|()| self.check_counter(&after, work.now))
+            && let Err(conflict) = self
+                .check_conflicts(&after)
+                .and_then(|()| self.check_counter(&after, work.now))
         {
             return Ok(Err(conflict));
         }
@@ -217,7 +251,8 @@ impl Feeds {
         self.gossip.reset_fetch_backoff();
         // The claim tells peers that there is a new version.
         self.gossip.announce_by(work.now);
-        work.effects.push(Effect::CharterChanged(self.charters.clone()));
+        work.effects
+            .push(Effect::CharterChanged(self.charters.clone()));
         Ok(())
     }
 
@@ -261,15 +296,21 @@ impl Feeds {
 
 fn save(signed: &SignedCharter, charters: &Charters, work: &mut Work<'_>) {
     let row = to_row(signed);
-    let charter = charters.known().find(|charter| charter.text == signed.document);
+    let charter = charters
+        .known()
+        .find(|charter| charter.text == signed.document);
     if let Some(charter) = charter {
-        work.draft.put(charter_key(charter.version, charter.id()), &row);
+        work.draft
+            .put(charter_key(charter.version, charter.id()), &row);
     }
 }
 
 fn to_row(signed: &SignedCharter) -> CharterRow {
     let signatures = signed.signatures.iter().map(CharterSignatureRow::from);
-    CharterRow { document: signed.document.clone(), signatures: signatures.collect() }
+    CharterRow {
+        document: signed.document.clone(),
+        signatures: signatures.collect(),
+    }
 }
 
 impl From<&CharterSignature> for CharterSignatureRow {
@@ -301,15 +342,24 @@ impl CharterRow {
     /// # Errors
     /// [`LedgerError::Corrupt`].
     pub fn signed(self) -> Result<SignedCharter, LedgerError> {
-        let signatures: Option<Vec<_>> =
-            self.signatures.iter().map(CharterSignatureRow::parse).collect();
+        let signatures: Option<Vec<_>> = self
+            .signatures
+            .iter()
+            .map(CharterSignatureRow::parse)
+            .collect();
         let signatures = signatures.ok_or_else(|| corrupt_charter(&"a malformed signature"))?;
-        Ok(SignedCharter { document: self.document, signatures })
+        Ok(SignedCharter {
+            document: self.document,
+            signatures,
+        })
     }
 }
 
 pub(crate) fn corrupt_charter(what: &dyn std::fmt::Display) -> LedgerError {
-    LedgerError::Corrupt { column: Column::Charters.name(), what: what.to_string() }
+    LedgerError::Corrupt {
+        column: Column::Charters.name(),
+        what: what.to_string(),
+    }
 }
 
 /// Reads every signed version in a ledger from `version` on, lower ones first.
@@ -322,7 +372,9 @@ pub fn signed_charters(
 ) -> Result<Vec<SignedCharter>, LedgerError> {
     let from = charter_key(version, Digest([0; 32]));
     let rows = ledger.range_from(Column::Charters, &from, usize::MAX)?;
-    rows.iter().map(|(_, value)| CharterRow::decode(value)?.signed()).collect()
+    rows.iter()
+        .map(|(_, value)| CharterRow::decode(value)?.signed())
+        .collect()
 }
 
 /// Reads the signed versions in a ledger one by one, lower ones first.
@@ -335,7 +387,9 @@ pub struct CharterReader {
 impl CharterReader {
     /// Reads the versions from `version` on.
     pub fn new(version: u32) -> Self {
-        Self { next: charter_key(version, Digest([0; 32])) }
+        Self {
+            next: charter_key(version, Digest([0; 32])),
+        }
     }
 
     /// The next version; nothing at the end.

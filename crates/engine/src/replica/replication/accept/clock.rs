@@ -16,7 +16,10 @@ impl Feeds {
     /// clock if time has passed, or if the clock was set.
     pub(crate) fn begin_step(&mut self, clock: Time, ticks: bool) -> StepTime {
         if self.clock.mode == CheckMode::Off {
-            return StepTime { now: clock, set_back: false };
+            return StepTime {
+                now: clock,
+                set_back: false,
+            };
         }
         let is_connected = self.gossip.is_connected();
         let was_set = self.clock.note_clock(clock, is_connected);
@@ -36,7 +39,11 @@ impl Feeds {
         let check = &mut self.clock;
         let now = check.status.time(clock);
         let set_back = now.plus(MAX_SET_BACK) < check.reached;
-        check.reached = if set_back { now } else { now.max(check.reached) };
+        check.reached = if set_back {
+            now
+        } else {
+            now.max(check.reached)
+        };
         StepTime { now, set_back }
     }
 
@@ -44,7 +51,12 @@ impl Feeds {
     /// answers after a start may both allow signing and show that the clock is wrong. While it is
     /// wrong already, that can wait: the time of this step stays what it is.
     pub(crate) fn recheck_clock(&mut self, clock: Time) {
-        let ClockCheck { mode, has_news, status, .. } = &self.clock;
+        let ClockCheck {
+            mode,
+            has_news,
+            status,
+            ..
+        } = &self.clock;
         if *mode == CheckMode::On && *has_news && !status.state.is_wrong() {
             let evidence = self.clock_evidence(clock);
             self.clock.decide(&evidence);
@@ -55,7 +67,10 @@ impl Feeds {
     /// signed last. The next record must be later than the last, and would have to wait at every
     /// other member.
     pub(crate) fn clock_problem(&self, now: Time) -> Option<NotSigning> {
-        self.clock.not_signing().map(NotSigning::Clock).or_else(|| self.future_record(now))
+        self.clock
+            .not_signing()
+            .map(NotSigning::Clock)
+            .or_else(|| self.future_record(now))
     }
 
     /// Whether this feed's last record was signed while the clock was ahead.
@@ -69,15 +84,24 @@ impl Feeds {
     fn clock_evidence(&mut self, clock: Time) -> ClockEvidence {
         let charter = self.charters.newest();
         let own_group = charter.group_of(self.own.member);
-        let others = charter.groups().into_iter().filter(|group| Some(*group) != own_group);
+        let others = charter
+            .groups()
+            .into_iter()
+            .filter(|group| Some(*group) != own_group);
         let other_groups = others.count();
         self.clock.other_groups = other_groups;
-        let untimed = self.clock.untimed.iter().filter_map(|peer| charter.group_of(*peer));
+        let untimed = self
+            .clock
+            .untimed
+            .iter()
+            .filter_map(|peer| charter.group_of(*peer));
         let untimed: BTreeSet<_> = untimed.filter(|group| Some(*group) != own_group).collect();
         self.clock.untimed_groups = untimed.len();
         let mut compared: BTreeMap<&str, ClockSample> = BTreeMap::new();
         for (member, samples) in &self.clock.peers {
-            let group = charter.group_of(*member).filter(|group| Some(*group) != own_group);
+            let group = charter
+                .group_of(*member)
+                .filter(|group| Some(*group) != own_group);
             if let Some((group, sample)) = group.zip(samples.best(clock)) {
                 let best = compared.entry(group).or_insert(sample);
                 if sample.round_trip < best.round_trip {
@@ -87,7 +111,11 @@ impl Feeds {
         }
         let compared = compared.into_values().collect();
         // Once it is found wrong, it has to be as good as the charter asks for.
-        let margin = if self.clock.status.state.is_wrong() { Span::ZERO } else { CLOCK_MARGIN };
+        let margin = if self.clock.status.state.is_wrong() {
+            Span::ZERO
+        } else {
+            CLOCK_MARGIN
+        };
         let limit = charter.limits.max_clock_skew.micros() + margin.micros();
         let limit = Span::from_micros(limit).unwrap_or(Span::MAX);
         let needed = ClockEvidence::needed(other_groups);
@@ -107,7 +135,9 @@ impl Feeds {
         let own_group = charter.group_of(self.own.member);
         let mut latest: BTreeMap<&str, Time> = BTreeMap::new();
         for (feed, time) in self.last_times().filter(|(_, time)| *time > after) {
-            let group = charter.group_of(feed.member).filter(|group| Some(*group) != own_group);
+            let group = charter
+                .group_of(feed.member)
+                .filter(|group| Some(*group) != own_group);
             if let Some(group) = group {
                 let known = latest.entry(group).or_insert(time);
                 *known = time.max(*known);

@@ -18,7 +18,11 @@ impl EarlyRecords {
     pub(super) fn keep(&mut self, from: MemberId, record: VerifiedRecord) {
         let header = record.header();
         let (feed, sequence) = (header.feed, header.sequence);
-        self.0.entry(feed).or_default().entry(sequence).or_insert((from, record));
+        self.0
+            .entry(feed)
+            .or_default()
+            .entry(sequence)
+            .or_insert((from, record));
     }
 
     /// Takes the record with this sequence number out.

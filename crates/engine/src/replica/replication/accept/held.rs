@@ -49,7 +49,8 @@ pub fn latest_held(
 pub(super) fn note_held(header: &Header, work: &mut Work<'_>) {
     work.counters.held_indexed += u64::from(work.counters.held_indexed == work.counters.held);
     work.counters.held += 1;
-    work.draft.put_key(Column::Meta, key(header.feed, header.sequence));
+    work.draft
+        .put_key(Column::Meta, key(header.feed, header.sequence));
 }
 
 /// Continues to rebuild the index, if it is incomplete.
@@ -58,7 +59,9 @@ pub(super) fn index_held(work: &mut Work<'_>) -> Result<(), LedgerError> {
         return Ok(());
     }
     let from = number_key(work.counters.held_scanned + 1);
-    let rows = work.draft.range_from(Column::Log, &from, MAX_SCANNED_PER_TICK)?;
+    let rows = work
+        .draft
+        .range_from(Column::Log, &from, MAX_SCANNED_PER_TICK)?;
     for (arrival, value) in &rows {
         let row = LogRow::decode(value)?;
         if row.held {

@@ -127,7 +127,10 @@ impl Feeds {
         answer: &ContentAnswer,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        if self.content.answered(from, answer, (&self.charters, &mut self.gossip), work)? {
+        if self
+            .content
+            .answered(from, answer, (&self.charters, &mut self.gossip), work)?
+        {
             self.erasures.request_check();
         }
         Ok(())
@@ -140,7 +143,8 @@ impl Feeds {
 
     /// How many flags this node's feed may still raise now.
     pub(crate) fn quota_left(&self, now: Time) -> u64 {
-        self.quota_use(now).map_or(u64::MAX, |quota| quota.flags.saturating_sub(quota.used))
+        self.quota_use(now)
+            .map_or(u64::MAX, |quota| quota.flags.saturating_sub(quota.used))
     }
 
     /// Whether the day of this node's feed has room for so many more applications and loans.
@@ -174,10 +178,14 @@ impl Feeds {
     /// program cannot read.
     fn awaits_upgrade(&self, feed: FeedId) -> bool {
         let next = self.heads.sequence(feed) + 1;
-        let next = self.deferred.get(&feed).and_then(|waiting| waiting.get(&next));
-        next.zip(self.unreadable_charter()).is_some_and(|((_, record), charter)| {
-            record.header().charter_version >= charter.version
-        })
+        let next = self
+            .deferred
+            .get(&feed)
+            .and_then(|waiting| waiting.get(&next));
+        next.zip(self.unreadable_charter())
+            .is_some_and(|((_, record), charter)| {
+                record.header().charter_version >= charter.version
+            })
     }
 
     /// Pulls missing records from peers, and missing content from those that are still free.
@@ -185,12 +193,21 @@ impl Feeds {
         self.early.retain(|feed| self.gossip.is_pulled(feed));
         let waiting = self.deferred.keys().copied();
         let blocked: BTreeSet<FeedId> = waiting.filter(|feed| self.awaits_upgrade(*feed)).collect();
-        let Self { charters, heads, forks, gossip, deferred, .. } = self;
+        let Self {
+            charters,
+            heads,
+            forks,
+            gossip,
+            deferred,
+            ..
+        } = self;
         let is_deferred = |feed: FeedId, sequence: u64, id: RecordId| {
             if blocked.contains(&feed) {
                 return true;
             }
-            let waiting = deferred.get(&feed).and_then(|waiting| waiting.get(&sequence));
+            let waiting = deferred
+                .get(&feed)
+                .and_then(|waiting| waiting.get(&sequence));
             waiting.is_some_and(|(_, record)| record.id() == id)
         };
         gossip.pull_missing((charters, heads), forks, is_deferred, work);
@@ -207,7 +224,11 @@ impl Feeds {
 
     /// The time of each feed's last record: accepted, or deferred.
     pub(crate) fn last_times(&self) -> impl Iterator<Item = (FeedId, Time)> + '_ {
-        let accepted = self.heads.all().iter().filter_map(|(feed, head)| Some((*feed, head.time?)));
+        let accepted = self
+            .heads
+            .all()
+            .iter()
+            .filter_map(|(feed, head)| Some((*feed, head.time?)));
         let deferred = self.deferred.iter().filter_map(|(feed, waiting)| {
             let (_, (_, record)) = waiting.last_key_value()?;
             Some((*feed, record.header().time))
@@ -220,8 +241,15 @@ impl Feeds {
     pub(crate) fn next_deferred(&self, after: Time) -> Option<Time> {
         let skew = self.charters.newest().limits.max_clock_skew;
         let first = |waiting: &BTreeMap<u64, (MemberId, VerifiedRecord)>| {
-            waiting.values().next().map(|(_, record)| record.header().time.minus(skew))
+            waiting
+                .values()
+                .next()
+                .map(|(_, record)| record.header().time.minus(skew))
         };
-        self.deferred.values().filter_map(first).filter(|due| *due >= after).min()
+        self.deferred
+            .values()
+            .filter_map(first)
+            .filter(|due| *due >= after)
+            .min()
     }
 }

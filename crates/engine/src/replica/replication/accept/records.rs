@@ -56,12 +56,21 @@ impl Feeds {
                 RecordOutcome::Duplicate => stale += 1,
                 RecordOutcome::Refused(code, detail) => {
                     self.gossip.count_refusal(from);
-                    work.effects.push(Effect::Refuse { peer: from, feed, code, detail });
+                    work.effects.push(Effect::Refuse {
+                        peer: from,
+                        feed,
+                        code,
+                        detail,
+                    });
                 }
             }
         }
         if new + stale > 0 {
-            work.effects.push(Effect::RatePeer { peer: from, new, stale });
+            work.effects.push(Effect::RatePeer {
+                peer: from,
+                new,
+                stale,
+            });
         }
         Ok(())
     }
@@ -121,9 +130,13 @@ impl Feeds {
                 }
                 if other_branch {
                     // The sender follows another branch: its record at this node's head differs.
-                    self.gossip.note_different_record(from, feed, self.heads.sequence(feed));
+                    self.gossip
+                        .note_different_record(from, feed, self.heads.sequence(feed));
                 }
-                Ok(RecordOutcome::Refused(error.code(), format!("{feed} #{sequence}: {error}")))
+                Ok(RecordOutcome::Refused(
+                    error.code(),
+                    format!("{feed} #{sequence}: {error}"),
+                ))
             }
         }
     }
@@ -137,7 +150,9 @@ impl Feeds {
     }
 
     fn follows_deferred(&self, feed: FeedId, sequence: u64) -> bool {
-        self.deferred.get(&feed).is_some_and(|waiting| waiting.contains_key(&(sequence - 1)))
+        self.deferred
+            .get(&feed)
+            .is_some_and(|waiting| waiting.contains_key(&(sequence - 1)))
     }
 
     /// Whether a record that leaves a gap waits for what is being pulled: its issuer has pushed it.
@@ -193,7 +208,9 @@ impl Feeds {
         }
         loop {
             let next = self.heads.sequence(feed) + 1;
-            let Some(mut passed) = self.deferred.remove(&feed) else { return Ok(()) };
+            let Some(mut passed) = self.deferred.remove(&feed) else {
+                return Ok(());
+            };
             let mut waiting = passed.split_off(&next);
             let due = waiting.remove(&next);
             if !waiting.is_empty() {
@@ -203,8 +220,13 @@ impl Feeds {
             passed
                 .values()
                 .try_for_each(|(from, record)| self.compare_with_accepted(*from, record, work))?;
-            let Some((from, record)) = due else { return Ok(()) };
-            if !matches!(self.receive_record(from, record, work)?, RecordOutcome::Accepted) {
+            let Some((from, record)) = due else {
+                return Ok(());
+            };
+            if !matches!(
+                self.receive_record(from, record, work)?,
+                RecordOutcome::Accepted
+            ) {
                 return Ok(());
             }
         }
@@ -212,7 +234,9 @@ impl Feeds {
 
     pub(crate) fn retry_all_deferred(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let feeds: Vec<FeedId> = self.deferred.keys().copied().collect();
-        feeds.into_iter().try_for_each(|feed| self.retry_deferred(feed, work))
+        feeds
+            .into_iter()
+            .try_for_each(|feed| self.retry_deferred(feed, work))
     }
 
     /// Appends a record that follows its feed's head to the log, and applies its statements.
@@ -228,12 +252,19 @@ impl Feeds {
         let feed = header.feed;
         let earlier = self.remove_branch_record(feed, (header.sequence, record.id()), work)?;
         if earlier > 0 {
-            cases = work.draft.row::<LogRow>(&number_key(earlier))?.unwrap_or_default().cases;
+            cases = work
+                .draft
+                .row::<LogRow>(&number_key(earlier))?
+                .unwrap_or_default()
+                .cases;
         }
         let held = self.volumes.hold(&self.charters, record);
         if held {
             super::held::note_held(header, work);
-            work.events.push(JournalEvent::Tripped { feed, sequence: header.sequence });
+            work.events.push(JournalEvent::Tripped {
+                feed,
+                sequence: header.sequence,
+            });
         }
         work.counters.arrivals += 1;
         work.counters.statements += u64::from(header.statements);
@@ -242,21 +273,43 @@ impl Feeds {
         let received_at = work.now.micros();
         let journaled = work.next_entry();
         let bytes = record.signed().encode();
-        let row =
-            LogRow { record: bytes, received_at, held, day_before, journaled, earlier, cases };
+        let row = LogRow {
+            record: bytes,
+            received_at,
+            held,
+            day_before,
+            journaled,
+            earlier,
+            cases,
+        };
         work.draft.put(number_key(arrival), &row);
         let id = record.id().0.to_vec();
-        let index = IndexRow { arrival, id, time: Some(header.time.micros()), flags: header.flags };
+        let index = IndexRow {
+            arrival,
+            id,
+            time: Some(header.time.micros()),
+            flags: header.flags,
+        };
         work.draft.put(index_key(feed, header.sequence), &index);
         self.heads.set(feed, head);
         self.put_head(feed, work);
         self.gossip.head_moved(feed, work.now);
-        self.gossip.head_history.head_reached(feed, header.sequence, work.now);
+        self.gossip
+            .head_history
+            .head_reached(feed, header.sequence, work.now);
         self.gossip.note_late(header, work);
         self.note_holes(arrival, record, work);
         self.note_unmoved(record, work)?;
         let all: Vec<u32> = (0..header.statements).collect();
-        self.apply_statements(&LoggedRecord { arrival, row: &row, record }, &all, work)?;
+        self.apply_statements(
+            &LoggedRecord {
+                arrival,
+                row: &row,
+                record,
+            },
+            &all,
+            work,
+        )?;
         if self.forks.was_awaited(feed, header.sequence) {
             self.update_finality(feed, work)?;
         }
@@ -280,11 +333,14 @@ impl Feeds {
             self.gossip.note_same_record(from, feed, sequence);
             return self.fill_holes(record, from, work);
         }
-        let Some(row) = record_at(&work.draft, feed, sequence)? else { return Ok(()) };
+        let Some(row) = record_at(&work.draft, feed, sequence)? else {
+            return Ok(());
+        };
         let known = row.verified()?.into_signed();
         let proof = fork_proof(&known, record.signed());
         let point = ForkPoint::proven_by(&proof);
-        self.gossip.note_other_branch(from, feed, sequence, point, work.now);
+        self.gossip
+            .note_other_branch(from, feed, sequence, point, work.now);
         // Once the feed is known to be forked, only a proof of the exact place of another fork is
         // news.
         if point == ForkPoint::Here || self.forks.lowest_fork(feed).is_none() {
@@ -301,12 +357,17 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         let (feed, sequence) = (header.header().feed, header.header().sequence);
-        let Some(row) = record_at(&work.draft, feed, sequence)? else { return Ok(()) };
+        let Some(row) = record_at(&work.draft, feed, sequence)? else {
+            return Ok(());
+        };
         let known = row.verified()?;
         if known.id() != header.id() {
             let SignedHeader { header, signature } = header.signed().clone();
             let known = (known.signed().header.clone(), known.signed().signature);
-            let proof = ForkProof { a: known, b: (header, signature) };
+            let proof = ForkProof {
+                a: known,
+                b: (header, signature),
+            };
             self.note_fork(feed, sequence, &proof, work)?;
         }
         Ok(())
@@ -339,10 +400,15 @@ impl Feeds {
         }
         let indexes = holes.iter().filter_map(|key| Some(hole_of_key(key)?.2));
         let (filled, lacking): (Vec<u32>, Vec<u32>) = indexes.partition(|index| {
-            matches!(record.signed().body.get(*index as usize), Some(Entry::Kept { .. }))
+            matches!(
+                record.signed().body.get(*index as usize),
+                Some(Entry::Kept { .. })
+            )
         });
         if !lacking.is_empty()
-            && self.content.copy_lacks(from, (record, &lacking), &self.charters, work)?
+            && self
+                .content
+                .copy_lacks(from, (record, &lacking), &self.charters, work)?
         {
             self.erasures.request_check();
         }
@@ -350,7 +416,9 @@ impl Feeds {
             return Ok(());
         }
         self.content.delivered(from, work.now);
-        let Some(mut row) = record_at(&work.draft, feed, sequence)? else { return Ok(()) };
+        let Some(mut row) = record_at(&work.draft, feed, sequence)? else {
+            return Ok(());
+        };
         let mut signed: SignedRecord = row.verified()?.into_signed();
         for &index in &filled {
             signed.body[index as usize] = record.signed().body[index as usize].clone();
@@ -358,9 +426,19 @@ impl Feeds {
         }
         row.record = signed.encode();
         row.journaled = work.next_entry();
-        let Some(arrival) = replace_log_row(feed, sequence, &row, work)? else { return Ok(()) };
+        let Some(arrival) = replace_log_row(feed, sequence, &row, work)? else {
+            return Ok(());
+        };
         // As if they arrived only now: statements that refer to them are waiting.
-        self.apply_statements(&LoggedRecord { arrival, row: &row, record }, &filled, work)
+        self.apply_statements(
+            &LoggedRecord {
+                arrival,
+                row: &row,
+                record,
+            },
+            &filled,
+            work,
+        )
     }
 
     /// Proofs of equivocation have arrived.
@@ -385,22 +463,35 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<bool, LedgerError> {
         let lowest = self.forks.lowest_fork(feed);
-        if !self.forks.note_proof(feed, sequence, ForkPoint::proven_by(proof)) {
+        if !self
+            .forks
+            .note_proof(feed, sequence, ForkPoint::proven_by(proof))
+        {
             return Ok(false);
         }
         let proof = proof.encode();
-        work.draft.put(fork_key(feed, sequence), &ForkRow { proof: proof.clone() });
+        work.draft.put(
+            fork_key(feed, sequence),
+            &ForkRow {
+                proof: proof.clone(),
+            },
+        );
         work.counters.equivocations += 1;
-        work.events.push(JournalEvent::Equivocation { feed, sequence });
+        work.events
+            .push(JournalEvent::Equivocation { feed, sequence });
         let proofs = vec![std::sync::Arc::new(proof)];
-        work.effects.insert(0, Effect::SpreadForks { to: None, proofs });
+        work.effects
+            .insert(0, Effect::SpreadForks { to: None, proofs });
         self.fork_proven(feed, lowest, work)?;
         Ok(true)
     }
 }
 
 pub(crate) fn fork_proof(a: &SignedRecord, b: &SignedRecord) -> ForkProof {
-    ForkProof { a: (a.header.clone(), a.signature), b: (b.header.clone(), b.signature) }
+    ForkProof {
+        a: (a.header.clone(), a.signature),
+        b: (b.header.clone(), b.signature),
+    }
 }
 
 /// Replaces the log row of a record on this node's branch; returns its arrival number, if there is

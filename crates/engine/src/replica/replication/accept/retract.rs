@@ -30,7 +30,8 @@ impl Feeds {
             close_hole(key, work);
         }
         for (index, id, decoded) in record.statements(rules) {
-            work.draft.remove(Column::Targets, target_key(id, arrival, index));
+            work.draft
+                .remove(Column::Targets, target_key(id, arrival, index));
             let Ok(statement) = decoded else { continue };
             let position = record.position(index);
             match &statement {
@@ -120,7 +121,11 @@ fn remove_evidence(
     id: StatementId,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    if !work.draft.remove_evidence(subject, (position, id))?.is_empty() {
+    if !work
+        .draft
+        .remove_evidence(subject, (position, id))?
+        .is_empty()
+    {
         work.touched.insert(subject);
     }
     Ok(())
@@ -134,8 +139,11 @@ fn remove_seen(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let key = seen_key(of, source.member);
-    let Some(mut row) = work.draft.row::<SeenRow>(&key)? else { return Ok(()) };
-    row.heads.retain(|mark| mark.source != source.number.0 || mark.source_sequence != sequence);
+    let Some(mut row) = work.draft.row::<SeenRow>(&key)? else {
+        return Ok(());
+    };
+    row.heads
+        .retain(|mark| mark.source != source.number.0 || mark.source_sequence != sequence);
     work.draft.put(key, &row);
     Ok(())
 }

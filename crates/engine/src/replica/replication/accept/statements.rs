@@ -54,7 +54,11 @@ impl Feeds {
         indices: &[u32],
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let LoggedRecord { arrival, row: log, record } = *logged;
+        let LoggedRecord {
+            arrival,
+            row: log,
+            record,
+        } = *logged;
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let charters = self.charters.clone();
@@ -67,28 +71,44 @@ impl Feeds {
         let after_recalls = several_feeds || sequence < self.heads.sequence(feed);
         let mut urgency = Urgency::Never;
         let statements = record.statements(rules);
-        let statements: Vec<_> =
-            statements.filter(|(index, ..)| indices.binary_search(index).is_ok()).collect();
-        let subjects = statements.iter().filter_map(|(.., it)| it.as_ref().ok()?.subject());
-        work.draft.prefetch(Column::Evidence, &subjects.collect::<Vec<_>>())?;
+        let statements: Vec<_> = statements
+            .filter(|(index, ..)| indices.binary_search(index).is_ok())
+            .collect();
+        let subjects = statements
+            .iter()
+            .filter_map(|(.., it)| it.as_ref().ok()?.subject());
+        work.draft
+            .prefetch(Column::Evidence, &subjects.collect::<Vec<_>>())?;
         // An id depends on its record's hash, so no statement of this record changes these rows.
-        let ids: Vec<&[u8]> = statements.iter().map(|(_, id, _)| id.0.as_slice()).collect();
+        let ids: Vec<&[u8]> = statements
+            .iter()
+            .map(|(_, id, _)| id.0.as_slice())
+            .collect();
         let awaited = work.draft.get_many(Column::Awaited, &ids)?;
         let erasures = work.draft.get_many(Column::Erasures, &ids)?;
-        for ((index, id, decoded), (awaited, erasure)) in
-            statements.into_iter().zip(awaited.into_iter().zip(erasures))
+        for ((index, id, decoded), (awaited, erasure)) in statements
+            .into_iter()
+            .zip(awaited.into_iter().zip(erasures))
         {
             let statement = match decoded {
                 Ok(statement) => statement,
                 Err(why) => {
                     let code = why.code().to_owned();
                     let place = LogPlace { arrival, index };
-                    work.events.push(JournalEvent::Inert { code, id, feed, sequence, place });
+                    work.events.push(JournalEvent::Inert {
+                        code,
+                        id,
+                        feed,
+                        sequence,
+                        place,
+                    });
                     continue;
                 }
             };
             let position = record.position(index);
-            let bytes = record.signed().body[index as usize].statement().unwrap_or_default();
+            let bytes = record.signed().body[index as usize]
+                .statement()
+                .unwrap_or_default();
             let of_day = log.day_before + u64::from(index) + 1;
             let row = StatementRow::new(position, id, bytes, log.held, of_day);
             let awaited = awaited.as_deref();
@@ -107,7 +127,8 @@ impl Feeds {
                     None
                 }
                 Statement::Erase(erase) => {
-                    self.erasures.apply_erase(erase.statement, &row, &charters, work)?
+                    self.erasures
+                        .apply_erase(erase.statement, &row, &charters, work)?
                 }
                 _ => apply_statement(&statement, &accepted, &charters, work)?,
             };
@@ -130,7 +151,14 @@ impl Feeds {
                 continue;
             }
             let place = LogPlace { arrival, index };
-            work.events.push(JournalEvent::Statement { kind, id, subject, feed, sequence, place });
+            work.events.push(JournalEvent::Statement {
+                kind,
+                id,
+                subject,
+                feed,
+                sequence,
+                place,
+            });
         }
         if feed.member != self.own.member {
             self.forks.schedule.note(feed, urgency, work.now);
@@ -149,7 +177,9 @@ impl Feeds {
             && let Some(target) = target(&work.draft, it.statement)?
             && let (TargetKind::Activity, Some(subject)) = (target.kind, target.subject)
         {
-            self.erasures.checks.delete_application((subject, it.statement), None, work)?;
+            self.erasures
+                .checks
+                .delete_application((subject, it.statement), None, work)?;
             work.mistaken_activities.push((subject, it.statement));
         }
         Ok(())
@@ -167,8 +197,11 @@ fn apply_statement(
         Statement::Flag(flag) => {
             add_target(flag.subject, accepted, work)?;
             let version = flag.rule_version.as_deref();
-            let recalls =
-                if accepted.after_recalls { later_recalls(accepted, work)? } else { Vec::new() };
+            let recalls = if accepted.after_recalls {
+                later_recalls(accepted, work)?
+            } else {
+                Vec::new()
+            };
             for row in recalls {
                 if let Statement::Recall(recall) = row.placed()?.statement
                     && crate::evidence::recalls(
@@ -207,7 +240,11 @@ fn apply_statement(
         }
         Statement::Withdraw(withdraw) => {
             let named = add_reference(withdraw.statement, accepted, work)?;
-            if work.draft.row::<ErasureRow>(withdraw.statement.as_bytes())?.is_some() {
+            if work
+                .draft
+                .row::<ErasureRow>(withdraw.statement.as_bytes())?
+                .is_some()
+            {
                 // What was wrong may be erased at once.
                 update_erased(withdraw.statement, charters, work)?;
             }
@@ -275,17 +312,26 @@ fn add_target(
 ) -> Result<(), LedgerError> {
     put_target(accepted.id, accepted.place(), None, work);
     add_evidence(subject, accepted.row, work)?;
-    let Some(awaited) = accepted.awaited else { return Ok(()) };
+    let Some(awaited) = accepted.awaited else {
+        return Ok(());
+    };
     work.draft.remove(Column::Awaited, accepted.id.0.to_vec());
     for row in AwaitedRow::decode(awaited)?.by {
         // A dispute that waited for it now has a subject.
         if let Some(dispute) = target(&work.draft, row.id)?
             && dispute.kind == TargetKind::Other
         {
-            work.draft.put_subject(Column::Targets, dispute.key, subject);
+            work.draft
+                .put_subject(Column::Targets, dispute.key, subject);
             let key = dispute_day_key(row.position);
             if let Some(counted) = work.draft.row::<DisputeDayRow>(&key)? {
-                work.draft.put(key, &DisputeDayRow { subject: Some(subject), ..counted });
+                work.draft.put(
+                    key,
+                    &DisputeDayRow {
+                        subject: Some(subject),
+                        ..counted
+                    },
+                );
             }
         }
         add_evidence(subject, &row, work)?;
@@ -299,7 +345,10 @@ fn count_dispute(
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let row = DisputeDayRow { dispute: accepted.row.clone(), subject };
+    let row = DisputeDayRow {
+        dispute: accepted.row.clone(),
+        subject,
+    };
     put_target(accepted.id, accepted.place(), subject, work);
     work.draft.put(dispute_day_key(accepted.position), &row);
     touch_later_disputes(None, accepted.position, work)
@@ -326,7 +375,10 @@ fn add_reference(
             Ok(Named::Nothing)
         }
         None | Some((TargetKind::Missing, _)) => {
-            let mut awaited = work.draft.row::<AwaitedRow>(named.as_bytes())?.unwrap_or_default();
+            let mut awaited = work
+                .draft
+                .row::<AwaitedRow>(named.as_bytes())?
+                .unwrap_or_default();
             awaited.by.push(accepted.row.clone());
             work.draft.put(named.0.to_vec(), &awaited);
             Ok(Named::Nothing)
@@ -353,7 +405,9 @@ fn statement_rows(
     to: &[u8],
 ) -> Result<Vec<StatementRow>, LedgerError> {
     let rows = draft.range(column, from, to, usize::MAX)?;
-    rows.iter().map(|(_, value)| StatementRow::from_bytes(column, value)).collect()
+    rows.iter()
+        .map(|(_, value)| StatementRow::from_bytes(column, value))
+        .collect()
 }
 
 /// Adds a release to the evidence of every subject with a flag in the released record.
@@ -364,7 +418,8 @@ fn apply_release(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let key = release_key(release.feed, release.sequence, accepted.position);
-    work.draft.put_statement(Column::Releases, key, accepted.row);
+    work.draft
+        .put_statement(Column::Releases, key, accepted.row);
     for subject in subjects_flagged_in(release, charters, &work.draft)? {
         add_evidence(subject, accepted.row, work)?;
     }

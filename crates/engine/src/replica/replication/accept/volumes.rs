@@ -43,8 +43,18 @@ impl Volumes {
     pub(super) fn of_feed(&self, feed: FeedId, mode: WriteMode) -> Self {
         Self {
             ignores_quota: mode == WriteMode::PreviewWithoutQuota,
-            windows: self.windows.get(&feed).map(|it| (feed, it.clone())).into_iter().collect(),
-            days: self.days.get(&feed).map(|it| (feed, *it)).into_iter().collect(),
+            windows: self
+                .windows
+                .get(&feed)
+                .map(|it| (feed, it.clone()))
+                .into_iter()
+                .collect(),
+            days: self
+                .days
+                .get(&feed)
+                .map(|it| (feed, *it))
+                .into_iter()
+                .collect(),
         }
     }
 
@@ -58,12 +68,19 @@ impl Volumes {
     ) -> Result<(), LedgerError> {
         self.windows.remove(&feed);
         self.days.remove(&feed);
-        let Some(last) = record_at(ledger, feed, sequence)? else { return Ok(()) };
+        let Some(last) = record_at(ledger, feed, sequence)? else {
+            return Ok(());
+        };
         let header = last.verified()?.header().clone();
         let count = last.day_before + u64::from(header.statements);
         self.days.insert(feed, (day_of(header.time), count));
-        let Some(keep) = charters.longest_reach(feed) else { return Ok(()) };
-        self.windows.insert(feed, read_window(ledger, feed, sequence, header.time.minus(keep))?);
+        let Some(keep) = charters.longest_reach(feed) else {
+            return Ok(());
+        };
+        self.windows.insert(
+            feed,
+            read_window(ledger, feed, sequence, header.time.minus(keep))?,
+        );
         Ok(())
     }
 
@@ -83,7 +100,10 @@ impl Volumes {
 
     /// How many statements a feed has made on the day of `now`.
     pub(super) fn of_day(&self, feed: FeedId, now: Time) -> u64 {
-        self.days.get(&feed).filter(|(day, _)| *day == day_of(now)).map_or(0, |(_, count)| *count)
+        self.days
+            .get(&feed)
+            .filter(|(day, _)| *day == day_of(now))
+            .map_or(0, |(_, count)| *count)
     }
 
     /// How much of a feed's quota is used at `now`; none: it has no quota.
@@ -93,11 +113,17 @@ impl Volumes {
         feed: FeedId,
         now: Time,
     ) -> Option<QuotaUse> {
-        let (quota, allowance) = charters.quota_at(feed, now).filter(|_| !self.ignores_quota)?;
+        let (quota, allowance) = charters
+            .quota_at(feed, now)
+            .filter(|_| !self.ignores_quota)?;
         let nothing = Window::new();
         let window = self.windows.get(&feed).unwrap_or(&nothing);
         let used = crate::breaker::used((quota, allowance), window, now);
-        Some(QuotaUse { flags: quota.flags, window: quota.window, used })
+        Some(QuotaUse {
+            flags: quota.flags,
+            window: quota.window,
+            used,
+        })
     }
 
     /// When a feed has room for so many more flags, beside those that are pending; none: never.
@@ -108,7 +134,9 @@ impl Volumes {
         now: Time,
         flags: (u64, u64),
     ) -> Option<Time> {
-        let Some(quota) = charters.quota_at(feed, now) else { return Some(now) };
+        let Some(quota) = charters.quota_at(feed, now) else {
+            return Some(now);
+        };
         let nothing = Window::new();
         let window = self.windows.get(&feed).unwrap_or(&nothing);
         crate::breaker::room_at(quota, window, now, flags)
@@ -118,8 +146,12 @@ impl Volumes {
     pub(super) fn hold(&mut self, charters: &Charters, record: &VerifiedRecord) -> bool {
         let header = record.header();
         let feed = header.feed;
-        let Some(keep) = charters.longest_reach(feed) else { return false };
-        let quota = charters.quota_at(feed, header.time).filter(|_| !self.ignores_quota);
+        let Some(keep) = charters.longest_reach(feed) else {
+            return false;
+        };
+        let quota = charters
+            .quota_at(feed, header.time)
+            .filter(|_| !self.ignores_quota);
         let window = self.windows.entry(feed).or_default();
         let flags = u64::from(header.flags);
         let Some(quota) = quota else {
@@ -142,7 +174,11 @@ fn read_window(
     while last > 0 {
         let before = last.saturating_sub(INDEX_PAGE_ROWS);
         let (from, to) = (index_key(feed, before + 1), index_key(feed, last + 1));
-        for (_, value) in ledger.range(Column::Index, &from, &to, usize::MAX)?.iter().rev() {
+        for (_, value) in ledger
+            .range(Column::Index, &from, &to, usize::MAX)?
+            .iter()
+            .rev()
+        {
             match time_and_flags(ledger, &IndexRow::decode(value)?)? {
                 Some((time, flags)) if time > start => window.push_front((time, flags.into())),
                 _ => return Ok(window),
@@ -160,7 +196,9 @@ fn time_and_flags(
     if let Some(time) = index.time.and_then(Time::from_micros) {
         return Ok(Some((time, index.flags)));
     }
-    let Some(log) = row::<LogRow>(ledger, &number_key(index.arrival))? else { return Ok(None) };
+    let Some(log) = row::<LogRow>(ledger, &number_key(index.arrival))? else {
+        return Ok(None);
+    };
     let record = log.verified()?;
     Ok(Some((record.header().time, record.header().flags)))
 }

@@ -76,7 +76,12 @@ impl ContentSearch {
             let mut page = ledger.range(Column::Holes, &next, EXPIRIES, COUNTED_AT_ONCE)?;
             count += page.len() as u64;
             let Some((last, _)) = page.pop() else {
-                return Ok(Self { own: Some(own), count, generation: 1, ..Self::default() });
+                return Ok(Self {
+                    own: Some(own),
+                    count,
+                    generation: 1,
+                    ..Self::default()
+                });
             };
             next = [&last[..], &[0]].concat();
         }
@@ -102,12 +107,16 @@ impl ContentSearch {
 
     /// Takes the holes that the step has closed off the count.
     pub(crate) fn count_closed(&mut self, work: &mut Work<'_>) {
-        self.count = self.count.saturating_sub(std::mem::take(&mut work.closed_holes));
+        self.count = self
+            .count
+            .saturating_sub(std::mem::take(&mut work.closed_holes));
     }
 
     /// This node has left a branch of the feed, so answers about its records no longer apply.
     pub(crate) fn forget_feed(&mut self, feed: FeedId) {
-        self.scans.values_mut().for_each(|scan| scan.forget_feed(feed));
+        self.scans
+            .values_mut()
+            .for_each(|scan| scan.forget_feed(feed));
     }
 
     pub(crate) fn dialled(&mut self, peer: MemberId) {
@@ -136,7 +145,9 @@ impl ContentSearch {
             return Ok(());
         }
         let now = work.now;
-        let interval = self.interval.filter(|(at, _)| !has_passed(*at, CONTENT_PULL_INTERVAL, now));
+        let interval = self
+            .interval
+            .filter(|(at, _)| !has_passed(*at, CONTENT_PULL_INTERVAL, now));
         let (began, mut pages) = interval.unwrap_or((now, 0));
         let mut peers: Vec<MemberId> = gossip.connected().collect();
         if mutated(Mutant::OnlyOnePeerAsked) {
@@ -151,14 +162,22 @@ impl ContentSearch {
             {
                 continue;
             }
-            let Some(end) = self.end_of_page(peer, now) else { continue };
-            let Some(scan) = self.scans.get_mut(&peer) else { continue };
+            let Some(end) = self.end_of_page(peer, now) else {
+                continue;
+            };
+            let Some(scan) = self.scans.get_mut(&peer) else {
+                continue;
+            };
             self.tickets += 1;
             let ticket = self.tickets;
             (pages, self.last_served) = (pages + 1, Some(peer));
             if let Some(ranges) = scan.next_page(ticket, &end, heads, work)? {
                 gossip.content_pull_began(peer);
-                work.effects.push(Effect::PullContent { from: peer, ticket, ranges });
+                work.effects.push(Effect::PullContent {
+                    from: peer,
+                    ticket,
+                    ranges,
+                });
             }
         }
         self.interval = Some((began, pages));
@@ -170,7 +189,11 @@ impl ContentSearch {
     fn end_of_page(&self, peer: MemberId, now: Time) -> Option<Vec<u8>> {
         let from = self.scans.get(&peer)?.position()?;
         let mut end = EXPIRIES;
-        for (first, after) in self.scans.values().filter_map(|scan| scan.claimed_page(now)) {
+        for (first, after) in self
+            .scans
+            .values()
+            .filter_map(|scan| scan.claimed_page(now))
+        {
             if from < after {
                 end = end.min(first);
             }
@@ -186,7 +209,9 @@ impl ContentSearch {
         (charters, gossip): (&Charters, &mut Gossip),
         work: &mut Work<'_>,
     ) -> Result<bool, LedgerError> {
-        let Some(scan) = self.scans.get_mut(&from) else { return Ok(false) };
+        let Some(scan) = self.scans.get_mut(&from) else {
+            return Ok(false);
+        };
         let Some(request) = scan.request.take_if(|it| it.ticket == answer.ticket) else {
             return Ok(false);
         };
@@ -204,16 +229,31 @@ impl ContentSearch {
 
     /// Whether a connected peer has holes to answer for.
     pub(crate) fn is_busy(&self, gossip: &Gossip) -> bool {
-        let is_busy = |peer| self.scans.get(&peer).is_none_or(|it| it.is_busy(self.generation));
+        let is_busy = |peer| {
+            self.scans
+                .get(&peer)
+                .is_none_or(|it| it.is_busy(self.generation))
+        };
         self.count > 0 && gossip.connected().any(is_busy)
     }
 
     pub(crate) fn progress(&self, gossip: &Gossip, now: Time) -> ContentProgress {
-        let peers = gossip.connected().take_while(|_| self.count > 0).map(|member| {
-            let scan = self.scans.get(&member);
-            let answered = scan.map_or(0, |it| it.answered);
-            PeerProgress { member, answered, is_stalled: scan.is_some_and(|it| it.is_stalled(now)) }
-        });
-        ContentProgress { missing: self.count, generation: self.generation, peers: peers.collect() }
+        let peers = gossip
+            .connected()
+            .take_while(|_| self.count > 0)
+            .map(|member| {
+                let scan = self.scans.get(&member);
+                let answered = scan.map_or(0, |it| it.answered);
+                PeerProgress {
+                    member,
+                    answered,
+                    is_stalled: scan.is_some_and(|it| it.is_stalled(now)),
+                }
+            });
+        ContentProgress {
+            missing: self.count,
+            generation: self.generation,
+            peers: peers.collect(),
+        }
     }
 }

@@ -32,8 +32,13 @@ impl Page {
         let (rows, mut after) = read_rows((from, end), skipped, work)?;
         let mut ranges: Vec<(PullRange, Vec<(u64, u32)>)> = Vec::new();
         for (key, _) in rows {
-            let Some((feed, sequence, index)) = hole_of_key(&key) else { continue };
-            if skipped.and_then(|it| it.get(&feed)).is_some_and(|through| sequence <= *through) {
+            let Some((feed, sequence, index)) = hole_of_key(&key) else {
+                continue;
+            };
+            if skipped
+                .and_then(|it| it.get(&feed))
+                .is_some_and(|through| sequence <= *through)
+            {
                 continue;
             }
             let is_full =
@@ -50,18 +55,31 @@ impl Page {
                     break;
                 }
                 _ => {
-                    let range = PullRange { feed, first: sequence, last: sequence, head: None };
+                    let range = PullRange {
+                        feed,
+                        first: sequence,
+                        last: sequence,
+                        head: None,
+                    };
                     ranges.push((range, vec![(sequence, index)]));
                 }
             }
         }
         let requested = ranges.into_iter().map(|(range, statements)| {
-            let last = work.draft.row::<IndexRow>(&index_key(range.feed, range.last))?;
+            let last = work
+                .draft
+                .row::<IndexRow>(&index_key(range.feed, range.last))?;
             let last_id = last.and_then(|it| RecordId::from_slice(&it.id));
-            let missing = last_id.map(|last_id| MissingContent { last_id, statements });
+            let missing = last_id.map(|last_id| MissingContent {
+                last_id,
+                statements,
+            });
             Ok(RequestedRange { range, missing })
         });
-        Ok(Self { ranges: requested.collect::<Result<_, _>>()?, after })
+        Ok(Self {
+            ranges: requested.collect::<Result<_, _>>()?,
+            after,
+        })
     }
 }
 
@@ -72,7 +90,11 @@ fn read_rows(
     work: &Work<'_>,
 ) -> Result<(Vec<Row>, Vec<u8>), LedgerError> {
     let read = |from: &[u8], end: &[u8], most| {
-        if from < end { work.draft.range(Column::Holes, from, end, most) } else { Ok(Vec::new()) }
+        if from < end {
+            work.draft.range(Column::Holes, from, end, most)
+        } else {
+            Ok(Vec::new())
+        }
     };
     let mut from = from.to_vec();
     // What is skipped can be most of a feed, so it is not even read.
@@ -84,7 +106,9 @@ fn read_rows(
         from = index_key(feed, through + 1);
     }
     let mut rows = read(&from, end, work.limits.pull_statements)?;
-    let last = rows.last().filter(|_| rows.len() == work.limits.pull_statements);
+    let last = rows
+        .last()
+        .filter(|_| rows.len() == work.limits.pull_statements);
     let Some((key, (feed, sequence, _))) = last.and_then(|(key, _)| Some((key, hole_of_key(key)?)))
     else {
         return Ok((rows, end.to_vec()));

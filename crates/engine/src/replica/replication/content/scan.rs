@@ -128,13 +128,21 @@ impl PeerScan {
         heads: &Heads,
         work: &Work<'_>,
     ) -> Result<Option<Vec<RequestedRange>>, LedgerError> {
-        let Some(pass) = &mut self.pass else { return Ok(None) };
+        let Some(pass) = &mut self.pass else {
+            return Ok(None);
+        };
         let skipped = (!pass.is_full).then_some(&self.answered_through);
         let Page { ranges, mut after } =
             Page::read((&pass.next, end), skipped, self.can_confirm, work)?;
-        if let Some(&RequestedRange { range: PullRange { feed, last, .. }, .. }) = ranges.last() {
+        if let Some(&RequestedRange {
+            range: PullRange { feed, last, .. },
+            ..
+        }) = ranges.last()
+        {
             let known = pass.head.filter(|(of, _)| *of == feed);
-            let (_, head) = *pass.head.insert(known.unwrap_or((feed, heads.sequence(feed))));
+            let (_, head) = *pass
+                .head
+                .insert(known.unwrap_or((feed, heads.sequence(feed))));
             if last >= head {
                 after = after.max(index_key(feed, u64::MAX));
             }
@@ -143,14 +151,26 @@ impl PeerScan {
             self.advance(after, work.now);
             return Ok(None);
         }
-        let statements = ranges.iter().flat_map(|it| &it.missing).map(|it| it.statements.len());
+        let statements = ranges
+            .iter()
+            .flat_map(|it| &it.missing)
+            .map(|it| it.statements.len());
         let percent = 100 * statements.sum::<usize>() / work.limits.pull_statements;
         let turn = TURN.end().micros() / 100 * i64::try_from(percent).unwrap_or(100);
-        let turn = Span::from_micros(turn).unwrap_or(Span::MAX).clamp(*TURN.start(), *TURN.end());
-        let spans = ranges.iter().map(|it| (it.range.feed, it.range.first..=it.range.last));
+        let turn = Span::from_micros(turn)
+            .unwrap_or(Span::MAX)
+            .clamp(*TURN.start(), *TURN.end());
+        let spans = ranges
+            .iter()
+            .map(|it| (it.range.feed, it.range.first..=it.range.last));
         let keys = (pass.next.clone(), after);
-        self.request =
-            Some(Request { ticket, asked_at: work.now, turn, keys, ranges: spans.collect() });
+        self.request = Some(Request {
+            ticket,
+            asked_at: work.now,
+            turn,
+            keys,
+            ranges: spans.collect(),
+        });
         self.waiting_since = Some(work.now);
         self.pause = Some((work.now, CONTENT_PULL_INTERVAL));
         Ok(Some(ranges))
@@ -183,7 +203,9 @@ impl PeerScan {
     ) -> BTreeMap<FeedId, RangeInclusive<u64>> {
         self.waiting_since = None;
         let mut found = BTreeMap::<FeedId, RangeInclusive<u64>>::new();
-        let Some(pass) = &mut self.pass else { return found };
+        let Some(pass) = &mut self.pass else {
+            return found;
+        };
         let confirmed: BTreeSet<_> = confirmed.iter().copied().collect();
         for (feed, range) in request.ranges {
             let last = *range.end();
@@ -239,6 +261,9 @@ impl PeerScan {
     }
 
     pub(super) fn is_stalled(&self, now: Time) -> bool {
-        self.has_failed || self.waiting_since.is_some_and(|at| has_passed(at, OVERDUE_AFTER, now))
+        self.has_failed
+            || self
+                .waiting_since
+                .is_some_and(|at| has_passed(at, OVERDUE_AFTER, now))
     }
 }

@@ -21,7 +21,10 @@ impl Confirmations<'_> {
         let lacking = self.0.iter().filter(|(group, through)| {
             sequence <= **through || row.missed_by.iter().any(|it| it == **group)
         });
-        Witnesses { lacking: lacking.count(), groups: self.0.len() }
+        Witnesses {
+            lacking: lacking.count(),
+            groups: self.0.len(),
+        }
     }
 }
 
@@ -31,7 +34,9 @@ impl ContentSearch {
         let mut groups: BTreeMap<_, _> = charter.groups().into_iter().map(|it| (it, 0)).collect();
         groups.retain(|group, _| Some(*group) != self.own.and_then(|own| charter.group_of(own)));
         for (member, scan) in &self.scans {
-            let group = charter.group_of(*member).and_then(|group| groups.get_mut(group));
+            let group = charter
+                .group_of(*member)
+                .and_then(|group| groups.get_mut(group));
             if let Some((known, through)) = group.zip(scan.confirmed_through.get(&feed)) {
                 *known = (*through).max(*known);
             }
@@ -48,11 +53,15 @@ impl ContentSearch {
         work: &mut Work<'_>,
     ) -> Result<bool, LedgerError> {
         let confirmations = self.confirmations(feed, charters);
-        let (from, to) =
-            (index_key(feed, *sequences.start()), index_key(feed, sequences.end() + 1));
+        let (from, to) = (
+            index_key(feed, *sequences.start()),
+            index_key(feed, sequences.end() + 1),
+        );
         let (mut has_closed, mut current) = (false, None);
         for (key, value) in work.draft.range(Column::Holes, &from, &to, usize::MAX)? {
-            let Some((_, sequence, index)) = hole_of_key(&key) else { continue };
+            let Some((_, sequence, index)) = hole_of_key(&key) else {
+                continue;
+            };
             let witnesses = confirmations.witnesses(sequence, &MissingContentRow::decode(&value)?);
             if !witnesses.are_majority() {
                 continue;
@@ -61,7 +70,12 @@ impl ContentSearch {
                 current = id_and_time(feed, sequence, &work.draft)?.map(|it| (sequence, it));
             }
             let Some((_, record)) = current else { continue };
-            let hole = Hole { feed, sequence, index, record };
+            let hole = Hole {
+                feed,
+                sequence,
+                index,
+                record,
+            };
             has_closed |= hole.close_if_destroyed(witnesses, charters, work)?;
         }
         Ok(has_closed)
@@ -78,13 +92,25 @@ impl ContentSearch {
         let header = record.header();
         let (feed, sequence, record) = (header.feed, header.sequence, (record.id(), header.time));
         let confirmations = self.confirmations(feed, charters);
-        let group = charters.newest().group_of(from).filter(|it| confirmations.0.contains_key(it));
+        let group = charters
+            .newest()
+            .group_of(from)
+            .filter(|it| confirmations.0.contains_key(it));
         let Some(group) = group else { return Ok(false) };
         let mut has_closed = false;
         for &index in indexes {
-            let (hole, key) =
-                (Hole { feed, sequence, index, record }, hole_key(feed, sequence, index));
-            let Some(mut row) = work.draft.row::<MissingContentRow>(&key)? else { continue };
+            let (hole, key) = (
+                Hole {
+                    feed,
+                    sequence,
+                    index,
+                    record,
+                },
+                hole_key(feed, sequence, index),
+            );
+            let Some(mut row) = work.draft.row::<MissingContentRow>(&key)? else {
+                continue;
+            };
             let is_new = !row.missed_by.iter().any(|known| known == group);
             row.missed_by.extend(is_new.then(|| group.to_owned()));
             if hole.close_if_destroyed(confirmations.witnesses(sequence, &row), charters, work)? {
@@ -108,6 +134,8 @@ fn id_and_time(
         return Ok(known);
     }
     // Older releases did not store the time in the index.
-    let record = record_at(ledger, feed, sequence)?.map(|row| row.verified()).transpose()?;
+    let record = record_at(ledger, feed, sequence)?
+        .map(|row| row.verified())
+        .transpose()?;
     Ok(record.map(|record| (record.id(), record.header().time)))
 }

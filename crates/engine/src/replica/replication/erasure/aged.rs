@@ -30,7 +30,8 @@ pub(crate) fn note_expiry(
     arrival: u64,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    work.draft.put_key(Column::Holes, expiry_key(last_day(activity), arrival));
+    work.draft
+        .put_key(Column::Holes, expiry_key(last_day(activity), arrival));
     work.draft.add_feature(Feature::Activities)
 }
 
@@ -54,10 +55,15 @@ impl Ageing {
         if self.day.replace(today) != Some(today) {
             self.next_key = Some(EXPIRIES.to_vec());
         }
-        let Some(from) = self.next_key.take() else { return Ok(()) };
+        let Some(from) = self.next_key.take() else {
+            return Ok(());
+        };
         let end = expiry_key(today, 0);
         let mut statements = 0;
-        for (key, _) in work.draft.range(Column::Holes, &from, &end, MAX_STATEMENTS_PER_STEP + 1)? {
+        for (key, _) in work
+            .draft
+            .range(Column::Holes, &from, &end, MAX_STATEMENTS_PER_STEP + 1)?
+        {
             if statements >= MAX_STATEMENTS_PER_STEP {
                 self.next_key = Some(key);
                 break;
@@ -75,7 +81,9 @@ impl Ageing {
 
 /// Destroys the activities of a record whose last day was before `today`; returns its number of statements.
 fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<usize, LedgerError> {
-    let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? else { return Ok(0) };
+    let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? else {
+        return Ok(0);
+    };
     let mut record = row.verified()?;
     let (id, time) = (record.id(), record.header().time);
     let statements = record.signed().body.len();
@@ -89,7 +97,8 @@ fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<us
         record.erase(*index);
         let statement = statement_id(&id, *index);
         // Not purged: the row has at most a case number, sealed under the salt that is destroyed here.
-        work.draft.remove(Column::Targets, target_key(statement, arrival, *index));
+        work.draft
+            .remove(Column::Targets, target_key(statement, arrival, *index));
         forget(*subject, (record.position(*index), statement), work)?;
     }
     if !aged.is_empty() {
@@ -116,7 +125,8 @@ fn forget(
     let known = evidence_of(&work.draft, subject)?.unwrap_or_default();
     for row in &known.statements {
         if row.id == id || row.placed()?.statement.target() == Some(id) {
-            work.draft.remove_evidence(subject, (row.position, row.id))?;
+            work.draft
+                .remove_evidence(subject, (row.position, row.id))?;
         }
     }
     work.draft.remove_evidence(subject, (position, id))?;

@@ -55,12 +55,24 @@ impl StoredChecks {
     ) -> Result<(), LedgerError> {
         self.note_deleted(id, work.now);
         let mut rows = CheckRow::under(&work.draft, &subject.0)?;
-        rows.extend(LoanCheckRow::under(&work.draft, &subject.0)?.into_iter().map(|it| it.check));
-        let same =
-            rows.iter().filter(|it| !it.is_drawdown() && Some(it.case_ref.as_str()) == case_ref);
-        let ids: BTreeSet<_> =
-            same.filter_map(|it| StatementId::from_slice(&it.application)).chain([id]).collect();
-        forget_checks(&ids.into_iter().map(|id| (subject, id, Time::MAX)).collect::<Vec<_>>(), work)
+        rows.extend(
+            LoanCheckRow::under(&work.draft, &subject.0)?
+                .into_iter()
+                .map(|it| it.check),
+        );
+        let same = rows
+            .iter()
+            .filter(|it| !it.is_drawdown() && Some(it.case_ref.as_str()) == case_ref);
+        let ids: BTreeSet<_> = same
+            .filter_map(|it| StatementId::from_slice(&it.application))
+            .chain([id])
+            .collect();
+        forget_checks(
+            &ids.into_iter()
+                .map(|id| (subject, id, Time::MAX))
+                .collect::<Vec<_>>(),
+            work,
+        )
     }
 
     /// Removes the drawdown checks of a loan that this step deletes, under all of its borrower's tags.
@@ -73,8 +85,13 @@ impl StoredChecks {
         let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
         let borrower = loan.map(|it| it.0.borrower()).unwrap_or_default();
         let reported: Vec<_> = borrower.into_iter().flat_map(|it| it.all).collect();
-        let tags = if reported.contains(&subject) { reported } else { vec![subject] };
-        tags.into_iter().try_for_each(|tag| self.delete_drawdowns(number, tag, work))
+        let tags = if reported.contains(&subject) {
+            reported
+        } else {
+            vec![subject]
+        };
+        tags.into_iter()
+            .try_for_each(|tag| self.delete_drawdowns(number, tag, work))
     }
 
     /// Removes the drawdown checks that named a loan under one tag.
@@ -112,7 +129,9 @@ impl StoredChecks {
             self.deleted.retain(|_, at| now < at.plus(DELETED_KEPT));
         }
         self.expire_summaries(work)?;
-        let Some(from) = self.next_tag.take() else { return Ok(()) };
+        let Some(from) = self.next_tag.take() else {
+            return Ok(());
+        };
         let page = CheckPage::read(&work.draft, &from)?;
         for rows in page.tags.into_values() {
             let mut expired: BTreeSet<_> = rows.iter().map(CheckRow::key).collect();
@@ -129,7 +148,9 @@ impl StoredChecks {
 
     /// Destroys the summaries whose loans are gone, or have another borrower or grant date.
     fn expire_summaries(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
-        let Some(from) = self.next_summary.take() else { return Ok(()) };
+        let Some(from) = self.next_summary.take() else {
+            return Ok(());
+        };
         let (summaries, next) = LoanCheckRow::page(&work.draft, &from)?;
         for summary in summaries {
             let loan = work.draft.row::<PackedLoanRow>(&summary.loan)?;
@@ -170,7 +191,9 @@ pub(crate) fn forget_checks(
             }
         }
         let mut all = rows.iter().chain(summaries.iter().map(|it| &it.check));
-        let Some(named) = all.find(|it| it.application == id.0) else { continue };
+        let Some(named) = all.find(|it| it.application == id.0) else {
+            continue;
+        };
         work.rematch.insert(&subject.0);
         let unrecorded = CheckRow::unrecorded_id(&named.case_ref);
         let is_deleted = |it: &CheckRow| {
@@ -196,10 +219,16 @@ pub(super) fn link_check(
         return Ok(());
     };
     let known = LoanCheckRow::of_loan(&work.draft, key, loan)?;
-    if known.as_ref().is_none_or(|it| !it.fits(loan) || best.rank() < it.rank()) {
+    if known
+        .as_ref()
+        .is_none_or(|it| !it.fits(loan) || best.rank() < it.rank())
+    {
         // A summary that no longer fits may still have the new one's key.
         let overwritten = work.draft.row::<LoanCheckRow>(&best.key())?;
-        for old in known.iter().chain(overwritten.iter().filter(|it| Some(*it) != known.as_ref())) {
+        for old in known
+            .iter()
+            .chain(overwritten.iter().filter(|it| Some(*it) != known.as_ref()))
+        {
             destroy_summary(old, work);
         }
         work.draft.put(best.key(), &best);

@@ -38,7 +38,10 @@ pub(super) fn destroy(
         let entry = record.signed().body.get(position.index as usize);
         let is_hole = !matches!(entry, Some(Entry::Kept { .. }));
         if let (Some(subject), Some(Entry::Kept { salt, .. })) = (target.subject, entry) {
-            work.erased.push(ErasedStatement { subject, salt: *salt });
+            work.erased.push(ErasedStatement {
+                subject,
+                salt: *salt,
+            });
         }
         record.erase(position.index);
         if let Some(case) = row.cases.get_mut(position.index as usize) {
@@ -47,7 +50,10 @@ pub(super) fn destroy(
         row.record = record.signed().encode();
         work.draft.put(number_key(arrival), &row);
         purge(Column::Log, &number_key(arrival), work);
-        let place = LogPlace { arrival, index: position.index };
+        let place = LogPlace {
+            arrival,
+            index: position.index,
+        };
         if let Some(key) = remove_journaled_subject(place, row.journaled, is_hole, work)? {
             purge(Column::Journal, &key, work);
         }
@@ -72,7 +78,8 @@ pub(super) fn destroy(
     // Statements that refer to it need not wait any more. It may itself have waited, under another id.
     remove_existing(Column::Awaited, id.0.to_vec(), work)?;
     purge(Column::Awaited, &[], work);
-    work.events.push(JournalEvent::Erased { id, feed, sequence });
+    work.events
+        .push(JournalEvent::Erased { id, feed, sequence });
     Ok(())
 }
 

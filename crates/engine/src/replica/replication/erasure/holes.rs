@@ -86,8 +86,10 @@ impl Hole {
         charters: &Charters,
         work: &Work<'_>,
     ) -> Result<bool, LedgerError> {
-        Ok(witnesses_needed(self.id(), (self.feed.member, self.record.1), charters, work)?
-            .is_some())
+        Ok(
+            witnesses_needed(self.id(), (self.feed.member, self.record.1), charters, work)?
+                .is_some(),
+        )
     }
 
     /// Closes the hole if the witnesses show that its content is destroyed; returns whether they do.
@@ -138,18 +140,30 @@ fn witnesses_needed(
     if may_be_aged(time, work.horizon()) {
         return Ok(Some(Quorum::Majority));
     }
-    let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else { return Ok(None) };
-    let references = work.draft.row::<AwaitedRow>(id.as_bytes())?.unwrap_or_default().by;
+    let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else {
+        return Ok(None);
+    };
+    let references = work
+        .draft
+        .row::<AwaitedRow>(id.as_bytes())?
+        .unwrap_or_default()
+        .by;
     let (mut is_erased, mut is_withdrawn) = (false, false);
     let mut eligibility = Eligibility::new(&work.draft, charters);
     let rows = erasure.erases.iter().chain(&references);
     for row in rows.filter(|row| row.position.member == issuer) {
-        let (placed, None) = eligibility.check(row)? else { continue };
+        let (placed, None) = eligibility.check(row)? else {
+            continue;
+        };
         match placed.statement {
             Statement::Erase(_) => is_erased |= charters.rules_at(placed.position.time) >= 2,
             Statement::Withdraw(it) => is_withdrawn |= it.cause == WithdrawCause::Error,
             _ => {}
         }
     }
-    Ok(is_erased.then_some(if is_withdrawn { Quorum::Majority } else { Quorum::All }))
+    Ok(is_erased.then_some(if is_withdrawn {
+        Quorum::Majority
+    } else {
+        Quorum::All
+    }))
 }

@@ -46,14 +46,21 @@ impl LoanExpiry {
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {
             let changed = std::mem::take(&mut self.changed);
             // A clock that is set back makes expired checks and older loans eligible again.
-            self.changed_before = self.started_at.is_some_and(|at| at <= now).then_some(changed);
+            self.changed_before = self
+                .started_at
+                .is_some_and(|at| at <= now)
+                .then_some(changed);
             (self.started_at, self.next_key) = (Some(now), Some(LOANS.to_vec()));
             self.unpacks = true;
         }
         self.unpacks &= !work.packs_loans;
-        let Some(from) = self.next_key.take() else { return Ok(()) };
+        let Some(from) = self.next_key.take() else {
+            return Ok(());
+        };
         let end = end_of_prefix(LOANS);
-        let rows = work.draft.range(Column::Retention, &from, &end, MAX_ROWS_PER_STEP)?;
+        let rows = work
+            .draft
+            .range(Column::Retention, &from, &end, MAX_ROWS_PER_STEP)?;
         for (key, value) in &rows {
             let PackedLoanRow(mut row) = PackedLoanRow::decode(value)?;
             let unpacks = self.unpacks && row.is_packed();
@@ -61,7 +68,10 @@ impl LoanExpiry {
                 self.expired.push(key.clone());
                 continue;
             }
-            if self.changed_before.as_ref().is_none_or(|it| it.concerns(&row))
+            if self
+                .changed_before
+                .as_ref()
+                .is_none_or(|it| it.concerns(&row))
                 || self.changed.concerns(&row)
                 || work.rematch.concerns(&row)
             {
@@ -73,7 +83,9 @@ impl LoanExpiry {
                 work.draft.put(key.clone(), &row);
             }
         }
-        self.next_key = rows.get(MAX_ROWS_PER_STEP - 1).map(|(key, _)| [key, &[0][..]].concat());
+        self.next_key = rows
+            .get(MAX_ROWS_PER_STEP - 1)
+            .map(|(key, _)| [key, &[0][..]].concat());
         if self.next_key.is_none() || self.expired.len() >= MAX_EXPIRED {
             for key in std::mem::take(&mut self.expired) {
                 // A report may have renewed it meanwhile.

@@ -63,7 +63,11 @@ pub(crate) struct Erasures {
 impl Erasures {
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let pending = pending::PendingErasures::read(ledger)?;
-        Ok(Self { pending, check_due: true, ..Self::default() })
+        Ok(Self {
+            pending,
+            check_due: true,
+            ..Self::default()
+        })
     }
 
     pub(crate) fn pending_count(&self) -> usize {
@@ -88,7 +92,8 @@ impl Erasures {
     ) -> Result<(), LedgerError> {
         self.ageing.step(work)?;
         self.checks.expire(work)?;
-        self.loans.step(charters.limits_at(work.horizon()).retention, work)
+        self.loans
+            .step(charters.limits_at(work.horizon()).retention, work)
     }
 
     /// Has the daily scan search for the checks of these borrowers' loans.
@@ -130,7 +135,10 @@ impl Erasures {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         self.check_due |= !self.pending.ids().is_empty();
-        self.pending.ids().iter().try_for_each(|target| update_erased(*target, charters, work))
+        self.pending
+            .ids()
+            .iter()
+            .try_for_each(|target| update_erased(*target, charters, work))
     }
 
     /// Destroys the content of statements whose erasure is final, some at each step.
@@ -151,8 +159,14 @@ impl Erasures {
         }
         self.check_due |= forks.take_height_rose();
         let restart = || std::mem::take(&mut self.check_due).then_some(StatementId([0; 32]));
-        let Some(from) = self.next_checked.take().or_else(restart) else { return Ok(()) };
-        let ids = self.pending.ids().range(from..).take(MAX_CHECKED_PER_STEP + 1);
+        let Some(from) = self.next_checked.take().or_else(restart) else {
+            return Ok(());
+        };
+        let ids = self
+            .pending
+            .ids()
+            .range(from..)
+            .take(MAX_CHECKED_PER_STEP + 1);
         // With one group, nobody confirms heads, so no `Seen` statement ever updates the heights.
         let is_alone = charters.newest().groups().len() <= 1;
         let is_final =
@@ -170,11 +184,17 @@ impl Erasures {
                 continue;
             };
             // This much is known without reading the target's record.
-            if !erasure.erases.iter().any(|row| is_final((row.feed_id(), row.position.sequence))) {
+            if !erasure
+                .erases
+                .iter()
+                .any(|row| is_final((row.feed_id(), row.position.sequence)))
+            {
                 continue;
             }
             targets += 1;
-            let Some(target) = target(&work.draft, id)? else { continue };
+            let Some(target) = target(&work.draft, id)? else {
+                continue;
+            };
             let by = entitled_erases((id, &target), &erasure, charters, work)?;
             if !by.is_empty() && by.into_iter().all(is_final) {
                 destroy::destroy(id, &target, work)?;
@@ -222,7 +242,11 @@ fn entitled_erases(
         }
         quorum = charter.quorum as usize;
     }
-    Ok(if groups.len() >= quorum { groups.into_values().collect() } else { Vec::new() })
+    Ok(if groups.len() >= quorum {
+        groups.into_values().collect()
+    } else {
+        Vec::new()
+    })
 }
 
 /// Whether the issuer of a statement had taken it back as a mistake before `at`. From rules 2 on it may be erased at
@@ -238,11 +262,21 @@ fn was_wrong(
         return Ok(target.kind == TargetKind::Destroyed);
     };
     let mut eligibility = Eligibility::new(&work.draft, charters);
-    let known = evidence_of(&work.draft, subject)?.unwrap_or_default().statements;
-    let flag = known.iter().find(|row| row.id == id).map(StatementRow::placed).transpose()?;
-    let own = known.iter().filter(|row| row.position.member == target.position.member);
+    let known = evidence_of(&work.draft, subject)?
+        .unwrap_or_default()
+        .statements;
+    let flag = known
+        .iter()
+        .find(|row| row.id == id)
+        .map(StatementRow::placed)
+        .transpose()?;
+    let own = known
+        .iter()
+        .filter(|row| row.position.member == target.position.member);
     for row in own.filter(|row| row.position < at && row.position > target.position) {
-        let (placed, None) = eligibility.check(row)? else { continue };
+        let (placed, None) = eligibility.check(row)? else {
+            continue;
+        };
         let is_wrong = match (&placed.statement, flag.as_ref().map(|flag| &flag.statement)) {
             (Statement::Withdraw(it), _) => it.statement == id && it.cause == WithdrawCause::Error,
             (Statement::Recall(it), Some(Statement::Flag(flag))) => {
@@ -265,9 +299,15 @@ pub(crate) fn update_erased(
     charters: &Charters,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else { return Ok(()) };
-    let Some(target) = target(&work.draft, id)? else { return Ok(()) };
-    let Some(subject) = target.subject else { return Ok(()) };
+    let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else {
+        return Ok(());
+    };
+    let Some(target) = target(&work.draft, id)? else {
+        return Ok(());
+    };
+    let Some(subject) = target.subject else {
+        return Ok(());
+    };
     let erased = !entitled_erases((id, &target), &erasure, charters, work)?.is_empty();
     if erased && work.member == Some(target.position.member) {
         let mut is_error = false;
@@ -276,10 +316,19 @@ pub(crate) fn update_erased(
             is_error |=
                 matches!(statement, Statement::Erase(it) if it.ground == EraseGround::Error);
         }
-        keep_repayment((id, subject), is_error, target.position.member, charters, work)?;
+        keep_repayment(
+            (id, subject),
+            is_error,
+            target.position.member,
+            charters,
+            work,
+        )?;
         DelayedReport::remove_of(id, &mut work.draft)?;
     }
-    if work.draft.set_erased(subject, (target.position, id), erased)? {
+    if work
+        .draft
+        .set_erased(subject, (target.position, id), erased)?
+    {
         work.touched.insert(subject);
         if erased {
             keep_statements(subject, Some(target.position), charters, work)?;

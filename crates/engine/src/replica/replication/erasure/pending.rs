@@ -44,13 +44,15 @@ impl PendingErasures {
 
     pub(super) fn insert(&mut self, id: StatementId, work: &mut Work<'_>) {
         if self.ids.insert(id) {
-            work.draft.put_key(Column::Meta, [PENDING_ERASURES, &id.0].concat());
+            work.draft
+                .put_key(Column::Meta, [PENDING_ERASURES, &id.0].concat());
         }
     }
 
     pub(super) fn remove(&mut self, id: StatementId, work: &mut Work<'_>) {
         if self.ids.remove(&id) {
-            work.draft.remove(Column::Meta, [PENDING_ERASURES, &id.0].concat());
+            work.draft
+                .remove(Column::Meta, [PENDING_ERASURES, &id.0].concat());
         }
     }
 
@@ -62,9 +64,12 @@ impl PendingErasures {
         let mut found = Vec::new();
         if let Some(from) = self.next_key.take() {
             let mut rows =
-                work.draft.range_from(Column::Erasures, &from, MAX_INDEXED_PER_STEP + 1)?;
-            self.next_key =
-                rows.drain(MAX_INDEXED_PER_STEP.min(rows.len())..).next().map(|row| row.0);
+                work.draft
+                    .range_from(Column::Erasures, &from, MAX_INDEXED_PER_STEP + 1)?;
+            self.next_key = rows
+                .drain(MAX_INDEXED_PER_STEP.min(rows.len())..)
+                .next()
+                .map(|row| row.0);
             for (key, value) in rows {
                 if !ErasureRow::decode(&value)?.done
                     && let Some(id) = StatementId::from_slice(&key)

@@ -57,11 +57,21 @@ pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerError> 
     }
     let earlier = pending(&work.draft)?;
     // A released program drops the counter, but not the row of a purge that it has not finished.
-    let number = work.counters.destructions.max(earlier.map_or(0, |row| row.number)) + 1;
+    let number = work
+        .counters
+        .destructions
+        .max(earlier.map_or(0, |row| row.number))
+        + 1;
     work.counters.destructions = number;
     let is_queued = earlier.is_none_or(|row| row.is_queued);
-    work.draft.put(MetaKey::Destroying.bytes().to_vec(), &DestroyingRow { number, is_queued });
-    work.draft.put([PURGES, &number.to_be_bytes()].concat(), &entry(&destruction));
+    work.draft.put(
+        MetaKey::Destroying.bytes().to_vec(),
+        &DestroyingRow { number, is_queued },
+    );
+    work.draft.put(
+        [PURGES, &number.to_be_bytes()].concat(),
+        &entry(&destruction),
+    );
     work.effects.push(Effect::Destroy(destruction));
     Ok(())
 }
@@ -73,7 +83,13 @@ pub(crate) fn destruction_done(number: u64, work: &mut Work<'_>) -> Result<(), L
         Some(row) if row.number == number => work.draft.remove(Column::Meta, key),
         // After a start, the node's first purge covers what was in no queue.
         Some(row) if !row.is_queued => {
-            work.draft.put(key, &DestroyingRow { is_queued: true, ..row });
+            work.draft.put(
+                key,
+                &DestroyingRow {
+                    is_queued: true,
+                    ..row
+                },
+            );
         }
         _ => {}
     }
@@ -86,12 +102,21 @@ fn entry(destruction: &Destruction) -> PurgeRow {
         let prefix = &key[..prefix_bytes(*column).min(key.len())];
         columns.entry(*column).or_default().insert(prefix);
     }
-    let columns = columns.into_iter().map(|(column, prefixes)| PurgedColumnRow {
-        name: column.name().to_owned(),
-        prefixes: prefixes.into_iter().map(<[u8]>::to_vec).collect(),
-    });
-    let content_keys = destruction.statements.iter().map(|id| id.0.to_vec()).collect();
-    PurgeRow { content_keys, columns: columns.collect() }
+    let columns = columns
+        .into_iter()
+        .map(|(column, prefixes)| PurgedColumnRow {
+            name: column.name().to_owned(),
+            prefixes: prefixes.into_iter().map(<[u8]>::to_vec).collect(),
+        });
+    let content_keys = destruction
+        .statements
+        .iter()
+        .map(|id| id.0.to_vec())
+        .collect();
+    PurgeRow {
+        content_keys,
+        columns: columns.collect(),
+    }
 }
 
 /// How many bytes of a column's keys the queue keeps.
@@ -116,7 +141,10 @@ mod tests {
     use crate::local::Mode;
 
     fn step(ledger: &mut MemoryLedger, destructions: u64, change: impl FnOnce(&mut Work<'_>)) {
-        let counters = CountersRow { destructions, ..CountersRow::default() };
+        let counters = CountersRow {
+            destructions,
+            ..CountersRow::default()
+        };
         let mut work = Work::new(ledger, Time::MIN, counters, false, Mode::Real);
         change(&mut work);
         queue_destruction(&mut work).unwrap();
@@ -134,22 +162,32 @@ mod tests {
         step(&mut ledger, 0, erase);
         step(&mut ledger, 1, erase);
         for (number, left) in [(1, Some(2)), (2, None)] {
-            step(&mut ledger, 2, |work| destruction_done(number, work).unwrap());
+            step(&mut ledger, 2, |work| {
+                destruction_done(number, work).unwrap()
+            });
             assert_eq!(destruction_begun(&ledger).unwrap(), left);
         }
         step(&mut ledger, 2, erase);
         let queue = ledger.prefix(Column::Retention, PURGES).unwrap();
         assert_eq!(queue.len(), 3, "a standby may still have the first two");
         let entry = <PurgeRow as StoredRow>::decode(&queue[0].1).unwrap();
-        assert_eq!(entry.columns[0].prefixes, [[7, 7]], "the queue holds no tag");
+        assert_eq!(
+            entry.columns[0].prefixes,
+            [[7, 7]],
+            "the queue holds no tag"
+        );
     }
 
     #[test]
     fn the_unfinished_destruction_of_a_released_program_is_not_hidden_by_a_later_one() {
         let mut ledger = MemoryLedger::default();
-        let released = DestroyingRow { number: 5, is_queued: false };
+        let released = DestroyingRow {
+            number: 5,
+            is_queued: false,
+        };
         step(&mut ledger, 0, |work| {
-            work.draft.put(MetaKey::Destroying.bytes().to_vec(), &released);
+            work.draft
+                .put(MetaKey::Destroying.bytes().to_vec(), &released);
         });
         step(&mut ledger, 0, erase);
         assert!(has_unqueued_destruction(&ledger).unwrap());

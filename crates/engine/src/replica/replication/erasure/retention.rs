@@ -92,16 +92,29 @@ impl RetentionRound {
         let member = charters.newest().members.get(&own.member);
         let mut feeds = Vec::new();
         for number in member.iter().flat_map(|member| member.feeds.keys().rev()) {
-            let feed = FeedId { member: own.member, number: *number };
+            let feed = FeedId {
+                member: own.member,
+                number: *number,
+            };
             let stored: RetentionRow = row(ledger, &feed_key(feed))?.unwrap_or_default();
             let through =
                 read(ledger, feed, stored.scanned())?.map(|it| (stored.scanned(), it.id()));
             let next_key = Some(retained_prefix(feed));
-            feeds.push(FeedScan { feed, through, charter: stored.charter, next_key });
+            feeds.push(FeedScan {
+                feed,
+                through,
+                charter: stored.charter,
+                next_key,
+            });
         }
         let room = room(&limits, used_today(ledger, own, now)?, now);
         let room = usize::try_from(room).unwrap_or(usize::MAX);
-        Ok(Self { cutoffs: Cutoffs::new(&limits, now), feeds, room, requested: BTreeSet::new() })
+        Ok(Self {
+            cutoffs: Cutoffs::new(&limits, now),
+            feeds,
+            room,
+            requested: BTreeSet::new(),
+        })
     }
 
     /// Whether the round may request no more erasures, so that some may be left for the next one.
@@ -119,10 +132,16 @@ impl RetentionRound {
         charters: &Charters,
         most: usize,
     ) -> Result<ExpiredStatements, LedgerError> {
-        let Some(mut scan) = self.feeds.pop() else { return Ok(ExpiredStatements::default()) };
+        let Some(mut scan) = self.feeds.pop() else {
+            return Ok(ExpiredStatements::default());
+        };
         let (from, checked_under) = (scan.scanned(), scan.charter);
         let mut part = Part {
-            check: RetentionCheck { ledger, charters, cutoffs: self.cutoffs },
+            check: RetentionCheck {
+                ledger,
+                charters,
+                cutoffs: self.cutoffs,
+            },
             room: self.room,
             requested: &mut self.requested,
             expired: Vec::new(),
@@ -135,12 +154,23 @@ impl RetentionRound {
         } else {
             part.scan_records(&mut scan, most)?
         };
-        let Part { expired, removed, added, .. } = part;
+        let Part {
+            expired,
+            removed,
+            added,
+            ..
+        } = part;
         let FeedScan { feed, charter, .. } = scan;
         let has_moved = (from, checked_under) != (scan.scanned(), charter);
         let through = scan.through.filter(|_| has_moved || !removed.is_empty());
-        let mark =
-            through.map(|through| RetentionMark { feed, from, through, charter, removed, added });
+        let mark = through.map(|through| RetentionMark {
+            feed,
+            from,
+            through,
+            charter,
+            removed,
+            added,
+        });
         if goes_on {
             self.feeds.push(scan);
         }
@@ -170,7 +200,11 @@ impl Part<'_> {
         from: &[u8],
         most: usize,
     ) -> Result<(), LedgerError> {
-        let RetentionCheck { ledger, charters, cutoffs } = self.check;
+        let RetentionCheck {
+            ledger,
+            charters,
+            cutoffs,
+        } = self.check;
         let version = charters.newest().version;
         let end = if scan.charter == version {
             retained_key(scan.feed, cutoffs.ended_by, (u64::MAX, u32::MAX))
@@ -188,7 +222,10 @@ impl Part<'_> {
             let place = place_of_retained(&key).filter(|(sequence, _)| *sequence <= scan.scanned());
             let mut next = None;
             if let Some((sequence, index)) = place {
-                if record.as_ref().is_none_or(|it| it.header().sequence != sequence) {
+                if record
+                    .as_ref()
+                    .is_none_or(|it| it.header().sequence != sequence)
+                {
                     record = read(ledger, scan.feed, sequence)?;
                 }
                 if let Some(record) = &record {
@@ -242,7 +279,11 @@ impl Part<'_> {
                 header.time
             }
         };
-        Ok(Some(retained_key(header.feed, from, (header.sequence, index))))
+        Ok(Some(retained_key(
+            header.feed,
+            from,
+            (header.sequence, index),
+        )))
     }
 }
 
@@ -251,16 +292,26 @@ fn read(
     feed: FeedId,
     sequence: u64,
 ) -> Result<Option<VerifiedRecord>, LedgerError> {
-    record_at(ledger, feed, sequence)?.map(|row| row.verified()).transpose()
+    record_at(ledger, feed, sequence)?
+        .map(|row| row.verified())
+        .transpose()
 }
 
 /// How many statements a feed has made on the day of `now`.
 fn used_today(ledger: &dyn Ledger, feed: FeedId, now: Time) -> Result<u64, LedgerError> {
-    let Some(head) = head_of(ledger, feed)? else { return Ok(0) };
-    let Some(last) = record_at(ledger, feed, head.sequence)? else { return Ok(0) };
+    let Some(head) = head_of(ledger, feed)? else {
+        return Ok(0);
+    };
+    let Some(last) = record_at(ledger, feed, head.sequence)? else {
+        return Ok(0);
+    };
     let record = last.verified()?;
     let is_today = day_of(record.header().time) >= day_of(now);
-    Ok(if is_today { last.day_before + u64::from(record.header().statements) } else { 0 })
+    Ok(if is_today {
+        last.day_before + u64::from(record.header().statements)
+    } else {
+        0
+    })
 }
 
 /// How many erasures a round may request: its fixed share of the daily limit or, if that is more, what
@@ -270,7 +321,9 @@ fn room(limits: &Limits, used: u64, now: Time) -> u64 {
     let hours = (now.micros().rem_euclid(DAY_MICROS) / HOUR_MICROS).unsigned_abs();
     let unused = (limits.activities_a_day().saturating_mul(hours) / 24).saturating_sub(used);
     let share = (limits.statements_a_day / ROUNDS_TO_A_DAYS_LIMIT).max(1);
-    share.max(unused).min(limits.statements_a_day.saturating_sub(used))
+    share
+        .max(unused)
+        .min(limits.statements_a_day.saturating_sub(used))
 }
 
 /// Stores the result of a part of a retention round.
@@ -286,8 +339,14 @@ pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<
     for key in &mark.added {
         work.draft.put_key(Column::Retention, key.clone());
     }
-    work.draft
-        .put(key, &RetentionRow { indexed, charter: mark.charter, ..RetentionRow::default() });
+    work.draft.put(
+        key,
+        &RetentionRow {
+            indexed,
+            charter: mark.charter,
+            ..RetentionRow::default()
+        },
+    );
     Ok(())
 }
 
@@ -296,8 +355,14 @@ pub(crate) fn rewind_mark(feed: FeedId, from: u64, work: &mut Work<'_>) -> Resul
     let key = feed_key(feed);
     if let Some(row) = work.draft.row::<RetentionRow>(&key)? {
         let indexed = row.scanned().min(from.saturating_sub(1));
-        work.draft
-            .put(key, &RetentionRow { indexed, charter: row.charter, ..RetentionRow::default() });
+        work.draft.put(
+            key,
+            &RetentionRow {
+                indexed,
+                charter: row.charter,
+                ..RetentionRow::default()
+            },
+        );
     }
     Ok(())
 }

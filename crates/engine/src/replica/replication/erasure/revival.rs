@@ -26,7 +26,9 @@ pub fn flags_revived_by(
     member: MemberId,
     now: Time,
 ) -> Result<Vec<StatementId>, LedgerError> {
-    let Some(subject) = subject_of(ledger, erase.statement)? else { return Ok(Vec::new()) };
+    let Some(subject) = subject_of(ledger, erase.statement)? else {
+        return Ok(Vec::new());
+    };
     let known = subject_evidence(ledger, charters, subject)?;
     let Some(erased) = known.statements.iter().find(|it| it.id == erase.statement) else {
         return Ok(Vec::new());
@@ -46,7 +48,10 @@ pub fn flags_revived_by(
         }
     }
     // A record can be dated slightly ahead of the clock.
-    let at = known.statements.last().map_or(now, |last| last.position.time.max(now));
+    let at = known
+        .statements
+        .last()
+        .map_or(now, |last| last.position.time.max(now));
     let before = flag_accounts(charters, &known.statements, at);
     let mut statements = known.statements;
     let mut revived = BTreeSet::new();
@@ -54,10 +59,18 @@ pub fn flags_revived_by(
     while !removed.is_empty() {
         statements.retain(|it| !removed.contains(&it.id));
         let after = flag_accounts(charters, &statements, at).into_iter();
-        removed = after.filter(|(id, it)| is_revived(&before[id], it)).map(|(id, _)| id).collect();
+        removed = after
+            .filter(|(id, it)| is_revived(&before[id], it))
+            .map(|(id, _)| id)
+            .collect();
         revived.extend(removed.iter().copied());
     }
-    Ok(known.ids.flags.into_iter().filter(|id| revived.contains(id)).collect())
+    Ok(known
+        .ids
+        .flags
+        .into_iter()
+        .filter(|id| revived.contains(id))
+        .collect())
 }
 
 /// The standing and the points that these statements give each of their flags at a time.
@@ -68,7 +81,10 @@ pub(super) fn flag_accounts(
 ) -> BTreeMap<StatementId, FlagScore> {
     let setting = EvaluationContext::consortium(charters);
     let (evidence, ids) = assemble(statements);
-    ids.flags.into_iter().zip(explain(&setting, &evidence, at).flags).collect()
+    ids.flags
+        .into_iter()
+        .zip(explain(&setting, &evidence, at).flags)
+        .collect()
 }
 
 fn is_revived(before: &FlagScore, after: &FlagScore) -> bool {
@@ -83,5 +99,8 @@ fn has_voted_to_erase(
     id: StatementId,
 ) -> Result<bool, LedgerError> {
     let erasure = row::<ErasureRow>(ledger, id.as_bytes())?.unwrap_or_default();
-    Ok(erasure.erases.iter().any(|erase| erase.position.member == member))
+    Ok(erasure
+        .erases
+        .iter()
+        .any(|erase| erase.position.member == member))
 }

@@ -40,7 +40,10 @@ enum Final {
 
 impl VisitedRecord {
     const fn new(place: RecordRef, groups: BTreeSet<String>) -> Self {
-        Self { groups, head: (Final::No, place) }
+        Self {
+            groups,
+            head: (Final::No, place),
+        }
     }
 }
 
@@ -51,7 +54,12 @@ impl FeedBranches {
         feed: FeedId,
         named: NamedHeads,
     ) -> Result<Self, LedgerError> {
-        let NamedHeads { mut line, others, needed, .. } = named;
+        let NamedHeads {
+            mut line,
+            others,
+            needed,
+            ..
+        } = named;
         let mut branches = Self::default();
         let mut off_line = BTreeSet::new();
         let mut steps: BTreeMap<RecordRef, VisitedRecord> = BTreeMap::new();

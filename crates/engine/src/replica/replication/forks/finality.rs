@@ -41,13 +41,19 @@ pub fn final_heights(
     charters: &Charters,
 ) -> Result<BTreeMap<FeedId, u64>, LedgerError> {
     let (heads, voids) = Heads::read(ledger)?;
-    Ok(Forks::read(ledger, charters, &heads, voids)?.finality.heights)
+    Ok(Forks::read(ledger, charters, &heads, voids)?
+        .finality
+        .heights)
 }
 
 /// The height up to which a feed's line is final.
 fn final_height_of(charters: &Charters, branches: &FeedBranches) -> u64 {
     // A consortium with one group needs no confirmation by others.
-    if charters.newest().groups().len() <= 1 { u64::MAX } else { branches.height }
+    if charters.newest().groups().len() <= 1 {
+        u64::MAX
+    } else {
+        branches.height
+    }
 }
 
 /// The heads of a feed that groups other than its issuer's have named.
@@ -66,7 +72,11 @@ pub(crate) struct NamedHeads {
 impl NamedHeads {
     /// The sequence numbers above `height` of heads that are not known to be on the line.
     fn after(&self, height: u64) -> BTreeSet<u64> {
-        self.others.keys().map(|(sequence, _)| *sequence).filter(|at| *at > height).collect()
+        self.others
+            .keys()
+            .map(|(sequence, _)| *sequence)
+            .filter(|at| *at > height)
+            .collect()
     }
 }
 
@@ -78,19 +88,28 @@ fn read_named_heads(
     feed: FeedId,
 ) -> Result<NamedHeads, LedgerError> {
     let newest = charters.newest();
-    let mut named = NamedHeads { needed: needed(newest, feed), ..NamedHeads::default() };
-    let rows: BTreeMap<Vec<u8>, Vec<u8>> =
-        ledger.prefix(Column::Seen, &feed_key(feed))?.into_iter().collect();
+    let mut named = NamedHeads {
+        needed: needed(newest, feed),
+        ..NamedHeads::default()
+    };
+    let rows: BTreeMap<Vec<u8>, Vec<u8>> = ledger
+        .prefix(Column::Seen, &feed_key(feed))?
+        .into_iter()
+        .collect();
     if rows.is_empty() {
         return Ok(named);
     }
     for (member, state) in witnesses(newest, feed) {
-        let Some(seen) = rows.get(&seen_key(feed, member)) else { continue };
+        let Some(seen) = rows.get(&seen_key(feed, member)) else {
+            continue;
+        };
         let seen = SeenRow::decode(seen)?;
         for mark in seen.heads.iter().filter(|mark| {
             forks.is_seen_counted(charters, seen_source(member, mark), mark.source_sequence)
         }) {
-            let Some(id) = RecordId::from_slice(&mark.id) else { continue };
+            let Some(id) = RecordId::from_slice(&mark.id) else {
+                continue;
+            };
             if on_line(ledger, feed, mark.sequence, id)? {
                 named.line.name(&state.group, mark.sequence);
                 let height = named.members.entry(member).or_default();
@@ -106,7 +125,10 @@ fn read_named_heads(
 
 /// The feed in which a member named a head.
 fn seen_source(member: MemberId, mark: &SeenMark) -> FeedId {
-    FeedId { member, number: FeedNumber(mark.source) }
+    FeedId {
+        member,
+        number: FeedNumber(mark.source),
+    }
 }
 
 impl Finality {
@@ -132,7 +154,9 @@ impl Forks {
             let named = read_named_heads(ledger, charters, self, *feed)?;
             self.finality.set_awaited(*feed, named.after(head.sequence));
             let branches = FeedBranches::of(ledger, &self.links, *feed, named)?;
-            self.finality.heights.insert(*feed, final_height_of(charters, &branches));
+            self.finality
+                .heights
+                .insert(*feed, final_height_of(charters, &branches));
         }
         Ok(())
     }
@@ -182,7 +206,10 @@ impl Forks {
 
     /// Whether a member has named this record before it arrived here.
     pub(crate) fn was_awaited(&self, feed: FeedId, sequence: u64) -> bool {
-        self.finality.awaited.get(&feed).is_some_and(|awaited| awaited.contains(&sequence))
+        self.finality
+            .awaited
+            .get(&feed)
+            .is_some_and(|awaited| awaited.contains(&sequence))
     }
 
     /// Re-reads all heads that a feed has named, after fewer of them count than before. Returns the
@@ -196,7 +223,9 @@ impl Forks {
     ) -> Result<BTreeSet<FeedId>, LedgerError> {
         let mut named = BTreeSet::new();
         for (key, value) in work.draft.all(Column::Seen)? {
-            let Some(feed) = feed_of_key(&key) else { continue };
+            let Some(feed) = feed_of_key(&key) else {
+                continue;
+            };
             if key != seen_key(feed, source.member) {
                 continue;
             }
@@ -210,11 +239,15 @@ impl Forks {
         let end = last_counted(charters, source, self.lowest_fork(source));
         let last = heads.sequence(source);
         for sequence in 1..=last.min(end) {
-            let Some(record) = record_at(&work.draft, source, sequence)? else { break };
+            let Some(record) = record_at(&work.draft, source, sequence)? else {
+                break;
+            };
             let record = record.verified()?;
             let rules = charters.rules_at(record.header().time);
             for (_, _, decoded) in record.statements(rules) {
-                let Ok(Statement::Seen(seen)) = decoded else { continue };
+                let Ok(Statement::Seen(seen)) = decoded else {
+                    continue;
+                };
                 for head in seen.heads {
                     if head.feed.member != source.member {
                         self.note_seen(&head, source, sequence, (heads, work))?;
@@ -245,8 +278,19 @@ impl Forks {
         if row.heads.iter().any(known) {
             return Ok(SeenOrder::InOrder);
         }
-        let late = row.heads.iter().filter(own).any(|mark| mark.source_sequence > source_sequence);
-        let number = row.heads.iter().filter(own).map(|mark| mark.number).max().unwrap_or(0) + 1;
+        let late = row
+            .heads
+            .iter()
+            .filter(own)
+            .any(|mark| mark.source_sequence > source_sequence);
+        let number = row
+            .heads
+            .iter()
+            .filter(own)
+            .map(|mark| mark.number)
+            .max()
+            .unwrap_or(0)
+            + 1;
         let named_on_line = is_on_line(head, heads, work)?;
         let all_on_line = !late && self.is_line_cached(head.feed, source.member);
         let mut kept = Vec::with_capacity(row.heads.len() + 1);
@@ -306,5 +350,8 @@ pub(crate) enum SeenOrder {
 }
 
 fn corrupt(what: &str) -> LedgerError {
-    LedgerError::Corrupt { column: Column::Seen.name(), what: what.to_owned() }
+    LedgerError::Corrupt {
+        column: Column::Seen.name(),
+        what: what.to_owned(),
+    }
 }

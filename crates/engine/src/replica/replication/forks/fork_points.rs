@@ -59,7 +59,9 @@ impl ForkPoints {
                     column: Column::Forks.name(),
                     what: error.to_string(),
                 })?;
-                all.entry(feed).or_default().note_proof(sequence, ForkPoint::proven_by(&proof));
+                all.entry(feed)
+                    .or_default()
+                    .note_proof(sequence, ForkPoint::proven_by(&proof));
             }
         }
         Ok(all)
@@ -98,7 +100,11 @@ impl ForkPoints {
 
     /// The lowest place that counts.
     pub(crate) fn lowest(&self) -> Option<u64> {
-        if self.is_full() { Some(1) } else { self.all().next() }
+        if self.is_full() {
+            Some(1)
+        } else {
+            self.all().next()
+        }
     }
 
     /// The lowest place that counts above `height`, up to which the line is final.
@@ -141,7 +147,14 @@ mod tests {
 
     #[test]
     fn the_order_of_proofs_does_not_matter() {
-        let proofs = [(9, Below), (5, Below), (5, Here), (7, Here), (6, Below), (12, Below)];
+        let proofs = [
+            (9, Below),
+            (5, Below),
+            (5, Here),
+            (7, Here),
+            (6, Below),
+            (12, Below),
+        ];
         let expected = places(&proofs);
         assert_eq!(expected.all().collect::<Vec<_>>(), [5, 7]);
         for first in 0..proofs.len() {
@@ -158,7 +171,11 @@ mod tests {
     fn two_records_that_follow_different_ones_count_while_nothing_lower_is_known() {
         let mut places = places(&[(9, Below), (12, Here)]);
         assert_eq!(
-            (places.lowest(), places.lowest_above(9), places.lowest_above(12)),
+            (
+                places.lowest(),
+                places.lowest_above(9),
+                places.lowest_above(12)
+            ),
             (Some(9), Some(12), None)
         );
         assert!(places.note_proof(8, Below) && !places.note_proof(8, Below));
@@ -169,7 +186,10 @@ mod tests {
                 && !places.note_proof(8, Below)
         );
         assert!(places.note_proof(3, Here));
-        assert_eq!((places.up_to(8), places.lowest_above(8)), (vec![3, 8], Some(12)));
+        assert_eq!(
+            (places.up_to(8), places.lowest_above(8)),
+            (vec![3, 8], Some(12))
+        );
         assert!(places.needs_no_proof(3) && !places.needs_no_proof(9));
         assert_eq!(places.proven_up_to(8), BTreeSet::from([3, 8]));
     }
@@ -178,14 +198,23 @@ mod tests {
     fn of_a_feed_that_has_forked_too_often_only_what_is_final_counts() {
         let most = MAX_FORKS_PER_FEED as u64;
         let mut places = places(&(11..most + 10).map(|at| (at, Here)).collect::<Vec<_>>());
-        assert_eq!((places.lowest(), places.lowest_above(2 * most)), (Some(11), None));
+        assert_eq!(
+            (places.lowest(), places.lowest_above(2 * most)),
+            (Some(11), None)
+        );
         assert!(!places.needs_no_proof(500) && places.note_proof(500, Below));
-        assert_eq!((places.lowest(), places.lowest_above(2 * most)), (Some(1), Some(2 * most + 1)));
+        assert_eq!(
+            (places.lowest(), places.lowest_above(2 * most)),
+            (Some(1), Some(2 * most + 1))
+        );
         assert!(
             places.needs_no_proof(501)
                 && !places.note_proof(501, Here)
                 && !places.note_proof(2, Here)
         );
-        assert_eq!((places.up_to(7), places.proven_up_to(7).len()), (vec![7], MAX_FORKS_PER_FEED));
+        assert_eq!(
+            (places.up_to(7), places.proven_up_to(7).len()),
+            (vec![7], MAX_FORKS_PER_FEED)
+        );
     }
 }

@@ -32,7 +32,9 @@ fn lineage(
     let mut steps = Vec::new();
     let (mut sequence, mut id) = head;
     while !on_line(ledger, feed, sequence, id)? {
-        let Some(row) = branch_record(ledger, feed, sequence, id)? else { return Ok(None) };
+        let Some(row) = branch_record(ledger, feed, sequence, id)? else {
+            return Ok(None);
+        };
         steps.push((sequence, id));
         match row.verified()?.header().previous {
             None => break,
@@ -72,11 +74,23 @@ impl BranchReader {
         };
         let Some(mut off_line) = off_line else {
             // A record that leads to that head is missing here.
-            return Ok(Self { feed, next: 1, last: 0, off_line: Vec::new() });
+            return Ok(Self {
+                feed,
+                next: 1,
+                last: 0,
+                off_line: Vec::new(),
+            });
         };
-        let last = off_line.last().map_or(last, |(branch_start, _)| last.min(branch_start - 1));
+        let last = off_line
+            .last()
+            .map_or(last, |(branch_start, _)| last.min(branch_start - 1));
         off_line.retain(|(sequence, _)| *sequence >= first);
-        Ok(Self { feed, next: first, last, off_line })
+        Ok(Self {
+            feed,
+            next: first,
+            last,
+            off_line,
+        })
     }
 
     /// The next record; none at the end, or where it is missing.
@@ -108,7 +122,9 @@ pub(crate) fn head_at(
 ) -> Result<FeedHead, LedgerError> {
     let mut head = FeedHead::default();
     for at in 1..=sequence {
-        let Some(index) = row::<IndexRow>(ledger, &index_key(feed, at))? else { break };
+        let Some(index) = row::<IndexRow>(ledger, &index_key(feed, at))? else {
+            break;
+        };
         let id = RecordId::from_slice(&index.id).ok_or_else(|| LedgerError::Corrupt {
             column: Column::Index.name(),
             what: "a record id of the wrong length".to_owned(),

@@ -32,26 +32,36 @@ impl Links {
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let mut links = Self::default();
         for (key, value) in ledger.all(Column::Branches)? {
-            let id = key.len().checked_sub(32).and_then(|at| RecordId::from_slice(&key[at..]));
+            let id = key
+                .len()
+                .checked_sub(32)
+                .and_then(|at| RecordId::from_slice(&key[at..]));
             let (Some(feed), Some(sequence), Some(id)) =
                 (feed_of_key(&key), sequence_of_key(&key), id)
             else {
                 continue;
             };
             let arrival = BranchRow::decode(&value)?.arrival;
-            let Some(row) = row::<LogRow>(ledger, &number_key(arrival))? else { continue };
+            let Some(row) = row::<LogRow>(ledger, &number_key(arrival))? else {
+                continue;
+            };
             links.insert((sequence, id), row.verified()?.header(), feed);
         }
         Ok(links)
     }
 
     pub(crate) fn insert(&mut self, place: RecordRef, header: &Header, feed: FeedId) {
-        self.0.entry(feed).or_default().insert(place, header.previous.unwrap_or(ORIGIN));
+        self.0
+            .entry(feed)
+            .or_default()
+            .insert(place, header.previous.unwrap_or(ORIGIN));
     }
 
     /// Removes a record that moves onto the line; returns whether it was there.
     pub(crate) fn remove(&mut self, feed: FeedId, place: RecordRef) -> bool {
-        self.0.get_mut(&feed).is_some_and(|records| records.remove(&place).is_some())
+        self.0
+            .get_mut(&feed)
+            .is_some_and(|records| records.remove(&place).is_some())
     }
 
     pub(crate) fn count(&self, feed: FeedId) -> usize {
@@ -86,7 +96,9 @@ impl Links {
     ) -> Result<Lineage, LedgerError> {
         let (mut steps, mut at) = (Vec::new(), head);
         while !self.is_on_line(ledger, feed, at)? {
-            let Some(parent) = self.parent(feed, at) else { return Ok(Lineage::Missing(at)) };
+            let Some(parent) = self.parent(feed, at) else {
+                return Ok(Lineage::Missing(at));
+            };
             steps.push(at);
             at = parent;
         }

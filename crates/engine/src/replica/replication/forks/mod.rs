@@ -90,7 +90,13 @@ impl Forks {
         let fork_points = ForkPoints::read(ledger, |_, _| true)?;
         let unresolved = fork_points.keys().chain(voids.keys()).copied().collect();
         let links = Links::read(ledger)?;
-        let mut forks = Self { fork_points, voids, links, unresolved, ..Self::default() };
+        let mut forks = Self {
+            fork_points,
+            voids,
+            links,
+            unresolved,
+            ..Self::default()
+        };
         forks.read_finality(ledger, charters, heads)?;
         Ok(forks)
     }
@@ -150,7 +156,10 @@ impl Forks {
 
     /// Notes a proof; see [`ForkPoints::note_proof`].
     pub(crate) fn note_proof(&mut self, feed: FeedId, sequence: u64, point: ForkPoint) -> bool {
-        self.fork_points.entry(feed).or_default().note_proof(sequence, point)
+        self.fork_points
+            .entry(feed)
+            .or_default()
+            .note_proof(sequence, point)
     }
 
     /// The record to pull next to find out on which branch of a forked feed the awaited record is.
@@ -159,7 +168,9 @@ impl Forks {
         feed: FeedId,
         draft: &Draft<'_>,
     ) -> Result<Option<RecordRef>, LedgerError> {
-        let Some((_, place)) = self.awaited.filter(|(own, _)| *own == feed && self.is_forked(feed))
+        let Some((_, place)) = self
+            .awaited
+            .filter(|(own, _)| *own == feed && self.is_forked(feed))
         else {
             return Ok(None);
         };
@@ -178,12 +189,18 @@ impl Forks {
         (charters, head): (&Charters, u64),
         draft: &Draft<'_>,
     ) -> Result<ForkOutcome, LedgerError> {
-        let FeedBranches { height, final_branches, missing, .. } = branches;
+        let FeedBranches {
+            height,
+            final_branches,
+            missing,
+            ..
+        } = branches;
         let places = self.fork_points.get(&feed);
         let mut outcome = ForkOutcome::default();
         if let Some(places) = places {
-            outcome.void_from =
-                places.lowest_above(height).filter(|_| !mutated(Mutant::OneBranchVoid));
+            outcome.void_from = places
+                .lowest_above(height)
+                .filter(|_| !mutated(Mutant::OneBranchVoid));
             outcome.missing = missing;
         }
         if let Some((branch_start, head)) = final_branches.first_key_value() {
@@ -196,7 +213,9 @@ impl Forks {
         let Some(last) = charters.feed(feed).and_then(|feed| feed.last) else {
             return Ok(outcome);
         };
-        let Some(id) = last.id else { return Ok(ForkOutcome::default()) };
+        let Some(id) = last.id else {
+            return Ok(ForkOutcome::default());
+        };
         if on_line(draft, feed, last.sequence, id)? {
             return Ok(ForkOutcome::default());
         }

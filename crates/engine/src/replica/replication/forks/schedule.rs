@@ -102,12 +102,20 @@ impl Forks {
         let every = configured.unwrap_or_else(|| default_seen_every(charter.active().count()));
         self.schedule.schedule_restored(now, every);
         let urgent_every = configured.unwrap_or(SEEN_EVERY);
-        let rounds = [(&self.schedule.waiting, every), (&self.schedule.urgent, urgent_every)];
+        let rounds = [
+            (&self.schedule.waiting, every),
+            (&self.schedule.urgent, urgent_every),
+        ];
         for (feeds, interval) in rounds {
             // A void feed keeps waiting, because a vote may make its records count again.
-            let feeds = feeds.iter().filter(|(feed, _)| self.void_from(**feed).is_none());
+            let feeds = feeds
+                .iter()
+                .filter(|(feed, _)| self.void_from(**feed).is_none());
             if feeds.clone().any(|(_, since)| now >= since.plus(interval)) {
-                return feeds.map(|(feed, _)| *feed).take(MAX_SEEN_STATEMENTS * MAX_LIST).collect();
+                return feeds
+                    .map(|(feed, _)| *feed)
+                    .take(MAX_SEEN_STATEMENTS * MAX_LIST)
+                    .collect();
             }
         }
         Vec::new()
@@ -124,6 +132,12 @@ impl Forks {
             .into_iter()
             .map(|HeadClaim { feed, sequence, id }| SeenHead { feed, sequence, id })
             .collect();
-        seen.chunks(MAX_LIST).map(|heads| Statement::Seen(Seen { heads: heads.to_vec() })).collect()
+        seen.chunks(MAX_LIST)
+            .map(|heads| {
+                Statement::Seen(Seen {
+                    heads: heads.to_vec(),
+                })
+            })
+            .collect()
     }
 }

@@ -22,15 +22,24 @@ pub(crate) fn unnamed_feeds(
     let mut unnamed = Vec::new();
     for (feed, head) in heads.all().iter().filter(|(feed, _)| feed.member != member) {
         let seen = row::<SeenRow>(ledger, &seen_key(*feed, member))?.unwrap_or_default();
-        let named = seen.heads.iter().map(|mark| mark.sequence).max().unwrap_or(0);
+        let named = seen
+            .heads
+            .iter()
+            .map(|mark| mark.sequence)
+            .max()
+            .unwrap_or(0);
         for sequence in named.saturating_add(1)..=head.sequence {
-            let Some(record) = record_at(ledger, *feed, sequence)? else { break };
+            let Some(record) = record_at(ledger, *feed, sequence)? else {
+                break;
+            };
             let record = record.verified()?;
             let time = record.header().time;
             // Records with nothing but `Seen` statements are not named, or naming would never end.
             let needs_naming = |statement| matches!(statement, Ok(statement) if !matches!(statement, Statement::Seen(_)));
             if head.sequence - named > MAX_RECORDS_READ
-                || record.statements(charters.rules_at(time)).any(|(.., it)| needs_naming(it))
+                || record
+                    .statements(charters.rules_at(time))
+                    .any(|(.., it)| needs_naming(it))
             {
                 unnamed.push((*feed, time));
                 break;

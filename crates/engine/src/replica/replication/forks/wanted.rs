@@ -34,7 +34,8 @@ impl WantedRecords {
         let mut before = self.0.remove(&feed).unwrap_or_default();
         if !records.is_empty() {
             let history = |place| (place, before.remove(&place).unwrap_or_default());
-            self.0.insert(feed, records.into_iter().map(history).collect());
+            self.0
+                .insert(feed, records.into_iter().map(history).collect());
         }
     }
 
@@ -45,7 +46,9 @@ impl WantedRecords {
 
     /// Whether this record is missing.
     pub(crate) fn wants(&self, feed: FeedId, place: RecordRef) -> bool {
-        self.0.get(&feed).is_some_and(|records| records.contains_key(&place))
+        self.0
+            .get(&feed)
+            .is_some_and(|records| records.contains_key(&place))
     }
 
     /// The feeds with missing records.
@@ -57,7 +60,9 @@ impl WantedRecords {
     /// is missing.
     pub(crate) fn retry_at(&self, now: Time) -> Option<Time> {
         let records = self.0.values().flat_map(BTreeMap::values);
-        records.map(|history| history.retry_at.unwrap_or(now.plus(MAX_WANTED_BACKOFF))).min()
+        records
+            .map(|history| history.retry_at.unwrap_or(now.plus(MAX_WANTED_BACKOFF)))
+            .min()
     }
 
     /// Chooses the next record of a feed to pull, and the peer to pull it from: one of the `ready`
@@ -71,7 +76,10 @@ impl WantedRecords {
     ) -> Option<(RecordRef, MemberId)> {
         let records = self.0.get_mut(&feed)?;
         for history in records.values_mut() {
-            if !all.is_empty() && all.iter().all(|member| history.asked_this_round.contains(member))
+            if !all.is_empty()
+                && all
+                    .iter()
+                    .all(|member| history.asked_this_round.contains(member))
             {
                 history.asked_this_round.clear();
                 history.rounds = history.rounds.saturating_add(1);
@@ -82,7 +90,11 @@ impl WantedRecords {
             .iter_mut()
             .filter_map(|(place, history)| {
                 let among = |some: &BTreeSet<MemberId>| {
-                    ready.iter().rev().find(|member| !some.contains(member)).copied()
+                    ready
+                        .iter()
+                        .rev()
+                        .find(|member| !some.contains(member))
+                        .copied()
                 };
                 let rested = !backing_off(history.retry_at, now, MAX_WANTED_BACKOFF);
                 let next = among(&history.asked_before)
@@ -111,7 +123,10 @@ mod tests {
     #[test]
     fn every_peer_is_asked_in_turn_with_a_growing_back_off() {
         let members = ["a1", "b1", "c1"].map(|id| id.parse::<MemberId>().expect("a member id"));
-        let feed = FeedId { member: members[0], number: FeedNumber(1) };
+        let feed = FeedId {
+            member: members[0],
+            number: FeedNumber(1),
+        };
         let place = (7, RecordId([1; 32]));
         let mut wanted = WantedRecords::default();
         assert_eq!(wanted.next_request(feed, &members, &members, at(0)), None);
@@ -130,7 +145,10 @@ mod tests {
         assert_eq!(first, [members[2], members[1], members[0]]);
         let rounds: Vec<i64> = asked.iter().step_by(3).map(|(second, _)| *second).collect();
         let rests: Vec<i64> = rounds.windows(2).map(|two| two[1] - two[0]).collect();
-        assert!(rests.is_sorted() && rests[0] == 1 && rests.last() == Some(&60), "{rests:?}");
+        assert!(
+            rests.is_sorted() && rests[0] == 1 && rests.last() == Some(&60),
+            "{rests:?}"
+        );
         // A peer that is not connected is not waited for, and is asked once it connects.
         let other = (9, RecordId([2; 32]));
         wanted.set(feed, BTreeSet::from([other]));
@@ -144,9 +162,16 @@ mod tests {
             wanted.next_request(feed, &members, &members, at(20_000)),
             Some((other, members[2]))
         );
-        assert_eq!(wanted.next_request(feed, &members, &members, at(20_000)), None);
+        assert_eq!(
+            wanted.next_request(feed, &members, &members, at(20_000)),
+            None
+        );
         // A clock that was set back does not prolong a back-off.
-        assert!(wanted.next_request(feed, &members, &members, at(10_000)).is_some());
+        assert!(
+            wanted
+                .next_request(feed, &members, &members, at(10_000))
+                .is_some()
+        );
         wanted.set(feed, BTreeSet::new());
         assert!(!wanted.wants_any(feed) && wanted.feeds().is_empty());
     }

@@ -34,7 +34,12 @@ pub(super) struct Divergence {
 
 impl Divergence {
     const fn at(sequence: u64) -> Self {
-        Self { common: 0, differs: sequence, step: 0, found_at: None }
+        Self {
+            common: 0,
+            differs: sequence,
+            step: 0,
+            found_at: None,
+        }
     }
 
     /// The next record to ask for; none once the search has ended.
@@ -43,7 +48,12 @@ impl Divergence {
             return None;
         }
         let middle = self.common + (self.differs - self.common) / 2;
-        Some(self.differs.saturating_sub(self.step).max(middle).max(self.common + 1))
+        Some(
+            self.differs
+                .saturating_sub(self.step)
+                .max(middle)
+                .max(self.common + 1),
+        )
     }
 
     fn narrow(&mut self, sequence: u64, point: ForkPoint, now: Time) {
@@ -89,7 +99,9 @@ impl Gossip {
 
     /// A peer has the same record as this node at this sequence number.
     pub(crate) fn note_same_record(&mut self, peer: MemberId, feed: FeedId, sequence: u64) {
-        let Some(divergence) = self.divergences.get_mut(&(feed, peer)) else { return };
+        let Some(divergence) = self.divergences.get_mut(&(feed, peer)) else {
+            return;
+        };
         if sequence >= divergence.differs {
             // The peer has switched branches.
             self.divergences.remove(&(feed, peer));
@@ -102,12 +114,16 @@ impl Gossip {
 
     /// Whether a peer is known to follow another branch than this node.
     pub(super) fn follows_other_branch(&self, peer: MemberId, feed: FeedId) -> bool {
-        self.divergences.get(&(feed, peer)).is_some_and(|divergence| divergence.found_at.is_some())
+        self.divergences
+            .get(&(feed, peer))
+            .is_some_and(|divergence| divergence.found_at.is_some())
     }
 
     /// Whether any search is under way.
     pub(super) fn is_searching(&self) -> bool {
-        self.divergences.values().any(|divergence| divergence.next().is_some())
+        self.divergences
+            .values()
+            .any(|divergence| divergence.next().is_some())
     }
 
     /// The single records to pull from peers for these searches.
@@ -130,7 +146,9 @@ impl Gossip {
         self.behind_since.entry(feed).or_insert(work.now);
         self.next_pull_check = None;
         let peers: Vec<MemberId> = self.peers.keys().copied().collect();
-        peers.into_iter().try_for_each(|peer| self.restart_search(peer, feed, work))
+        peers
+            .into_iter()
+            .try_for_each(|peer| self.restart_search(peer, feed, work))
     }
 
     /// Restarts the search for one peer, from the head that it announced last.
@@ -141,8 +159,14 @@ impl Gossip {
         work: &Work<'_>,
     ) -> Result<(), LedgerError> {
         self.divergences.remove(&(feed, peer));
-        let claim = self.peers.get(&peer).and_then(|peer| peer.claims.get(&feed)).copied();
-        let Some((sequence, id)) = claim else { return Ok(()) };
+        let claim = self
+            .peers
+            .get(&peer)
+            .and_then(|peer| peer.claims.get(&feed))
+            .copied();
+        let Some((sequence, id)) = claim else {
+            return Ok(());
+        };
         let known = work.draft.row::<IndexRow>(&index_key(feed, sequence))?;
         if known.is_some_and(|known| known.id != id.0) {
             self.note_different_record(peer, feed, sequence);
@@ -157,17 +181,26 @@ impl Gossip {
         work: &Work<'_>,
     ) -> Result<(), LedgerError> {
         let is_old = |(feed, peer): &(FeedId, MemberId), divergence: &Divergence| {
-            let Some(at) = divergence.found_at else { return false };
+            let Some(at) = divergence.found_at else {
+                return false;
+            };
             let own = heads.sequence(*feed);
             let claim = self.peers.get(peer).and_then(|peer| peer.claims.get(feed));
             let ahead = claim.is_some_and(|(sequence, _)| *sequence > own);
-            let valid_for = if ahead { RESULT_VALID_AHEAD } else { RESULT_VALID };
+            let valid_for = if ahead {
+                RESULT_VALID_AHEAD
+            } else {
+                RESULT_VALID
+            };
             at.plus(valid_for) <= work.now || work.now < at
         };
-        let divergences =
-            self.divergences.iter().filter(|(key, divergence)| is_old(key, divergence));
+        let divergences = self
+            .divergences
+            .iter()
+            .filter(|(key, divergence)| is_old(key, divergence));
         let old: Vec<(FeedId, MemberId)> = divergences.map(|(key, _)| *key).collect();
-        old.into_iter().try_for_each(|(feed, peer)| self.restart_search(peer, feed, work))
+        old.into_iter()
+            .try_for_each(|(feed, peer)| self.restart_search(peer, feed, work))
     }
 }
 
@@ -185,7 +218,11 @@ mod tests {
             if next < fork {
                 divergence.common = next.max(divergence.common);
             } else {
-                let forked = if next == fork { ForkPoint::Here } else { ForkPoint::Below };
+                let forked = if next == fork {
+                    ForkPoint::Here
+                } else {
+                    ForkPoint::Below
+                };
                 divergence.narrow(next, forked, Time::MIN);
             }
         }

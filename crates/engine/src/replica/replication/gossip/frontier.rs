@@ -45,7 +45,10 @@ impl Gossip {
         if !proofs.is_empty() {
             // Only to that peer. A peer that disconnects for want of room and connects again would
             // otherwise cause more frames for all others, which could overload them too.
-            work.effects.push(Effect::SpreadForks { to: Some(peer), proofs });
+            work.effects.push(Effect::SpreadForks {
+                to: Some(peer),
+                proofs,
+            });
         }
         Ok(())
     }
@@ -81,7 +84,11 @@ impl Gossip {
             if checks_level {
                 self.note_level(from, charters, heads, work.now);
             }
-            work.effects.push(Effect::RatePeer { peer: from, new: 0, stale: 1 });
+            work.effects.push(Effect::RatePeer {
+                peer: from,
+                new: 0,
+                stale: 1,
+            });
             return Ok(());
         }
         self.show_missing_heads(from, (&claims, extent), (charters, heads), work)?;
@@ -94,8 +101,9 @@ impl Gossip {
             }
             let rose = self.update_claim(from, claim);
             news |= rose;
-            let (own, id) =
-                heads.get(claim.feed).map_or((0, None), |head| (head.sequence, head.id));
+            let (own, id) = heads
+                .get(claim.feed)
+                .map_or((0, None), |head| (head.sequence, head.id));
             if claim.sequence == own && id == Some(claim.id) {
                 // The usual case.
                 self.note_same_record(from, claim.feed, own);
@@ -105,7 +113,9 @@ impl Gossip {
                 if rose && claim.sequence < own {
                     self.note_catching_up(from, claim.feed, claim.sequence, work.now);
                 }
-                let row = work.draft.row::<IndexRow>(&index_key(claim.feed, claim.sequence))?;
+                let row = work
+                    .draft
+                    .row::<IndexRow>(&index_key(claim.feed, claim.sequence))?;
                 match row {
                     Some(row) if row.id == claim.id.0 || mutated(Mutant::HeightsCompared) => {
                         self.note_same_record(from, claim.feed, claim.sequence);
@@ -120,7 +130,11 @@ impl Gossip {
         }
         if !news {
             let stale = 1 + u64::try_from(frames).unwrap_or(u64::MAX - 1);
-            work.effects.push(Effect::RatePeer { peer: from, new: 0, stale });
+            work.effects.push(Effect::RatePeer {
+                peer: from,
+                new: 0,
+                stale,
+            });
         }
         Ok(())
     }
@@ -129,5 +143,7 @@ impl Gossip {
 /// Every known proof of equivocation.
 fn fork_proofs(work: &Work<'_>) -> Result<Vec<Arc<Vec<u8>>>, LedgerError> {
     let rows = work.draft.all(Column::Forks)?;
-    rows.iter().map(|(_, value)| Ok(Arc::new(ForkRow::decode(value)?.proof))).collect()
+    rows.iter()
+        .map(|(_, value)| Ok(Arc::new(ForkRow::decode(value)?.proof)))
+        .collect()
 }

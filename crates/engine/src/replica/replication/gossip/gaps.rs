@@ -35,9 +35,17 @@ impl Gossip {
 
     /// Leaves out records that would not count, and forked feeds, whose branches cannot be compared.
     pub(crate) fn gaps(&self, charters: &Charters, heads: &Heads, forks: &Forks) -> Vec<FeedGap> {
-        let feeds = self.behind_since.keys().copied().filter(|feed| !forks.is_forked(*feed));
+        let feeds = self
+            .behind_since
+            .keys()
+            .copied()
+            .filter(|feed| !forks.is_forked(*feed));
         let gaps = feeds.filter_map(|feed| {
-            let last = charters.feed(feed)?.last.as_ref().map_or(u64::MAX, |last| last.sequence);
+            let last = charters
+                .feed(feed)?
+                .last
+                .as_ref()
+                .map_or(u64::MAX, |last| last.sequence);
             let (mut highest, mut verified, mut claimed) = (0, 0, 0);
             for peer in self.peers.values() {
                 let sequence = peer.claims.get(&feed).map_or(0, |claim| claim.0.min(last));
@@ -47,9 +55,16 @@ impl Gossip {
                     claimed = sequence.max(claimed);
                 }
             }
-            let (stored, stored_at) =
-                heads.get(feed).map_or((0, None), |it| (it.sequence, it.time));
-            (highest > stored).then_some(FeedGap { feed, stored, stored_at, verified, claimed })
+            let (stored, stored_at) = heads
+                .get(feed)
+                .map_or((0, None), |it| (it.sequence, it.time));
+            (highest > stored).then_some(FeedGap {
+                feed,
+                stored,
+                stored_at,
+                verified,
+                claimed,
+            })
         });
         gaps.collect()
     }

@@ -51,7 +51,9 @@ impl Lateness {
     }
 
     fn is_late(&self, feed: FeedId, time: Time) -> bool {
-        self.level_at.get(&feed).is_some_and(|level| time.plus(LATE_AFTER) < *level)
+        self.level_at
+            .get(&feed)
+            .is_some_and(|level| time.plus(LATE_AFTER) < *level)
     }
 
     /// Adds late flags; returns their number within the window if that starts an alarm.
@@ -64,11 +66,17 @@ impl Lateness {
         // Each entry has at least one flag, so older ones cannot matter.
         let most = usize::try_from(LATE_BURST_FLAGS).unwrap_or(usize::MAX);
         while burst.came.len() > most
-            || burst.came.front().is_some_and(|(at, _)| at.plus(LATE_BURST_WINDOW) <= now)
+            || burst
+                .came
+                .front()
+                .is_some_and(|(at, _)| at.plus(LATE_BURST_WINDOW) <= now)
         {
             burst.came.pop_front();
         }
-        let flags = burst.came.iter().fold(0, |sum: u64, (_, flags)| sum.saturating_add(*flags));
+        let flags = burst
+            .came
+            .iter()
+            .fold(0, |sum: u64, (_, flags)| sum.saturating_add(*flags));
         if flags < LATE_BURST_FLAGS || burst.is_alarmed(now) {
             return None;
         }
@@ -79,14 +87,18 @@ impl Lateness {
 
 impl Burst {
     fn is_alarmed(&self, now: Time) -> bool {
-        self.alarmed_at.is_some_and(|at| now < at.plus(LATE_BURST_WINDOW))
+        self.alarmed_at
+            .is_some_and(|at| now < at.plus(LATE_BURST_WINDOW))
     }
 }
 
 impl Gossip {
     /// Whether the feed's member has announced no record after `head`.
     fn is_level(&self, feed: FeedId, head: u64) -> bool {
-        let claim = self.peers.get(&feed.member).map(|peer| peer.claims.get(&feed));
+        let claim = self
+            .peers
+            .get(&feed.member)
+            .map(|peer| peer.claims.get(&feed));
         claim.is_some_and(|claim| claim.is_none_or(|(sequence, _)| *sequence <= head))
     }
 
@@ -98,9 +110,14 @@ impl Gossip {
         heads: &Heads,
         now: Time,
     ) {
-        let Some(named) = charters.newest().members.get(&member) else { return };
+        let Some(named) = charters.newest().members.get(&member) else {
+            return;
+        };
         for number in named.feeds.keys() {
-            let feed = FeedId { member, number: *number };
+            let feed = FeedId {
+                member,
+                number: *number,
+            };
             let head = heads.sequence(feed);
             if self.is_level(feed, head) {
                 self.lateness.level(feed, now);
@@ -116,16 +133,28 @@ impl Gossip {
         }
         let sequence = header.sequence;
         work.counters.late_records += 1;
-        work.events.push(JournalEvent::Late { feed, sequence, time: header.time });
+        work.events.push(JournalEvent::Late {
+            feed,
+            sequence,
+            time: header.time,
+        });
         if let Some(flags) = self.lateness.count(feed, u64::from(header.flags), work.now) {
             work.counters.late_bursts += 1;
-            work.events.push(JournalEvent::LateBurst { feed, sequence, flags });
+            work.events.push(JournalEvent::LateBurst {
+                feed,
+                sequence,
+                flags,
+            });
         }
     }
 
     /// The feeds with an active alarm at `now`.
     pub(crate) fn late_feeds(&self, now: Time) -> Vec<FeedId> {
-        let alarmed = self.lateness.bursts.iter().filter(|(_, burst)| burst.is_alarmed(now));
+        let alarmed = self
+            .lateness
+            .bursts
+            .iter()
+            .filter(|(_, burst)| burst.is_alarmed(now));
         alarmed.map(|(feed, _)| *feed).collect()
     }
 }
@@ -141,7 +170,10 @@ mod tests {
     }
 
     fn feed(number: u32) -> FeedId {
-        FeedId { member: "acme".parse().expect("a member id"), number: FeedNumber(number) }
+        FeedId {
+            member: "acme".parse().expect("a member id"),
+            number: FeedNumber(number),
+        }
     }
 
     #[test]

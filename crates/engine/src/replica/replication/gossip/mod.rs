@@ -151,7 +151,10 @@ impl Peer {
 
 impl Gossip {
     pub(crate) fn new(charter: &Charter, own: FeedId) -> Self {
-        let others = charter.members.keys().filter(|member| **member != own.member);
+        let others = charter
+            .members
+            .keys()
+            .filter(|member| **member != own.member);
         Self {
             own,
             peers: others.map(|member| (*member, Peer::default())).collect(),
@@ -176,8 +179,10 @@ impl Gossip {
     /// Updates the list of peers after a charter change.
     pub(crate) fn set_members(&mut self, charter: &Charter) {
         let own = self.own.member;
-        self.peers.retain(|member, _| charter.members.contains_key(member));
-        self.divergences.retain(|(_, member), _| charter.members.contains_key(member));
+        self.peers
+            .retain(|member, _| charter.members.contains_key(member));
+        self.divergences
+            .retain(|(_, member), _| charter.members.contains_key(member));
         for member in charter.members.keys().filter(|member| **member != own) {
             self.peers.entry(*member).or_default();
         }
@@ -185,8 +190,12 @@ impl Gossip {
 
     /// Whether a peer may be asked for its charters now; if so, the back-off begins.
     pub(crate) fn may_fetch(&mut self, peer: MemberId, now: Time, backoff: Span) -> bool {
-        let Some(peer) = self.peers.get_mut(&peer) else { return false };
-        let may_retry = peer.fetched_at.is_none_or(|at| at.plus(backoff) <= now || now < at);
+        let Some(peer) = self.peers.get_mut(&peer) else {
+            return false;
+        };
+        let may_retry = peer
+            .fetched_at
+            .is_none_or(|at| at.plus(backoff) <= now || now < at);
         if peer.dialled && may_retry {
             peer.fetched_at = Some(now);
             return true;
@@ -230,11 +239,14 @@ impl Gossip {
     /// Notes that a peer is alive, and returns whether to check again that this node has all that
     /// the peer has announced of its own feeds.
     fn is_level_check_due(&mut self, peer: MemberId, now: Time) -> bool {
-        let Some(peer) = self.peers.get_mut(&peer) else { return false };
+        let Some(peer) = self.peers.get_mut(&peer) else {
+            return false;
+        };
         peer.heard_at = Some(now);
         peer.announced_at = Some(now);
-        let is_time =
-            peer.level_checked_at.is_none_or(|at| now < at || at.plus(CHECK_LEVEL_EVERY) <= now);
+        let is_time = peer
+            .level_checked_at
+            .is_none_or(|at| now < at || at.plus(CHECK_LEVEL_EVERY) <= now);
         if is_time {
             peer.level_checked_at = Some(now);
         }
@@ -251,7 +263,9 @@ impl Gossip {
     /// switched to another branch. Returns whether it is higher than its earlier claim.
     pub(crate) fn update_claim(&mut self, peer: MemberId, claim: HeadClaim) -> bool {
         let HeadClaim { feed, sequence, id } = claim;
-        let Some(peer) = self.peers.get_mut(&peer) else { return false };
+        let Some(peer) = self.peers.get_mut(&peer) else {
+            return false;
+        };
         let before = peer.claims.insert(feed, (sequence, id));
         if before != Some((sequence, id)) {
             self.claim_changed(feed);
@@ -267,8 +281,14 @@ impl Gossip {
         sequence: u64,
         id: RecordId,
     ) {
-        let Some(peer) = self.peers.get_mut(&peer) else { return };
-        if peer.claims.get(&feed).is_none_or(|(known, _)| *known < sequence) {
+        let Some(peer) = self.peers.get_mut(&peer) else {
+            return;
+        };
+        if peer
+            .claims
+            .get(&feed)
+            .is_none_or(|(known, _)| *known < sequence)
+        {
             peer.claims.insert(feed, (sequence, id));
             self.claim_changed(feed);
         }
@@ -317,25 +337,35 @@ impl Gossip {
 
     /// Whether an announcement is due.
     fn is_announcement_due(&self, now: Time) -> bool {
-        let silent = self.announced_at.is_none_or(|last| now >= last.plus(HEARTBEAT) || now < last);
+        let silent = self
+            .announced_at
+            .is_none_or(|last| now >= last.plus(HEARTBEAT) || now < last);
         silent || self.announce_by.is_some_and(|by| by <= now)
     }
 
     pub(crate) fn pull_ended(&mut self, from: MemberId, ended: PullEnd, heads: &Heads, now: Time) {
         self.next_pull_check = None;
-        let Some(peer) = self.peers.get_mut(&from) else { return };
+        let Some(peer) = self.peers.get_mut(&from) else {
+            return;
+        };
         if mutated(Mutant::PullNeverEnds) {
             return;
         }
         let pulled = std::mem::take(&mut peer.pulling);
         let found_news = std::mem::take(&mut peer.found_news);
-        let moved = pulled.iter().any(|(feed, before)| heads.sequence(*feed) > *before);
+        let moved = pulled
+            .iter()
+            .any(|(feed, before)| heads.sequence(*feed) > *before);
         let undelivered = peer.delivery.pull_ended(moved, now);
         // A peer that does not send what it claims to have gets a growing back-off. One whose pull
         // broke off may well have the records.
         if ended == PullEnd::Failed || !(moved || found_news) {
             let withholds = undelivered && ended == PullEnd::Complete;
-            let wait = if withholds { peer.delivery.backoff() } else { PULL_BACKOFF };
+            let wait = if withholds {
+                peer.delivery.backoff()
+            } else {
+                PULL_BACKOFF
+            };
             peer.retry_at = Some(now.plus(wait));
         }
     }

@@ -42,8 +42,9 @@ impl Gossip {
     ) -> Result<(), LedgerError> {
         let lacks = |feed: FeedId, sequence: u64| {
             let claim = claims.iter().find(|claim| claim.feed == feed);
-            claim
-                .map_or(extent == FrontierCompleteness::Complete, |claim| claim.sequence < sequence)
+            claim.map_or(extent == FrontierCompleteness::Complete, |claim| {
+                claim.sequence < sequence
+            })
         };
         let missing: Vec<FeedId> = feeds_of(member, heads)
             .filter(|(feed, sequence)| lacks(*feed, *sequence))
@@ -69,7 +70,11 @@ impl Gossip {
 
     /// A peer has sent a record of this node's own feed: there may be more.
     pub(crate) fn own_feed_progressed(&mut self, now: Time) {
-        for since in self.peers.values_mut().filter_map(|peer| peer.own_ahead_since.as_mut()) {
+        for since in self
+            .peers
+            .values_mut()
+            .filter_map(|peer| peer.own_ahead_since.as_mut())
+        {
             *since = now;
         }
     }
@@ -80,7 +85,11 @@ impl Gossip {
         let claims = self.peers.iter().filter_map(|(member, peer)| {
             let lapses_at = peer.own_ahead_since?.plus(OWN_FEED_TIMEOUT);
             let (sequence, _) = *peer.claims.get(&self.own)?;
-            Some(UnprovenClaim { peer: *member, sequence, lapses_at })
+            Some(UnprovenClaim {
+                peer: *member,
+                sequence,
+                lapses_at,
+            })
         });
         claims
             .filter(|claim| claim.sequence > head && now < claim.lapses_at)
@@ -90,9 +99,18 @@ impl Gossip {
 
 /// The feeds of a member that have records, each with the sequence number of its head.
 fn feeds_of(member: MemberId, heads: &Heads) -> impl Iterator<Item = (FeedId, u64)> {
-    let from = FeedId { member, number: FeedNumber(0) };
-    let to = FeedId { member, number: FeedNumber(u32::MAX) };
-    heads.all().range(from..=to).map(|(feed, head)| (*feed, head.sequence))
+    let from = FeedId {
+        member,
+        number: FeedNumber(0),
+    };
+    let to = FeedId {
+        member,
+        number: FeedNumber(u32::MAX),
+    };
+    heads
+        .all()
+        .range(from..=to)
+        .map(|(feed, head)| (*feed, head.sequence))
 }
 
 /// The signed headers of the heads of a member's own feeds, without those that have ended.
@@ -104,10 +122,15 @@ pub(super) fn signed_heads_of(
 ) -> Result<BTreeMap<FeedId, SignedHeader>, LedgerError> {
     let mut signed = BTreeMap::new();
     for (feed, sequence) in feeds_of(member, heads) {
-        if charters.feed(feed).is_some_and(|named| named.last.is_none())
+        if charters
+            .feed(feed)
+            .is_some_and(|named| named.last.is_none())
             && let Some(row) = record_at(ledger, feed, sequence)?
         {
-            signed.insert(feed, VerifiedHeader::from(&row.verified()?).signed().clone());
+            signed.insert(
+                feed,
+                VerifiedHeader::from(&row.verified()?).signed().clone(),
+            );
         }
     }
     Ok(signed)

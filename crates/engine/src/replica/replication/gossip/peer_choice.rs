@@ -13,7 +13,10 @@ const CHECK_EVERY: Span = Span::from_secs(5);
 impl Gossip {
     /// The peers with a connection in either direction.
     pub(crate) fn connected(&self) -> impl Iterator<Item = MemberId> {
-        let connected = self.peers.iter().filter(|(_, peer)| peer.dialled || peer.heard > 0);
+        let connected = self
+            .peers
+            .iter()
+            .filter(|(_, peer)| peer.dialled || peer.heard > 0);
         connected.map(|(member, _)| *member)
     }
 
@@ -40,7 +43,9 @@ impl Gossip {
 
     /// Whether a peer has been asked for its charters since the last new version arrived.
     pub(crate) fn has_fetched(&self, peer: MemberId) -> bool {
-        self.peers.get(&peer).is_some_and(|peer| peer.fetched_at.is_some())
+        self.peers
+            .get(&peer)
+            .is_some_and(|peer| peer.fetched_at.is_some())
     }
 
     /// Lets every peer be asked for its charters at once. Only a version that a quorum has signed
@@ -59,7 +64,9 @@ impl Gossip {
 
     /// Whether a peer says that a later charter version is in force.
     pub(crate) fn has_peer_beyond(&self, version: u32) -> bool {
-        self.peers.values().any(|peer| peer.claimed_version > version)
+        self.peers
+            .values()
+            .any(|peer| peer.claimed_version > version)
     }
 
     /// Notes which charters a peer has named; none: it has an older program, which names no digest.
@@ -94,7 +101,11 @@ impl Gossip {
         let mut members = wanted.map(|(member, _)| *member);
         let first = members.next()?;
         let is_after = |member: &MemberId| last.is_none_or(|last| *member > last);
-        Some(if is_after(&first) { first } else { members.find(is_after).unwrap_or(first) })
+        Some(if is_after(&first) {
+            first
+        } else {
+            members.find(is_after).unwrap_or(first)
+        })
     }
 
     /// Chooses the peer to pull a feed's next records from: the issuer if it has them, else any
@@ -106,14 +117,18 @@ impl Gossip {
         wanted: impl Fn(u64, RecordId) -> bool,
     ) -> Option<(MemberId, u64)> {
         let has = |peer: &Peer| {
-            let claim = peer.claims.get(&feed).filter(|(sequence, id)| wanted(*sequence, *id));
+            let claim = peer
+                .claims
+                .get(&feed)
+                .filter(|(sequence, id)| wanted(*sequence, *id));
             claim.map(|(sequence, _)| *sequence)
         };
         let ready = self.peers.iter().filter(|(_, peer)| peer.is_ready(now));
-        let candidates =
-            ready.filter(|(member, _)| !self.follows_other_branch(**member, feed)).filter_map(
-                |(member, peer)| Some((*member, has(peer)?, !peer.delivery.is_asked_last(now))),
-            );
+        let candidates = ready
+            .filter(|(member, _)| !self.follows_other_branch(**member, feed))
+            .filter_map(|(member, peer)| {
+                Some((*member, has(peer)?, !peer.delivery.is_asked_last(now)))
+            });
         candidates
             .max_by_key(|(member, sequence, delivers)| {
                 (*delivers, *member == feed.member, *sequence)
@@ -154,22 +169,32 @@ impl Gossip {
             return;
         }
         let peers = self.peers.values().filter_map(|peer| peer.retry_at);
-        let waited = self.behind_since.values().map(|since| since.plus(PULL_GRACE));
-        let next = peers.chain(waited).chain(retry_at).filter(|at| *at > now).min();
+        let waited = self
+            .behind_since
+            .values()
+            .map(|since| since.plus(PULL_GRACE));
+        let next = peers
+            .chain(waited)
+            .chain(retry_at)
+            .filter(|at| *at > now)
+            .min();
         let latest = now.plus(CHECK_EVERY);
         self.next_pull_check = Some(next.map_or(latest, |next| next.min(latest)));
     }
 
     pub(crate) fn is_pulled(&self, feed: FeedId) -> bool {
-        self.peers.values().any(|peer| peer.pulling.contains_key(&feed))
+        self.peers
+            .values()
+            .any(|peer| peer.pulling.contains_key(&feed))
     }
 
     /// Whether to pull a feed now: its issuer itself has announced more, or is not connected, or
     /// its push has not arrived within [`PULL_GRACE`].
     pub(super) fn may_pull_now(&self, feed: FeedId, above: u64, now: Time) -> bool {
         let issuer = self.peers.get(&feed.member);
-        let announced =
-            issuer.and_then(|peer| peer.claims.get(&feed)).is_some_and(|claim| claim.0 > above);
+        let announced = issuer
+            .and_then(|peer| peer.claims.get(&feed))
+            .is_some_and(|claim| claim.0 > above);
         let heard = issuer.is_some_and(|peer| peer.heard > 0);
         let since = self.behind_since.get(&feed).copied().unwrap_or(now);
         announced || !heard || now >= since.plus(PULL_GRACE)

@@ -25,7 +25,12 @@ impl Gossip {
         }
         let mut pulls: BTreeMap<MemberId, Vec<PullRange>> = BTreeMap::new();
         for (peer, feed, sequence) in self.records_to_compare(work.now) {
-            let range = PullRange { feed, first: sequence, last: sequence, head: None };
+            let range = PullRange {
+                feed,
+                first: sequence,
+                last: sequence,
+                head: None,
+            };
             pulls.entry(peer).or_default().push(range);
         }
         self.pull_branches(forks, work.now, &mut pulls);
@@ -44,7 +49,9 @@ impl Gossip {
             // A deferred record need not be pulled. But if it has a time far in the future, it must
             // not keep this node from pulling another record with the same sequence number.
             let wanted = |sequence, id| sequence > own && !is_deferred(feed, sequence, id);
-            let Some((peer, last)) = self.source(feed, work.now, wanted) else { continue };
+            let Some((peer, last)) = self.source(feed, work.now, wanted) else {
+                continue;
+            };
             pulls.entry(peer).or_default().push(PullRange {
                 feed,
                 first: own + 1,
@@ -63,7 +70,8 @@ impl Gossip {
                     range.last > head(range.feed) && !forks.is_forked(range.feed)
                 };
                 peer.delivery.asked(ranges.iter().any(more));
-                peer.pulling.extend(ranges.iter().map(|range| (range.feed, head(range.feed))));
+                peer.pulling
+                    .extend(ranges.iter().map(|range| (range.feed, head(range.feed))));
             }
             work.effects.push(Effect::Pull { from, ranges });
         }
@@ -85,7 +93,12 @@ impl Gossip {
             if let Some(((last, head), peer)) = forks.wanted.next_request(feed, &ready, &all, now) {
                 // Below the lowest fork all branches are the same.
                 let first = forks.lowest_fork(feed).unwrap_or(1).min(last);
-                let range = PullRange { feed, first, last, head: Some(head) };
+                let range = PullRange {
+                    feed,
+                    first,
+                    last,
+                    head: Some(head),
+                };
                 pulls.entry(peer).or_default().push(range);
             }
         }

@@ -43,14 +43,24 @@ impl PullReader {
     /// [`PullTooLarge`].
     pub fn new(ranges: Vec<RequestedRange>, limits: &BatchLimits) -> Result<Self, PullTooLarge> {
         if ranges.len() > limits.pull_ranges {
-            return Err(PullTooLarge { what: "ranges", most: limits.pull_ranges });
+            return Err(PullTooLarge {
+                what: "ranges",
+                most: limits.pull_ranges,
+            });
         }
         let missing = ranges.iter().filter_map(|it| it.missing.as_ref());
         let most = limits.pull_statements + MAX_STATEMENTS;
         if missing.map(|it| it.statements.len()).sum::<usize>() > most {
-            return Err(PullTooLarge { what: "missing statements", most });
+            return Err(PullTooLarge {
+                what: "missing statements",
+                most,
+            });
         }
-        Ok(Self { ranges: (0..).zip(ranges), current: None, confirmed: Vec::new() })
+        Ok(Self {
+            ranges: (0..).zip(ranges),
+            current: None,
+            confirmed: Vec::new(),
+        })
     }
 
     /// The next record, encoded; `None` at the end.
@@ -79,7 +89,11 @@ impl PullReader {
             if last.is_some_and(|last| last.id == missing.last_id.0) {
                 self.confirmed.push(index);
             }
-            self.current = Some(RangeReader::Content { range, missing, next: 0 });
+            self.current = Some(RangeReader::Content {
+                range,
+                missing,
+                next: 0,
+            });
         }
     }
 
@@ -94,13 +108,21 @@ impl RangeReader {
     fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<Vec<u8>>, LedgerError> {
         let (range, missing, next) = match self {
             Self::Whole(reader) => return Ok(reader.next(ledger)?.map(|row| row.record)),
-            Self::Content { range, missing, next } => (range, missing, next),
+            Self::Content {
+                range,
+                missing,
+                next,
+            } => (range, missing, next),
         };
         for wanted in missing.statements[*next..].chunk_by(|one, other| one.0 == other.0) {
             *next += wanted.len();
-            let Some(row) = record_at(ledger, range.feed, wanted[0].0)? else { break };
+            let Some(row) = record_at(ledger, range.feed, wanted[0].0)? else {
+                break;
+            };
             let has_any = |record: SignedRecord| {
-                let mut entries = wanted.iter().map(|(_, index)| record.body.get(*index as usize));
+                let mut entries = wanted
+                    .iter()
+                    .map(|(_, index)| record.body.get(*index as usize));
                 entries.any(|entry| matches!(entry, Some(Entry::Kept { .. })))
             };
             // A damaged record is sent, so that it is refused and not taken for an answer.

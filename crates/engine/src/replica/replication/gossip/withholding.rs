@@ -90,7 +90,9 @@ impl HeadHistory {
             // Records that were here at the start may be of any age.
             past.push_back((sequence - 1, Time::MIN));
         }
-        let due = past.back().is_none_or(|(_, last)| now >= last.plus(RESOLUTION));
+        let due = past
+            .back()
+            .is_none_or(|(_, last)| now >= last.plus(RESOLUTION));
         if !due {
             return;
         }
@@ -109,7 +111,9 @@ impl HeadHistory {
 
     /// Since when this node has had a record after `sequence`, or a little later.
     fn held_since(&self, feed: FeedId, sequence: u64) -> Time {
-        let Some(past) = self.0.get(&feed) else { return Time::MIN };
+        let Some(past) = self.0.get(&feed) else {
+            return Time::MIN;
+        };
         let later = past.iter().find(|(reached, _)| *reached > sequence);
         later
             .map(|(_, at)| *at)
@@ -212,7 +216,11 @@ impl Gossip {
         sequence: u64,
         now: Time,
     ) {
-        let late = self.head_history.held_since(feed, sequence).plus(WITHHOLDING_AFTER) <= now;
+        let late = self
+            .head_history
+            .held_since(feed, sequence)
+            .plus(WITHHOLDING_AFTER)
+            <= now;
         if late && let Some(peer) = self.peers.get_mut(&peer) {
             peer.delivery.claim_rose_at = Some(now);
         }
@@ -227,7 +235,10 @@ impl Gossip {
     ) -> Vec<Withholding> {
         let announced_by = self.count_announcing_peers();
         let charter = charters.newest();
-        let peers = self.peers.iter().filter(|(member, _)| charter.has_active_feed(**member));
+        let peers = self
+            .peers
+            .iter()
+            .filter(|(member, _)| charter.has_active_feed(**member));
         peers
             .map(|(member, peer)| {
                 let connected = peer.delivery.connected_since();
@@ -270,7 +281,9 @@ impl Gossip {
         let claim = claim.unwrap_or(0);
         let lag = head.sequence.saturating_sub(claim);
         view.lag_records = view.lag_records.saturating_add(lag);
-        let Some(connected) = connected.filter(|_| lag > 0) else { return };
+        let Some(connected) = connected.filter(|_| lag > 0) else {
+            return;
+        };
         let since = self.head_history.held_since(feed, claim).max(connected);
         if view.lag_since.is_none_or(|oldest| since < oldest) {
             view.lag_since = Some(since);
@@ -280,13 +293,18 @@ impl Gossip {
 
     fn add_signs(&self, view: &mut Withholding, delivery: &PeerDelivery, now: Time) {
         let passed = |since: Time| since.plus(WITHHOLDING_AFTER) <= now;
-        let Some(connected) = delivery.connected_since() else { return };
+        let Some(connected) = delivery.connected_since() else {
+            return;
+        };
         let rises = delivery.claim_rose_at.is_some_and(|rose| !passed(rose));
         if view.lag_since.is_some_and(passed) && !rises {
             view.signs.push(WithholdingSign::StaleFrontier);
         }
         let head_history = &self.head_history;
-        if view.hidden.iter().any(|feed| passed(head_history.held_since(*feed, 0).max(connected)))
+        if view
+            .hidden
+            .iter()
+            .any(|feed| passed(head_history.held_since(*feed, 0).max(connected)))
             && !rises
         {
             view.signs.push(WithholdingSign::HiddenFeed);

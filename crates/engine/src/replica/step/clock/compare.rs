@@ -35,7 +35,10 @@ impl ClockSample {
         let there = last.arrived.micros() - last.sent.micros();
         let back = arrived.micros() - times.sent.micros();
         let round_trip = Span::from_micros(there + back)?;
-        (round_trip <= MAX_ROUND_TRIP).then_some(Self { ahead: (there - back) / -2, round_trip })
+        (round_trip <= MAX_ROUND_TRIP).then_some(Self {
+            ahead: (there - back) / -2,
+            round_trip,
+        })
     }
 
     /// By how much the offset may be wrong, µs.
@@ -58,13 +61,22 @@ impl LastFrames {
     pub fn times(&self, to: MemberId, now: Time) -> FrameTimes {
         // In a longer time the clocks may have drifted apart.
         let is_recent = |last: &LastFrame| now.since(last.arrived) <= SAMPLE_VALID;
-        FrameTimes { sent: now, last: self.0.get(&to).copied().filter(is_recent) }
+        FrameTimes {
+            sent: now,
+            last: self.0.get(&to).copied().filter(is_recent),
+        }
     }
 
     /// Notes the times in a frame that has arrived from a peer at `now`, and compares the clocks by
     /// them.
     pub fn note(&mut self, from: MemberId, times: FrameTimes, now: Time) -> Option<ClockSample> {
-        self.0.insert(from, LastFrame { sent: times.sent, arrived: now });
+        self.0.insert(
+            from,
+            LastFrame {
+                sent: times.sent,
+                arrived: now,
+            },
+        );
         ClockSample::of(times, now)
     }
 }
@@ -86,7 +98,11 @@ impl PeerSamples {
     /// The most exact comparison that counts when this node's clock shows `clock`.
     pub(crate) fn best(&self, clock: Time) -> Option<ClockSample> {
         let counts = |at: Time| at <= clock && clock.since(at) <= SAMPLE_VALID;
-        let valid = self.0.iter().filter(|(at, _)| counts(*at)).map(|(_, sample)| *sample);
+        let valid = self
+            .0
+            .iter()
+            .filter(|(at, _)| counts(*at))
+            .map(|(_, sample)| *sample);
         valid.min_by_key(|sample| sample.round_trip)
     }
 }
@@ -107,7 +123,11 @@ mod tests {
     fn exchange(behind: i64, [there, back]: [i64; 2]) -> Option<ClockSample> {
         let (mut own, mut peers) = (LastFrames::default(), LastFrames::default());
         let asked = own.times(peer(), at(0));
-        assert_eq!(peers.note(peer(), asked, at(there - behind)), None, "one frame says nothing");
+        assert_eq!(
+            peers.note(peer(), asked, at(there - behind)),
+            None,
+            "one frame says nothing"
+        );
         let answered = peers.times(peer(), at(there + 1_500 - behind));
         own.note(peer(), answered, at(there + 1_500 + back))
     }
@@ -116,17 +136,30 @@ mod tests {
     fn two_frames_give_the_offset_within_half_of_the_round_trip() {
         for behind in [-3_600_000, -700, 0, 1, 3_600_000] {
             let even = exchange(behind, [20, 20]).expect("it can be compared");
-            assert_eq!((even.ahead, even.round_trip), (behind * 1_000, Span::from_millis(40)));
+            assert_eq!(
+                (even.ahead, even.round_trip),
+                (behind * 1_000, Span::from_millis(40))
+            );
             let uneven = exchange(behind, [0, 900]).expect("it can be compared");
-            assert!((uneven.ahead - behind * 1_000).abs() <= uneven.error(), "{uneven:?}");
+            assert!(
+                (uneven.ahead - behind * 1_000).abs() <= uneven.error(),
+                "{uneven:?}"
+            );
         }
         assert_eq!(exchange(0, [9_000, 2_000]), None, "too slow");
-        assert_eq!(exchange(0, [20, -60]), None, "the clock was set back in between");
+        assert_eq!(
+            exchange(0, [20, -60]),
+            None,
+            "the clock was set back in between"
+        );
     }
 
     #[test]
     fn the_most_exact_comparison_counts_until_a_clock_is_set() {
-        let sample = |ahead, ms| ClockSample { ahead, round_trip: Span::from_millis(ms) };
+        let sample = |ahead, ms| ClockSample {
+            ahead,
+            round_trip: Span::from_millis(ms),
+        };
         let mut samples = PeerSamples::default();
         assert_eq!(samples.best(at(0)), None);
         samples.add(at(0), sample(5_000, 900));

@@ -28,7 +28,9 @@ impl ClockCheck {
             return None;
         }
         let before_first_check = self.clock.is_none().then_some(self.reached);
-        self.jump.and_then(|jump| Time::from_micros(jump.trusted)).or(before_first_check)
+        self.jump
+            .and_then(|jump| Time::from_micros(jump.trusted))
+            .or(before_first_check)
     }
 
     /// The operator vouches for the clock. A majority of the other groups still overrules it.
@@ -40,13 +42,18 @@ impl ClockCheck {
 
     /// Whether the replica may adopt a clock that was set, without confirmation.
     pub(crate) fn may_adopt(&self) -> bool {
-        self.jump.is_none_or(|jump| self.witnesses == Witnesses::Untimed && jump.is_minor())
+        self.jump
+            .is_none_or(|jump| self.witnesses == Witnesses::Untimed && jump.is_minor())
     }
 
     /// Stores the unconfirmed jump if it has changed, so that a restart does not confirm it.
     pub(crate) fn save(&mut self, now: Time, journal: u64, draft: &mut Draft<'_>) {
         if std::mem::replace(&mut self.saved_jump, self.jump) != self.jump {
-            let row = ClockRow { at: now.micros(), journal, jump: self.jump };
+            let row = ClockRow {
+                at: now.micros(),
+                journal,
+                jump: self.jump,
+            };
             draft.put(MetaKey::Clock.bytes().to_vec(), &row);
         }
     }
@@ -54,7 +61,9 @@ impl ClockCheck {
     /// Why signing waits for a confirmation, if it does.
     pub(super) fn awaited_confirmation(&self) -> Option<ClockProblem> {
         let waits = self.mode == CheckMode::On && self.witnesses == Witnesses::Peers;
-        self.jump.filter(|_| waits).map(|jump| ClockProblem::Jumped(jump.size()))
+        self.jump
+            .filter(|_| waits)
+            .map(|jump| ClockProblem::Jumped(jump.size()))
     }
 
     /// The verdict on the clock. Ends a jump that `evidence` confirms, or that has lapsed.
@@ -67,7 +76,9 @@ impl ClockCheck {
             if evidence.compared.iter().any(agrees) {
                 self.jump = None;
             } else if self.witnesses != Witnesses::Peers {
-                self.jump = self.jump.and_then(|jump| jump.after_waiting(evidence.clock));
+                self.jump = self
+                    .jump
+                    .and_then(|jump| jump.after_waiting(evidence.clock));
             }
         }
         status.jump = self.jump;

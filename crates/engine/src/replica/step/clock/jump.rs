@@ -18,7 +18,12 @@ const LONE_DELAY: Span = Span::from_days(1);
 
 impl JumpRow {
     const fn new(trusted: i64, clock: Time, observed: i64) -> Self {
-        Self { trusted, waiting_since: clock.micros(), latest: clock.micros(), observed }
+        Self {
+            trusted,
+            waiting_since: clock.micros(),
+            latest: clock.micros(),
+            observed,
+        }
     }
 
     /// What is unconfirmed when a node that had `reached` a time starts at `clock`.
@@ -28,10 +33,16 @@ impl JumpRow {
         let was_corrected = |jump: &Self| {
             clock.plus(JUMP).micros() < jump.latest || (jump.observed < 0 && fresh.observed == 0)
         };
-        match (stored.filter(|jump| !was_corrected(jump)), clock.since(reached)) {
+        match (
+            stored.filter(|jump| !was_corrected(jump)),
+            clock.since(reached),
+        ) {
             (Some(jump), gap) if gap <= MAX_MINOR_GAP => Some(jump),
             // Otherwise a node that is stopped every night would never destroy anything.
-            (Some(jump), gap) if gap <= MAX_DOWNTIME => Some(Self { latest: fresh.latest, ..jump }),
+            (Some(jump), gap) if gap <= MAX_DOWNTIME => Some(Self {
+                latest: fresh.latest,
+                ..jump
+            }),
             _ => fresh.unless_negligible(),
         }
     }
@@ -50,7 +61,11 @@ impl JumpRow {
         if moved.abs() <= JUMP.micros() {
             return pending;
         }
-        let observed = if jump.is_undone_by(clock, moved) { 0 } else { jump.observed + moved };
+        let observed = if jump.is_undone_by(clock, moved) {
+            0
+        } else {
+            jump.observed + moved
+        };
         Self::new(jump.trusted, clock, observed).unless_negligible()
     }
 
@@ -68,8 +83,17 @@ impl JumpRow {
         if clock.minus(LONE_DELAY).micros() < self.waiting_since {
             return Some(self);
         }
-        let Self { waiting_since: trusted, latest, .. } = self;
-        (trusted != latest).then_some(Self { trusted, waiting_since: latest, latest, observed: 0 })
+        let Self {
+            waiting_since: trusted,
+            latest,
+            ..
+        } = self;
+        (trusted != latest).then_some(Self {
+            trusted,
+            waiting_since: latest,
+            latest,
+            observed: 0,
+        })
     }
 
     /// The distance from the trusted time, µs.

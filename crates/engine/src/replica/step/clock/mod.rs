@@ -116,9 +116,13 @@ impl ClockCheck {
         let counters = row::<CountersRow>(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
         let last = row::<JournalRow>(ledger, &number_key(counters.journal))?;
         let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;
-        let last = last.map(|last| last.recorded_at).or(floor.map(|floor| floor.recorded_at));
+        let last = last
+            .map(|last| last.recorded_at)
+            .or(floor.map(|floor| floor.recorded_at));
         let stored = row::<ClockRow>(ledger, MetaKey::Clock.bytes())?;
-        let later = stored.filter(|row| row.journal == counters.journal).map(|row| row.at);
+        let later = stored
+            .filter(|row| row.journal == counters.journal)
+            .map(|row| row.at);
         let reached = later.or(last).and_then(Time::from_micros);
         let jump = stored.and_then(|row| row.jump);
         Ok(Self {
@@ -163,8 +167,10 @@ impl ClockCheck {
     /// This node's clock was compared with a peer's.
     pub(crate) fn compared(&mut self, with: MemberId, sample: ClockSample) {
         self.untimed.remove(&with);
-        let is_from_before =
-            |clock: Time| self.set_at.is_some_and(|set| clock < set.plus(COMPARED_BEFORE));
+        let is_from_before = |clock: Time| {
+            self.set_at
+                .is_some_and(|set| clock < set.plus(COMPARED_BEFORE))
+        };
         if let Some(clock) = self.clock.filter(|clock| !is_from_before(*clock)) {
             self.peers.entry(with).or_default().add(clock, sample);
             self.has_news = true;
@@ -181,9 +187,14 @@ impl ClockCheck {
         let ClockStatus { state, .. } = self.status;
         let others_may_speak = state == ClockState::Uncertain
             && self.other_groups >= MIN_GROUPS_AGAINST
-            && self.clock.is_some_and(|clock| clock < self.since.plus(UNCERTAIN_PATIENCE));
+            && self
+                .clock
+                .is_some_and(|clock| clock < self.since.plus(UNCERTAIN_PATIENCE));
         let refuses = (state.is_wrong() && state != ClockState::Jumped) || others_may_speak;
-        self.status.problem().filter(|_| refuses).or_else(|| self.awaited_confirmation())
+        self.status
+            .problem()
+            .filter(|_| refuses)
+            .or_else(|| self.awaited_confirmation())
     }
 
     /// Notes what the clock shows. If it was set, time goes on as before until other clocks confirm
@@ -204,7 +215,10 @@ impl ClockCheck {
         self.peers.clear();
         self.set_at = Some(clock);
         if moved < 0 || is_connected || measured.is_some() {
-            if self.jump.is_some_and(|jump| jump.is_undone_by(clock, moved)) {
+            if self
+                .jump
+                .is_some_and(|jump| jump.is_undone_by(clock, moved))
+            {
                 (self.set, self.status.correction) = (None, 0);
             } else {
                 self.note_set(clock, moved);
@@ -237,7 +251,10 @@ impl ClockCheck {
         if status.state != self.status.state {
             self.since = self.clock.unwrap_or(Time::MIN);
         }
-        if !matches!(status.state, ClockState::Unconfirmed | ClockState::BehindRecords) {
+        if !matches!(
+            status.state,
+            ClockState::Unconfirmed | ClockState::BehindRecords
+        ) {
             self.set = None;
         }
         self.has_news = false;

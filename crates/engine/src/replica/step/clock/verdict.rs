@@ -38,7 +38,10 @@ pub enum ClockState {
 impl ClockState {
     /// Whether the node cannot rely on the clock.
     pub const fn is_wrong(self) -> bool {
-        matches!(self, Self::Apart | Self::BehindRecords | Self::Unconfirmed | Self::Jumped)
+        matches!(
+            self,
+            Self::Apart | Self::BehindRecords | Self::Unconfirmed | Self::Jumped
+        )
     }
 }
 
@@ -97,32 +100,58 @@ impl ClockEvidence {
     /// How many other groups must say that the clock is wrong.
     pub(crate) const fn needed(other_groups: usize) -> usize {
         let most = other_groups / 2 + 1;
-        if most < MIN_GROUPS_AGAINST { MIN_GROUPS_AGAINST } else { most }
+        if most < MIN_GROUPS_AGAINST {
+            MIN_GROUPS_AGAINST
+        } else {
+            most
+        }
     }
 
     /// The verdict.
     pub fn verdict(&self) -> ClockStatus {
         let limit = self.limit.micros();
         // Only what is certain speaks against the clock, however slow the network is.
-        let ahead = self.compared.iter().filter(|it| it.ahead - it.error() > limit).count();
-        let behind = self.compared.iter().filter(|it| it.ahead + it.error() < -limit).count();
+        let ahead = self
+            .compared
+            .iter()
+            .filter(|it| it.ahead - it.error() > limit)
+            .count();
+        let behind = self
+            .compared
+            .iter()
+            .filter(|it| it.ahead + it.error() < -limit)
+            .count();
         let same = self.compared.len() - ahead - behind;
         let median = self.median();
-        let good = ClockStatus { ahead: median, ..ClockStatus::default() };
+        let good = ClockStatus {
+            ahead: median,
+            ..ClockStatus::default()
+        };
         if let Some(offset) = median
             && ahead.max(behind) >= Self::needed(self.other_groups)
         {
-            return ClockStatus { state: ClockState::Apart, correction: offset, ..good };
+            return ClockStatus {
+                state: ClockState::Apart,
+                correction: offset,
+                ..good
+            };
         }
         if same > 0 && same >= ahead.max(behind) {
             return good;
         }
         let before = self.ahead_of_before;
-        let records = self.records.map_or(0, |latest| self.clock.micros() - latest.micros());
+        let records = self
+            .records
+            .map_or(0, |latest| self.clock.micros() - latest.micros());
         if records < -limit && behind >= ahead {
             let correction = records.min(before);
             let ahead = median.or(Some(correction));
-            return ClockStatus { state: ClockState::BehindRecords, ahead, correction, ..good };
+            return ClockStatus {
+                state: ClockState::BehindRecords,
+                ahead,
+                correction,
+                ..good
+            };
         }
         if before.abs() > limit && self.other_groups > 0 {
             let ahead = median.or(Some(before));
@@ -133,7 +162,14 @@ impl ClockEvidence {
                 ..good
             };
         }
-        if ahead + behind > 0 { ClockStatus { state: ClockState::Uncertain, ..good } } else { good }
+        if ahead + behind > 0 {
+            ClockStatus {
+                state: ClockState::Uncertain,
+                ..good
+            }
+        } else {
+            good
+        }
     }
 
     /// Whether any other group's clock agrees with the time by which this node went before, not with
@@ -143,7 +179,9 @@ impl ClockEvidence {
         let agrees = |ahead: i64, sample: &ClockSample| {
             (sample.ahead - ahead).abs() <= self.limit.micros() + sample.error()
         };
-        self.compared.iter().any(|sample| agrees(before, sample) && !agrees(0, sample))
+        self.compared
+            .iter()
+            .any(|sample| agrees(before, sample) && !agrees(0, sample))
     }
 
     /// The median of the offsets; of an even number the middle one that is nearer to zero.
@@ -152,7 +190,11 @@ impl ClockEvidence {
         offsets.sort_unstable();
         let upper = offsets.get(offsets.len() / 2).copied()?;
         let lower = offsets[(offsets.len() - 1) / 2];
-        Some(if lower.abs() < upper.abs() { lower } else { upper })
+        Some(if lower.abs() < upper.abs() {
+            lower
+        } else {
+            upper
+        })
     }
 }
 

@@ -19,8 +19,17 @@ pub struct ActRequest {
 impl ActRequest {
     /// An unconditional action by a caller without a token.
     pub const fn new(target: ActTarget, act: ManualAction, person: Actor) -> Self {
-        let action = Action::Take { target, act, unchanged_since: None };
-        Self { action, person, token: None, request: None }
+        let action = Action::Take {
+            target,
+            act,
+            unchanged_since: None,
+        };
+        Self {
+            action,
+            person,
+            token: None,
+            request: None,
+        }
     }
 }
 

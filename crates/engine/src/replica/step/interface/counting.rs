@@ -47,6 +47,7 @@ pub struct UnfinishedEffectCount {
 
 impl fmt::Debug for UnfinishedEffectCount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("UnfinishedEffectCount").finish_non_exhaustive()
+        f.debug_struct("UnfinishedEffectCount")
+            .finish_non_exhaustive()
     }
 }

@@ -24,7 +24,10 @@ pub struct CustomerDraft {
 impl CustomerDraft {
     /// The row of a new customer.
     pub fn row(&self) -> CustomerRow {
-        let tags = self.identifiers.iter().flat_map(|identifier| &identifier.tags);
+        let tags = self
+            .identifiers
+            .iter()
+            .flat_map(|identifier| &identifier.tags);
         let mut tags: Vec<_> = tags.map(|(_, tag)| *tag).collect();
         tags.sort_unstable();
         tags.dedup();
@@ -33,7 +36,11 @@ impl CustomerDraft {
             tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
             epoch: self.epoch,
             peppers: self.peppers.clone(),
-            identifiers: self.identifiers.iter().map(|it| identifier_row(it, &tags)).collect(),
+            identifiers: self
+                .identifiers
+                .iter()
+                .map(|it| identifier_row(it, &tags))
+                .collect(),
             ..CustomerRow::default()
         }
     }
@@ -41,10 +48,17 @@ impl CustomerDraft {
 
 fn identifier_row(identifier: &CustomerIdentifier, all: &[SubjectTag]) -> IdentifierRow {
     let indexed = identifier.tags.iter().filter_map(|(epoch, tag)| {
-        (0..).zip(all).find(|(_, other)| *other == tag).map(|(index, _): (u32, _)| (index, *epoch))
+        (0..)
+            .zip(all)
+            .find(|(_, other)| *other == tag)
+            .map(|(index, _): (u32, _)| (index, *epoch))
     });
     let (tags, epochs) = indexed.unzip();
-    IdentifierRow { id_type: identifier.id_type.map_or(0, |it| it.number().into()), tags, epochs }
+    IdentifierRow {
+        id_type: identifier.id_type.map_or(0, |it| it.number().into()),
+        tags,
+        epochs,
+    }
 }
 
 /// An identifier to register.

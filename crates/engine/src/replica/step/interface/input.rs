@@ -16,7 +16,10 @@ use crate::replica::step::interface::writes::WriteRequest;
 
 /// An input of the replica.
 #[derive(Debug)]
-#[expect(clippy::large_enum_variant, reason = "a step has few inputs, and moves each once")]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "a step has few inputs, and moves each once"
+)]
 pub enum Input {
     /// A write of this member, to commit or to preview.
     Write {
@@ -173,12 +176,21 @@ pub enum Input {
 impl Input {
     /// Short for [`Self::Write`].
     pub fn write(ticket: u64, request: impl Into<WriteRequest>) -> Self {
-        Self::Write { ticket, request: Box::new(request.into()) }
+        Self::Write {
+            ticket,
+            request: Box::new(request.into()),
+        }
     }
 
     /// A write of statements that needs no audit entry.
     pub fn publish(ticket: u64, drafts: Vec<SaltedDraft>, key: Option<IdempotencyKey>) -> Self {
-        Self::write(ticket, WriteRequest { key, ..drafts.into() })
+        Self::write(
+            ticket,
+            WriteRequest {
+                key,
+                ..drafts.into()
+            },
+        )
     }
 }
 

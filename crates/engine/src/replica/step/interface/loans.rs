@@ -88,7 +88,10 @@ pub struct LoansReported {
 
 /// The outcome of one report.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts about a report")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts about a report"
+)]
 pub struct LoanOutcome {
     /// What happened to the report.
     pub result: LoanResult,
@@ -130,7 +133,10 @@ pub struct LoanOutcome {
 impl LoanOutcome {
     /// The warnings other than the caveat.
     pub fn further_warnings(&self) -> impl Iterator<Item = LoanCaveat> {
-        self.warnings.iter().copied().filter(|it| Some(*it) != self.caveat)
+        self.warnings
+            .iter()
+            .copied()
+            .filter(|it| Some(*it) != self.caveat)
     }
 }
 

@@ -77,7 +77,11 @@ impl StatementOutcome {
             Self::OverQuota { room_at } => (OVER_QUOTA, None, *room_at),
             Self::NoEffect { why, stands } => {
                 let number = ALL.iter().position(|it| it == why).unwrap_or_default();
-                (NO_EFFECT + u32::try_from(number).unwrap_or_default(), *stands, None)
+                (
+                    NO_EFFECT + u32::try_from(number).unwrap_or_default(),
+                    *stands,
+                    None,
+                )
             }
         };
         Some(OutcomeRow {
@@ -103,7 +107,9 @@ impl StatementOutcome {
         match row.code {
             HELD => Self::Held,
             OVER_DAILY_LIMIT => Self::OverDailyLimit,
-            OVER_QUOTA => Self::OverQuota { room_at: row.room_at.and_then(Time::from_micros) },
+            OVER_QUOTA => Self::OverQuota {
+                room_at: row.room_at.and_then(Time::from_micros),
+            },
             code => Self::NoEffect {
                 why: ALL
                     .get(code.wrapping_sub(NO_EFFECT) as usize)

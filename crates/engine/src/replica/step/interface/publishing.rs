@@ -53,7 +53,9 @@ impl SaltedDraft {
     pub fn tags(&self) -> impl Iterator<Item = SubjectTag> {
         let subject = self.statement.subject();
         let all = self.borrower.iter().flat_map(|it| it.all.iter().copied());
-        subject.into_iter().chain(all.filter(move |tag| Some(*tag) != subject))
+        subject
+            .into_iter()
+            .chain(all.filter(move |tag| Some(*tag) != subject))
     }
 
     pub(crate) fn has_several_tags(&self) -> bool {
@@ -91,8 +93,13 @@ impl Seed {
     /// If `N` is larger.
     pub fn bytes<const N: usize>(&mut self) -> [u8; N] {
         self.used += 1;
-        let hash = Sha256::new().chain_update(self.secret).chain_update(self.used.to_be_bytes());
-        *hash.finalize().first_chunk().expect("at most 32 bytes are requested")
+        let hash = Sha256::new()
+            .chain_update(self.secret)
+            .chain_update(self.used.to_be_bytes());
+        *hash
+            .finalize()
+            .first_chunk()
+            .expect("at most 32 bytes are requested")
     }
 }
 
@@ -154,7 +161,9 @@ impl IdempotencyKey {
     }
 
     pub(crate) fn unknown(request: Option<&Self>) -> Vec<u32> {
-        request.map(|request| request.unknown.clone()).unwrap_or_default()
+        request
+            .map(|request| request.unknown.clone())
+            .unwrap_or_default()
     }
 }
 
@@ -189,11 +198,18 @@ pub struct Published {
 impl Published {
     /// The answer that an earlier request with the same key got.
     pub(crate) fn earlier(row: &RequestRow, now: Time) -> Self {
-        let statements: Vec<StatementId> =
-            row.statements.iter().filter_map(|id| StatementId::from_slice(id)).collect();
+        let statements: Vec<StatementId> = row
+            .statements
+            .iter()
+            .filter_map(|id| StatementId::from_slice(id))
+            .collect();
         let outcomes = StatementOutcome::of_rows(&row.outcomes, statements.len());
         Self {
-            outcomes: if row.has_outcomes { outcomes } else { Vec::new() },
+            outcomes: if row.has_outcomes {
+                outcomes
+            } else {
+                Vec::new()
+            },
             statements,
             unknown: row.unknown.clone(),
             time: Time::from_micros(row.time).unwrap_or(now),

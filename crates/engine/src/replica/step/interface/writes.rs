@@ -59,9 +59,16 @@ impl WriteRequest {
     pub fn is_bulk_preview(&self) -> bool {
         self.mode != WriteMode::Commit
             && match &self.write {
-                Write::Action { action: Action::Take { .. }, .. } | Write::Counter(_) => false,
+                Write::Action {
+                    action: Action::Take { .. },
+                    ..
+                }
+                | Write::Counter(_) => false,
                 Write::Statements { drafts, .. } if drafts.len() == 1 => {
-                    matches!(drafts[0].statement, Statement::Recall(_) | Statement::Release(_))
+                    matches!(
+                        drafts[0].statement,
+                        Statement::Recall(_) | Statement::Release(_)
+                    )
                 }
                 other => other.items() != 1,
             }
@@ -88,7 +95,13 @@ impl WriteRequest {
 
 impl From<Vec<SaltedDraft>> for WriteRequest {
     fn from(drafts: Vec<SaltedDraft>) -> Self {
-        Self::new(Write::Statements { drafts, is_audited: false }, Actor::node())
+        Self::new(
+            Write::Statements {
+                drafts,
+                is_audited: false,
+            },
+            Actor::node(),
+        )
     }
 }
 
@@ -108,8 +121,18 @@ impl From<CustomersChange> for WriteRequest {
 }
 
 impl From<ActRequest> for WriteRequest {
-    fn from(ActRequest { action, person, token, request }: ActRequest) -> Self {
-        Self { key: request, ..Self::new(Write::Action { action, token }, person) }
+    fn from(
+        ActRequest {
+            action,
+            person,
+            token,
+            request,
+        }: ActRequest,
+    ) -> Self {
+        Self {
+            key: request,
+            ..Self::new(Write::Action { action, token }, person)
+        }
     }
 }
 
@@ -239,7 +262,12 @@ pub struct WriteResponse {
 
 impl WriteResponse {
     pub(crate) const fn of(result: Result<WriteOutcome, ActionError>) -> Self {
-        Self { result, effect: None, preview: None, unfinished: None }
+        Self {
+            result,
+            effect: None,
+            preview: None,
+            unfinished: None,
+        }
     }
 
     /// The result, if the write was one of statements and did not have to wait.

@@ -27,13 +27,20 @@ impl JournalRow {
     pub(super) fn into_batch(self) -> Self {
         const USUAL_BYTES: usize = 4_096;
         let (recorded_at, batch) = (self.recorded_at, Vec::with_capacity(USUAL_BYTES));
-        let mut batch = Self { kind: BATCH, recorded_at, batch, ..Self::default() };
+        let mut batch = Self {
+            kind: BATCH,
+            recorded_at,
+            batch,
+            ..Self::default()
+        };
         batch.push(&self);
         batch
     }
 
     pub(super) fn push(&mut self, entry: &Self) {
-        entry.encode_length_delimited(&mut self.batch).expect("a vector grows as needed");
+        entry
+            .encode_length_delimited(&mut self.batch)
+            .expect("a vector grows as needed");
         self.count += 1;
     }
 
@@ -46,7 +53,10 @@ impl JournalRow {
         let entries = (self.first(last)..=last).map(|number| {
             let entry = Self::decode_length_delimited(&mut rest).map_err(|error| {
                 let what = format!("entry {number}: {error}");
-                LedgerError::Corrupt { column: Column::Journal.name(), what }
+                LedgerError::Corrupt {
+                    column: Column::Journal.name(),
+                    what,
+                }
             })?;
             Ok((number, entry))
         });
@@ -59,11 +69,16 @@ impl JournalRow {
 /// # Errors
 /// [`LedgerError`].
 pub fn journal_row(ledger: &dyn Ledger, entry: u64) -> Result<Option<JournalRow>, LedgerError> {
-    let Some((key, value)) = ledger.range_from(Column::Journal, &number_key(entry), 1)?.pop()
+    let Some((key, value)) = ledger
+        .range_from(Column::Journal, &number_key(entry), 1)?
+        .pop()
     else {
         return Ok(None);
     };
     let last = number_of_key(&key).unwrap_or_default();
     let entries = <JournalRow as StoredRow>::decode(&value)?.unbatched(last)?;
-    Ok(entries.into_iter().find(|(number, _)| *number == entry).map(|(_, row)| row))
+    Ok(entries
+        .into_iter()
+        .find(|(number, _)| *number == entry)
+        .map(|(_, row)| row))
 }

@@ -21,17 +21,22 @@ pub struct JournalFloor {
 /// [`LedgerError`].
 pub fn journal_floor(ledger: &dyn Ledger) -> Result<JournalFloor, LedgerError> {
     let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;
-    Ok(floor.map_or_else(JournalFloor::default, |floor| JournalFloor {
-        through: floor.through,
-        complete_after: Time::from_micros(floor.recorded_at),
-    }))
+    Ok(
+        floor.map_or_else(JournalFloor::default, |floor| JournalFloor {
+            through: floor.through,
+            complete_after: Time::from_micros(floor.recorded_at),
+        }),
+    )
 }
 
 impl JournaledStateRow {
     /// Advances the state over a row of the journal.
     pub(crate) fn apply(&mut self, number: u64, row: &JournalRow) {
         // Accepted statements and unknown kinds of entries change nothing here.
-        let entry = row.is_whole().then(|| JournalEntry::from_row(number, row).ok()).flatten();
+        let entry = row
+            .is_whole()
+            .then(|| JournalEntry::from_row(number, row).ok())
+            .flatten();
         match entry.map(|entry| entry.event) {
             Some(JournalEvent::CharterChanged { version, .. }) => self.charter = Some(version),
             Some(JournalEvent::Equivocation { feed, sequence })
@@ -53,10 +58,15 @@ impl JournaledStateRow {
 
     /// Each void feed with its first void record.
     pub(crate) fn void_feeds(&self) -> impl Iterator<Item = (FeedId, u64)> {
-        self.voids.iter().filter_map(|void| Some((feed_of_key(&void.feed)?, void.sequence)))
+        self.voids
+            .iter()
+            .filter_map(|void| Some((feed_of_key(&void.feed)?, void.sequence)))
     }
 }
 
 fn place(feed: FeedId, sequence: u64) -> FeedPlaceRow {
-    FeedPlaceRow { feed: feed_key(feed), sequence }
+    FeedPlaceRow {
+        feed: feed_key(feed),
+        sequence,
+    }
 }

@@ -189,7 +189,9 @@ impl LocalEvent {
             Self::DisputeClosed { .. } => "DISPUTE_CLOSED",
             Self::SimulatedFlag { .. } => "FLAG_SIMULATED",
             Self::Customer { is_added: true, .. } => "CUSTOMER_ADDED",
-            Self::Customer { is_added: false, .. } => "CUSTOMER_REMOVED",
+            Self::Customer {
+                is_added: false, ..
+            } => "CUSTOMER_REMOVED",
             Self::CustomerApplied { .. } => "CUSTOMER_APPLIED",
             Self::Braked { .. } => "BRAKE_ENGAGED",
         }
@@ -198,37 +200,77 @@ impl LocalEvent {
     pub(crate) fn fill(&self, row: &mut JournalRow) {
         let number = |measure: &Measure| u32::from(measure.number());
         match self {
-            Self::Applied { subject, from, to, at, because } => {
+            Self::Applied {
+                subject,
+                from,
+                to,
+                at,
+                because,
+            } => {
                 (row.kind, row.subject) = (APPLIED, subject.0.to_vec());
                 (row.from, row.to, row.at) = (number(from), number(to), at.micros());
                 because.name().clone_into(&mut row.code);
             }
-            Self::Simulated { subject, from, to, at } => {
+            Self::Simulated {
+                subject,
+                from,
+                to,
+                at,
+            } => {
                 (row.kind, row.subject) = (SIMULATED, subject.0.to_vec());
                 (row.from, row.to, row.at) = (number(from), number(to), at.micros());
             }
-            Self::Acted { act, subject, measure, until, audit } => {
+            Self::Acted {
+                act,
+                subject,
+                measure,
+                until,
+                audit,
+            } => {
                 (row.kind, row.subject) = (ACTED, subject.0.to_vec());
                 (row.to, row.until) = (number(measure), until.map(Time::micros));
                 row.sequence = *audit;
                 (*act).clone_into(&mut row.code);
             }
-            Self::Expired { kind, subject, measure, at } => {
+            Self::Expired {
+                kind,
+                subject,
+                measure,
+                at,
+            } => {
                 (row.kind, row.subject) = (EXPIRED, subject.0.to_vec());
                 (row.to, row.at) = (number(measure), at.micros());
                 kind.name().clone_into(&mut row.code);
             }
-            Self::Proposed { subject, measure, at } => {
+            Self::Proposed {
+                subject,
+                measure,
+                at,
+            } => {
                 (row.kind, row.subject) = (PROPOSED, subject.0.to_vec());
                 (row.to, row.at) = (number(measure), at.micros());
             }
-            Self::DisputeOpened { subject, issuer, reason, flag, at, deadline } => {
+            Self::DisputeOpened {
+                subject,
+                issuer,
+                reason,
+                flag,
+                at,
+                deadline,
+            } => {
                 (row.kind, row.subject) = (DISPUTE_OPENED, subject.0.to_vec());
                 (row.member, row.reason) = (issuer.to_string(), u32::from(reason.number()));
                 row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
                 (row.at, row.until) = (at.micros(), Some(deadline.micros()));
             }
-            Self::DisputeClosed { subject, issuer, reason, flag, at, end } => {
+            Self::DisputeClosed {
+                subject,
+                issuer,
+                reason,
+                flag,
+                at,
+                end,
+            } => {
                 (row.kind, row.subject) = (DISPUTE_CLOSED, subject.0.to_vec());
                 (row.member, row.reason) = (issuer.to_string(), u32::from(reason.number()));
                 row.statement = flag.map(|id| id.0.to_vec()).unwrap_or_default();
@@ -239,18 +281,34 @@ impl LocalEvent {
                 (row.kind, row.subject) = (SIMULATED_FLAG, subject.0.to_vec());
                 row.statement = id.0.to_vec();
             }
-            Self::Customer { subject, reference, measure, is_added, at } => {
+            Self::Customer {
+                subject,
+                reference,
+                measure,
+                is_added,
+                at,
+            } => {
                 (row.kind, row.subject) = (CUSTOMER, subject.0.to_vec());
                 (row.to, row.at, row.own) = (number(measure), at.micros(), *is_added);
                 row.code.clone_from(reference);
             }
-            Self::CustomerApplied { subject, reference, from, to, at } => {
+            Self::CustomerApplied {
+                subject,
+                reference,
+                from,
+                to,
+                at,
+            } => {
                 (row.kind, row.subject) = (CUSTOMER, subject.0.to_vec());
                 (row.from, row.to, row.at) = (number(from), number(to), at.micros());
                 (row.own, row.reason) = (true, MEASURE_CHANGED);
                 row.code.clone_from(reference);
             }
-            Self::Braked { subject, measure, at } => {
+            Self::Braked {
+                subject,
+                measure,
+                at,
+            } => {
                 (row.kind, row.subject) = (BRAKED, subject.0.to_vec());
                 (row.to, row.at) = (number(measure), at.micros());
             }
@@ -266,21 +324,46 @@ impl LocalEvent {
             APPLIED => {
                 let mut grounds = AppliedReason::ALL.iter().copied();
                 let because = grounds.find(|because| because.name() == row.code)?;
-                Self::Applied { subject, from, to, at: at()?, because }
+                Self::Applied {
+                    subject,
+                    from,
+                    to,
+                    at: at()?,
+                    because,
+                }
             }
-            SIMULATED => Self::Simulated { subject, from, to, at: at()? },
+            SIMULATED => Self::Simulated {
+                subject,
+                from,
+                to,
+                at: at()?,
+            },
             ACTED => Self::Acted {
-                act: ManualAction::NAMES.into_iter().find(|name| *name == row.code)?,
+                act: ManualAction::NAMES
+                    .into_iter()
+                    .find(|name| *name == row.code)?,
                 subject,
                 measure: to,
                 until: row.until.and_then(Time::from_micros),
                 audit: row.sequence,
             },
             EXPIRED => {
-                let kind = ActKind::ALL.iter().copied().find(|kind| kind.name() == row.code)?;
-                Self::Expired { kind, subject, measure: to, at: at()? }
+                let kind = ActKind::ALL
+                    .iter()
+                    .copied()
+                    .find(|kind| kind.name() == row.code)?;
+                Self::Expired {
+                    kind,
+                    subject,
+                    measure: to,
+                    at: at()?,
+                }
             }
-            PROPOSED => Self::Proposed { subject, measure: to, at: at()? },
+            PROPOSED => Self::Proposed {
+                subject,
+                measure: to,
+                at: at()?,
+            },
             DISPUTE_OPENED => Self::DisputeOpened {
                 subject,
                 issuer: row.member.parse().ok()?,
@@ -300,12 +383,17 @@ impl LocalEvent {
                     end: ends.into_iter().find(|end| end.name() == row.code)?,
                 }
             }
-            SIMULATED_FLAG => {
-                Self::SimulatedFlag { id: StatementId::from_slice(&row.statement)?, subject }
-            }
-            CUSTOMER if row.reason == MEASURE_CHANGED => {
-                Self::CustomerApplied { subject, reference: row.code.clone(), from, to, at: at()? }
-            }
+            SIMULATED_FLAG => Self::SimulatedFlag {
+                id: StatementId::from_slice(&row.statement)?,
+                subject,
+            },
+            CUSTOMER if row.reason == MEASURE_CHANGED => Self::CustomerApplied {
+                subject,
+                reference: row.code.clone(),
+                from,
+                to,
+                at: at()?,
+            },
             CUSTOMER => Self::Customer {
                 subject,
                 reference: row.code.clone(),
@@ -313,7 +401,11 @@ impl LocalEvent {
                 is_added: row.own,
                 at: at()?,
             },
-            BRAKED => Self::Braked { subject, measure: to, at: at()? },
+            BRAKED => Self::Braked {
+                subject,
+                measure: to,
+                at: at()?,
+            },
             _ => return None,
         })
     }

@@ -72,7 +72,10 @@ pub fn read_journal(
     let end = number_key(end.unwrap_or(u64::MAX));
     let rows = ledger.range(Column::Journal, &number_key(from), &end, most)?;
     // Only now, since the writer may have trimmed while the rows were read.
-    if rows.first().is_none_or(|(key, _)| number_of_key(key) != Some(from)) {
+    if rows
+        .first()
+        .is_none_or(|(key, _)| number_of_key(key) != Some(from))
+    {
         let first = journal_floor(ledger)?.through + 1;
         if from.max(1) < first {
             return Err(LedgerError::JournalTrimmed { first });
@@ -130,12 +133,20 @@ pub fn read_retained_journal(
 impl JournalRow {
     /// The number of the first entry in a row with the key `last`.
     pub fn first(&self, last: u64) -> u64 {
-        if self.is_whole() { last } else { last + 1 - self.count.clamp(1, last.max(1)) }
+        if self.is_whole() {
+            last
+        } else {
+            last + 1 - self.count.clamp(1, last.max(1))
+        }
     }
 
     /// How many entries the row covers.
     pub fn entries(&self) -> u64 {
-        if self.is_whole() { 1 } else { self.count.max(1) }
+        if self.is_whole() {
+            1
+        } else {
+            self.count.max(1)
+        }
     }
 
     /// Whether the row is one whole entry. Otherwise it is a batch, or covers statements, which are read from the
@@ -177,18 +188,41 @@ impl StatementReader<'_> {
         let record = self.record(row.arrivals)?.ok_or_else(corrupt)?;
         let id: StatementId = statement_id(&record.id(), index);
         let (feed, sequence) = (record.header().feed, record.header().sequence);
-        let place = LogPlace { arrival: row.arrivals, index };
+        let place = LogPlace {
+            arrival: row.arrivals,
+            index,
+        };
         let event = if row.kind == INERT {
-            JournalEvent::Inert { code: row.code.clone(), id, feed, sequence, place }
+            JournalEvent::Inert {
+                code: row.code.clone(),
+                id,
+                feed,
+                sequence,
+                place,
+            }
         } else {
             let kind = kind_of(&row.code).ok_or_else(corrupt)?;
             let named = SubjectTag::from_slice(&row.subject);
             let subject = named.or_else(|| subject_at(record, index));
-            JournalEvent::Statement { kind, id, subject, feed, sequence, place }
+            JournalEvent::Statement {
+                kind,
+                id,
+                subject,
+                feed,
+                sequence,
+                place,
+            }
         };
         let recorded_at = Time::from_micros(row.recorded_at).ok_or_else(corrupt)?;
         let (simulated, wrongful) = (row.simulated, Vec::new());
-        Ok(JournalEntry { number, recorded_at, event, simulated, ended: None, wrongful })
+        Ok(JournalEntry {
+            number,
+            recorded_at,
+            event,
+            simulated,
+            ended: None,
+            wrongful,
+        })
     }
 
     fn record(&mut self, arrival: u64) -> Result<Option<&VerifiedRecord>, LedgerError> {
@@ -203,15 +237,24 @@ impl StatementReader<'_> {
 
 /// The subject that a statement contains, unless it was erased.
 fn subject_at(record: &VerifiedRecord, index: u32) -> Option<SubjectTag> {
-    let bytes = record.signed().body.get(index as usize).and_then(Entry::statement)?;
-    Statement::decode(bytes, NEWEST_RULES, record.header().time).ok()?.subject()
+    let bytes = record
+        .signed()
+        .body
+        .get(index as usize)
+        .and_then(Entry::statement)?;
+    Statement::decode(bytes, NEWEST_RULES, record.header().time)
+        .ok()?
+        .subject()
 }
 
 /// Numbers events and writes them, each with the wrongful measures under its number. `last` is the number of the last
 /// entry, before and after.
 pub(crate) fn append(
     draft: &mut Draft<'_>,
-    (events, wrongful): (impl Iterator<Item = JournalEvent>, &mut BTreeMap<u64, Vec<WrongfulRow>>),
+    (events, wrongful): (
+        impl Iterator<Item = JournalEvent>,
+        &mut BTreeMap<u64, Vec<WrongfulRow>>,
+    ),
     last: &mut u64,
     (now, simulated): (Time, bool),
 ) {
@@ -257,11 +300,20 @@ impl JournalEvent {
         match (self, next) {
             (
                 Self::Statement { kind, place, .. },
-                Self::Statement { kind: next_kind, place: next, .. },
+                Self::Statement {
+                    kind: next_kind,
+                    place: next,
+                    ..
+                },
             ) => kind == next_kind && contains_subject(kind) && follows(place, next),
-            (Self::Inert { code, place, .. }, Self::Inert { code: next_code, place: next, .. }) => {
-                code == next_code && follows(place, next)
-            }
+            (
+                Self::Inert { code, place, .. },
+                Self::Inert {
+                    code: next_code,
+                    place: next,
+                    ..
+                },
+            ) => code == next_code && follows(place, next),
             _ => false,
         }
     }

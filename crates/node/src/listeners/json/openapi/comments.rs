@@ -12,7 +12,10 @@ impl Comments {
         let places = file.file_descriptor_proto().source_code_info.iter();
         let comments = places.flat_map(|info| &info.location).filter_map(|place| {
             let lines = place.leading_comments.as_ref()?.lines().map(str::trim);
-            Some((place.path.clone(), lines.collect::<Vec<_>>().join("\n").trim().to_owned()))
+            Some((
+                place.path.clone(),
+                lines.collect::<Vec<_>>().join("\n").trim().to_owned(),
+            ))
         });
         Self(comments.collect())
     }

@@ -31,10 +31,16 @@ fn document() -> Value {
     let mut schemas = Schemas::default();
     let mut paths = Map::new();
     for service in DESCRIPTORS.services() {
-        for method in service.methods().filter(|method| !method.is_client_streaming()) {
+        for method in service
+            .methods()
+            .filter(|method| !method.is_client_streaming())
+        {
             let path = format!("/{}/{}", service.full_name(), method.name());
             if let Some(callers) = callers(&path) {
-                paths.insert(path, json!({ "post": operation(&method, callers, &mut schemas) }));
+                paths.insert(
+                    path,
+                    json!({ "post": operation(&method, callers, &mut schemas) }),
+                );
             }
         }
     }
@@ -90,13 +96,20 @@ fn security(callers: Callers) -> (String, Vec<Value>) {
                 "Only for the node's own system user, at the Unix socket and without a token.";
             (who.to_owned(), Vec::new())
         }
-        Callers::AnyToken => {
-            ("Needs a token with any role.".to_owned(), vec![json!({ "token": [] })])
-        }
+        Callers::AnyToken => (
+            "Needs a token with any role.".to_owned(),
+            vec![json!({ "token": [] })],
+        ),
         Callers::Roles(roles) => {
             let names: Vec<String> = roles.iter().copied().map(role_name).collect();
             let who = format!("Needs a token with the role {}.", names.join(" or "));
-            (who, names.into_iter().map(|name| json!({ "token": [name] })).collect())
+            (
+                who,
+                names
+                    .into_iter()
+                    .map(|name| json!({ "token": [name] }))
+                    .collect(),
+            )
         }
     }
 }

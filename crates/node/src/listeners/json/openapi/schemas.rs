@@ -44,11 +44,18 @@ impl Schemas {
 
     fn object(&mut self, message: &MessageDescriptor) -> Value {
         let mut about = vec![self.comment(&message.parent_file(), message.path())];
-        about.extend(message.oneofs().filter(|choice| !choice.is_synthetic()).map(|choice| {
-            let fields: Vec<_> =
-                choice.fields().map(|field| field.json_name().to_owned()).collect();
-            format!("Has at most one of: {}.", fields.join(", "))
-        }));
+        about.extend(
+            message
+                .oneofs()
+                .filter(|choice| !choice.is_synthetic())
+                .map(|choice| {
+                    let fields: Vec<_> = choice
+                        .fields()
+                        .map(|field| field.json_name().to_owned())
+                        .collect();
+                    format!("Has at most one of: {}.", fields.join(", "))
+                }),
+        );
         let properties: Map<String, Value> = message
             .fields()
             .map(|field| (field.json_name().to_owned(), self.property(message, &field)))
@@ -62,7 +69,9 @@ impl Schemas {
 
     fn property(&mut self, message: &MessageDescriptor, field: &FieldDescriptor) -> Value {
         let mut schema = if field.is_map() {
-            let Kind::Message(entry) = field.kind() else { unreachable!("maps have entries") };
+            let Kind::Message(entry) = field.kind() else {
+                unreachable!("maps have entries")
+            };
             let values = self.kind(&entry.map_entry_value_field().kind());
             json!({ "type": "object", "additionalProperties": values })
         } else if field.is_list() {
@@ -112,14 +121,19 @@ impl Schemas {
             let file = values.parent_file();
             let mut about = vec![self.comment(&file, values.path()), String::new()];
             let is_open = is_diagnostic_code(values);
-            let sent = values.values().filter(|value| !is_open || is_sent_in_json(value.number()));
+            let sent = values
+                .values()
+                .filter(|value| !is_open || is_sent_in_json(value.number()));
             about.extend(sent.map(|value| {
                 let comment = self.comment(&file, value.path()).replace('\n', " ");
                 format!("- `{}`: {comment}", value.name())
             }));
             let mut schema = json!({ "type": "string", "description": about.join("\n").trim() });
             if !is_open {
-                schema["enum"] = values.values().map(|value| value.name().to_owned()).collect();
+                schema["enum"] = values
+                    .values()
+                    .map(|value| value.name().to_owned())
+                    .collect();
             }
             self.made.insert(name.to_owned(), schema);
         }
@@ -128,6 +142,9 @@ impl Schemas {
 
     fn comment(&mut self, file: &FileDescriptor, path: &[i32]) -> String {
         let comments = self.comments.entry(file.name().to_owned());
-        comments.or_insert_with(|| Comments::of(file)).at(path).to_owned()
+        comments
+            .or_insert_with(|| Comments::of(file))
+            .at(path)
+            .to_owned()
     }
 }

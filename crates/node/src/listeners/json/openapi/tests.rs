@@ -6,7 +6,9 @@ use super::*;
 fn values<'a>(name: &'a str, value: &'a Value, found: &mut Vec<(&'a str, &'a Value)>) {
     found.push((name, value));
     match value {
-        Value::Object(fields) => fields.iter().for_each(|(name, value)| values(name, value, found)),
+        Value::Object(fields) => fields
+            .iter()
+            .for_each(|(name, value)| values(name, value, found)),
         Value::Array(items) => items.iter().for_each(|item| values(name, item, found)),
         _ => {}
     }
@@ -23,16 +25,24 @@ fn every_method_is_described_and_every_reference_leads_somewhere() {
             assert_eq!(paths.contains_key(&path), is_callable, "{path}");
         }
     }
-    let ids: BTreeSet<&str> =
-        paths.values().map(|path| path["post"]["operationId"].as_str().expect("a name")).collect();
+    let ids: BTreeSet<&str> = paths
+        .values()
+        .map(|path| path["post"]["operationId"].as_str().expect("a name"))
+        .collect();
     assert_eq!(ids.len(), paths.len(), "each has its own");
     let mut found = Vec::new();
     values("", &document, &mut found);
     let references = found.iter().filter(|(name, _)| *name == "$ref");
     let mut count = 0;
     for (_, reference) in references {
-        let place = reference.as_str().and_then(|it| it.strip_prefix('#')).expect("within it");
-        assert!(document.pointer(place).is_some_and(Value::is_object), "{place}");
+        let place = reference
+            .as_str()
+            .and_then(|it| it.strip_prefix('#'))
+            .expect("within it");
+        assert!(
+            document.pointer(place).is_some_and(Value::is_object),
+            "{place}"
+        );
         count += 1;
     }
     assert!(count > paths.len());
@@ -48,15 +58,29 @@ fn values_are_described_as_the_api_has_them() {
     assert_eq!(draft("severity")["$ref"], "#/components/schemas/Severity");
     assert_eq!(draft("derivedFrom")["type"], "array");
     let sequence = at("/components/schemas/PublishResponse/properties/sequence");
-    assert_eq!((&sequence["type"], &sequence["pattern"]), (&json!("string"), &json!("^[0-9]+$")));
+    assert_eq!(
+        (&sequence["type"], &sequence["pattern"]),
+        (&json!("string"), &json!("^[0-9]+$"))
+    );
     let within = at("/components/schemas/ActivityCounts/properties/within");
     assert_eq!(within["type"], "string", "7 days are \"604800s\"");
-    let measures = at("/components/schemas/Measure/enum").as_array().expect("names");
+    let measures = at("/components/schemas/Measure/enum")
+        .as_array()
+        .expect("names");
     assert!(measures.contains(&json!("MEASURE_FREEZE")));
 
     let lookup = at("/paths/~1interlock.v1.Platform~1Lookup/post");
-    assert_eq!(lookup["security"], json!([{ "token": ["lookup"] }, { "token": ["review"] }]));
+    assert_eq!(
+        lookup["security"],
+        json!([{ "token": ["lookup"] }, { "token": ["review"] }])
+    );
     let about = lookup["description"].as_str().expect("a text");
-    assert!(about.contains("1,000 subjects") && about.contains("role lookup or review"), "{about}");
-    assert_eq!(at("/paths/~1grpc.health.v1.Health~1Check/post/security"), &json!([]));
+    assert!(
+        about.contains("1,000 subjects") && about.contains("role lookup or review"),
+        "{about}"
+    );
+    assert_eq!(
+        at("/paths/~1grpc.health.v1.Health~1Check/post/security"),
+        &json!([])
+    );
 }

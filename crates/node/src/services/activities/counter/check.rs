@@ -66,9 +66,16 @@ impl CounterSharing<'_> {
         // The response also shows a REVIEW that an exemption lifts.
         answer.exempt.clear();
         for (identifier, measure, until) in self.counter.measures(&mut answer) {
-            let is_shared =
-                read.profile.identifiers.get(identifier).is_some_and(|it| !it.is_document());
-            let measure = if is_shared && until.is_none() { measure.min(most) } else { measure };
+            let is_shared = read
+                .profile
+                .identifiers
+                .get(identifier)
+                .is_some_and(|it| !it.is_document());
+            let measure = if is_shared && until.is_none() {
+                measure.min(most)
+            } else {
+                measure
+            };
             read.profile.raise(identifier, measure, (at, until));
         }
         add_hashed_placeholders(node, &read.profile, &mut answer.shared);
@@ -91,7 +98,11 @@ impl CounterSharing<'_> {
                 activity_unknown: false,
                 ..of_flags
             }),
-            activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
+            activities: answer
+                .rules
+                .into_iter()
+                .filter_map(|it| it.account)
+                .collect(),
             shared_identifiers: shared.collect(),
             counts_partial: answer.is_partial || node.counter_context.counts_are_partial(),
             counts_recovering: answer.is_recovering,
@@ -122,8 +133,15 @@ impl CounterSharing<'_> {
             Some(local.adjusted(measure, &self.node.own_view().policies, at))
         };
         let known = flagged.max(answer.shared_alone.iter().filter_map(measure_of).max());
-        let partly_read = answer.shared.iter().filter(|it| !answer.fully_read.contains(&it.index));
-        if partly_read.filter_map(measure_of).max() > known { None } else { known }
+        let partly_read = answer
+            .shared
+            .iter()
+            .filter(|it| !answer.fully_read.contains(&it.index));
+        if partly_read.filter_map(measure_of).max() > known {
+            None
+        } else {
+            known
+        }
     }
 
     /// The id that the application would have under each of the applicant's tags.
@@ -134,14 +152,22 @@ impl CounterSharing<'_> {
     ) -> Vec<(StatementId, SubjectTag)> {
         let case = application.number();
         let tags = profile.tags.iter().map(|it| it.tag);
-        let ids = self.counter.key.ids(self.node.me, ActivityKind::Applied, case, tags.clone());
-        ids.iter().filter_map(|id| StatementId::from_slice(id)).zip(tags).collect()
+        let ids = self
+            .counter
+            .key
+            .ids(self.node.me, ActivityKind::Applied, case, tags.clone());
+        ids.iter()
+            .filter_map(|id| StatementId::from_slice(id))
+            .zip(tags)
+            .collect()
     }
 
     /// What an override or exemption on the applicant's document leaves of a shared identifier's REVIEW.
     /// Staff could otherwise clear one person only by exempting the device for all of its users.
     fn most_for_person(&self, profile: &Profile, at: Time) -> Measure {
-        self.manual_limit(profile, at, |index| profile.identifiers[index].is_document())
+        self.manual_limit(profile, at, |index| {
+            profile.identifiers[index].is_document()
+        })
     }
 
     /// The measure that staff have set on the selected identifiers, or else REVIEW.
@@ -151,15 +177,19 @@ impl CounterSharing<'_> {
         at: Time,
         selects: impl Fn(usize) -> bool,
     ) -> Measure {
-        let limits = profile.tags.iter().filter(|it| selects(it.identifier)).filter_map(|rows| {
-            let local = profile.local(rows, &self.node.settings);
-            local
-                .overriding
-                .iter()
-                .chain(&local.exemption)
-                .find(|it| it.holds(at))
-                .map(ActRow::measure)
-        });
+        let limits = profile
+            .tags
+            .iter()
+            .filter(|it| selects(it.identifier))
+            .filter_map(|rows| {
+                let local = profile.local(rows, &self.node.settings);
+                local
+                    .overriding
+                    .iter()
+                    .chain(&local.exemption)
+                    .find(|it| it.holds(at))
+                    .map(ActRow::measure)
+            });
         limits.max().unwrap_or(Measure::Review)
     }
 
@@ -173,18 +203,37 @@ impl CounterSharing<'_> {
         let Self { node, counter } = self;
         let mut waiting = Vec::new();
         if is_replaying(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))? {
-            let case = CaseIds { number: String::new(), ids: ids.to_vec() };
-            waiting
-                .extend(node.counter_context.replay_state(vec![case]).await?.deferred.into_keys());
+            let case = CaseIds {
+                number: String::new(),
+                ids: ids.to_vec(),
+            };
+            waiting.extend(
+                node.counter_context
+                    .replay_state(vec![case])
+                    .await?
+                    .deferred
+                    .into_keys(),
+            );
         }
         if waiting.is_empty() {
-            return counter.await_barrier(&node.counter_context, number, ids).await;
+            return counter
+                .await_barrier(&node.counter_context, number, ids)
+                .await;
         }
-        let release =
-            |id| CounterWriteItem { id, releases_deferred: true, ..CounterWriteItem::default() };
+        let release = |id| CounterWriteItem {
+            id,
+            releases_deferred: true,
+            ..CounterWriteItem::default()
+        };
         let items = waiting.into_iter().map(release).collect();
-        let write = CounterWrite { items, closes: true, ..CounterWrite::default() };
-        node.commit::<Published>(origin, Write::Counter(write)).await.map(drop)
+        let write = CounterWrite {
+            items,
+            closes: true,
+            ..CounterWrite::default()
+        };
+        node.commit::<Published>(origin, Write::Counter(write))
+            .await
+            .map(drop)
     }
 
     async fn ask(
@@ -194,8 +243,14 @@ impl CounterSharing<'_> {
         profile: &Profile,
         most_for_person: Measure,
     ) -> Result<(CallResponse, Answer), Status> {
-        let (Self { node, counter }, Application { activity, recorded, .. }) = (self, application);
-        node.sandbox.disturb_counter(application.applicant.borrower.tags())?;
+        let (
+            Self { node, counter },
+            Application {
+                activity, recorded, ..
+            },
+        ) = (self, application);
+        node.sandbox
+            .disturb_counter(application.applicant.borrower.tags())?;
         if origin.is_always_audited() && !application.is_drawdown() {
             let write = entries::only_audited(
                 "ACTIVITY",
@@ -229,10 +284,14 @@ impl CounterSharing<'_> {
                 shared,
                 exempt: exempt.clone(),
             };
-            counter.call(&node.counter_context, Operation::Check(check)).await?
+            counter
+                .call(&node.counter_context, Operation::Check(check))
+                .await?
         };
-        let answer =
-            response.answer.take().filter(|it| it.counts.is_some() && it.attributes.is_some());
+        let answer = response
+            .answer
+            .take()
+            .filter(|it| it.counts.is_some() && it.attributes.is_some());
         let answer =
             answer.ok_or_else(|| unavailable("the counter has answered without counts"))?;
         Ok((response, Answer { exempt, ..answer }))
@@ -242,14 +301,22 @@ impl CounterSharing<'_> {
 impl Counter {
     /// What an answer calls for under this member's current settings.
     pub(crate) fn findings(&self, mut answer: Answer) -> v1::LastCheck {
-        let measure = self.measures(&mut answer).into_iter().map(|(_, measure, _)| measure).max();
+        let measure = self
+            .measures(&mut answer)
+            .into_iter()
+            .map(|(_, measure, _)| measure)
+            .max();
         v1::LastCheck {
             at: Some(timestamp(interlock_wire::counter::time(answer.at))),
             measure: measure_number(measure.unwrap_or(Measure::None)),
             counts: answer.counts,
             counts_partial: answer.is_partial || answer.is_recovering,
             drawdown: false,
-            activities: answer.rules.into_iter().filter_map(|it| it.account).collect(),
+            activities: answer
+                .rules
+                .into_iter()
+                .filter_map(|it| it.account)
+                .collect(),
             shared_identifiers: answer
                 .shared
                 .into_iter()
@@ -263,7 +330,9 @@ impl Counter {
     fn measures(&self, answer: &mut Answer) -> Vec<(usize, Measure, Option<Time>)> {
         let mut measures = Vec::new();
         for rule in &mut answer.rules {
-            let Some(account) = &mut rule.account else { continue };
+            let Some(account) = &mut rule.account else {
+                continue;
+            };
             let measure = Measure::try_from(account.measure())
                 .unwrap_or(Measure::None)
                 .min(Measure::ReduceLimit);
@@ -288,6 +357,15 @@ impl Counter {
 }
 
 fn place_in_request(applicant: &Applicant, identifier: u32) -> Option<u32> {
-    let tag = applicant.borrower.identifiers.get(identifier as usize)?.current;
-    applicant.entries.iter().position(|it| it.tag == Some(tag))?.try_into().ok()
+    let tag = applicant
+        .borrower
+        .identifiers
+        .get(identifier as usize)?
+        .current;
+    applicant
+        .entries
+        .iter()
+        .position(|it| it.tag == Some(tag))?
+        .try_into()
+        .ok()
 }

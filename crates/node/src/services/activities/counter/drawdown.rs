@@ -21,8 +21,11 @@ impl CounterSharing<'_> {
     ) -> Result<CallResponse, Status> {
         let context = &self.node.counter_context;
         let tags = personal_tags(&profile.identifiers);
-        let mut drawdown =
-            Drawdown { person: Some(person), loan_ids: self.loan_ids(number, &tags), shared };
+        let mut drawdown = Drawdown {
+            person: Some(person),
+            loan_ids: self.loan_ids(number, &tags),
+            shared,
+        };
         if let Some(response) = self.try_drawdown(&drawdown).await? {
             return Ok(response);
         }
@@ -47,24 +50,39 @@ impl CounterSharing<'_> {
             sent?;
         }
 
-        Err(if self.counter.is_any_running(context, &drawdown.loan_ids).await? {
-            unavailable("the counter lacks this loan until the node has sent it again")
-        } else {
-            no_running_loan()
-        })
+        Err(
+            if self
+                .counter
+                .is_any_running(context, &drawdown.loan_ids)
+                .await?
+            {
+                unavailable("the counter lacks this loan until the node has sent it again")
+            } else {
+                no_running_loan()
+            },
+        )
     }
 
     /// Returns `None` if the counter has no such running loan.
     async fn try_drawdown(&self, drawdown: &Drawdown) -> Result<Option<CallResponse>, Status> {
         let operation = Operation::Drawdown(drawdown.clone());
-        match self.counter.call(&self.node.counter_context, operation).await {
+        match self
+            .counter
+            .call(&self.node.counter_context, operation)
+            .await
+        {
             Err(error) if error.code() == Code::NotFound => Ok(None),
             answered => answered.map(Some),
         }
     }
 
     fn loan_ids(&self, number: &str, tags: &[SubjectTag]) -> Vec<Vec<u8>> {
-        self.counter.key.ids(self.node.me, ActivityKind::Granted, number, tags.iter().copied())
+        self.counter.key.ids(
+            self.node.me,
+            ActivityKind::Granted,
+            number,
+            tags.iter().copied(),
+        )
     }
 
     fn add_documents(&self, person: &mut Person, mut reported: Vec<IdentifierTags>) {
@@ -72,7 +90,10 @@ impl CounterSharing<'_> {
         for document in self.counter.key.person(&reported).identifiers {
             let is_named = |it: &Identifier| it.pseudonyms.contains(&document.pseudonyms[0]);
             if !person.identifiers.iter().any(is_named) {
-                person.identifiers.push(Identifier { is_counted: true, ..document });
+                person.identifiers.push(Identifier {
+                    is_counted: true,
+                    ..document
+                });
             }
         }
         person.identifiers.truncate(MAX_IDENTIFIERS);

@@ -25,9 +25,16 @@ use crate::services::{ReadContext, WriteContext, read_store};
 
 /// The audit entry of a call that goes to the counter directly.
 pub(super) fn only_audited(act: &str, subject: SubjectTag, detail: String) -> CounterWrite {
-    let item =
-        CounterWriteItem { subject: subject.0.to_vec(), detail, ..CounterWriteItem::default() };
-    CounterWrite { items: vec![item], act: act.to_owned(), ..CounterWrite::default() }
+    let item = CounterWriteItem {
+        subject: subject.0.to_vec(),
+        detail,
+        ..CounterWriteItem::default()
+    };
+    CounterWrite {
+        items: vec![item],
+        act: act.to_owned(),
+        ..CounterWrite::default()
+    }
 }
 
 impl WriteContext {
@@ -37,8 +44,12 @@ impl WriteContext {
         statement: &Statement,
         request: Option<&IdempotencyKey>,
     ) -> Result<Option<CounterWrite>, Status> {
-        let Some(id) = statement.target().filter(|it| it.is_of_counter()) else { return Ok(None) };
-        let Some(counter) = self.counter()? else { return Ok(None) };
+        let Some(id) = statement.target().filter(|it| it.is_of_counter()) else {
+            return Ok(None);
+        };
+        let Some(counter) = self.counter()? else {
+            return Ok(None);
+        };
         let mut write = CounterWrite {
             act: statement.kind().to_ascii_uppercase(),
             closes: matches!(statement, Statement::Withdraw(_) | Statement::Erase(_)),
@@ -50,10 +61,19 @@ impl WriteContext {
         if self.settings.mode == Mode::Simulated {
             return Err(unavailable(SIMULATED));
         }
-        let case = CaseIds { number: String::new(), ids: vec![id.0.to_vec()] };
-        let planner = counter.planner(&self.counter_context, vec![case.clone()]).await?;
+        let case = CaseIds {
+            number: String::new(),
+            ids: vec![id.0.to_vec()],
+        };
+        let planner = counter
+            .planner(&self.counter_context, vec![case.clone()])
+            .await?;
         let mut found = planner.found(&case.ids);
-        let unsent = if write.closes { planner.may_be_added(&case, &[]).pop() } else { None };
+        let unsent = if write.closes {
+            planner.may_be_added(&case, &[]).pop()
+        } else {
+            None
+        };
         found.retain(|it| unsent.is_none() || it.closed_at.is_none());
         let entry = found.first().cloned().or(unsent);
         let entry = entry.ok_or_else(|| {
@@ -62,7 +82,9 @@ impl WriteContext {
                 format!("this member has no entry {id} at the counter"),
             )
         })?;
-        let is_answered = self.has_answer_from_feeds(counter, &entry, statement).await?;
+        let is_answered = self
+            .has_answer_from_feeds(counter, &entry, statement)
+            .await?;
         let (now, is_loan) = (self.now(), entry.kind() == v1::ActivityKind::Granted);
         let (action, detail) = match statement {
             Statement::Withdraw(it) => {
@@ -70,17 +92,24 @@ impl WriteContext {
                 return Ok(Some(write));
             }
             Statement::Erase(it) => (Action::Erase(!is_loan), format!("ground {}", it.ground)),
-            Statement::Resolve(it) if is_answered => {
-                (Action::Resolve(it.outcome.number().into()), it.outcome.to_string())
-            }
+            Statement::Resolve(it) if is_answered => (
+                Action::Resolve(it.outcome.number().into()),
+                it.outcome.to_string(),
+            ),
             Statement::Resolve(it) => {
                 let open = entry.open_dispute(now.micros()).ok_or_else(|| {
-                    refusal(ErrorReason::NoSuchDispute, "no dispute of this entry is open")
+                    refusal(
+                        ErrorReason::NoSuchDispute,
+                        "no dispute of this entry is open",
+                    )
                 })?;
                 write.upholds_until =
                     (is_loan && it.outcome == Outcome::Upheld).then_some(open.deadline);
                 write.upheld_ground = open.ground.try_into().ok();
-                (Action::Resolve(it.outcome.number().into()), it.outcome.to_string())
+                (
+                    Action::Resolve(it.outcome.number().into()),
+                    it.outcome.to_string(),
+                )
             }
             Statement::Dispute(it) if entry.dispute.is_none() && entry.closed_at.is_none() => (
                 Action::Dispute(it.ground.map_or(0, |it| it.number().into())),
@@ -132,7 +161,12 @@ impl WriteContext {
     /// Whether the replica will answer a request from its earlier attempt.
     pub(super) fn is_retry(&self, request: Option<&IdempotencyKey>) -> bool {
         let mut keys = request.into_iter().flat_map(|it| &it.key_digests);
-        keys.any(|key| matches!(self.store.get(Column::Requests, key.as_bytes()), Ok(Some(_))))
+        keys.any(|key| {
+            matches!(
+                self.store.get(Column::Requests, key.as_bytes()),
+                Ok(Some(_))
+            )
+        })
     }
 }
 
@@ -143,14 +177,21 @@ pub(in crate::services) fn describe_entry(
     listed: &mut v1::OpenDispute,
 ) {
     let entry = Entry::decode(encoded).unwrap_or_default();
-    let owned =
-        node.counter_context.configured.as_ref().and_then(|it| it.key.open(node.me, &entry));
+    let owned = node
+        .counter_context
+        .configured
+        .as_ref()
+        .and_then(|it| it.key.open(node.me, &entry));
     listed.case_ref = owned.map(|it| it.case_ref).unwrap_or_default();
     listed.shared_id_type = if entry.is_link() { entry.id_type } else { 0 };
     (listed.activity_kind, listed.activity_at) =
         (entry.kind, Some(timestamp(time(entry.observed_at))));
     let dispute = entry.dispute.unwrap_or_default();
-    let forwarder = dispute.member.parse().map(|it| node.reporter(it)).unwrap_or_default();
+    let forwarder = dispute
+        .member
+        .parse()
+        .map(|it| node.reporter(it))
+        .unwrap_or_default();
     (listed.forwarder_name, listed.forwarder_contact) = (forwarder.name, forwarder.contact);
     (listed.disputed, listed.ground) = (entry.id, dispute.ground);
 }
@@ -160,12 +201,18 @@ pub(in crate::services) async fn entries_with(
     node: &ReadContext,
     prefix: Vec<u8>,
 ) -> Vec<UnsealedEntry> {
-    let Ok(Some(counter)) = node.counter() else { return Vec::new() };
+    let Ok(Some(counter)) = node.counter() else {
+        return Vec::new();
+    };
     let listed = counter
         .list(&node.counter_context, Of::Prefix(prefix), Vec::new(), 1)
         .await
         .unwrap_or_default();
-    listed.entries.iter().filter_map(|it| counter.key.open(node.me, it)).collect()
+    listed
+        .entries
+        .iter()
+        .filter_map(|it| counter.key.open(node.me, it))
+        .collect()
 }
 
 /// Asks the counter which loans run. During an outage, the reports decide.
@@ -173,7 +220,9 @@ pub(in crate::services) async fn ask_if_running(
     node: &ReadContext,
     loans: &mut [v1::Loan],
 ) -> Result<(), Status> {
-    let Ok(Some(counter)) = node.counter() else { return Ok(()) };
+    let Ok(Some(counter)) = node.counter() else {
+        return Ok(());
+    };
     let reader = node.clone();
     let key = counter.key.clone();
     let ids = move |number: String| {
@@ -190,8 +239,11 @@ pub(in crate::services) async fn ask_if_running(
     };
     let numbers: Vec<_> = loans.iter().map(|it| it.loan.clone()).collect();
     let ids: Vec<Vec<_>> = read_store(move || numbers.into_iter().map(ids).collect()).await?;
-    if let Ok(Ok(mut entries)) =
-        timeout(counter.config.timeout(), counter.get(&node.counter_context, &ids.concat())).await
+    if let Ok(Ok(mut entries)) = timeout(
+        counter.config.timeout(),
+        counter.get(&node.counter_context, &ids.concat()),
+    )
+    .await
     {
         entries.retain(|it| it.is_running(node.now().micros()));
         for (loan, ids) in loans.iter_mut().zip(ids) {
@@ -227,7 +279,12 @@ pub(in crate::services) async fn undone_entries(
     while next.is_some() {
         let (mut cases, following) = deferred_cases(node, counter, import.id, next).await?;
         cases.retain(|it| deferred.insert(it.ids[0].clone()));
-        count += removed(counter.planner(&node.counter_context, cases.clone()).await?, &cases);
+        count += removed(
+            counter
+                .planner(&node.counter_context, cases.clone())
+                .await?,
+            &cases,
+        );
         next = following;
         if next.is_some() && Instant::now() >= deadline {
             return Ok((count, false));
@@ -235,12 +292,18 @@ pub(in crate::services) async fn undone_entries(
     }
     let mut from = Vec::new();
     loop {
-        let mut page =
-            counter.list(&node.counter_context, Of::Sender(undo.sender), from, 1).await?;
+        let mut page = counter
+            .list(&node.counter_context, Of::Sender(undo.sender), from, 1)
+            .await?;
         page.entries.retain(|it| !deferred.contains(&it.id));
-        let cases: Vec<_> =
-            page.entries.iter().filter_map(|it| case_of(node, counter, it)).collect();
-        let planner = counter.planner_with(&node.counter_context, &cases, page.entries).await?;
+        let cases: Vec<_> = page
+            .entries
+            .iter()
+            .filter_map(|it| case_of(node, counter, it))
+            .collect();
+        let planner = counter
+            .planner_with(&node.counter_context, &cases, page.entries)
+            .await?;
         count += removed(planner, &cases);
         from = page.next;
         if from.is_empty() || Instant::now() >= deadline {
@@ -262,9 +325,16 @@ async fn deferred_cases(
     for item in items {
         if let QueuedWrite::Update(queued) = item.write
             && queued.import == Some(import)
-            && let Ok(Update { action: Some(Action::Record(draft)), .. }) = decode_update(&queued)
+            && let Ok(Update {
+                action: Some(Action::Record(draft)),
+                ..
+            }) = decode_update(&queued)
         {
-            let entry = Entry { id: queued.entry, sealed: draft.sealed, ..Entry::default() };
+            let entry = Entry {
+                id: queued.entry,
+                sealed: draft.sealed,
+                ..Entry::default()
+            };
             cases.extend(case_of(node, counter, &entry));
         }
     }
@@ -273,5 +343,8 @@ async fn deferred_cases(
 
 fn case_of(node: &ReadContext, counter: &Counter, entry: &Entry) -> Option<CaseIds> {
     let number = counter.key.open(node.me, entry)?.case_ref;
-    Some(CaseIds { number, ids: vec![entry.id.clone()] })
+    Some(CaseIds {
+        number,
+        ids: vec![entry.id.clone()],
+    })
 }

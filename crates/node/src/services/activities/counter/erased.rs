@@ -28,7 +28,9 @@ impl CounterSharing<'_> {
         self.node.bar_erased_loans(named).await?;
         let store = self.node.store.clone();
         let is_erased = move |loan: Option<NamedLoan>| -> Result<bool, LedgerError> {
-            let Some((number, tags)) = loan else { return Ok(false) };
+            let Some((number, tags)) = loan else {
+                return Ok(false);
+            };
             Ok(ErasedLoan::barred_since(&store, &number, tags.into_iter())?.is_some())
         };
         read_store(move || loans.into_iter().map(is_erased).collect()).await
@@ -52,12 +54,24 @@ impl CounterSharing<'_> {
             let (charters, mut items) = (node.charters.now(), Vec::new());
             for ((activity, tags), is_erased) in named.into_iter().zip(erased) {
                 let id = if let Some(number) = activity.case_ref.as_ref().filter(|_| is_erased) {
-                    key.ids(node.me, activity.kind, number, [activity.subject].into_iter()).pop()
+                    key.ids(
+                        node.me,
+                        activity.kind,
+                        number,
+                        [activity.subject].into_iter(),
+                    )
+                    .pop()
                 } else {
-                    let copy = node.evidence_reader(&charters).disproved_copy(&activity, tags)?;
+                    let copy = node
+                        .evidence_reader(&charters)
+                        .disproved_copy(&activity, tags)?;
                     copy.map(|id| id.0.to_vec())
                 };
-                let repeat = CounterWriteItem { is_repeat: true, is_erased, ..Default::default() };
+                let repeat = CounterWriteItem {
+                    is_repeat: true,
+                    is_erased,
+                    ..Default::default()
+                };
                 items.push(id.map(|id| CounterWriteItem { id, ..repeat }));
             }
             Ok(items)
@@ -75,7 +89,11 @@ pub(in crate::services) fn counted_loans(
         let tags = report.borrower.iter().flat_map(|it| it.all.iter().copied());
         (report.loan.clone(), tags.collect())
     };
-    if node.uses_counter() { reports.iter().map(name).collect() } else { Vec::new() }
+    if node.uses_counter() {
+        reports.iter().map(name).collect()
+    } else {
+        Vec::new()
+    }
 }
 
 /// The ids of this member's statements of the same application or loan as an entry. Blocks.
@@ -84,9 +102,10 @@ pub(super) fn feed_copies(
     key: &CounterKey,
     entry: &Entry,
 ) -> Result<Vec<Vec<u8>>, LedgerError> {
-    let (Some(UnsealedEntry { subject, case_ref }), Ok(kind)) =
-        (key.open(node.me, entry), ActivityKind::try_from(entry.kind()))
-    else {
+    let (Some(UnsealedEntry { subject, case_ref }), Ok(kind)) = (
+        key.open(node.me, entry),
+        ActivityKind::try_from(entry.kind()),
+    ) else {
         return Ok(Vec::new());
     };
     let charters = node.charters.now();
@@ -100,11 +119,15 @@ pub(super) fn feed_copies(
             let ids = known.statements.iter().map(|it| it.id);
             copies.extend(ids.filter(|id| {
                 let case = CounterKey::unnumbered_case(*id);
-                key.ids(node.me, kind, &case, [tag].into_iter()).contains(&entry.id)
+                key.ids(node.me, kind, &case, [tag].into_iter())
+                    .contains(&entry.id)
             }));
         } else {
             let own = activities_of_case(&known, node.me, (tag, &case_ref)).into_iter();
-            copies.extend(own.filter(|it| it.kind == kind && !it.is_retracted).map(|it| it.id));
+            copies.extend(
+                own.filter(|it| it.kind == kind && !it.is_retracted)
+                    .map(|it| it.id),
+            );
         }
     }
     Ok(copies.into_iter().map(|id| id.0.to_vec()).collect())
@@ -112,12 +135,23 @@ pub(super) fn feed_copies(
 
 /// `None` unless it is a loan with a number.
 pub(super) fn named_loan(activity: &Activity, tags: Vec<SubjectTag>) -> Option<NamedLoan> {
-    Some((activity.case_ref.clone().filter(|_| activity.kind == ActivityKind::Granted)?, tags))
+    Some((
+        activity
+            .case_ref
+            .clone()
+            .filter(|_| activity.kind == ActivityKind::Granted)?,
+        tags,
+    ))
 }
 
 /// The preview of recording an erased loan.
 pub(super) fn preview() -> v1::ActivityPreview {
     let (why, why_diagnostic) = sentence_and_code(Some(&NotCounted::NoEffect(NoEffect::Erased)));
     let state = v1::ActivityState::Ended.into();
-    v1::ActivityPreview { state, why, why_diagnostic, ..Default::default() }
+    v1::ActivityPreview {
+        state,
+        why,
+        why_diagnostic,
+        ..Default::default()
+    }
 }

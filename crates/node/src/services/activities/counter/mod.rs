@@ -76,13 +76,25 @@ impl Sharing for CounterSharing<'_> {
         }
         let import =
             read_store(move || import.map_or(Ok(None), |id| ImportRow::find(&store, id))).await?;
-        let (sender, token) =
-            (import.as_ref().map_or(0, sender_of), hex(&token(request.as_ref())?));
+        let (sender, token) = (
+            import.as_ref().map_or(0, sender_of),
+            hex(&token(request.as_ref())?),
+        );
         let mut entries = Vec::new();
-        for Draft { index, statement, borrower, .. } in &drafts {
-            let Statement::Activity(activity) = statement else { continue };
+        for Draft {
+            index,
+            statement,
+            borrower,
+            ..
+        } in &drafts
+        {
+            let Statement::Activity(activity) = statement else {
+                continue;
+            };
             let draft =
-                counter.key.draft(node.me, activity, borrower, &format!("\0{token}/{index}"));
+                counter
+                    .key
+                    .draft(node.me, activity, borrower, &format!("\0{token}/{index}"));
             entries.push((activity, counter::Draft { sender, ..draft }));
         }
         let cases = entries.iter().map(|(activity, draft)| CaseIds {
@@ -99,11 +111,19 @@ impl Sharing for CounterSharing<'_> {
             ids.insert(item.id.clone());
             items.push(item);
         }
-        let write = CounterWrite { items, act: "ACTIVITY".to_owned(), ..CounterWrite::default() };
+        let write = CounterWrite {
+            items,
+            act: "ACTIVITY".to_owned(),
+            ..CounterWrite::default()
+        };
         let (published, _) = node
-            .commit::<Published>(origin, Submission::new(Write::Counter(write), None, request))
+            .commit::<Published>(
+                origin,
+                Submission::new(Write::Counter(write), None, request),
+            )
             .await?;
-        node.publish_response(drafts, published, std::sync::Arc::default()).await
+        node.publish_response(drafts, published, std::sync::Arc::default())
+            .await
     }
 
     async fn close(
@@ -114,10 +134,18 @@ impl Sharing for CounterSharing<'_> {
         cause: WithdrawCause,
     ) -> Result<v1::CloseActivityResponse, Status> {
         let requested = self.case_ids(cases.clone()).await?;
-        let planner = self.counter.planner(&self.node.counter_context, requested.clone()).await?;
+        let planner = self
+            .counter
+            .planner(&self.node.counter_context, requested.clone())
+            .await?;
         let is_retry = self.node.is_retry(request.as_ref());
         let public = FeedSharing(self.node)
-            .close(origin, None, if is_retry { Vec::new() } else { cases }, cause)
+            .close(
+                origin,
+                None,
+                if is_retry { Vec::new() } else { cases },
+                cause,
+            )
             .await?;
         let mut items = Vec::new();
         let mut unknown = Vec::new();
@@ -131,7 +159,10 @@ impl Sharing for CounterSharing<'_> {
                 unknown.push(index);
             } else if closes.is_empty() {
                 // Only the feed or a stored check had it. The item makes a retry report the same number.
-                items.push(CounterWriteItem { is_repeat: true, ..CounterWriteItem::default() });
+                items.push(CounterWriteItem {
+                    is_repeat: true,
+                    ..CounterWriteItem::default()
+                });
             }
             items.extend(closes.into_iter().filter(|it| seen.insert(it.id.clone())));
         }
@@ -147,11 +178,18 @@ impl Sharing for CounterSharing<'_> {
         };
         let (done, _) = self
             .node
-            .commit::<Published>(origin, Submission::new(Write::Counter(write), None, request))
+            .commit::<Published>(
+                origin,
+                Submission::new(Write::Counter(write), None, request),
+            )
             .await?;
         Ok(v1::CloseActivityResponse {
             closed: in_effect(&done),
-            unknown: if done.repeated == Repeated::Yes { done.unknown } else { unknown },
+            unknown: if done.repeated == Repeated::Yes {
+                done.unknown
+            } else {
+                unknown
+            },
         })
     }
 
@@ -164,11 +202,19 @@ impl Sharing for CounterSharing<'_> {
     ) -> Result<v1::DisputeActivityResponse, Status> {
         let (Self { node, counter }, subject) = (self, dispute.borrower.preferred().current);
         // The audit entry comes first, so an outage has to show before it.
-        counter.call(&node.counter_context, Operation::Get(counter::Ids::default())).await?;
+        counter
+            .call(
+                &node.counter_context,
+                Operation::Get(counter::Ids::default()),
+            )
+            .await?;
         counter.flush_briefly(&node.counter_context).await;
         let (token, is_shared) = (token(request.as_ref())?, !dispute.shared.is_empty());
-        let detail =
-            if is_shared { "of a phone, card or device" } else { "of applications and loans" };
+        let detail = if is_shared {
+            "of a phone, card or device"
+        } else {
+            "of applications and loans"
+        };
         let write = entries::only_audited("DISPUTE", subject, format!("{detail}, at the counter"));
         node.commit::<Published>(
             origin,
@@ -177,15 +223,24 @@ impl Sharing for CounterSharing<'_> {
         .await?;
         let operation = Operation::Dispute(counter::Dispute {
             person: Some(counter.key.person(&dispute.borrower.identifiers)),
-            kind: dispute.kind.map(v1::ActivityKind::from).unwrap_or_default().into(),
+            kind: dispute
+                .kind
+                .map(v1::ActivityKind::from)
+                .unwrap_or_default()
+                .into(),
             ground: dispute.ground.map_or(0, |it| it.number().into()),
             shared: dispute.shared.clone(),
             token: token.to_vec(),
         });
         let answer = counter.call(&node.counter_context, operation).await?;
-        let public = FeedSharing(node).dispute(origin, None, dispute, person).await?;
-        let deadline =
-            answer.disputes.iter().filter_map(|it| Some(it.dispute.as_ref()?.deadline)).max();
+        let public = FeedSharing(node)
+            .dispute(origin, None, dispute, person)
+            .await?;
+        let deadline = answer
+            .disputes
+            .iter()
+            .filter_map(|it| Some(it.dispute.as_ref()?.deadline))
+            .max();
         Ok(v1::DisputeActivityResponse {
             disputed: public.disputed.max(
                 answer
@@ -205,15 +260,27 @@ impl Sharing for CounterSharing<'_> {
         changes: Vec<(Borrower, ActivityChange)>,
         undo: Option<ImportRow>,
     ) -> Result<v1::PreviewActivityResponse, Status> {
-        let cases = changes.iter().cloned().map(|(borrower, change)| match change {
-            ActivityChange::Record(it) => {
-                OwnCase { borrower, kind: Some(it.kind), case_ref: it.case_ref.unwrap_or_default() }
-            }
-            ActivityChange::Close(kind, case_ref, _) => OwnCase { borrower, kind, case_ref },
-        });
+        let cases = changes
+            .iter()
+            .cloned()
+            .map(|(borrower, change)| match change {
+                ActivityChange::Record(it) => OwnCase {
+                    borrower,
+                    kind: Some(it.kind),
+                    case_ref: it.case_ref.unwrap_or_default(),
+                },
+                ActivityChange::Close(kind, case_ref, _) => OwnCase {
+                    borrower,
+                    kind,
+                    case_ref,
+                },
+            });
         let cases: Vec<_> = cases.collect();
         let requested = self.case_ids(cases).await?;
-        let planner = self.counter.planner(&self.node.counter_context, requested.clone()).await?;
+        let planner = self
+            .counter
+            .planner(&self.node.counter_context, requested.clone())
+            .await?;
         let mut found = Vec::new();
         let mut loans = Vec::new();
         for ((borrower, change), mut case) in changes.iter().zip(requested) {
@@ -235,12 +302,18 @@ impl Sharing for CounterSharing<'_> {
                 _ => None,
             });
         }
-        let found: Vec<_> = found.into_iter().zip(self.are_erased(loans).await?).collect();
+        let found: Vec<_> = found
+            .into_iter()
+            .zip(self.are_erased(loans).await?)
+            .collect();
         let undone = match undo.clone() {
             Some(import) => Some(undo_at_counter(self.node, import).await?),
             None => None,
         };
-        let public = FeedSharing(self.node).preview(changes.clone(), undo).await?.previews;
+        let public = FeedSharing(self.node)
+            .preview(changes.clone(), undo)
+            .await?
+            .previews;
         let previews = changes.iter().zip(found).zip(public).map(
             |(((_, change), (same, is_erased)), public)| {
                 let (open, closed) = (
@@ -250,7 +323,9 @@ impl Sharing for CounterSharing<'_> {
                 match change {
                     _ if is_erased => erased::preview(),
                     ActivityChange::Record(it) => {
-                        let known = same.iter().find(|entry| entry.stands_for(it.id_type.into()));
+                        let known = same
+                            .iter()
+                            .find(|entry| entry.stands_for(it.id_type.into()));
                         preview_of(known.or(closed), undone.as_ref())
                     }
                     ActivityChange::Close(..) if same.is_empty() => public,
@@ -269,21 +344,42 @@ impl Sharing for CounterSharing<'_> {
     async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {
         let (Self { node, counter }, mut violations) = (self, Violations::default());
         let from = unhex(page_token).filter(|it| [0, 33].contains(&it.len()));
-        let from =
-            violations.check("page_token", from.ok_or("expected a token from the previous page"));
+        let from = violations.check(
+            "page_token",
+            from.ok_or("expected a token from the previous page"),
+        );
         let from = violations.finish(from)?;
         if node.settings.mode == Mode::Simulated {
             return Ok(v1::ListActivityResponse::default());
         }
         counter.flush(&node.counter_context).await?;
-        let page =
-            counter.list(&node.counter_context, Of::Prefix(Vec::new()), from, PAGES_LISTED).await?;
-        let activities = page.entries.iter().filter(|it| !it.is_link()).filter_map(|entry| {
-            let UnsealedEntry { subject, case_ref } =
-                counter.key.open(node.me, entry).filter(|it| !it.case_ref.is_empty())?;
-            let subject = Some(v1::Subject { by: Some(v1::subject::By::Tag(subject.0.to_vec())) });
-            Some(v1::ActivityCase { subject, kind: entry.kind, case_ref, borrower: None })
-        });
+        let page = counter
+            .list(
+                &node.counter_context,
+                Of::Prefix(Vec::new()),
+                from,
+                PAGES_LISTED,
+            )
+            .await?;
+        let activities = page
+            .entries
+            .iter()
+            .filter(|it| !it.is_link())
+            .filter_map(|entry| {
+                let UnsealedEntry { subject, case_ref } = counter
+                    .key
+                    .open(node.me, entry)
+                    .filter(|it| !it.case_ref.is_empty())?;
+                let subject = Some(v1::Subject {
+                    by: Some(v1::subject::By::Tag(subject.0.to_vec())),
+                });
+                Some(v1::ActivityCase {
+                    subject,
+                    kind: entry.kind,
+                    case_ref,
+                    borrower: None,
+                })
+            });
         Ok(v1::ListActivityResponse {
             activities: activities.collect(),
             next_page_token: hex(&page.next),
@@ -294,12 +390,21 @@ impl Sharing for CounterSharing<'_> {
 impl CounterSharing<'_> {
     async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>, Status> {
         let (node, key) = (self.node.clone(), self.counter.key.clone());
-        let ids = move |OwnCase { borrower, kind, case_ref }| {
+        let ids = move |OwnCase {
+                            borrower,
+                            kind,
+                            case_ref,
+                        }| {
             let borrower = node.expand(borrower)?;
-            let kinds = ActivityKind::ALL.iter().filter(|it| kind.is_none_or(|kind| kind == **it));
+            let kinds = ActivityKind::ALL
+                .iter()
+                .filter(|it| kind.is_none_or(|kind| kind == **it));
             let ids = kinds.flat_map(|kind| key.ids(node.me, *kind, &case_ref, borrower.tags()));
             let ids = ids.collect();
-            Ok(CaseIds { number: case_ref, ids })
+            Ok(CaseIds {
+                number: case_ref,
+                ids,
+            })
         };
         read_store(move || cases.into_iter().map(ids).collect()).await
     }
@@ -317,7 +422,9 @@ fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::Acti
         state: state.into(),
         recorded_at: entry.map(|it| timestamp(time(it.recorded_at))),
         history: entry.is_some_and(|it| it.closed_at.is_some() && !it.is_retracted()),
-        kept: entry.zip(undone).is_some_and(|(it, undo)| !it.is_undone_by(undo)),
+        kept: entry
+            .zip(undone)
+            .is_some_and(|(it, undo)| !it.is_undone_by(undo)),
         ..Default::default()
     }
 }
@@ -325,7 +432,9 @@ fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::Acti
 /// A value that is the same for all attempts of a request with an idempotency key.
 fn token(request: Option<&IdempotencyKey>) -> Result<[u8; 16], Status> {
     match request.and_then(|it| it.key_digests.first()) {
-        Some(key) => Ok(*Sha256::digest(key).first_chunk().expect("a digest has 32 bytes")),
+        Some(key) => Ok(*Sha256::digest(key)
+            .first_chunk()
+            .expect("a digest has 32 bytes")),
         None => random().map_err(|error| no_randomness(&error)),
     }
 }

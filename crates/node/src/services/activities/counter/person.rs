@@ -49,7 +49,9 @@ impl ReadContext {
             });
             let (borrower, rows) = stored.await?;
             checks = rows;
-            let Some(counter) = self.counter()?.filter(|_| self.settings.mode != Mode::Simulated)
+            let Some(counter) = self
+                .counter()?
+                .filter(|_| self.settings.mode != Mode::Simulated)
             else {
                 return Ok(CountedPerson::default());
             };
@@ -59,13 +61,22 @@ impl ReadContext {
                     Operation::Read(counter.key.person(&borrower.identifiers)),
                 )
                 .await?;
-            Ok(own_view_of(self, counter, borrower.preferred().current, response))
+            Ok(own_view_of(
+                self,
+                counter,
+                borrower.preferred().current,
+                response,
+            ))
         };
         let counted = Box::pin(read).await.unwrap_or_else(|error| CountedPerson {
             error: Some(error),
             ..CountedPerson::default()
         });
-        CountedPerson { checks, uses_counter: self.uses_counter(), ..counted }
+        CountedPerson {
+            checks,
+            uses_counter: self.uses_counter(),
+            ..counted
+        }
     }
 }
 
@@ -76,8 +87,15 @@ pub(in crate::services) async fn opened_disputes(
     let mut opened = BTreeMap::<_, Vec<_>>::new();
     let listed = all_disputes(node).await?;
     for total in listed.disputes.into_iter().filter(|it| it.shared == 0) {
-        let subject = total.dispute.as_ref().map(|it| it.subject.clone()).unwrap_or_default();
-        opened.entry(subject).or_default().push(history(total, listed.at));
+        let subject = total
+            .dispute
+            .as_ref()
+            .map(|it| it.subject.clone())
+            .unwrap_or_default();
+        opened
+            .entry(subject)
+            .or_default()
+            .push(history(total, listed.at));
     }
     Ok(opened)
 }
@@ -86,22 +104,41 @@ pub(in crate::services) async fn opened_disputes(
 pub(in crate::services) async fn counted_disputes(
     node: &ReadContext,
 ) -> Result<Vec<v1::DisputeHistory>, Status> {
-    let CallResponse { at, entries, disputes, .. } = all_disputes(node).await?;
-    let received = entries.iter().flat_map(|it| received_disputes(node, it, at));
-    Ok(received.chain(disputes.into_iter().map(|it| history(it, at))).collect())
+    let CallResponse {
+        at,
+        entries,
+        disputes,
+        ..
+    } = all_disputes(node).await?;
+    let received = entries
+        .iter()
+        .flat_map(|it| received_disputes(node, it, at));
+    Ok(received
+        .chain(disputes.into_iter().map(|it| history(it, at)))
+        .collect())
 }
 
 async fn all_disputes(node: &ReadContext) -> Result<CallResponse, Status> {
-    let Some(counter) = node.counter()?.filter(|_| node.settings.mode != Mode::Simulated) else {
+    let Some(counter) = node
+        .counter()?
+        .filter(|_| node.settings.mode != Mode::Simulated)
+    else {
         return Ok(CallResponse::default());
     };
     let listed = counter
-        .list(&node.counter_context, Of::Opened(true), Vec::new(), MAX_DISPUTE_PAGES)
+        .list(
+            &node.counter_context,
+            Of::Opened(true),
+            Vec::new(),
+            MAX_DISPUTE_PAGES,
+        )
         .await?;
     if listed.next.is_empty() {
         Ok(listed)
     } else {
-        Err(unavailable("this member has too many disputes at the counter to list"))
+        Err(unavailable(
+            "this member has too many disputes at the counter to list",
+        ))
     }
 }
 
@@ -112,17 +149,30 @@ fn received_disputes(
     now: i64,
 ) -> impl Iterator<Item = v1::DisputeHistory> {
     let shared = if entry.is_link() { entry.id_type } else { 0 };
-    let received = entry.dispute_results().filter(|it| it.member != node.me.as_str());
+    let received = entry
+        .dispute_results()
+        .filter(|it| it.member != node.me.as_str());
     received.filter_map(move |dispute| {
-        let UnsealedEntry { subject, case_ref } =
-            node.counter_context.configured.as_ref()?.key.open(node.me, entry)?;
+        let UnsealedEntry { subject, case_ref } = node
+            .counter_context
+            .configured
+            .as_ref()?
+            .key
+            .open(node.me, entry)?;
         Some(v1::DisputeHistory {
             subject: subject.0.to_vec(),
             own: true,
             opened_here: false,
             issuer_name: node.reporter(node.me).name,
             case_ref,
-            ..history(DisputeTotal { dispute: Some(dispute), entries: 1, shared }, now)
+            ..history(
+                DisputeTotal {
+                    dispute: Some(dispute),
+                    entries: 1,
+                    shared,
+                },
+                now,
+            )
         })
     })
 }
@@ -133,8 +183,17 @@ fn own_view_of(
     tag: SubjectTag,
     response: CallResponse,
 ) -> CountedPerson {
-    let CallResponse { at, answer, entries, disputes, .. } = response;
-    let about = |total| v1::DisputeHistory { subject: tag.0.to_vec(), ..history(total, at) };
+    let CallResponse {
+        at,
+        answer,
+        entries,
+        disputes,
+        ..
+    } = response;
+    let about = |total| v1::DisputeHistory {
+        subject: tag.0.to_vec(),
+        ..history(total, at)
+    };
     let mut disputes: Vec<_> = disputes.into_iter().map(about).collect();
     let (mut activities, mut running) = (Vec::new(), Vec::new());
     for entry in entries.iter().filter(|it| !it.is_link()) {
@@ -155,7 +214,13 @@ fn own_view_of(
         });
     }
     let (last_answer, running) = (answer.map(|it| counter.findings(it)), Some(running));
-    CountedPerson { last_answer, activities, disputes, running, ..CountedPerson::default() }
+    CountedPerson {
+        last_answer,
+        activities,
+        disputes,
+        running,
+        ..CountedPerson::default()
+    }
 }
 
 impl CountedPerson {
@@ -167,8 +232,11 @@ impl CountedPerson {
     ) {
         explanation.last_check = self.last_check(at);
         if let Some(part) = &mut explanation.counter {
-            part.problem =
-                self.error.as_ref().map(|it| it.message().to_owned()).unwrap_or_default();
+            part.problem = self
+                .error
+                .as_ref()
+                .map(|it| it.message().to_owned())
+                .unwrap_or_default();
             part.last_check.clone_from(&explanation.last_check);
         }
         match &mut explanation.borrower {
@@ -181,15 +249,22 @@ impl CountedPerson {
     /// The last stored check up to `at` that had counts.
     fn last_row(&self, at: Option<Time>) -> Option<&CheckRow> {
         let until = at.unwrap_or(Time::MAX).micros();
-        self.checks.iter().rfind(|it| it.findings.is_some() && it.summary.at <= until)
+        self.checks
+            .iter()
+            .rfind(|it| it.findings.is_some() && it.summary.at <= until)
     }
 
     /// The findings of the last application check up to `at`, and of the drawdown checks since, the oldest first.
     fn since_last_application(&self, at: Option<Time>) -> Vec<v1::LastCheck> {
         let is_past = |it: &v1::LastCheck| checked_at(it) <= at.or(Some(Time::MAX));
         let stored = self.checks.iter().filter_map(findings_of);
-        let mut checks: Vec<_> =
-            self.last_answer.iter().cloned().chain(stored).filter(is_past).collect();
+        let mut checks: Vec<_> = self
+            .last_answer
+            .iter()
+            .cloned()
+            .chain(stored)
+            .filter(is_past)
+            .collect();
         // The sort is stable, so a stored check supersedes the counter's copy of it.
         checks.sort_by_key(checked_at);
         let application = checks.iter().rposition(|it| !it.drawdown);
@@ -205,9 +280,15 @@ impl CountedPerson {
         if !is_mild || checked_at(&last) == at {
             return Some(last);
         }
-        let mut counted: Vec<_> = last.shared_identifiers.iter().map(|it| it.id_type).collect();
+        let mut counted: Vec<_> = last
+            .shared_identifiers
+            .iter()
+            .map(|it| it.id_type)
+            .collect();
         for mut earlier in checks.into_iter().rev() {
-            earlier.shared_identifiers.retain(|it| !counted.contains(&it.id_type));
+            earlier
+                .shared_identifiers
+                .retain(|it| !counted.contains(&it.id_type));
             if earlier.shared_identifiers.iter().any(|it| it.review) {
                 earlier.activities.clear();
                 earlier.set_measure(v1::Measure::Review);
@@ -237,15 +318,16 @@ impl CountedPerson {
         if !self.activities.is_empty() {
             part.scored_history.get_or_insert_default().has_activity = true;
         }
-        part.disputes.extend(self.disputes.iter().map(|it| v1::BorrowerDispute {
-            since: it.since,
-            deadline: it.deadline,
-            closed_at: it.closed_at,
-            outcome: it.outcome,
-            activities: it.activities,
-            shared_id_type: it.shared_id_type,
-            ..Default::default()
-        }));
+        part.disputes
+            .extend(self.disputes.iter().map(|it| v1::BorrowerDispute {
+                since: it.since,
+                deadline: it.deadline,
+                closed_at: it.closed_at,
+                outcome: it.outcome,
+                activities: it.activities,
+                shared_id_type: it.shared_id_type,
+                ..Default::default()
+            }));
     }
 }
 
@@ -254,11 +336,17 @@ fn checked_at(check: &v1::LastCheck) -> Option<Time> {
 }
 
 fn history(
-    DisputeTotal { dispute, entries, shared }: DisputeTotal,
+    DisputeTotal {
+        dispute,
+        entries,
+        shared,
+    }: DisputeTotal,
     now: i64,
 ) -> v1::DisputeHistory {
     let dispute = dispute.unwrap_or_default();
-    let closed_at = dispute.answered_at.or((dispute.deadline <= now).then_some(dispute.deadline));
+    let closed_at = dispute
+        .answered_at
+        .or((dispute.deadline <= now).then_some(dispute.deadline));
     v1::DisputeHistory {
         opened_here: true,
         activities: entries,

@@ -56,7 +56,8 @@ impl WriteContext {
         Box::pin(self.move_page(origin, counter, activities, &mut page)).await?;
         if page.next_page_token.is_empty() && self.counter_context.awaits_activity_move() {
             let entry = origin.entry("ACTIVITY", "finished moving to the counter".to_owned());
-            self.submit(origin, AuditedChange(entry, Some(Input::ActivityMoved))).await?;
+            self.submit(origin, AuditedChange(entry, Some(Input::ActivityMoved)))
+                .await?;
         }
         Ok(page)
     }
@@ -69,8 +70,10 @@ impl WriteContext {
         activities: Vec<(FeedActivityRef, FeedActivity)>,
         page: &mut v1::MoveActivityResponse,
     ) -> Result<(), Status> {
-        let drafts: Vec<_> =
-            activities.iter().map(|(_, it)| counter.key.moved_draft(self.me, it)).collect();
+        let drafts: Vec<_> = activities
+            .iter()
+            .map(|(_, it)| counter.key.moved_draft(self.me, it))
+            .collect();
         let ids: Vec<_> = drafts.iter().flat_map(|it| it.ids.clone()).collect();
         let found = counter.get(&self.counter_context, &ids).await?;
         let found: BTreeMap<_, _> = found.iter().map(|it| (&it.id, it)).collect();
@@ -80,11 +83,17 @@ impl WriteContext {
         let erased = read_store(move || erased_among(&node.store, ids)).await?;
         let (mut moved, mut withdrawals) = (Vec::new(), Vec::new());
         for ((named, state), draft) in activities.into_iter().zip(drafts) {
-            let entries: Vec<_> =
-                draft.ids.iter().filter_map(|id| found.get(id).copied()).collect();
+            let entries: Vec<_> = draft
+                .ids
+                .iter()
+                .filter_map(|id| found.get(id).copied())
+                .collect();
             let is_erased = entries.is_empty() && draft.ids.iter().any(|id| erased.contains(id));
             if is_erased && !state.is_retracted {
-                let withdraw = Withdraw { statement: state.id, cause: WithdrawCause::Error };
+                let withdraw = Withdraw {
+                    statement: state.id,
+                    cause: WithdrawCause::Error,
+                };
                 let index = withdrawals.len();
                 withdrawals.push(Draft::new(index, Statement::Withdraw(withdraw), Vec::new()));
             }
@@ -107,11 +116,18 @@ impl WriteContext {
             moved.push(MovedActivity { named, update });
         }
         if !moved.is_empty() {
-            let entry = origin
-                .entry("ACTIVITY", format!("{} moved from the feeds to the counter", moved.len()));
-            self.submit(origin, AuditedChange(entry, Some(Input::MoveActivity(moved)))).await?;
+            let entry = origin.entry(
+                "ACTIVITY",
+                format!("{} moved from the feeds to the counter", moved.len()),
+            );
+            self.submit(
+                origin,
+                AuditedChange(entry, Some(Input::MoveActivity(moved))),
+            )
+            .await?;
         }
-        self.publish_some(origin, None, withdrawals, Some(origin.account())).await?;
+        self.publish_some(origin, None, withdrawals, Some(origin.account()))
+            .await?;
         counter.flush(&self.counter_context).await
     }
 }
@@ -131,13 +147,25 @@ fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, L
 fn feed_activities(
     node: &ReadContext,
     from: Position,
-) -> Result<(Vec<(FeedActivityRef, FeedActivity)>, v1::MoveActivityResponse), LedgerError> {
+) -> Result<
+    (
+        Vec<(FeedActivityRef, FeedActivity)>,
+        v1::MoveActivityResponse,
+    ),
+    LedgerError,
+> {
     let (charters, mut page) = (node.charters.now(), v1::MoveActivityResponse::default());
     let (reader, mut found, mut read) = (node.evidence_reader(&charters), Vec::new(), 0);
     let is_kept = |it: &FeedActivity| {
-        reader.now < it.activity.observed_at.plus(activity_kept(it.activity.kind))
+        reader.now
+            < it.activity
+                .observed_at
+                .plus(activity_kept(it.activity.kind))
     };
-    for feed in charters.newest().feeds().filter(|it| it.member == node.me && it.number.0 >= from.0)
+    for feed in charters
+        .newest()
+        .feeds()
+        .filter(|it| it.member == node.me && it.number.0 >= from.0)
     {
         let (number, first, mut done) = from.max((feed.number.0, 1, 0));
         for sequence in first..u64::MAX {
@@ -145,7 +173,9 @@ fn feed_activities(
                 page.next_page_token = format!("{number}/{sequence}/0");
                 return Ok((found, page));
             }
-            let Some(row) = record_at(&node.store, feed, sequence)? else { break };
+            let Some(row) = record_at(&node.store, feed, sequence)? else {
+                break;
+            };
             let record = row.verified()?;
             for (index, named) in reader.activities_in(&record)? {
                 if index < done {
@@ -170,16 +200,21 @@ fn feed_activities(
 fn position(token: &str) -> Option<Position> {
     match token.split('/').collect::<Vec<_>>()[..] {
         [""] => Some((0, 0, 0)),
-        [feed, sequence, index] => {
-            Some((feed.parse().ok()?, sequence.parse().ok()?, index.parse().ok()?))
-        }
+        [feed, sequence, index] => Some((
+            feed.parse().ok()?,
+            sequence.parse().ok()?,
+            index.parse().ok()?,
+        )),
         _ => None,
     }
 }
 
 /// A shared loan that was reported after the switch has had its entry.
 fn needs_entry(state: &FeedActivity) -> bool {
-    let was_sent = state.loan.as_ref().is_some_and(|it| it.counted.is_some() && it.grant.is_some());
+    let was_sent = state
+        .loan
+        .as_ref()
+        .is_some_and(|it| it.counted.is_some() && it.grant.is_some());
     !was_sent && !state.is_retracted && state.end != Some(WithdrawCause::DisputeUpheld)
 }
 

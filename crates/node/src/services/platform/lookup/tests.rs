@@ -22,7 +22,11 @@ fn node(mode: Mode, peppers: u8) -> (tempfile::TempDir, ReadContext) {
     let peppers = (1..=peppers).map(|epoch| (epoch.into(), Pepper::from_bytes([7 * epoch; 32])));
     let state = ReadState {
         peppers: Peppers::new(peppers.collect()).into(),
-        settings: LocalSettings { mode, ..LocalSettings::default() }.into(),
+        settings: LocalSettings {
+            mode,
+            ..LocalSettings::default()
+        }
+        .into(),
         ..ReadState::clone(&StoppedNode::new(store, directory.path()).handles.read)
     };
     (directory, state.into())
@@ -36,8 +40,13 @@ fn build_filter(node: &ReadContext) {
 }
 
 fn raw(id_type: v1::IdType, value: &str) -> v1::Subject {
-    let identifier = v1::RawIdentifier { id_type: id_type.into(), value: value.to_owned() };
-    v1::Subject { by: Some(v1::subject::By::Identifier(identifier)) }
+    let identifier = v1::RawIdentifier {
+        id_type: id_type.into(),
+        value: value.to_owned(),
+    };
+    v1::Subject {
+        by: Some(v1::subject::By::Identifier(identifier)),
+    }
 }
 
 fn answer(
@@ -59,20 +68,43 @@ async fn the_filter_changes_no_answer() {
         raw(IdNumber, "11010519491231002X"),
         raw(IdNumber, "malformed"),
         raw(Device, "00000000"),
-        v1::Subject { by: Some(v1::subject::By::Tag(vec![7; 32])) },
+        v1::Subject {
+            by: Some(v1::subject::By::Tag(vec![7; 32])),
+        },
     ];
-    let pairs = subjects
-        .iter()
-        .flat_map(|one| subjects.iter().map(|other| vec![one.clone(), other.clone()]));
-    let applicants = pairs.map(|identifiers| v1::Applicant { identifiers, ..Default::default() });
-    let unknown = v1::Applicant { customer: "C-1".to_owned(), ..Default::default() };
+    let pairs = subjects.iter().flat_map(|one| {
+        subjects
+            .iter()
+            .map(|other| vec![one.clone(), other.clone()])
+    });
+    let applicants = pairs.map(|identifiers| v1::Applicant {
+        identifiers,
+        ..Default::default()
+    });
+    let unknown = v1::Applicant {
+        customer: "C-1".to_owned(),
+        ..Default::default()
+    };
     let applicants = applicants.chain([unknown]).collect();
-    let request = v1::LookupRequest { subjects, applicants, partial: true, ..Default::default() };
+    let request = v1::LookupRequest {
+        subjects,
+        applicants,
+        partial: true,
+        ..Default::default()
+    };
     for (mode, peppers) in [(Mode::Real, 1), (Mode::Real, 2), (Mode::Simulated, 1)] {
         let ((_directory, node), point) = (node(mode, peppers), OnceLock::new());
         let answers = || {
             [(false, false), (true, false), (false, true)].map(|(brief, attributes)| {
-                answer(&node, v1::LookupRequest { brief, attributes, ..request.clone() }, &point)
+                answer(
+                    &node,
+                    v1::LookupRequest {
+                        brief,
+                        attributes,
+                        ..request.clone()
+                    },
+                    &point,
+                )
             })
         };
         let full = answers();
@@ -86,7 +118,11 @@ async fn a_lookup_that_finds_nothing_allocates_little() {
     let ((_directory, node), point) = (node(Mode::Real, 1), OnceLock::new());
     build_filter(&node);
     let subjects = vec![raw(IdNumber, "11010519491231002X")];
-    let request = v1::LookupRequest { subjects, brief: true, ..Default::default() };
+    let request = v1::LookupRequest {
+        subjects,
+        brief: true,
+        ..Default::default()
+    };
     answer(&node, request.clone(), &point);
     let allocations =
         allocation_counter::measure(|| _ = answer(&node, request, &point)).count_total;
@@ -102,10 +138,17 @@ async fn a_lookup_reads_two_rows_or_none() {
         draft.put_key(*column, vec![9; 32]);
     }
     draft.put_key(Column::Decisions, vec![7; 32]);
-    node.store.commit(&draft.into_changes()).expect("the store is writable");
+    node.store
+        .commit(&draft.into_changes())
+        .expect("the store is writable");
     let reads = |tag| {
-        let subjects = vec![v1::Subject { by: Some(v1::subject::By::Tag(vec![tag; 32])) }];
-        let request = v1::LookupRequest { subjects, ..Default::default() };
+        let subjects = vec![v1::Subject {
+            by: Some(v1::subject::By::Tag(vec![tag; 32])),
+        }];
+        let request = v1::LookupRequest {
+            subjects,
+            ..Default::default()
+        };
         answer(&node, request.clone(), &point);
         count_reads(|| _ = answer(&node, request, &point))
     };

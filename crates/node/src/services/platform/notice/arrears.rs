@@ -42,7 +42,10 @@ impl Report {
     /// Whether this ended without a repayment, and `later` is as severe and may be the same loan. Case
     /// numbers tell loans apart only under one tag, and not in a back-fill.
     fn is_continued_by(&self, peak: Option<Peak>, later: &Self, tags: &[Loans]) -> bool {
-        let share_tag = || tags.iter().any(|it| it.contains_key(self) && it.contains_key(later));
+        let share_tag = || {
+            tags.iter()
+                .any(|it| it.contains_key(self) && it.contains_key(later))
+        };
         !self.is_current
             && self.repaid_at.is_none()
             && self.lender == later.lender
@@ -57,8 +60,10 @@ pub(super) fn reported_arrears(
     all: &PersonEvidence,
     at: Time,
 ) -> Result<Vec<v1::ReportedArrears>, LedgerError> {
-    let tags: Vec<Loans> =
-        all.values().map(|known| arrears_of_tag(context, known, at)).collect::<Result<_, _>>()?;
+    let tags: Vec<Loans> = all
+        .values()
+        .map(|known| arrears_of_tag(context, known, at))
+        .collect::<Result<_, _>>()?;
     // Equal reports are different loans under one tag, but copies under several.
     let mut loans: BTreeMap<&Report, &Vec<Option<Peak>>> = BTreeMap::new();
     for (report, peaks) in tags.iter().flatten() {
@@ -70,7 +75,10 @@ pub(super) fn reported_arrears(
     let mut listed = Vec::new();
     for (&report, &peaks) in loans.iter().rev() {
         for &peak in peaks {
-            if loans.keys().any(|later| report.is_continued_by(peak, later, &tags)) {
+            if loans
+                .keys()
+                .any(|later| report.is_continued_by(peak, later, &tags))
+            {
                 continue;
             }
             listed.push(v1::ReportedArrears {
@@ -100,7 +108,11 @@ fn arrears_of_tag(
     let history = scored_arrears(&setting, &known.evidence, at);
     let scores = context.flag_accounts(known, at).1.flags;
     let counts = |index: usize| scores[index].standing == FlagStatus::Counts;
-    let days = |it: &Flag| charters.policy_at(it.position.time).overdue_range(it.severity);
+    let days = |it: &Flag| {
+        charters
+            .policy_at(it.position.time)
+            .overdue_range(it.severity)
+    };
     let (mut loans, mut own_loans) = (Loans::new(), BTreeMap::<String, LoanRow>::new());
     for index in flags_on_file(&setting, &known.evidence, at, counts) {
         let flag = &known.evidence.flags[index];
@@ -146,6 +158,9 @@ fn arrears_of_tag(
 /// The days overdue in the report behind a flag, if they are in the range of the flag's severity.
 /// A write-off may state fewer, and a flag that was raised directly may have another severity.
 fn reported_days(loan: &LoanRow, flag: &Flag, (min, max): (u32, Option<u32>)) -> Option<u32> {
-    let report = loan.history.iter().rfind(|it| it.observed_at() == flag.observed_at.micros())?;
+    let report = loan
+        .history
+        .iter()
+        .rfind(|it| it.observed_at() == flag.observed_at.micros())?;
     Some(report.state.days_overdue).filter(|days| (min..=max.unwrap_or(u32::MAX)).contains(days))
 }

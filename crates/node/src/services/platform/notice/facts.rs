@@ -31,12 +31,18 @@ impl ReadContext {
         counted.explain(&mut explained, past);
         let mut borrower = explained.borrower.unwrap_or_default();
         add_notice_facts(self, &mut borrower, asked, past, at)?;
-        let v1::SubjectDecision { mut warning, warning_diagnostic, .. } =
-            explained.decision.unwrap_or_default();
+        let v1::SubjectDecision {
+            mut warning,
+            warning_diagnostic,
+            ..
+        } = explained.decision.unwrap_or_default();
         let mut text = text(&borrower, at, language, &self.time_zone);
         if let Some(error) = &counted.error {
             let (note, omitted) = if borrower.last_check.is_some() {
-                (msg!(notice_disputes_unknown), "disputes of applications and loans")
+                (
+                    msg!(notice_disputes_unknown),
+                    "disputes of applications and loans",
+                )
             } else {
                 (msg!(notice_check_unknown), "the last application check")
             };
@@ -84,10 +90,14 @@ fn add_pending_disputes(
     at: Time,
 ) -> Result<(), LedgerError> {
     let find = |id: &[u8]| {
-        all.values().find_map(|it| Some((it, it.ids.flags.iter().position(|it| it.0 == id)?)))
+        all.values()
+            .find_map(|it| Some((it, it.ids.flags.iter().position(|it| it.0 == id)?)))
     };
     let mut covered = BTreeSet::new();
-    for row in PendingChangeRow::pending(&context.store, at)?.iter().filter(|it| it.is_dispute) {
+    for row in PendingChangeRow::pending(&context.store, at)?
+        .iter()
+        .filter(|it| it.is_dispute)
+    {
         for statement in pending_statements(row) {
             if let Statement::Dispute(dispute) = statement
                 && !covered.contains(&dispute.flag)
@@ -99,15 +109,20 @@ fn add_pending_disputes(
                     ground: ground_number(dispute.ground),
                     ..Default::default()
                 };
-                part.pending_disputes.push(with_disputed_flag(context, state, known, index)?);
+                part.pending_disputes
+                    .push(with_disputed_flag(context, state, known, index)?);
                 covered.extend(context.flags_of_request(row, all)?);
             }
         }
     }
-    part.disputable_flags.retain(|id| covered.iter().all(|it| it.0 != id.as_slice()));
+    part.disputable_flags
+        .retain(|id| covered.iter().all(|it| it.0 != id.as_slice()));
     for principal in &mut part.reasons {
         let reason = principal.reason();
-        let mut left = part.disputable_flags.iter().filter_map(|id| find(id.as_slice()));
+        let mut left = part
+            .disputable_flags
+            .iter()
+            .filter_map(|id| find(id.as_slice()));
         principal.disputable &= left
             .any(|(known, index)| v1::Reason::from(known.evidence.flags[index].reason) == reason);
     }
@@ -117,8 +132,12 @@ fn add_pending_disputes(
 /// Whether the debts may be an impostor's. Disputes of applications and loans are listed without their ground.
 pub(super) fn may_be_victim(part: &v1::BorrowerPart) -> bool {
     part.protection.is_some()
-        || part.disputes.iter().chain(&part.pending_disputes).any(|it| {
-            (it.ground() == v1::DisputeGround::NotMine || it.activities > 0)
-                && it.outcome() != v1::Outcome::Rejected
-        })
+        || part
+            .disputes
+            .iter()
+            .chain(&part.pending_disputes)
+            .any(|it| {
+                (it.ground() == v1::DisputeGround::NotMine || it.activities > 0)
+                    && it.outcome() != v1::Outcome::Rejected
+            })
 }

@@ -19,7 +19,11 @@ const RESULT_LEADS_FOR: Span = Span::from_days(90);
 
 /// The language of a request; Chinese if it names none.
 pub(super) fn language(code: &str) -> Result<Language, UnknownLanguage> {
-    if code.is_empty() { Ok(Language::Chinese) } else { code.parse() }
+    if code.is_empty() {
+        Ok(Language::Chinese)
+    } else {
+        code.parse()
+    }
 }
 
 /// What a text says.
@@ -44,12 +48,18 @@ impl Notice<'_> {
     }
 
     fn because(&self) -> &'static str {
-        self.part.because().as_str_name().trim_start_matches("APPLIED_BECAUSE_")
+        self.part
+            .because()
+            .as_str_name()
+            .trim_start_matches("APPLIED_BECAUSE_")
     }
 
     /// The reasons other than a victim marker, which is not held against the borrower.
     fn adverse(&self) -> impl Iterator<Item = &v1::PrincipalReason> {
-        self.part.reasons.iter().filter(|it| it.reason() != v1::Reason::IdentityTheftVictim)
+        self.part
+            .reasons
+            .iter()
+            .filter(|it| it.reason() != v1::Reason::IdentityTheftVictim)
     }
 
     /// Whether the measure rests on a victim marker alone.
@@ -68,7 +78,12 @@ impl Notice<'_> {
         let lender = &part.member_name;
         let reported = part.reported_measure.map(|it| {
             let date = self.day(&it.reported_at.unwrap_or_default());
-            msg!(notice_own_measure, lender, date, measure = measure(it.measure()))
+            msg!(
+                notice_own_measure,
+                lender,
+                date,
+                measure = measure(it.measure())
+            )
         });
         let measure = if self.is_only_protected() {
             msg!(notice_identity_check)
@@ -93,7 +108,10 @@ impl Notice<'_> {
             Some(own) => vec![own, msg!(notice_nothing_else, because = self.because())],
         };
         if let Some(ending @ v1::Ending { at: Some(at), .. }) = &part.ended {
-            let cause = ending.because().as_str_name().trim_start_matches("ENDED_BECAUSE_");
+            let cause = ending
+                .because()
+                .as_str_name()
+                .trim_start_matches("ENDED_BECAUSE_");
             let cause = msg!(notice_end_cause, cause);
             let date = self.day(at);
             lines.push(if part.protection_ended {
@@ -106,23 +124,34 @@ impl Notice<'_> {
     }
 
     fn reasons(&self) -> Vec<Message> {
-        let items = (1u32..).zip(self.adverse()).flat_map(|(number, principal)| {
-            let item = msg!(
-                notice_reason_item,
-                number,
-                reason = reason(principal.reason()),
-                since = self.day(&principal.since.unwrap_or_default()),
-                earlier = principal.earlier_arrears.map(|at| self.day(&at)),
-                last = self.day(&principal.last_reported.unwrap_or_default()),
-                reporters = reporters(&principal.reporters),
-            );
-            let shared = principal.shared_id_types().filter_map(identifier);
-            let shared = shared.map(|identifier| msg!(notice_shared_identifier, identifier));
-            std::iter::once(item).chain(shared)
-        });
+        let items = (1u32..)
+            .zip(self.adverse())
+            .flat_map(|(number, principal)| {
+                let item = msg!(
+                    notice_reason_item,
+                    number,
+                    reason = reason(principal.reason()),
+                    since = self.day(&principal.since.unwrap_or_default()),
+                    earlier = principal.earlier_arrears.map(|at| self.day(&at)),
+                    last = self.day(&principal.last_reported.unwrap_or_default()),
+                    reporters = reporters(&principal.reporters),
+                );
+                let shared = principal.shared_id_types().filter_map(identifier);
+                let shared = shared.map(|identifier| msg!(notice_shared_identifier, identifier));
+                std::iter::once(item).chain(shared)
+            });
         let decide = self.is_restricted() && self.part.because() != v1::AppliedBecause::Overridden;
-        let heading = if decide { msg!(notice_reasons) } else { msg!(notice_reports) };
-        self.adverse().next().map(|_| heading).into_iter().chain(items).collect()
+        let heading = if decide {
+            msg!(notice_reasons)
+        } else {
+            msg!(notice_reports)
+        };
+        self.adverse()
+            .next()
+            .map(|_| heading)
+            .into_iter()
+            .chain(items)
+            .collect()
     }
 
     /// How long a loan was overdue, and whether it was repaid.
@@ -136,11 +165,19 @@ impl Notice<'_> {
         let date = self.day(&arrears.observed_at.unwrap_or_default());
         let (from, to) = (arrears.min_days, arrears.max_days);
         let item = if let Some(count) = arrears.days {
-            msg!(notice_arrears_exact, lender, date, days = msg!(days, count), repayment)
+            msg!(
+                notice_arrears_exact,
+                lender,
+                date,
+                days = msg!(days, count),
+                repayment
+            )
         } else {
             msg!(notice_arrears_item, lender, date, from, to, repayment)
         };
-        let Some(at) = arrears.peak_at else { return item };
+        let Some(at) = arrears.peak_at else {
+            return item;
+        };
         msg!(
             notice_arrears_peak,
             item,
@@ -176,7 +213,12 @@ impl Notice<'_> {
             msg!(notice_check, date)
         };
         let mut lines = vec![opening];
-        lines.extend(check.activities.iter().map(|account| self.borrowing(account)));
+        lines.extend(
+            check
+                .activities
+                .iter()
+                .map(|account| self.borrowing(account)),
+        );
         if self.repayment_eases(check) {
             lines.push(msg!(notice_check_repayment_helps));
         }
@@ -195,11 +237,18 @@ impl Notice<'_> {
     /// Whether a check would be milder without the borrower's running loans. Its rules all have one measure.
     fn repayment_eases(&self, check: &v1::CheckReasons) -> bool {
         let part = self.part;
-        let Some(rule) = check.activities.first() else { return false };
-        check.activities.iter().all(|it| it.kind() == v1::ActivityKind::Granted)
+        let Some(rule) = check.activities.first() else {
+            return false;
+        };
+        check
+            .activities
+            .iter()
+            .all(|it| it.kind() == v1::ActivityKind::Granted)
             && (check.shared_id_types.is_empty() || rule.measure() > v1::Measure::Review)
             && rule.measure() > part.measure()
-            && part.reported_measure.is_none_or(|own| rule.measure() > own.measure())
+            && part
+                .reported_measure
+                .is_none_or(|own| rule.measure() > own.measure())
             && part.because() != v1::AppliedBecause::Overridden
             && !facts::may_be_victim(part)
     }
@@ -209,7 +258,10 @@ impl Notice<'_> {
         let part = self.part;
         let mut lines = Vec::new();
         let change = part.lasting_change.unwrap_or_default();
-        if part.reported_measure.is_some_and(|own| own.measure() > change.measure()) {
+        if part
+            .reported_measure
+            .is_some_and(|own| own.measure() > change.measure())
+        {
             return lines;
         }
         match (change.at.map(|at| self.day(&at)), change.measure()) {
@@ -226,10 +278,16 @@ impl Notice<'_> {
             }
             (None, _) => lines.extend(self.is_restricted().then(|| msg!(notice_no_change))),
         }
-        let is_disputed = part.disputes.iter().any(|it| it.closed_at.is_none() && !it.moot);
+        let is_disputed = part
+            .disputes
+            .iter()
+            .any(|it| it.closed_at.is_none() && !it.moot);
         lines.extend((is_disputed && change.at.is_some()).then(|| msg!(notice_depends_on_dispute)));
         if change.at.is_some() && part.own_measure() > change.measure() {
-            lines.push(msg!(notice_own_stays, measure = measure(part.own_measure())));
+            lines.push(msg!(
+                notice_own_stays,
+                measure = measure(part.own_measure())
+            ));
         }
         lines
     }
@@ -245,7 +303,10 @@ impl Notice<'_> {
         // A victim asked for the protection, so no program decided it.
         let is_requested = self.is_only_protected()
             && part.because() == v1::AppliedBecause::Decided
-            && part.protection.as_ref().is_some_and(|it| it.shared_id_type == 0);
+            && part
+                .protection
+                .as_ref()
+                .is_some_and(|it| it.shared_id_type == 0);
         if !is_requested && (self.is_restricted() || !is_explained) {
             lines.push(msg!(notice_decided_by, because = self.because()));
         }
@@ -264,7 +325,9 @@ impl Notice<'_> {
                 reporters = reporters(&history.reporters)
             )
         });
-        arrears.into_iter().chain(history.has_activity.then(|| msg!(notice_scored_activity)))
+        arrears
+            .into_iter()
+            .chain(history.has_activity.then(|| msg!(notice_scored_activity)))
     }
 
     fn protection(&self, protection: &v1::Protection) -> Message {
@@ -278,9 +341,15 @@ impl Notice<'_> {
 
     /// Whether the borrower is presumably asking about this dispute, and not about a later report or check.
     fn is_current(&self, dispute: &v1::BorrowerDispute, now: Time) -> bool {
-        let Some(closed_at) = instant(dispute.closed_at) else { return true };
+        let Some(closed_at) = instant(dispute.closed_at) else {
+            return true;
+        };
         let checked_at = self.part.last_check.as_ref().and_then(|it| it.at);
-        let mut events = self.adverse().map(|it| it.since).chain([checked_at]).filter_map(instant);
+        let mut events = self
+            .adverse()
+            .map(|it| it.since)
+            .chain([checked_at])
+            .filter_map(instant);
         closed_at >= now.minus(RESULT_LEADS_FOR) && events.all(|at| at <= closed_at)
     }
 
@@ -312,7 +381,12 @@ impl Notice<'_> {
     fn pending_dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
         let [since, deadline] =
             [dispute.since, dispute.deadline].map(|at| self.day(&at.unwrap_or_default()));
-        msg!(notice_dispute_pending, about = self.disputed(dispute), since, deadline)
+        msg!(
+            notice_dispute_pending,
+            about = self.disputed(dispute),
+            since,
+            deadline
+        )
     }
 
     fn dispute(&self, dispute: &v1::BorrowerDispute) -> Message {
@@ -333,7 +407,13 @@ impl Notice<'_> {
             let deadline = self.day(&dispute.deadline.unwrap_or_default());
             return match shared {
                 Some(identifier) => {
-                    msg!(notice_shared_dispute_open, identifier, about, since, deadline)
+                    msg!(
+                        notice_shared_dispute_open,
+                        identifier,
+                        about,
+                        since,
+                        deadline
+                    )
                 }
                 None => msg!(notice_dispute_open, about, since, deadline),
             };
@@ -346,7 +426,14 @@ impl Notice<'_> {
         let result = msg!(notice_dispute_result, outcome, date);
         match shared {
             Some(identifier) => {
-                msg!(notice_shared_dispute_closed, identifier, about, since, result, again)
+                msg!(
+                    notice_shared_dispute_closed,
+                    identifier,
+                    about,
+                    since,
+                    result,
+                    again
+                )
             }
             None => msg!(notice_dispute_closed, about, since, result, again),
         }
@@ -362,23 +449,38 @@ impl Notice<'_> {
             let time = self.local(at).strftime("%Y-%m-%d %H:%M").to_string();
             lines.push(msg!(notice_disputes_resume, time));
         }
-        let disputable = (1u32..).zip(self.adverse()).filter(|(_, reason)| reason.disputable);
+        let disputable = (1u32..)
+            .zip(self.adverse())
+            .filter(|(_, reason)| reason.disputable);
         let items = disputable.map(|(number, _)| Message::verbatim(number.to_string()));
         if let Some(items) = Message::list(items, msg!(separator_items)) {
             let is_over =
                 |it: &v1::BorrowerDispute| it.closed_at.is_some() && it.rests_until.is_none();
-            let is_all = part.disputes.iter().chain(&part.pending_disputes).all(is_over)
+            let is_all = part
+                .disputes
+                .iter()
+                .chain(&part.pending_disputes)
+                .all(is_over)
                 && self.adverse().all(|it| it.disputable);
             let which = msg!(notice_dispute_which, items = (!is_all).then_some(items));
             let within = msg!(
                 notice_dispute_within,
                 days = (part.answer_days > 0).then(|| msg!(days, count = part.answer_days))
             );
-            lines.push(msg!(notice_how_to_dispute, which, lender = part.member_name, within));
+            lines.push(msg!(
+                notice_how_to_dispute,
+                which,
+                lender = part.member_name,
+                within
+            ));
         } else if self.adverse().next().is_some() {
             lines.push(msg!(notice_ask_reporter));
         }
-        if part.activities.iter().any(|account| part.disputable_kinds.contains(&account.kind)) {
+        if part
+            .activities
+            .iter()
+            .any(|account| part.disputable_kinds.contains(&account.kind))
+        {
             lines.push(msg!(notice_how_to_dispute_activity));
         }
         lines
@@ -390,17 +492,26 @@ fn instant(at: Option<Timestamp>) -> Option<Time> {
 }
 
 fn measure(measure: v1::Measure) -> Message {
-    msg!(notice_measure, measure = measure.as_str_name().trim_start_matches("MEASURE_"))
+    msg!(
+        notice_measure,
+        measure = measure.as_str_name().trim_start_matches("MEASURE_")
+    )
 }
 
 fn reason(reason: v1::Reason) -> Message {
-    msg!(notice_reason, reason = reason.try_into().unwrap_or(Reason::Other))
+    msg!(
+        notice_reason,
+        reason = reason.try_into().unwrap_or(Reason::Other)
+    )
 }
 
 /// The name of a type of identifier that several people can use, if one is set.
 fn identifier(id_type: v1::IdType) -> Option<Message> {
     (id_type != v1::IdType::Unspecified).then(|| {
-        msg!(notice_identifier, id_type = id_type.as_str_name().trim_start_matches("ID_TYPE_"))
+        msg!(
+            notice_identifier,
+            id_type = id_type.as_str_name().trim_start_matches("ID_TYPE_")
+        )
     })
 }
 
@@ -410,31 +521,63 @@ fn reporters(reporters: &[v1::Reporter]) -> Message {
 }
 
 fn contact(name: &str, contact: &str) -> Message {
-    msg!(notice_contact, name, contact = (!contact.is_empty()).then_some(contact))
+    msg!(
+        notice_contact,
+        name,
+        contact = (!contact.is_empty()).then_some(contact)
+    )
 }
 
 /// The text for a borrower.
 fn text(part: &v1::BorrowerPart, now: Time, language: Language, time_zone: &TimeZone) -> String {
     let notice = Notice { part, time_zone };
-    let (mut current, earlier): (Vec<_>, Vec<_>) =
-        part.disputes.iter().partition(|it| notice.is_current(it, now));
+    let (mut current, earlier): (Vec<_>, Vec<_>) = part
+        .disputes
+        .iter()
+        .partition(|it| notice.is_current(it, now));
     current.sort_by_key(|it| Reverse(instant(it.closed_at.or(it.since))));
-    let mut lines: Vec<_> =
-        part.pending_disputes.iter().map(|dispute| notice.pending_dispute(dispute)).collect();
+    let mut lines: Vec<_> = part
+        .pending_disputes
+        .iter()
+        .map(|dispute| notice.pending_dispute(dispute))
+        .collect();
     lines.extend(current.into_iter().map(|dispute| notice.dispute(dispute)));
     lines.extend(notice.opening());
     lines.extend(notice.reasons());
-    lines.extend(part.activities.iter().map(|account| notice.borrowing(account)));
+    lines.extend(
+        part.activities
+            .iter()
+            .map(|account| notice.borrowing(account)),
+    );
     lines.extend(part.arrears.first().map(|_| msg!(notice_arrears)));
     lines.extend(part.arrears.iter().map(|arrears| notice.arrears(arrears)));
-    lines.extend(part.protection.iter().map(|protection| notice.protection(protection)));
+    lines.extend(
+        part.protection
+            .iter()
+            .map(|protection| notice.protection(protection)),
+    );
     lines.extend(notice.outlook());
-    lines.extend(part.last_check.iter().flat_map(|check| notice.last_check(check)));
-    lines.extend(part.scored_history.iter().flat_map(|history| notice.history(history)));
+    lines.extend(
+        part.last_check
+            .iter()
+            .flat_map(|check| notice.last_check(check)),
+    );
+    lines.extend(
+        part.scored_history
+            .iter()
+            .flat_map(|history| notice.history(history)),
+    );
     lines.extend(earlier.into_iter().map(|dispute| notice.dispute(dispute)));
     lines.extend(notice.invitations());
-    lines.push(msg!(notice_questions, contact = contact(&part.member_name, &part.contact)));
-    lines.iter().map(|line| line.text(language)).collect::<Vec<_>>().join("\n")
+    lines.push(msg!(
+        notice_questions,
+        contact = contact(&part.member_name, &part.contact)
+    ));
+    lines
+        .iter()
+        .map(|line| line.text(language))
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 #[cfg(test)]

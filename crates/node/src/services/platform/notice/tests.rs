@@ -24,7 +24,10 @@ fn part() -> v1::BorrowerPart {
     };
     v1::BorrowerPart {
         measure: v1::Measure::Freeze.into(),
-        reasons: vec![reason(v1::Reason::Overdue), reason(v1::Reason::FraudSuspected)],
+        reasons: vec![
+            reason(v1::Reason::Overdue),
+            reason(v1::Reason::FraudSuspected),
+        ],
         since: Some(at(172_800)),
         // 23:00 in UTC, and the next day in China.
         lasting_change: Some(v1::PlannedMeasure {
@@ -46,7 +49,12 @@ fn part() -> v1::BorrowerPart {
 
 fn told(part: &v1::BorrowerPart, language: Language, time_zone: &str) -> String {
     let now = instant(Some(at(100 * 86_400))).expect("a time");
-    text(part, now, language, &TimeZone::get(time_zone).expect("a time zone"))
+    text(
+        part,
+        now,
+        language,
+        &TimeZone::get(time_zone).expect("a time zone"),
+    )
 }
 
 #[test]
@@ -63,7 +71,10 @@ fn a_borrower_is_told_everything_in_english() {
         "within 20 days",
         "ask that lender to correct it",
     ] {
-        assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
+        assert!(
+            text.contains(expected),
+            "{expected:?} is missing from:\n{text}"
+        );
     }
 }
 
@@ -80,7 +91,10 @@ fn and_in_chinese_with_the_days_of_china() {
         "请联系：Acme，risk@acme.example",
         "20 天内",
     ] {
-        assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
+        assert!(
+            text.contains(expected),
+            "{expected:?} is missing from:\n{text}"
+        );
     }
     assert!(!text.contains("50"), "points are no borrower's business");
 }
@@ -92,12 +106,26 @@ fn the_next_measure_is_called_milder_only_if_it_is() {
         (v1::Measure::Lock, v1::Measure::Freeze, true),
         (v1::Measure::Freeze, v1::Measure::Lock, false),
     ] {
-        let change = v1::PlannedMeasure { at: Some(at(255_600)), measure: next.into() };
-        let part =
-            v1::BorrowerPart { measure: current.into(), lasting_change: Some(change), ..part() };
+        let change = v1::PlannedMeasure {
+            at: Some(at(255_600)),
+            measure: next.into(),
+        };
+        let part = v1::BorrowerPart {
+            measure: current.into(),
+            lasting_change: Some(change),
+            ..part()
+        };
         for (language, milder, neutral) in [
-            (Language::English, "milder", "This measure changes on 1970-01-03,"),
-            (Language::Chinese, "较轻", "将于 1970-01-03 改为暂停借款服务。"),
+            (
+                Language::English,
+                "milder",
+                "This measure changes on 1970-01-03,",
+            ),
+            (
+                Language::Chinese,
+                "较轻",
+                "将于 1970-01-03 改为暂停借款服务。",
+            ),
         ] {
             let text = told(&part, language, "UTC");
             assert_eq!(text.contains(milder), is_milder, "{text}");
@@ -110,12 +138,17 @@ fn the_next_measure_is_called_milder_only_if_it_is() {
 fn whoever_applies_everywhere_is_told_at_how_many_lenders_until_when_and_how_to_object() {
     let account = |kind: v1::ActivityKind| v1::ActivityAccount {
         kind: kind.into(),
-        within: Some(prost_types::Duration { seconds: 7 * 86_400, nanos: 0 }),
+        within: Some(prost_types::Duration {
+            seconds: 7 * 86_400,
+            nanos: 0,
+        }),
         counted: 5,
         until: Some(at(604_800)),
         ..Default::default()
     };
-    let activities = [v1::ActivityKind::Applied, v1::ActivityKind::Granted].map(account).to_vec();
+    let activities = [v1::ActivityKind::Applied, v1::ActivityKind::Granted]
+        .map(account)
+        .to_vec();
     let part = v1::BorrowerPart {
         activities,
         disputable_kinds: vec![v1::ActivityKind::Applied.into()],
@@ -126,17 +159,32 @@ fn whoever_applies_everywhere_is_told_at_how_many_lenders_until_when_and_how_to_
             Language::English,
             "Credit was applied for at 5 lenders within 7 days. This counts until 1970-01-08.",
         ),
-        (Language::English, "If an application or a loan is not yours, tell us"),
-        (Language::English, "Within 7 days, 5 lenders gave you loans that are not repaid."),
+        (
+            Language::English,
+            "If an application or a loan is not yours, tell us",
+        ),
+        (
+            Language::English,
+            "Within 7 days, 5 lenders gave you loans that are not repaid.",
+        ),
         (
             Language::Chinese,
             "7 天内，有 5 家机构收到以您的名义提交的借款申请。该记录的影响将持续至 1970-01-08。",
         ),
-        (Language::Chinese, "如有申请或借款并非您本人办理，请告诉我们"),
-        (Language::Chinese, "7 天内，您名下在 5 家机构新增的借款尚未结清。"),
+        (
+            Language::Chinese,
+            "如有申请或借款并非您本人办理，请告诉我们",
+        ),
+        (
+            Language::Chinese,
+            "7 天内，您名下在 5 家机构新增的借款尚未结清。",
+        ),
     ] {
         let text = told(&part, language, "UTC");
-        assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
+        assert!(
+            text.contains(expected),
+            "{expected:?} is missing from:\n{text}"
+        );
     }
 }
 
@@ -145,7 +193,11 @@ fn every_measure_reason_and_ground_has_its_words() {
     for language in [Language::Chinese, Language::English] {
         let mut texts = BTreeSet::new();
         for measure in 0..8 {
-            texts.insert(told(&v1::BorrowerPart { measure, ..part() }, language, "UTC"));
+            texts.insert(told(
+                &v1::BorrowerPart { measure, ..part() },
+                language,
+                "UTC",
+            ));
         }
         for reason in 1..10 {
             let mut part = part();
@@ -154,7 +206,11 @@ fn every_measure_reason_and_ground_has_its_words() {
             texts.insert(told(&part, language, "UTC"));
         }
         for because in [2, 3, 4, 6, 7, 8] {
-            texts.insert(told(&v1::BorrowerPart { because, ..part() }, language, "UTC"));
+            texts.insert(told(
+                &v1::BorrowerPart { because, ..part() },
+                language,
+                "UTC",
+            ));
         }
         assert_eq!(texts.len(), 8 + 9 + 6);
     }
@@ -190,8 +246,14 @@ fn repayment_is_advised_only_if_it_would_ease_the_check() {
     use v1::Measure::{Lock, ReduceLimit, Review};
 
     let loans = || checked(Review, &[Granted], &[]);
-    let reported_measure = Some(v1::ReportedMeasure { measure: Lock.into(), reported_at: None });
-    let disputes = vec![v1::BorrowerDispute { activities: 3, ..Default::default() }];
+    let reported_measure = Some(v1::ReportedMeasure {
+        measure: Lock.into(),
+        reported_at: None,
+    });
+    let disputes = vec![v1::BorrowerDispute {
+        activities: 3,
+        ..Default::default()
+    }];
     let because = v1::AppliedBecause::Overridden.into();
     for (part, helps) in [
         (loans(), true),
@@ -199,14 +261,33 @@ fn repayment_is_advised_only_if_it_would_ease_the_check() {
         (checked(Review, &[Granted], &[Device]), false),
         (checked(Review, &[Granted, Applied], &[]), false),
         (checked(Review, &[], &[Device]), false),
-        (v1::BorrowerPart { measure: Review.into(), ..loans() }, false),
-        (v1::BorrowerPart { reported_measure, ..loans() }, false),
-        (v1::BorrowerPart { disputes, ..loans() }, false),
+        (
+            v1::BorrowerPart {
+                measure: Review.into(),
+                ..loans()
+            },
+            false,
+        ),
+        (
+            v1::BorrowerPart {
+                reported_measure,
+                ..loans()
+            },
+            false,
+        ),
+        (
+            v1::BorrowerPart {
+                disputes,
+                ..loans()
+            },
+            false,
+        ),
         (v1::BorrowerPart { because, ..loans() }, false),
     ] {
-        for (language, advice) in
-            [(Language::English, "Repaying helps"), (Language::Chinese, "还款有助于")]
-        {
+        for (language, advice) in [
+            (Language::English, "Repaying helps"),
+            (Language::Chinese, "还款有助于"),
+        ] {
             let text = told(&part, language, "UTC");
             assert_eq!(text.contains(advice), helps, "{text}");
         }
@@ -217,11 +298,18 @@ fn repayment_is_advised_only_if_it_would_ease_the_check() {
 fn an_unrestricted_borrower_is_offered_a_review_of_the_check() {
     let part = checked(v1::Measure::Review, &[v1::ActivityKind::Granted], &[]);
     for (language, offer, absent) in [
-        (Language::English, "review the result of this check", ["this decision", "limit"]),
+        (
+            Language::English,
+            "review the result of this check",
+            ["this decision", "limit"],
+        ),
         (Language::Chinese, "不认可本次核查结果", ["该决定", "额度"]),
     ] {
         let text = told(&part, language, "UTC");
-        assert!(text.contains(offer) && !absent.iter().any(|it| text.contains(it)), "{text}");
+        assert!(
+            text.contains(offer) && !absent.iter().any(|it| text.contains(it)),
+            "{text}"
+        );
     }
 }
 
@@ -234,15 +322,28 @@ fn the_latest_result_opens_the_letter_until_it_is_old_or_something_new_happens()
         outcome: v1::Outcome::Upheld.into(),
         ..Default::default()
     };
-    let open = v1::BorrowerDispute { activities: 2, since: day(90), ..Default::default() };
+    let open = v1::BorrowerDispute {
+        activities: 2,
+        since: day(90),
+        ..Default::default()
+    };
     let with = |disputes| v1::BorrowerPart { disputes, ..part() };
     let mut reported_later = with(vec![closed(95)]);
     reported_later.reasons[0].since = day(96);
     let mut checked_later = with(vec![closed(95)]);
-    checked_later.last_check = Some(v1::CheckReasons { at: day(96), ..Default::default() });
+    checked_later.last_check = Some(v1::CheckReasons {
+        at: day(96),
+        ..Default::default()
+    });
     for (part, start) in [
-        (with(vec![open.clone(), closed(95)]), "Your dispute of 1 application"),
-        (with(vec![open, closed(80)]), "On 1970-04-01 we received your dispute"),
+        (
+            with(vec![open.clone(), closed(95)]),
+            "Your dispute of 1 application",
+        ),
+        (
+            with(vec![open, closed(80)]),
+            "On 1970-04-01 we received your dispute",
+        ),
         (with(vec![closed(9)]), "What applies"),
         (reported_later, "What applies"),
         (checked_later, "What applies"),

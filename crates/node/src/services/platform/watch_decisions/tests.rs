@@ -20,9 +20,18 @@ use crate::writer::{Freshness, Report, WriterSide, WriterView, mirror};
 /// The read context of a node that has decided about so many subjects.
 fn context(directory: &Path, subjects: usize) -> ReadContext {
     let store = Store::open(&directory.join("data"), [1; 8]).expect("it opens");
-    let transition = TransitionRow { to: 1, ..TransitionRow::default() };
-    let consortium = ScopeRow { transitions: vec![transition], ..ScopeRow::default() };
-    let decision = DecisionRow { consortium: Some(consortium), ..DecisionRow::default() };
+    let transition = TransitionRow {
+        to: 1,
+        ..TransitionRow::default()
+    };
+    let consortium = ScopeRow {
+        transitions: vec![transition],
+        ..ScopeRow::default()
+    };
+    let decision = DecisionRow {
+        consortium: Some(consortium),
+        ..DecisionRow::default()
+    };
     let mut draft = Draft::new(&store);
     for subject in 0..subjects {
         let mut tag = [0; 32];
@@ -50,18 +59,45 @@ fn with_loss_switch(
     context: &ReadContext,
     directory: &Path,
 ) -> (ReadContext, impl Fn(bool) + Send + Sync + use<>) {
-    context.recent_pages.add(1, Arc::new(JournalPage { entries: Vec::new(), through: 1 }));
-    let (fresh, mut report) =
-        (context.writer.freshness(), Report::clone(&context.writer.last_report()));
+    context.recent_pages.add(
+        1,
+        Arc::new(JournalPage {
+            entries: Vec::new(),
+            through: 1,
+        }),
+    );
+    let (fresh, mut report) = (
+        context.writer.freshness(),
+        Report::clone(&context.writer.last_report()),
+    );
     let (writer, publisher, _) = mirror(fresh.clone(), report.clone());
     report.counters.journal = 1;
     let (disk, _) = DiskWatch::begin(directory, &context.shutdown).expect("the directory exists");
-    let state = ReadState { writer: WriterView::clone(&writer), ..ReadState::clone(context) };
-    let side = WriterSide { writer, links: Arc::default(), charters: context.charters.clone() };
-    let readiness =
-        Readiness::new(context.feed, side, &disk, &context.peppers, &context.clock, None);
+    let state = ReadState {
+        writer: WriterView::clone(&writer),
+        ..ReadState::clone(context)
+    };
+    let side = WriterSide {
+        writer,
+        links: Arc::default(),
+        charters: context.charters.clone(),
+    };
+    let readiness = Readiness::new(
+        context.feed,
+        side,
+        &disk,
+        &context.peppers,
+        &context.clock,
+        None,
+    );
     let set_loss = move |has_lost_commits| {
-        publisher.publish(Freshness { has_lost_commits, ..fresh.clone() }, report.clone());
+        publisher.publish(
+            Freshness {
+                has_lost_commits,
+                ..fresh.clone()
+            },
+            report.clone(),
+        );
     };
     (ReadState { readiness, ..state }.into(), set_loss)
 }
@@ -83,9 +119,16 @@ async fn only_a_requested_warning_precedes_pending_events() {
         let message = |number: u64, verdict: Verdict, is_early: bool| {
             let prefix = if is_early { "early: " } else { "" };
             let is_lost = verdict.reasons.contains(&DataLoss);
-            Some(format!("{prefix}{} at {number}", if is_lost { "lost" } else { "intact" }))
+            Some(format!(
+                "{prefix}{} at {number}",
+                if is_lost { "lost" } else { "intact" }
+            ))
         };
-        let heartbeat = Heartbeat { verdict: context.readiness.verdict(), early_warnings, message };
+        let heartbeat = Heartbeat {
+            verdict: context.readiness.verdict(),
+            early_warnings,
+            message,
+        };
         set_loss(before);
         let events = |_: Arc<JournalPage>| {
             set_loss(after);
@@ -107,18 +150,39 @@ async fn the_request_decides_whether_a_fault_is_reported_early() {
         let (context, set_loss) = with_loss_switch(&context(directory.path(), 0), directory.path());
         // The trigger keeps the idle stream open.
         let (_trigger, shutdown) = Shutdown::channel();
-        let context: ReadContext = ReadState { shutdown, ..ReadState::clone(&context) }.into();
-        let request = v1::WatchDecisionsRequest { early_warnings, ..Default::default() };
+        let context: ReadContext = ReadState {
+            shutdown,
+            ..ReadState::clone(&context)
+        }
+        .into();
+        let request = v1::WatchDecisionsRequest {
+            early_warnings,
+            ..Default::default()
+        };
         let opening = Caller::Anonymous.scope(watch_decisions(&context, &request, Vec::new()));
         let mut messages = Box::pin(opening.await.expect("it opens"));
-        messages.next().await.expect("a greeting").expect("it can be read");
+        messages
+            .next()
+            .await
+            .expect("a greeting")
+            .expect("it can be read");
         set_loss(true);
-        let kind = messages.next().await.expect("a message").expect("it can be read").kind;
+        let kind = messages
+            .next()
+            .await
+            .expect("a message")
+            .expect("it can be read")
+            .kind;
         let Some(v1::watch_decisions_response::Kind::CaughtUp(end)) = kind else {
             panic!("expected a verdict, got {kind:?}");
         };
         assert_eq!(end.early, early_warnings.then_some(true));
-        assert!(end.readiness.expect("a verdict").reasons.contains(&i32::from(DataLoss)));
+        assert!(
+            end.readiness
+                .expect("a verdict")
+                .reasons
+                .contains(&i32::from(DataLoss))
+        );
     }
 }
 
@@ -127,13 +191,27 @@ async fn a_step_that_is_readable_waits_for_its_verdict() {
     let directory = tempfile::tempdir().expect("a directory");
     let (context, set_loss) = with_loss_switch(&context(directory.path(), 0), directory.path());
     let mut draft = Draft::new(&context.store);
-    let counters = CountersRow { journal: 1, ..CountersRow::default() };
+    let counters = CountersRow {
+        journal: 1,
+        ..CountersRow::default()
+    };
     draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
-    context.store.commit(&draft.into_changes()).expect("it is written");
+    context
+        .store
+        .commit(&draft.into_changes())
+        .expect("it is written");
     tokio::time::pause();
-    assert!(verdict_after_read(&context).await.is_err(), "the step is never published");
+    assert!(
+        verdict_after_read(&context).await.is_err(),
+        "the step is never published"
+    );
     let (verdict, ()) = tokio::join!(verdict_after_read(&context), async { set_loss(true) });
-    assert!(verdict.expect("it is published").reasons.contains(&DataLoss));
+    assert!(
+        verdict
+            .expect("it is published")
+            .reasons
+            .contains(&DataLoss)
+    );
 }
 
 #[tokio::test]
@@ -145,7 +223,13 @@ async fn a_snapshot_is_degraded_if_the_node_was_at_its_start_or_its_end() {
         let (context, (sender, mut messages)) = (context.clone(), mpsc::channel(1));
         tokio::spawn(async move { send_decisions(&context, everything(), 1, true, &sender).await });
         let end = loop {
-            match messages.recv().await.expect("a message").expect("it can be read").kind {
+            match messages
+                .recv()
+                .await
+                .expect("a message")
+                .expect("it can be read")
+                .kind
+            {
                 Some(v1::watch_decisions_response::Kind::CaughtUp(end)) => break end,
                 _ => set_loss(at_end),
             }
@@ -157,7 +241,12 @@ async fn a_snapshot_is_degraded_if_the_node_was_at_its_start_or_its_end() {
 
 #[tokio::test]
 async fn every_decision_is_sent_once_and_who_does_not_read_holds_up_no_thread() {
-    for subjects in [0, SUBJECTS_AT_ONCE - 1, SUBJECTS_AT_ONCE, SUBJECTS_AT_ONCE + 1] {
+    for subjects in [
+        0,
+        SUBJECTS_AT_ONCE - 1,
+        SUBJECTS_AT_ONCE,
+        SUBJECTS_AT_ONCE + 1,
+    ] {
         let directory = tempfile::tempdir().expect("a directory");
         let context = context(directory.path(), subjects);
         let (sender, mut messages) = mpsc::channel(1);
@@ -174,7 +263,10 @@ async fn every_decision_is_sent_once_and_who_does_not_read_holds_up_no_thread() 
             }
         }
         assert_eq!(sent.len(), subjects);
-        let count = sending.await.expect("it does not panic").expect("it can be read");
+        let count = sending
+            .await
+            .expect("it does not panic")
+            .expect("it can be read");
         assert_eq!(usize::try_from(count), Ok(subjects));
     }
 }

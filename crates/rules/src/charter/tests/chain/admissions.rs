@@ -43,10 +43,16 @@ fn an_admission_is_late_only_with_another_change_that_depends_on_its_date() {
 fn an_admission_is_late_if_it_adds_counted_peers_or_brings_a_version_forward() {
     for (previous, is_late) in [
         (first() + "peer_receipts = 'count'\n", true),
-        (first() + "peer_receipts = 'count'\npeers = ['a', 'b']\n", false),
+        (
+            first() + "peer_receipts = 'count'\npeers = ['a', 'b']\n",
+            false,
+        ),
         (follow(&parse(&first()), 20, same), true),
     ] {
         let previous = parse(&previous);
-        assert_eq!(parse(&admission(&previous)).is_late(&previous, Time::MAX), is_late);
+        assert_eq!(
+            parse(&admission(&previous)).is_late(&previous, Time::MAX),
+            is_late
+        );
     }
 }

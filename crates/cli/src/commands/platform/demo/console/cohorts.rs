@@ -78,13 +78,23 @@ const STACKING: Event = Flag(Reason::MultiPlatformBorrowing, Severity::High);
 
 const PAID: CheckedLoan = mature(&[(102, CURRENT), (72, CURRENT), (42, CURRENT), (12, CURRENT)]);
 const SETTLED: CheckedLoan = mature(&[(102, CURRENT), (72, Loan(LoanStatus::Settled, 0))]);
-const UNPAID: CheckedLoan =
-    mature(&[(102, CURRENT), (72, overdue(24)), (42, overdue(54)), (12, overdue(84))]);
+const UNPAID: CheckedLoan = mature(&[
+    (102, CURRENT),
+    (72, overdue(24)),
+    (42, overdue(54)),
+    (12, overdue(84)),
+]);
 const UNREPORTED: CheckedLoan = mature(&[(102, CURRENT)]);
-const RECENT: CheckedLoan = CheckedLoan { granted: 20, reports: &[(12, CURRENT)] };
+const RECENT: CheckedLoan = CheckedLoan {
+    granted: 20,
+    reports: &[(12, CURRENT)],
+};
 
 const fn mature(reports: &'static [(u16, Event)]) -> CheckedLoan {
-    CheckedLoan { granted: 126, reports }
+    CheckedLoan {
+        granted: 126,
+        reports,
+    }
 }
 
 /// Borrowers who got a loan after these steps.
@@ -93,24 +103,42 @@ const fn granted(
     loan: CheckedLoan,
     steps: &'static [(u16, Party, Event)],
 ) -> Cohort {
-    Cohort { loan: Some(loan), ..cohort(people, 0, steps) }
+    Cohort {
+        loan: Some(loan),
+        ..cohort(people, 0, steps)
+    }
 }
 
 const fn cohort(people: usize, spread_days: u16, steps: &'static [(u16, Party, Event)]) -> Cohort {
-    Cohort { people, spread_days, steps, loan: None, example: None }
+    Cohort {
+        people,
+        spread_days,
+        steps,
+        loan: None,
+        example: None,
+    }
 }
 
 impl Cohort {
     /// The steps, and those of the checked loan.
     pub(super) fn story(&self) -> impl Iterator<Item = (u16, Party, Event)> {
         let check = self.loan.map(|it| (it.granted, Apply));
-        let reports = self.loan.into_iter().flat_map(|it| it.reports.iter().copied());
-        let own = check.into_iter().chain(reports).map(|(day, event)| (day, Own, event));
+        let reports = self
+            .loan
+            .into_iter()
+            .flat_map(|it| it.reports.iter().copied());
+        let own = check
+            .into_iter()
+            .chain(reports)
+            .map(|(day, event)| (day, Own, event));
         self.steps.iter().copied().chain(own)
     }
 
     const fn showing(self, about: fn() -> Message) -> Self {
-        Self { example: Some(about), ..self }
+        Self {
+            example: Some(about),
+            ..self
+        }
     }
 }
 

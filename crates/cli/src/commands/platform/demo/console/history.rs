@@ -46,7 +46,13 @@ impl History {
         let midnight = midnight.context("the clock is out of range")?;
         let mut dice = Dice::new(seed);
         let people = people::generate(&mut dice);
-        Ok(Self { people, language, dice, midnight, flags: BTreeMap::new() })
+        Ok(Self {
+            people,
+            language,
+            dice,
+            midnight,
+            flags: BTreeMap::new(),
+        })
     }
 
     pub(super) const fn start(&self) -> Time {
@@ -66,7 +72,10 @@ impl History {
     ) -> anyhow::Result<()> {
         let customers = self.people.iter().map(Person::customer).collect();
         members.clients[0]
-            .call(&v1::AddCustomersRequest { customers, ..Default::default() })
+            .call(&v1::AddCustomersRequest {
+                customers,
+                ..Default::default()
+            })
             .await?;
         let mut written = None;
         for day in (1..FIRST_DAY).rev() {
@@ -79,7 +88,11 @@ impl History {
                 step(members, at, written.take()).await?;
                 let sequence = self.play(members, staff, (lender, at), &batch).await?;
                 let member = LENDERS[lender].to_owned();
-                written = (sequence > 0).then_some(v1::KnownRecord { member, feed: 1, sequence });
+                written = (sequence > 0).then_some(v1::KnownRecord {
+                    member,
+                    feed: 1,
+                    sequence,
+                });
             }
         }
         step(members, now(), written).await
@@ -102,11 +115,17 @@ impl History {
         for (index, person) in self.people.iter().enumerate() {
             let story = || person.cohort.story();
             for (_, party, event) in story().filter(|step| step.0 + person.shift_days == day) {
-                batches.entry(person.lender(party)).or_default().push((index, event));
+                batches
+                    .entry(person.lender(party))
+                    .or_default()
+                    .push((index, event));
             }
             let is_own_loan = |step| matches!(step, (_, Party::Own, Event::Loan(..)));
             if day == PORTFOLIO_DAY && !story().any(is_own_loan) {
-                batches.entry(0).or_default().push((index, Event::Loan(LoanStatus::Current, 0)));
+                batches
+                    .entry(0)
+                    .or_default()
+                    .push((index, Event::Loan(LoanStatus::Current, 0)));
             }
         }
         batches
@@ -127,9 +146,10 @@ impl History {
         let mut sequence = self.report_loans(&client, (lender, at), batch).await?;
         for &(person, event) in batch {
             let acted = match event {
-                Event::Confirm | Event::Exempt | Event::Override => {
-                    self.review(&client, staff, at, person, event).await.map(|()| 0)
-                }
+                Event::Confirm | Event::Exempt | Event::Override => self
+                    .review(&client, staff, at, person, event)
+                    .await
+                    .map(|()| 0),
                 _ => self.publish(&client, lender, person, event).await,
             };
             let acted = acted.with_context(|| format!("{}: {event:?}", LENDERS[lender]))?;
@@ -145,9 +165,15 @@ impl History {
         batch: &Batch,
     ) -> anyhow::Result<u64> {
         let report = |&(index, event): &(usize, Event)| {
-            let Event::Loan(status, days_overdue) = event else { return None };
+            let Event::Loan(status, days_overdue) = event else {
+                return None;
+            };
             let person = &self.people[index];
-            let applied = if days_overdue < 60 { Measure::Freeze } else { Measure::Lock };
+            let applied = if days_overdue < 60 {
+                Measure::Freeze
+            } else {
+                Measure::Lock
+            };
             let report = v1::LoanReport {
                 loan: person.loan(lender),
                 borrower: Some(person.borrower()),
@@ -169,11 +195,24 @@ impl History {
         if loans.is_empty() {
             return Ok(0);
         }
-        let reported = client.call(&v1::ReportLoansRequest { loans, ..Default::default() }).await?;
+        let reported = client
+            .call(&v1::ReportLoansRequest {
+                loans,
+                ..Default::default()
+            })
+            .await?;
         for (person, outcome) in people.into_iter().zip(reported.outcomes) {
-            ensure!(outcome.result() != LoanResult::Refused, "a loan was refused: {}", outcome.why);
-            let flag = outcome.statements.into_iter().find(|it| it.kind() == DerivedKind::Flag);
-            self.flags.extend(flag.map(|flag| ((person, lender), flag.statement)));
+            ensure!(
+                outcome.result() != LoanResult::Refused,
+                "a loan was refused: {}",
+                outcome.why
+            );
+            let flag = outcome
+                .statements
+                .into_iter()
+                .find(|it| it.kind() == DerivedKind::Flag);
+            self.flags
+                .extend(flag.map(|flag| ((person, lender), flag.statement)));
         }
         Ok(reported.sequence)
     }
@@ -187,10 +226,19 @@ impl History {
         event: Event,
     ) -> anyhow::Result<u64> {
         let person = &self.people[index];
-        let flag_of = |lender| self.flags.get(&(index, lender)).cloned().context("no such flag");
+        let flag_of = |lender| {
+            self.flags
+                .get(&(index, lender))
+                .cloned()
+                .context("no such flag")
+        };
         let (borrower, why) = (Some(person.borrower()), self.reason(event));
         // At the first lender, the token names the person.
-        let by = if lender == 0 { String::new() } else { "risk team".to_owned() };
+        let by = if lender == 0 {
+            String::new()
+        } else {
+            "risk team".to_owned()
+        };
         let published = match event {
             Event::Loan(..) | Event::Confirm | Event::Exempt | Event::Override => return Ok(0),
             Event::Flag(reason, severity) => {
@@ -203,9 +251,13 @@ impl History {
                     case_ref: person.loan(lender),
                     ..Default::default()
                 }];
-                let request = v1::RaiseFlagsRequest { flags, ..Default::default() };
+                let request = v1::RaiseFlagsRequest {
+                    flags,
+                    ..Default::default()
+                };
                 let mut raised = client.call(&request).await?;
-                self.flags.extend(raised.statements.pop().map(|flag| ((index, lender), flag)));
+                self.flags
+                    .extend(raised.statements.pop().map(|flag| ((index, lender), flag)));
                 raised
             }
             Event::Apply | Event::ApplyInRing => {
@@ -227,12 +279,24 @@ impl History {
             }
             Event::Resolve(outcome) => {
                 let (flag, outcome) = (flag_of(lender)?, outcome.into());
-                let request =
-                    v1::ResolveDisputeRequest { flag, outcome, by, why, ..Default::default() };
+                let request = v1::ResolveDisputeRequest {
+                    flag,
+                    outcome,
+                    by,
+                    why,
+                    ..Default::default()
+                };
                 client.call(&request).await?
             }
             Event::Protect => {
-                client.call(&v1::ProtectRequest { borrower, by, why, ..Default::default() }).await?
+                client
+                    .call(&v1::ProtectRequest {
+                        borrower,
+                        by,
+                        why,
+                        ..Default::default()
+                    })
+                    .await?
             }
         };
         Ok(published.sequence)
@@ -253,19 +317,34 @@ impl History {
         let done = match event {
             Event::Confirm => {
                 let measure = Measure::Freeze.into();
-                let request = v1::ConfirmRequest { borrower, measure, why, ..Default::default() };
+                let request = v1::ConfirmRequest {
+                    borrower,
+                    measure,
+                    why,
+                    ..Default::default()
+                };
                 client.call(&request).await
             }
             Event::Exempt => {
                 let greatest = Measure::Observe.into();
-                let request =
-                    v1::ExemptRequest { borrower, greatest, until, why, ..Default::default() };
+                let request = v1::ExemptRequest {
+                    borrower,
+                    greatest,
+                    until,
+                    why,
+                    ..Default::default()
+                };
                 client.call(&request).await
             }
             _ => {
                 let measure = Measure::Review.into();
-                let request =
-                    v1::OverrideRequest { borrower, measure, until, why, ..Default::default() };
+                let request = v1::OverrideRequest {
+                    borrower,
+                    measure,
+                    until,
+                    why,
+                    ..Default::default()
+                };
                 client.call(&request).await
             }
         };
@@ -274,7 +353,13 @@ impl History {
         if event == Event::Exempt {
             let why = msg!(demo_why_approve).text(self.language);
             let approver = client.with_token(&staff.reviewer.token)?;
-            approver.call(&v1::ApproveRequest { id, why, ..Default::default() }).await?;
+            approver
+                .call(&v1::ApproveRequest {
+                    id,
+                    why,
+                    ..Default::default()
+                })
+                .await?;
         }
         Ok(())
     }
@@ -298,7 +383,10 @@ impl History {
 
 /// Moves all clocks to `to`, once every node has the record that was written last.
 async fn step(members: &Members, to: Time, written: Option<v1::KnownRecord>) -> anyhow::Result<()> {
-    let request = v1::StepRequest { to: Some(timestamp(to)), after: written.into_iter().collect() };
+    let request = v1::StepRequest {
+        to: Some(timestamp(to)),
+        after: written.into_iter().collect(),
+    };
     let mut steps = JoinSet::new();
     for client in &members.clients {
         let (client, request) = (client.clone(), request.clone());

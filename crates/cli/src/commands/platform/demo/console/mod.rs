@@ -50,7 +50,10 @@ pub(super) async fn run(
         output.line(msg!(demo_console_preparing).text(language))?;
         output.flush()?;
     }
-    let (policy, terms) = (Sample::Automatic.text().to_owned() + MANUAL_MEASURES, terms(language));
+    let (policy, terms) = (
+        Sample::Automatic.text().to_owned() + MANUAL_MEASURES,
+        terms(language),
+    );
     let consortium = tokio::select! {
         biased;
         () = &mut stop => return Ok(()),
@@ -66,7 +69,9 @@ pub(super) async fn run(
         history.play_past(members, &staff, counter_clock).await?;
         Ok(staff)
     };
-    let Some(staff) = consortium.run(&stepped, &mut stop, past).await? else { return Ok(()) };
+    let Some(staff) = consortium.run(&stepped, &mut stop, past).await? else {
+        return Ok(());
+    };
     let present = async |members: &Members| {
         history.play_today(members, &staff).await?;
         serve(members, &staff, &history, language, output).await

@@ -24,8 +24,9 @@ pub(super) struct Person {
 
 /// Everybody, in the order of [`COHORTS`].
 pub(super) fn generate(dice: &mut Dice) -> Vec<Person> {
-    let places =
-        COHORTS.iter().flat_map(|cohort| (0..cohort.people).map(move |place| (cohort, place)));
+    let places = COHORTS
+        .iter()
+        .flat_map(|cohort| (0..cohort.people).map(move |place| (cohort, place)));
     let person = |(number, (cohort, place)): (usize, (&'static Cohort, usize))| {
         let (year, month, day) = (70 + dice.below(30), 1 + dice.below(12), 1 + dice.below(28));
         // Normalising the old form adds the check digit.
@@ -33,8 +34,18 @@ pub(super) fn generate(dice: &mut Dice) -> Vec<Person> {
         let id = normalise(IdType::IdNumber, &digits, 1).expect("each part is in its range");
         let shift = dice.below(u64::from(cohort.spread_days) + 1);
         let is_first = place == 0;
-        let shift_days = if is_first { 0 } else { shift.try_into().expect("at most the spread") };
-        Person { number, cohort, is_first, shift_days, id_number: id.reveal().to_owned() }
+        let shift_days = if is_first {
+            0
+        } else {
+            shift.try_into().expect("at most the spread")
+        };
+        Person {
+            number,
+            cohort,
+            is_first,
+            shift_days,
+            id_number: id.reveal().to_owned(),
+        }
     };
     places.enumerate().map(person).collect()
 }
@@ -75,7 +86,13 @@ impl Person {
     /// That loan's balance. Only checked loans have one.
     pub(super) fn balance(&self, lender: usize, status: v1::LoanStatus) -> Option<usize> {
         let owed = 2_000 + 100 * (self.scrambled() % 180);
-        self.checked_loan(lender).map(|_| if status == v1::LoanStatus::Settled { 0 } else { owed })
+        self.checked_loan(lender).map(|_| {
+            if status == v1::LoanStatus::Settled {
+                0
+            } else {
+                owed
+            }
+        })
     }
 
     pub(super) fn subject(&self) -> v1::Subject {
@@ -88,7 +105,11 @@ impl Person {
 
     pub(super) fn customer(&self) -> v1::Customer {
         let identifiers = vec![self.subject(), self.phone()];
-        v1::Customer { reference: self.reference(), identifiers, group: String::new() }
+        v1::Customer {
+            reference: self.reference(),
+            identifiers,
+            group: String::new(),
+        }
     }
 
     pub(super) fn application(
@@ -99,7 +120,10 @@ impl Person {
         let mut identifiers = vec![self.subject(), self.phone()];
         identifiers.extend(device.map(|it| identifier(IdType::Device, it)));
         v1::CheckApplicationRequest {
-            applicant: Some(v1::Applicant { identifiers, ..Default::default() }),
+            applicant: Some(v1::Applicant {
+                identifiers,
+                ..Default::default()
+            }),
             case_ref: self.loan(lender).replace("LN", "AP"),
             purpose: msg!(ui_purpose, purpose = "APPLICATION").text(Language::English),
             ..Default::default()
@@ -107,11 +131,16 @@ impl Person {
     }
 
     fn checked_loan(&self, lender: usize) -> Option<CheckedLoan> {
-        self.cohort.loan.filter(|_| lender == self.lender(Party::Own))
+        self.cohort
+            .loan
+            .filter(|_| lender == self.lender(Party::Own))
     }
 
     fn phone(&self) -> v1::Subject {
-        identifier(IdType::Phone, format!("+999{}", 13_800_000 + self.scrambled()))
+        identifier(
+            IdType::Phone,
+            format!("+999{}", 13_800_000 + self.scrambled()),
+        )
     }
 
     /// The number, permuted so that references do not reveal the cohorts.

@@ -65,14 +65,21 @@ impl Report {
             about: about().text(language),
         });
         let sign_in = staff.accounts().map(sign_in).into();
-        Self { sign_in, examples: examples.collect(), language }
+        Self {
+            sign_in,
+            examples: examples.collect(),
+            language,
+        }
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "\n{}", msg!(demo_console_links).text(self.language))?;
-        for SignIn { name, about, link, .. } in &self.sign_in {
+        for SignIn {
+            name, about, link, ..
+        } in &self.sign_in
+        {
             writeln!(f, "  {name:<10} {about}\n    {link}")?;
         }
         writeln!(f, "\n{}", msg!(demo_console_examples).text(self.language))?;

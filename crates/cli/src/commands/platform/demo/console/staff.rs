@@ -43,7 +43,12 @@ impl Staff {
                 ..Default::default()
             };
             let token = members.clients[lender].call(&request).await?.text;
-            anyhow::Ok(Account { name, lender, about, token })
+            anyhow::Ok(Account {
+                name,
+                lender,
+                about,
+                token,
+            })
         };
         let all = ALL_STAFF_ROLES;
         Ok(Self {

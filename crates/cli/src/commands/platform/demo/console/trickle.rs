@@ -19,7 +19,9 @@ const PAIRS: [(usize, usize); 3] = [(1, 2), (2, 3), (3, 1)];
 /// Goes through the customers with a clean record, endlessly.
 pub(super) async fn run(members: &Members, people: &[Person]) -> Infallible {
     loop {
-        let clean = people.iter().filter(|person| person.cohort.story().next().is_none());
+        let clean = people
+            .iter()
+            .filter(|person| person.cohort.story().next().is_none());
         for (person, pair) in clean.zip(PAIRS.into_iter().cycle()) {
             sleep(PAUSE).await;
             if let Err(error) = cascade(members, person, pair).await {
@@ -53,12 +55,26 @@ async fn raise(lender: &Client, person: &Person, severity: Severity) -> anyhow::
         applied_measure: Measure::Lock.into(),
         ..Default::default()
     };
-    let request = v1::RaiseFlagsRequest { flags: vec![flag], ..Default::default() };
-    lender.call(&request).await?.statements.pop().context("no flag was raised")
+    let request = v1::RaiseFlagsRequest {
+        flags: vec![flag],
+        ..Default::default()
+    };
+    lender
+        .call(&request)
+        .await?
+        .statements
+        .pop()
+        .context("no flag was raised")
 }
 
 async fn withdraw(lender: &Client, statement: Vec<u8>) -> anyhow::Result<()> {
     let cause = WithdrawCause::Repaid.into();
-    lender.withdraw(v1::WithdrawRequest { statement, cause, ..Default::default() }).await?;
+    lender
+        .withdraw(v1::WithdrawRequest {
+            statement,
+            cause,
+            ..Default::default()
+        })
+        .await?;
     Ok(())
 }

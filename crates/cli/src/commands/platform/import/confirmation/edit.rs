@@ -60,13 +60,16 @@ pub(super) async fn change(draft: &mut Draft, kind: Kind, entry: Entry) -> Resul
     let answer = match entry {
         Entry::Column(column) => field(draft, column, kind).await?,
         Entry::Code { column, code } => meaning(&draft.columns[column], code).await?,
-        Entry::Setting(index) if draft.settings[index].setting == Setting::AmountUnit => {
-            unit().await?.map(|unit| Answer::Setting(Setting::AmountUnit, unit))
-        }
+        Entry::Setting(index) if draft.settings[index].setting == Setting::AmountUnit => unit()
+            .await?
+            .map(|unit| Answer::Setting(Setting::AmountUnit, unit)),
         Entry::Setting(index) => {
             let it = &draft.settings[index];
-            let choices: Vec<_> =
-                it.choices.iter().map(|value| (setting_value(it, value), value.clone())).collect();
+            let choices: Vec<_> = it
+                .choices
+                .iter()
+                .map(|value| (setting_value(it, value), value.clone()))
+                .collect();
             let value = choose(&format!("Format: {}", setting_name(it.setting)), &choices).await?;
             value.map(|value| Answer::Setting(it.setting, value))
         }
@@ -128,16 +131,32 @@ async fn field(draft: &mut Draft, position: usize, kind: Kind) -> Reply<Answer> 
     let column = &draft.columns[position];
     let label = |name: &str, description: &str| format!("{name:18}  {description}");
     let choice = |name: &'static str| {
-        let description = Some(describe_field(name)).filter(|it| *it != name).unwrap_or_default();
-        (label(name, description), Some(Answer::Columns(vec![(column.title.clone(), name)])))
+        let description = Some(describe_field(name))
+            .filter(|it| *it != name)
+            .unwrap_or_default();
+        (
+            label(name, description),
+            Some(Answer::Columns(vec![(column.title.clone(), name)])),
+        )
     };
-    let mut choices: Vec<_> =
-        ["ignore"].into_iter().chain(kind.column_names()).map(choice).collect();
+    let mut choices: Vec<_> = ["ignore"]
+        .into_iter()
+        .chain(kind.column_names())
+        .map(choice)
+        .collect();
     if !column.qualifier_choices().is_empty() {
-        choices.push((label("qualifiers", "keep the field, and say what exactly it holds"), None));
+        choices.push((
+            label(
+                "qualifiers",
+                "keep the field, and say what exactly it holds",
+            ),
+            None,
+        ));
     }
     let question = format!("What is column \"{}\"?", mask_identifiers(&column.title));
-    let Some(answer) = choose(&question, &choices).await? else { return Ok(None) };
+    let Some(answer) = choose(&question, &choices).await? else {
+        return Ok(None);
+    };
     if answer.is_none()
         && let Some(names) = qualifiers(column).await?
     {
@@ -149,7 +168,10 @@ async fn field(draft: &mut Draft, position: usize, kind: Kind) -> Reply<Answer> 
 async fn qualifiers(column: &DraftColumn) -> Reply<Vec<&'static str>> {
     let choice = |(name, _): (&'static str, bool)| {
         let description = msg!(ui_import_qualifier, qualifier = name.to_ascii_uppercase());
-        (format!("{name:11}  {}", description.text(Language::English)), Some(name))
+        (
+            format!("{name:11}  {}", description.text(Language::English)),
+            Some(name),
+        )
     };
     let mut choices = vec![("none of these".to_owned(), None)];
     choices.extend(column.qualifier_choices().into_iter().map(choice));
@@ -160,27 +182,52 @@ async fn qualifiers(column: &DraftColumn) -> Reply<Vec<&'static str>> {
 async fn unit() -> Reply<String> {
     let request =
         "Type how much of your currency an amount of 1 is, such as 1000 or 0.01, or unknown: ";
-    ask("", request, |text| Setting::AmountUnit.check(text).is_ok().then(|| text.to_owned())).await
+    ask("", request, |text| {
+        Setting::AmountUnit
+            .check(text)
+            .is_ok()
+            .then(|| text.to_owned())
+    })
+    .await
 }
 
 async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
     let entry = &column.codes[index];
     let choice = |&code: &&'static str| {
         let (title, value) = (column.title.clone(), entry.value.clone());
-        (explained(code), Answer::Code { title, value, meaning: CodeMeaning { code, days: None } })
+        (
+            explained(code),
+            Answer::Code {
+                title,
+                value,
+                meaning: CodeMeaning { code, days: None },
+            },
+        )
     };
     let choices: Vec<_> = column.code_choices.iter().map(choice).collect();
     let question = format!("What does \"{}\" mean?", mask_identifiers(&entry.value));
     let answer = choose(&question, &choices).await?;
     let has_days = entry.meaning.is_some_and(|it| it.days.is_some());
-    if entry.takes_days || has_days { with_days(answer).await } else { Ok(answer) }
+    if entry.takes_days || has_days {
+        with_days(answer).await
+    } else {
+        Ok(answer)
+    }
 }
 
-async fn term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Reply<Answer> {
+async fn term(
+    DraftTerm {
+        kind, text, sample, ..
+    }: &DraftTerm,
+) -> Reply<Answer> {
     let choice = |&meaning: &&'static str| {
         (
             kind.describe(meaning).to_owned(),
-            Answer::Term { kind: *kind, text: text.clone(), meaning },
+            Answer::Term {
+                kind: *kind,
+                text: text.clone(),
+                meaning,
+            },
         )
     };
     let choices: Vec<_> = kind.choices().iter().map(choice).collect();
@@ -189,7 +236,14 @@ async fn term(DraftTerm { kind, text, sample, .. }: &DraftTerm) -> Reply<Answer>
 
 /// Adds the number of days to an answer that says that a status means OVERDUE.
 async fn with_days(mut answer: Option<Answer>) -> Reply<Answer> {
-    if let Some(Answer::Code { meaning: CodeMeaning { code: "OVERDUE", days }, .. }) = &mut answer {
+    if let Some(Answer::Code {
+        meaning: CodeMeaning {
+            code: "OVERDUE",
+            days,
+        },
+        ..
+    }) = &mut answer
+    {
         let request = "At least how many days overdue is such a loan? ";
         *days = ask("", request, |text| text.parse().ok().map(NonZeroU16::get)).await?;
     }
@@ -197,9 +251,14 @@ async fn with_days(mut answer: Option<Answer>) -> Reply<Answer> {
 }
 
 async fn sheets(draft: &Draft) -> Reply<Answer> {
-    let choices: Vec<_> =
-        draft.sheets.iter().map(|(name, _)| (mask_identifiers(name), name.clone())).collect();
-    Ok(choose_several("Which sheets have the list?", &choices).await?.map(Answer::Sheets))
+    let choices: Vec<_> = draft
+        .sheets
+        .iter()
+        .map(|(name, _)| (mask_identifiers(name), name.clone()))
+        .collect();
+    Ok(choose_several("Which sheets have the list?", &choices)
+        .await?
+        .map(Answer::Sheets))
 }
 
 /// The choices with the typed numbers, each once and in the order of the menu.
@@ -209,8 +268,13 @@ async fn choose_several<T: Clone + PartialEq>(
 ) -> Reply<Vec<T>> {
     let parse = |text: &str| {
         let numbers = text.split([' ', ',']).filter(|it| !it.is_empty());
-        let typed: Vec<_> = numbers.map(|it| numbered(choices, it)).collect::<Option<_>>()?;
-        let chosen = choices.iter().filter(|it| typed.contains(it)).map(|it| it.1.clone());
+        let typed: Vec<_> = numbers
+            .map(|it| numbered(choices, it))
+            .collect::<Option<_>>()?;
+        let chosen = choices
+            .iter()
+            .filter(|it| typed.contains(it))
+            .map(|it| it.1.clone());
         (!typed.is_empty()).then(|| chosen.collect())
     };
     let labels = choices.iter().map(|it| it.0.clone());
@@ -224,13 +288,25 @@ async fn choose<T: Clone>(question: &str, choices: &[(String, T)]) -> Reply<T> {
     }
     let named = |text: &str| {
         let mut matches = choices.iter().filter(|(label, _)| {
-            label.split([' ', ',']).next().is_some_and(|word| word.eq_ignore_ascii_case(text))
+            label
+                .split([' ', ','])
+                .next()
+                .is_some_and(|word| word.eq_ignore_ascii_case(text))
         });
         matches.next().filter(|_| matches.next().is_none())
     };
-    let parse = |text: &str| numbered(choices, text).or_else(|| named(text)).map(|it| it.1.clone());
+    let parse = |text: &str| {
+        numbered(choices, text)
+            .or_else(|| named(text))
+            .map(|it| it.1.clone())
+    };
     let request = format!("Type 1 to {}, or Enter to skip: ", choices.len());
-    ask(&menu(question, choices.iter().map(|it| it.0.clone())), &request, parse).await
+    ask(
+        &menu(question, choices.iter().map(|it| it.0.clone())),
+        &request,
+        parse,
+    )
+    .await
 }
 
 pub(super) fn menu(question: &str, labels: impl Iterator<Item = String>) -> String {

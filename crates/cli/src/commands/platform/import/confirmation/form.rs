@@ -15,8 +15,16 @@ use crate::table::Table;
 pub(super) async fn fill(name: &str, draft: &mut Draft) -> Result<(), Failure> {
     while let Some(form) = &mut draft.form {
         let fields = form.fields();
-        let open = if fields.iter().any(|it| it.is_open) { " and asks about each ?" } else { "" };
-        let sheets = if draft.sheets.len() > 1 { "s chooses sheets, " } else { "" };
+        let open = if fields.iter().any(|it| it.is_open) {
+            " and asks about each ?"
+        } else {
+            ""
+        };
+        let sheets = if draft.sheets.len() > 1 {
+            "s chooses sheets, "
+        } else {
+            ""
+        };
         let screen = format!(
             "\nWhich column of {} has each field? Nothing has been imported yet.\n\n{}\n\n\
              Enter accepts the fields{open}, a number changes that field, {sheets}n stops: ",
@@ -47,16 +55,23 @@ pub(super) async fn fill(name: &str, draft: &mut Draft) -> Result<(), Failure> {
 }
 
 fn tables(form: &Form, columns: &[DraftColumn]) -> String {
-    let cells =
-        |index: usize| [mask_identifiers(&columns[index].title), samples(&columns[index].samples)];
-    let mut table =
-        Table::new(&["NO.", "FIELD", "COLUMN", SAMPLES]).right(&["NO."]).prose(&[SAMPLES]);
+    let cells = |index: usize| {
+        [
+            mask_identifiers(&columns[index].title),
+            samples(&columns[index].samples),
+        ]
+    };
+    let mut table = Table::new(&["NO.", "FIELD", "COLUMN", SAMPLES])
+        .right(&["NO."])
+        .prose(&[SAMPLES]);
     for (number, field) in (1_usize..).zip(form.fields()) {
         let mut start = [number.to_string(), field.label.text(Language::English)];
         if field.is_open || field.columns.is_empty() {
             let column = if field.is_open { OPEN } else { "none" };
             table.row(
-                std::mem::take(&mut start).into_iter().chain([column.to_owned(), String::new()]),
+                std::mem::take(&mut start)
+                    .into_iter()
+                    .chain([column.to_owned(), String::new()]),
             );
         }
         for column in field.columns {
@@ -68,7 +83,11 @@ fn tables(form: &Form, columns: &[DraftColumn]) -> String {
         unread.row(cells(column));
     }
     // The fields stay next to the prompt, however many columns there are.
-    if unread.is_empty() { table.to_string() } else { format!("{unread}\n\n{table}") }
+    if unread.is_empty() {
+        table.to_string()
+    } else {
+        format!("{unread}\n\n{table}")
+    }
 }
 
 async fn choose_columns(
@@ -82,25 +101,36 @@ async fn choose_columns(
         title if it.samples.is_empty() => title,
         title => format!("{title} ({})", samples(&it.samples)),
     };
-    let choices =
-        menu(&format!("{label}: which column has it? {hint}"), columns.iter().map(described));
+    let choices = menu(
+        &format!("{label}: which column has it? {hint}"),
+        columns.iter().map(described),
+    );
     let positions: Vec<_> = (0..columns.len()).collect();
     let parse = |text: &str| {
         if text == "0" || text.eq_ignore_ascii_case("none") {
             return Some(Vec::new());
         }
         let numbers = text.split([' ', ',', '+']).filter(|it| !it.is_empty());
-        let chosen: Vec<_> =
-            numbers.map(|it| numbered(&positions, it).copied()).collect::<Option<_>>()?;
+        let chosen: Vec<_> = numbers
+            .map(|it| numbered(&positions, it).copied())
+            .collect::<Option<_>>()?;
         (chosen.len() == 1 || (chosen.len() > 1 && field.takes_several)).then_some(chosen)
     };
-    let numbers: Vec<_> = field.columns.iter().map(|it| (it + 1).to_string()).collect();
+    let numbers: Vec<_> = field
+        .columns
+        .iter()
+        .map(|it| (it + 1).to_string())
+        .collect();
     let current = if numbers.is_empty() {
         String::new()
     } else {
         format!("Your answer replaces: {}\n", numbers.join(", "))
     };
-    let expected = if field.takes_several { "one or more numbers" } else { "a number" };
+    let expected = if field.takes_several {
+        "one or more numbers"
+    } else {
+        "a number"
+    };
     let request = format!("{label}, type {expected}: ");
     if let Some(chosen) = ask(&format!("{choices}  0  none\n{current}"), &request, parse).await? {
         form.choose(field.name, &chosen);

@@ -50,11 +50,20 @@ pub(in crate::commands) fn is_certain(read: Result<&Input, &Error>) -> bool {
 /// Shows the draft until the person confirms it or stops. `preview` gives some rows as a map would
 /// read them.
 pub(in crate::commands) async fn confirm(
-    List { name, source, kind, as_of }: List<'_>,
+    List {
+        name,
+        source,
+        kind,
+        as_of,
+    }: List<'_>,
     mut draft: Draft,
     preview: impl AsyncFn(&Map) -> anyhow::Result<Vec<Example>>,
 ) -> anyhow::Result<Map> {
-    let mut scope = if draft.has_changes() { Scope::Changes } else { Scope::All };
+    let mut scope = if draft.has_changes() {
+        Scope::Changes
+    } else {
+        Scope::All
+    };
     let (mut previewed, mut examples) = (None, Ok(Vec::new()));
     loop {
         while draft.form.is_some() {
@@ -73,7 +82,14 @@ pub(in crate::commands) async fn confirm(
             };
             previewed = map;
         }
-        let screen = Screen { name, kind, as_of, draft: &draft, scope, examples: &examples };
+        let screen = Screen {
+            name,
+            kind,
+            as_of,
+            draft: &draft,
+            scope,
+            examples: &examples,
+        };
         match read_command(&screen).await? {
             Command::Confirm(map) => return Ok(*map),
             Command::ShowAll => scope = Scope::All,
@@ -99,7 +115,11 @@ async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
         (screen.scope == Scope::Changes, "a shows all"),
         (true, "n stops"),
     ];
-    let keys: Vec<_> = keys.iter().filter(|(applies, _)| *applies).map(|(_, key)| *key).collect();
+    let keys: Vec<_> = keys
+        .iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, key)| *key)
+        .collect();
     let request = format!("{}: ", keys.join(", "));
     let mut text = format!("{screen}\n{request}");
     loop {
@@ -125,9 +145,15 @@ fn numbered<'a, T>(items: &'a [T], number: &str) -> Option<&'a T> {
 
 /// Prompts for a line, and fails at the end of stdin.
 async fn read_line(text: &str) -> Result<String, Failure> {
-    prompt(text).await.map(|line| line.trim().to_owned()).ok_or_else(stopped)
+    prompt(text)
+        .await
+        .map(|line| line.trim().to_owned())
+        .ok_or_else(stopped)
 }
 
 fn stopped() -> Failure {
-    Failure::new(Exit::Interrupted, "the map was not confirmed, and nothing was done")
+    Failure::new(
+        Exit::Interrupted,
+        "the map was not confirmed, and nothing was done",
+    )
 }

@@ -58,13 +58,25 @@ enum Section {
 impl Screen<'_> {
     /// All entries, in the order of their numbers. Columns come first, so that theirs never change.
     pub(super) fn entries(&self) -> Vec<Entry> {
-        let Draft { columns, settings, sheets, hidden_rows, map, .. } = self.draft;
+        let Draft {
+            columns,
+            settings,
+            sheets,
+            hidden_rows,
+            map,
+            ..
+        } = self.draft;
         let mut entries: Vec<_> = (0..columns.len()).map(Entry::Column).collect();
         for (column, it) in columns.iter().enumerate() {
             entries.extend((0..it.codes.len()).map(|code| Entry::Code { column, code }));
         }
         entries.extend((0..settings.len()).map(Entry::Setting));
-        entries.extend(self.draft.unit_columns().into_iter().map(|column| Entry::Unit { column }));
+        entries.extend(
+            self.draft
+                .unit_columns()
+                .into_iter()
+                .map(|column| Entry::Unit { column }),
+        );
         entries.extend((self.kind != Kind::Customers).then_some(Entry::TimeZone));
         entries.extend((sheets.len() > 1).then_some(Entry::Sheets));
         entries.extend((*hidden_rows > 0 || map.read_hidden_rows).then_some(Entry::HiddenRows));
@@ -73,7 +85,13 @@ impl Screen<'_> {
     }
 
     fn is_shown(&self, entry: Entry) -> bool {
-        let Draft { columns, settings, terms, problem, .. } = self.draft;
+        let Draft {
+            columns,
+            settings,
+            terms,
+            problem,
+            ..
+        } = self.draft;
         let is_new = match entry {
             Entry::Column(column) | Entry::Unit { column } => {
                 columns[column].is_new || columns[column].doubt.is_some()
@@ -92,7 +110,14 @@ impl Screen<'_> {
 
     /// An entry's section, and its cells after the number.
     fn row(&self, entry: Entry) -> (Section, Vec<String>) {
-        let Draft { columns, settings, sheets, hidden_rows, map, .. } = self.draft;
+        let Draft {
+            columns,
+            settings,
+            sheets,
+            hidden_rows,
+            map,
+            ..
+        } = self.draft;
         let title = |column: usize| mask_identifiers(&columns[column].title);
         let format =
             |name: &str, found, value| (Section::Formats, vec![name.to_owned(), found, value]);
@@ -104,7 +129,11 @@ impl Screen<'_> {
                 } else {
                     column.read_as.map(|_| column.entry())
                 };
-                let section = if field.is_some() { Section::Columns } else { Section::Unread };
+                let section = if field.is_some() {
+                    Section::Columns
+                } else {
+                    Section::Unread
+                };
                 let mut cells = vec![title(index), samples(&column.samples)];
                 cells.extend(field);
                 (section, cells)
@@ -117,7 +146,13 @@ impl Screen<'_> {
                 let value = mask_identifiers(&code.value);
                 (
                     Section::Codes,
-                    vec![title(column), value, code.rows.to_string(), meaning, explanation],
+                    vec![
+                        title(column),
+                        value,
+                        code.rows.to_string(),
+                        meaning,
+                        explanation,
+                    ],
                 )
             }
             Entry::Setting(index) => {
@@ -127,14 +162,20 @@ impl Screen<'_> {
             }
             Entry::Unit { column } => {
                 let (it, name) = (&columns[column], format!("unit of {}", title(column)));
-                let value =
-                    it.unit.as_deref().map_or_else(|| "like the other amounts".to_owned(), unit);
+                let value = it
+                    .unit
+                    .as_deref()
+                    .map_or_else(|| "like the other amounts".to_owned(), unit);
                 format(&name, samples(&it.samples), value)
             }
             Entry::Term(index) => {
                 let it = &self.draft.terms[index];
                 let meaning = it.meaning.map_or(OPEN, |meaning| it.kind.describe(meaning));
-                let text = if it.kind == TermKind::Symbol { &it.text } else { &it.sample };
+                let text = if it.kind == TermKind::Symbol {
+                    &it.text
+                } else {
+                    &it.sample
+                };
                 let text = samples(std::slice::from_ref(text));
                 (Section::Terms, vec![text, meaning.to_owned()])
             }
@@ -146,32 +187,49 @@ impl Screen<'_> {
                 let names = |it: &(String, bool)| mask_identifiers(&it.0);
                 let all: Vec<_> = sheets.iter().map(names).collect();
                 let read: Vec<_> = sheets.iter().filter(|it| it.1).map(names).collect();
-                let read = if read.is_empty() { OPEN.to_owned() } else { read.join(", ") };
+                let read = if read.is_empty() {
+                    OPEN.to_owned()
+                } else {
+                    read.join(", ")
+                };
                 format("sheets", samples(&all), read)
             }
             Entry::HiddenRows if map.read_hidden_rows => {
                 format("hidden rows", String::new(), "read".to_owned())
             }
-            Entry::HiddenRows => {
-                format("hidden rows", counted(*hidden_rows, "row"), "skipped".to_owned())
-            }
+            Entry::HiddenRows => format(
+                "hidden rows",
+                counted(*hidden_rows, "row"),
+                "skipped".to_owned(),
+            ),
         }
     }
 
     fn write_entries(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let shown = (1_usize..).zip(self.entries()).filter(|(_, entry)| self.is_shown(*entry));
-        let rows: Vec<_> = shown.map(|(number, entry)| (number, self.row(entry))).collect();
+        let shown = (1_usize..)
+            .zip(self.entries())
+            .filter(|(_, entry)| self.is_shown(*entry));
+        let rows: Vec<_> = shown
+            .map(|(number, entry)| (number, self.row(entry)))
+            .collect();
         let sections: [(_, &[&str]); 5] = [
             (Section::Columns, &["NO.", "COLUMN", SAMPLES, "READ AS"]),
             (Section::Unread, &["NO.", "NOT READ", SAMPLES]),
-            (Section::Codes, &["NO.", "COLUMN", "CODE", "ROWS", "READ AS", "MEANS"]),
+            (
+                Section::Codes,
+                &["NO.", "COLUMN", "CODE", "ROWS", "READ AS", "MEANS"],
+            ),
             (Section::Formats, &["NO.", "FORMAT", SAMPLES, "READ AS"]),
             (Section::Terms, &["NO.", "TEXT", "MEANS"]),
         ];
         for (section, titles) in sections {
             let mut table = Table::new(titles).right(&["NO.", "ROWS"]).prose(&[SAMPLES]);
             for (number, (_, cells)) in rows.iter().filter(|(_, row)| row.0 == section) {
-                table.row([number.to_string()].into_iter().chain(cells.iter().cloned()));
+                table.row(
+                    [number.to_string()]
+                        .into_iter()
+                        .chain(cells.iter().cloned()),
+                );
             }
             if !table.is_empty() {
                 writeln!(f, "\n{table}")?;
@@ -186,10 +244,16 @@ impl fmt::Display for Screen<'_> {
         let (name, draft) = (printable(self.name), self.draft);
         match self.scope {
             Scope::All => {
-                writeln!(f, "\nCheck how {name} is read. Nothing has been imported yet.")?;
+                writeln!(
+                    f,
+                    "\nCheck how {name} is read. Nothing has been imported yet."
+                )?;
             }
             Scope::Changes => {
-                writeln!(f, "\n{name} differs from its map. Nothing has been imported yet.")?;
+                writeln!(
+                    f,
+                    "\n{name} differs from its map. Nothing has been imported yet."
+                )?;
             }
         }
         if let Some(date) = self.as_of {
@@ -204,24 +268,39 @@ impl fmt::Display for Screen<'_> {
         self.write_entries(f)?;
         let questions = draft.questions();
         let problem = draft.problem.iter().filter(|_| questions.is_empty());
-        write_list(f, "The file cannot be read in this way", problem.map(|it| &it.error.cause))?;
+        write_list(
+            f,
+            "The file cannot be read in this way",
+            problem.map(|it| &it.error.cause),
+        )?;
         write_list(f, "Questions", questions.iter().map(|it| &it.text))?;
         match self.examples {
             Ok(examples) => write_list(f, "With this map", examples),
             Err(error) => write_list(f, "No rows can be shown", format!("{error:#}").lines()),
         }?;
         let cautions = draft.cautions(mask_identifiers);
-        write_list(f, "Warnings", cautions.iter().map(|it| it.text(Language::English)))
+        write_list(
+            f,
+            "Warnings",
+            cautions.iter().map(|it| it.text(Language::English)),
+        )
     }
 }
 
 /// What a code such as `RUNNING` means, in a few words; empty if its name says it all.
 pub(super) fn explanation(code: &str) -> String {
     let is_status = Status::ALL.iter().any(|(_, name)| *name == code);
-    let message =
-        if is_status { msg!(ui_import_status, status = code) } else { msg!(ui_import_code, code) };
+    let message = if is_status {
+        msg!(ui_import_status, status = code)
+    } else {
+        msg!(ui_import_code, code)
+    };
     let text = message.text(Language::English);
-    if text.eq_ignore_ascii_case(code) { String::new() } else { text }
+    if text.eq_ignore_ascii_case(code) {
+        String::new()
+    } else {
+        text
+    }
 }
 
 pub(super) const fn setting_name(setting: Setting) -> &'static str {

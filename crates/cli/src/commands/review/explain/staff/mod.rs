@@ -15,7 +15,14 @@ pub(super) struct ForStaff(pub Explanation);
 
 impl fmt::Display for ForStaff {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Explanation { headline, summary, notes, sections, as_of, clock_warning } = &self.0;
+        let Explanation {
+            headline,
+            summary,
+            notes,
+            sections,
+            as_of,
+            clock_warning,
+        } = &self.0;
         write_line(f, "", headline)?;
         for line in summary.iter().chain(notes) {
             write_line(f, "  ", line)?;
@@ -25,7 +32,9 @@ impl fmt::Display for ForStaff {
             write_body(f, body)?;
         }
         write!(f, "\n{as_of}")?;
-        clock_warning.iter().try_for_each(|warning| write!(f, "\n{}", printable(warning)))
+        clock_warning
+            .iter()
+            .try_for_each(|warning| write!(f, "\n{}", printable(warning)))
     }
 }
 
@@ -33,12 +42,17 @@ fn write_body(f: &mut fmt::Formatter<'_>, body: &Body) -> fmt::Result {
     match body {
         Body::Empty => Ok(()),
         Body::Table { columns, rows } => writeln!(f, "{}", table(columns, rows)),
-        Body::Events(events) => {
-            events.iter().try_for_each(|(at, event)| write_line(f, "  ", &format!("{at}  {event}")))
-        }
+        Body::Events(events) => events
+            .iter()
+            .try_for_each(|(at, event)| write_line(f, "  ", &format!("{at}  {event}"))),
         Body::Ids(ids) => {
-            let width = ids.iter().map(|(label, _)| label.width()).max().unwrap_or(0);
-            ids.iter().try_for_each(|(label, id)| writeln!(f, "  {}  {id}", padded(label, width)))
+            let width = ids
+                .iter()
+                .map(|(label, _)| label.width())
+                .max()
+                .unwrap_or(0);
+            ids.iter()
+                .try_for_each(|(label, id)| writeln!(f, "  {}  {id}", padded(label, width)))
         }
     }
 }
@@ -46,10 +60,17 @@ fn write_body(f: &mut fmt::Formatter<'_>, body: &Body) -> fmt::Result {
 fn table(columns: &[Column], rows: &[Vec<String>]) -> Table {
     let titles: Vec<&str> = columns.iter().map(|column| column.title.as_str()).collect();
     let of_kind = |kind| -> Vec<&str> {
-        columns.iter().filter(|it| it.kind == kind).map(|it| it.title.as_str()).collect()
+        columns
+            .iter()
+            .filter(|it| it.kind == kind)
+            .map(|it| it.title.as_str())
+            .collect()
     };
     let (numbers, prose) = (of_kind(ColumnKind::Number), of_kind(ColumnKind::Prose));
-    let mut table = Table::new(&titles).right(&numbers).prose(&prose).indented(2);
+    let mut table = Table::new(&titles)
+        .right(&numbers)
+        .prose(&prose)
+        .indented(2);
     for row in rows {
         table.row(row.iter().cloned());
     }
@@ -59,7 +80,9 @@ fn table(columns: &[Column], rows: &[Vec<String>]) -> Table {
 /// A line of text. What the terminal has no room for goes on below, further in.
 fn write_line(f: &mut fmt::Formatter<'_>, indent: &str, text: &str) -> fmt::Result {
     let text = printable(text);
-    let room = screen::columns().unwrap_or(usize::MAX).saturating_sub(indent.len());
+    let room = screen::columns()
+        .unwrap_or(usize::MAX)
+        .saturating_sub(indent.len());
     if text.width() <= room {
         return writeln!(f, "{indent}{text}");
     }

@@ -12,7 +12,12 @@ const LANGUAGES: [Language; 2] = [Language::Chinese, Language::English];
 
 fn told(response: v1::ExplainResponse, language: Language) -> String {
     let zone = TimeZone::get("Asia/Shanghai").expect("a time zone");
-    ForStaff(Explanation::new(&ExplanationView::from(response), language, &zone)).to_string()
+    ForStaff(Explanation::new(
+        &ExplanationView::from(response),
+        language,
+        &zone,
+    ))
+    .to_string()
 }
 
 #[test]
@@ -42,9 +47,16 @@ fn the_answer_comes_first_and_the_ids_come_last() {
     for (language, expected) in LANGUAGES.into_iter().zip([chinese, english]) {
         let text = told(response(), language);
         let lines: Vec<&str> = text.lines().collect();
-        assert_eq!((lines.first(), lines.last()), (expected.first(), expected.last()), "{text}");
+        assert_eq!(
+            (lines.first(), lines.last()),
+            (expected.first(), expected.last()),
+            "{text}"
+        );
         for expected in expected {
-            assert!(text.contains(expected), "{expected:?} is missing from:\n{text}");
+            assert!(
+                text.contains(expected),
+                "{expected:?} is missing from:\n{text}"
+            );
         }
         let id = "02".repeat(32);
         assert!(lines[lines.len() - 3].ends_with(&id), "{text}");
@@ -106,10 +118,18 @@ LOCK here: no credit at all
 fn columns_are_aligned() {
     for (language, titles, title, cell) in [
         (Language::Chinese, "风险分  计算", "计算", "基础分"),
-        (Language::English, "POINTS  CALCULATION", "CALCULATION", "base"),
+        (
+            Language::English,
+            "POINTS  CALCULATION",
+            "CALCULATION",
+            "base",
+        ),
     ] {
         let text = told(response(), language);
-        let table: Vec<&str> = text.lines().skip_while(|line| !line.contains(titles)).collect();
+        let table: Vec<&str> = text
+            .lines()
+            .skip_while(|line| !line.contains(titles))
+            .collect();
         let column = |line: &str, cell: &str| line.find(cell).map(|place| line[..place].width());
         let place = column(table[0], title);
         assert!(place.is_some(), "{text}");
@@ -135,29 +155,60 @@ fn tables_fit_80_columns() {
         let [first, end] = [msg!(explain_flags), msg!(explain_actions)].map(|it| it.text(language));
         let tables = text.lines().skip_while(|line| *line != first);
         let tables: Vec<&str> = tables.take_while(|line| *line != end).collect();
-        assert!(tables.len() > 10 && tables.iter().all(|line| line.width() <= 80), "{text}");
+        assert!(
+            tables.len() > 10 && tables.iter().all(|line| line.width() <= 80),
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn a_person_of_whom_nothing_is_known_is_explained_too() {
     for (language, expected) in [
-        (Language::Chinese, ["本机构执行：无\n", "没有关于此人的标记", "联盟从未对此人作出决定"]),
-        (Language::English, ["NONE here: no restriction\n", "no flags about", "has never decided"]),
+        (
+            Language::Chinese,
+            [
+                "本机构执行：无\n",
+                "没有关于此人的标记",
+                "联盟从未对此人作出决定",
+            ],
+        ),
+        (
+            Language::English,
+            [
+                "NONE here: no restriction\n",
+                "no flags about",
+                "has never decided",
+            ],
+        ),
     ] {
         let text = told(v1::ExplainResponse::default(), language);
         assert!(text.starts_with(expected[0]), "{text}");
-        assert!(expected.iter().all(|expected| text.contains(expected)), "{text}");
+        assert!(
+            expected.iter().all(|expected| text.contains(expected)),
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn a_suspicion_is_not_called_proof() {
-    let reason =
-        v1::PrincipalReason { reason: v1::Reason::FraudSuspected.into(), ..Default::default() };
-    let borrower = v1::BorrowerPart { reasons: vec![reason], ..Default::default() };
-    let response = v1::ExplainResponse { borrower: Some(borrower), ..response() };
+    let reason = v1::PrincipalReason {
+        reason: v1::Reason::FraudSuspected.into(),
+        ..Default::default()
+    };
+    let borrower = v1::BorrowerPart {
+        reasons: vec![reason],
+        ..Default::default()
+    };
+    let response = v1::ExplainResponse {
+        borrower: Some(borrower),
+        ..response()
+    };
     let text = told(response.clone(), Language::English);
-    assert!(text.contains("a suspicious application to verify, not proof"), "{text}");
+    assert!(
+        text.contains("a suspicious application to verify, not proof"),
+        "{text}"
+    );
     assert!(told(response, Language::Chinese).contains("可疑申请，需核实"));
 }

@@ -117,14 +117,20 @@ impl<'a> ListFile<'a> {
     pub(super) fn parse(argument: &'a str, offset: UtcOffset) -> Result<Self, Failure> {
         let usage =
             |what: &dyn std::fmt::Display| Failure::usage(format!("--evidence {argument}: {what}"));
-        let parts =
-            argument.split_once('=').and_then(|(name, file)| Some((name.split_once('@')?, file)));
+        let parts = argument
+            .split_once('=')
+            .and_then(|(name, file)| Some((name.split_once('@')?, file)));
         let ((lender, date), file) = parts.ok_or_else(|| {
             usage(&"expected one evidence file, or LENDER@DATE=FILE for each list")
         })?;
         let lender = lender.parse::<MemberId>().map_err(|error| usage(&error))?;
         let at = moment(date, offset).map_err(|error| usage(&error))?.at;
-        Ok(Self { lender, file, at, date })
+        Ok(Self {
+            lender,
+            file,
+            at,
+            date,
+        })
     }
 }
 
@@ -135,9 +141,14 @@ impl ListReader {
         list: &ListFile<'_>,
         country: Country,
     ) -> anyhow::Result<(LoanList, Time)> {
-        let ListFile { lender, file, at, .. } = *list;
+        let ListFile {
+            lender, file, at, ..
+        } = *list;
         let source = Source::bytes(file, read_bytes(Path::new(file))?).in_country(country);
-        let latest = self.maps.range((lender, None)..=(lender, Some(at))).next_back();
+        let latest = self
+            .maps
+            .range((lender, None)..=(lender, Some(at)))
+            .next_back();
         let (mut map, origin) = latest.map(|(_, it)| it.clone()).unwrap_or_default();
         map.assume_zone(self.offset, country);
         let mut result = self.read_with(list, &source, &map);
@@ -163,8 +174,14 @@ impl ListReader {
         }
         let (loans, as_of) = result.map_err(failure)?;
         let advise = |_: &Error| say(&format!("{file} needs a map: {ADVICE}"));
-        loans.input.check_columns().inspect_err(advise).map_err(failure)?;
-        self.lenders.entry(lender).or_insert_with(|| loans.input.guesses().cloned());
+        loans
+            .input
+            .check_columns()
+            .inspect_err(advise)
+            .map_err(failure)?;
+        self.lenders
+            .entry(lender)
+            .or_insert_with(|| loans.input.guesses().cloned());
         if let Some(guesses) = loans.input.guesses() {
             let warning = format!("warning: {lender}: {guesses}. To confirm a map, {ADVICE}");
             if self.warnings.insert(warning.clone()) {
@@ -188,12 +205,17 @@ impl ListReader {
 
     /// Whether a list is its lender's first, or has the same header and further codes.
     fn adds_to_draft(&self, lender: MemberId, input: Option<&Input>) -> bool {
-        let Some(first) = self.lenders.get(&lender) else { return true };
-        first.as_ref().zip(input.and_then(Input::guesses)).is_some_and(|(first, next)| {
-            let has_new_codes = next.codes.iter().any(|it| !first.codes.contains(it));
-            (&first.columns, &first.unread) == (&next.columns, &next.unread)
-                && (has_new_codes || input.is_some_and(Input::has_questions))
-        })
+        let Some(first) = self.lenders.get(&lender) else {
+            return true;
+        };
+        first
+            .as_ref()
+            .zip(input.and_then(Input::guesses))
+            .is_some_and(|(first, next)| {
+                let has_new_codes = next.codes.iter().any(|it| !first.codes.contains(it));
+                (&first.columns, &first.unread) == (&next.columns, &next.unread)
+                    && (has_new_codes || input.is_some_and(Input::has_questions))
+            })
     }
 
     async fn confirm(
@@ -203,18 +225,39 @@ impl ListReader {
         draft: Draft,
         origin: Option<&Path>,
     ) -> anyhow::Result<Map> {
-        let ListFile { lender, file, date, .. } = *list;
-        let preview =
-            async |map: &Map| Ok(self.read_with(list, source, map).map_err(failure)?.0.examples());
+        let ListFile {
+            lender, file, date, ..
+        } = *list;
+        let preview = async |map: &Map| {
+            Ok(self
+                .read_with(list, source, map)
+                .map_err(failure)?
+                .0
+                .examples())
+        };
         // The map that this list differs from is still needed for other lists.
-        let (is_first, is_revision) =
-            (!self.lenders.contains_key(&lender), draft.map.is_confirmed());
-        let shown = confirmation::List { name: file, source, kind: Kind::Loans, as_of: Some(date) };
+        let (is_first, is_revision) = (
+            !self.lenders.contains_key(&lender),
+            draft.map.is_confirmed(),
+        );
+        let shown = confirmation::List {
+            name: file,
+            source,
+            kind: Kind::Loans,
+            as_of: Some(date),
+        };
         let map = confirmation::confirm(shown, draft, preview).await?;
-        let name =
-            if is_first && !is_revision { lender.to_string() } else { format!("{lender}@{date}") };
+        let name = if is_first && !is_revision {
+            lender.to_string()
+        } else {
+            format!("{lender}@{date}")
+        };
         let destination = Destination {
-            chosen: self.targets.get(&lender).map(PathBuf::as_path).filter(|_| is_first),
+            chosen: self
+                .targets
+                .get(&lender)
+                .map(PathBuf::as_path)
+                .filter(|_| is_first),
             origin: origin.filter(|_| is_first && !is_revision),
             suggested: &format!("{}-map.toml", name.replace(['@', '/', ' '], "-")),
             prefix: &format!("{name}="),
@@ -229,8 +272,9 @@ impl ListReader {
         source: &Source,
         map: &Map,
     ) -> Result<(LoanList, Time), Error> {
-        let as_of =
-            moment(list.date, map.offset()).map_err(|it| Error::InvalidDate(it.to_string()))?.at;
+        let as_of = moment(list.date, map.offset())
+            .map_err(|it| Error::InvalidDate(it.to_string()))?
+            .at;
         let options = Options {
             as_of,
             applied_measure: self.applied_measure,
@@ -241,6 +285,9 @@ impl ListReader {
             trust_as_of: true,
             rule_version: String::new(),
         };
-        Ok((LoanList::read(source.clone(), map, options, &|_| ())?, as_of))
+        Ok((
+            LoanList::read(source.clone(), map, options, &|_| ())?,
+            as_of,
+        ))
     }
 }

@@ -41,7 +41,10 @@ impl Entries {
             let line = source.line_of(entry);
             for one in each(entry.get()).map_err(|message| (line, message))? {
                 // What people spread over several lines is one line to the engine.
-                text.extend(one.chars().map(|c| if c == '\n' || c == '\r' { ' ' } else { c }));
+                text.extend(
+                    one.chars()
+                        .map(|c| if c == '\n' || c == '\r' { ' ' } else { c }),
+                );
                 text.push('\n');
                 lines.push(line);
             }

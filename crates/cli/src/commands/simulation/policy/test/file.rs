@@ -158,7 +158,9 @@ fn case(
     }
     let entries = Entries::read(source, line, &written.evidence);
     let entries = entries.map_err(|found| vec![of_case(found)])?;
-    let members = members.cloned().unwrap_or_else(|| entries.evidence.issuers());
+    let members = members
+        .cloned()
+        .unwrap_or_else(|| entries.evidence.issuers());
     let subjects = entries.evidence.subjects(&members);
     let mut expectations = Vec::new();
     let mut mistakes = Vec::new();
@@ -176,7 +178,15 @@ fn case(
         return Err(mistakes);
     }
     let inert = entries.inert(&members);
-    Ok(Case { line, why: written.why, members, subjects, expectations, inert, name })
+    Ok(Case {
+        line,
+        why: written.why,
+        members,
+        subjects,
+        expectations,
+        inert,
+        name,
+    })
 }
 
 fn expectation(
@@ -188,7 +198,13 @@ fn expectation(
     let written: WrittenExpectation =
         serde_json::from_str(value.get()).map_err(|error| source.mistake(value, &error))?;
     let wrong = |message: String| (source.line_of(value), message);
-    let WrittenExpectation { at, at_least, at_most, exactly, .. } = written;
+    let WrittenExpectation {
+        at,
+        at_least,
+        at_most,
+        exactly,
+        ..
+    } = written;
     let (least, most) = match (at_least, at_most, exactly) {
         (None, None, Some(measure)) => (measure, measure),
         (None, None, None) | (_, _, Some(_)) => {
@@ -196,7 +212,10 @@ fn expectation(
                 "expected \"exactly\", or \"at_least\" and \"at_most\", or one of these two";
             return Err(wrong(message.to_owned()));
         }
-        (least, most, None) => (least.unwrap_or(Measure::None), most.unwrap_or(Measure::Close)),
+        (least, most, None) => (
+            least.unwrap_or(Measure::None),
+            most.unwrap_or(Measure::Close),
+        ),
     };
     if least > most {
         let message = format!(
@@ -215,8 +234,19 @@ fn expectation(
         ),
     };
     let subject = subject(written.subject, subjects).map_err(wrong)?;
-    let stage = if written.effective { Stage::Effective } else { Stage::Announced };
-    Ok(Expectation { at, subject, view, stage, least, most })
+    let stage = if written.effective {
+        Stage::Effective
+    } else {
+        Stage::Announced
+    };
+    Ok(Expectation {
+        at,
+        subject,
+        view,
+        stage,
+        least,
+        most,
+    })
 }
 
 /// Whom an expectation is about.
@@ -224,7 +254,11 @@ fn subject(
     given: Option<String>,
     subjects: &BTreeMap<String, SubjectEvidence>,
 ) -> Result<String, String> {
-    let named = subjects.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
+    let named = subjects
+        .keys()
+        .map(String::as_str)
+        .collect::<Vec<_>>()
+        .join(", ");
     match given {
         Some(given) if subjects.contains_key(&given) => Ok(given),
         Some(given) => Err(format!(
@@ -232,6 +266,8 @@ fn subject(
         )),
         None if subjects.len() == 1 => Ok(named),
         None if subjects.contains_key(USUAL_SUBJECT) => Ok(USUAL_SUBJECT.to_owned()),
-        None => Err(format!("\"subject\": required where the evidence names several ({named})")),
+        None => Err(format!(
+            "\"subject\": required where the evidence names several ({named})"
+        )),
     }
 }

@@ -74,18 +74,28 @@ impl Test {
             for case in &cases {
                 for (line, why) in &case.inert {
                     let effect = worded("has no effect", "means nothing");
-                    say(&format!("{name}:{line}: case {:?}: this {effect}: {why}", case.name));
+                    say(&format!(
+                        "{name}:{line}: case {:?}: this {effect}: {why}",
+                        case.name
+                    ));
                 }
             }
-            let outcomes: Vec<_> =
-                cases.iter().map(|case| outcome(&name, case, &policies)).collect();
+            let outcomes: Vec<_> = cases
+                .iter()
+                .map(|case| outcome(&name, case, &policies))
+                .collect();
             if outcomes.iter().any(|outcome| !outcome.passed) {
                 exit = Exit::No;
             }
             if output.is_json() {
-                outcomes.iter().try_for_each(|outcome| output.json(outcome))?;
+                outcomes
+                    .iter()
+                    .try_for_each(|outcome| output.json(outcome))?;
             } else {
-                output.line(Report { file: &name, outcomes: &outcomes })?;
+                output.line(Report {
+                    file: &name,
+                    outcomes: &outcomes,
+                })?;
             }
         }
         Ok(exit)

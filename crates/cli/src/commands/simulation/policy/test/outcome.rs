@@ -50,16 +50,37 @@ pub(super) struct Finding<'a> {
 
 /// Evaluates a case.
 pub(super) fn outcome<'a>(file: &'a str, case: &'a Case, policies: &Schedule) -> CaseOutcome<'a> {
-    let expect: Vec<Finding<'_>> =
-        case.expectations.iter().map(|expected| finding(case, expected, policies)).collect();
+    let expect: Vec<Finding<'_>> = case
+        .expectations
+        .iter()
+        .map(|expected| finding(case, expected, policies))
+        .collect();
     let passed = expect.iter().all(|finding| finding.passed);
-    CaseOutcome { file, line: case.line, case: &case.name, why: &case.why, passed, expect }
+    CaseOutcome {
+        file,
+        line: case.line,
+        case: &case.name,
+        why: &case.why,
+        passed,
+        expect,
+    }
 }
 
 fn finding<'a>(case: &'a Case, expected: &'a Expectation, policies: &Schedule) -> Finding<'a> {
-    let Expectation { at, view, stage, least, most, .. } = *expected;
+    let Expectation {
+        at,
+        view,
+        stage,
+        least,
+        most,
+        ..
+    } = *expected;
     let known = &case.subjects[&expected.subject];
-    let setting = EvaluationContext { policies, members: &case.members, view };
+    let setting = EvaluationContext {
+        policies,
+        members: &case.members,
+        view,
+    };
     let timeline = timeline(&setting, &known.evidence);
     let announced = timeline.announced(at);
     let measure = match stage {
@@ -67,7 +88,9 @@ fn finding<'a>(case: &'a Case, expected: &'a Expectation, policies: &Schedule) -
         Stage::Effective => timeline.effective(policies, at),
     };
     let last = timeline.transitions.iter().rev().find(|step| step.at <= at);
-    let because = last.map(|step| step.named(&known.evidence, &known.ids)).unwrap_or_default();
+    let because = last
+        .map(|step| step.named(&known.evidence, &known.ids))
+        .unwrap_or_default();
     let passed = (least..=most).contains(&measure);
     let mut explanation = Vec::new();
     if !passed {
@@ -101,19 +124,42 @@ fn rules(account: &Explanation, measure: Measure, least: Measure) -> Vec<String>
     let is_too_mild = measure < least;
     // The mildest that would do has the rules that are closest to being met.
     let wanted = account.measures.iter().rev().map(|account| account.measure);
-    let activities = account.activities.iter().map(|account| account.rule.measure);
-    let wanted = wanted.chain(activities).filter(|wanted| *wanted >= least).min();
+    let activities = account
+        .activities
+        .iter()
+        .map(|account| account.rule.measure);
+    let wanted = wanted
+        .chain(activities)
+        .filter(|wanted| *wanted >= least)
+        .min();
     let wanted = if is_too_mild { wanted } else { Some(measure) };
     let Some(wanted) = wanted else {
-        return vec![format!("no rule of the policy brings {least} or more about")];
+        return vec![format!(
+            "no rule of the policy brings {least} or more about"
+        )];
     };
-    let by_flags = account.measures.iter().filter(|account| account.measure == wanted);
-    let by_activities = account.activities.iter().filter(|account| account.rule.measure == wanted);
-    by_flags.flat_map(flag_rules).chain(by_activities.map(activity_rule)).collect()
+    let by_flags = account
+        .measures
+        .iter()
+        .filter(|account| account.measure == wanted);
+    let by_activities = account
+        .activities
+        .iter()
+        .filter(|account| account.rule.measure == wanted);
+    by_flags
+        .flat_map(flag_rules)
+        .chain(by_activities.map(activity_rule))
+        .collect()
 }
 
 fn flag_rules(account: &MeasureScore) -> Vec<String> {
-    let MeasureScore { measure, points, issuers, peer_permille, .. } = *account;
+    let MeasureScore {
+        measure,
+        points,
+        issuers,
+        peer_permille,
+        ..
+    } = *account;
     let rule = |account: &RuleEvaluation| {
         let rule = account.rule;
         let mut takes = Vec::new();
@@ -131,17 +177,28 @@ fn flag_rules(account: &MeasureScore) -> Vec<String> {
             has.push(peer_permille.to_string());
         }
         let kept = if account.kept && !account.entered {
-            format!(", enough to keep it (from {} on)", counted(account.exit_points, "point"))
+            format!(
+                ", enough to keep it (from {} on)",
+                counted(account.exit_points, "point")
+            )
         } else {
             String::new()
         };
-        format!("{measure} takes {}: there are {}{kept}", takes.join(", "), has.join(", "))
+        format!(
+            "{measure} takes {}: there are {}{kept}",
+            takes.join(", "),
+            has.join(", ")
+        )
     };
     account.rules.iter().map(rule).collect()
 }
 
 fn witnesses(count: u64) -> String {
-    if count == 1 { "1 witness".to_owned() } else { format!("{count} witnesses") }
+    if count == 1 {
+        "1 witness".to_owned()
+    } else {
+        format!("{count} witnesses")
+    }
 }
 
 fn activity_rule(account: &ActivityAccount) -> String {
@@ -158,11 +215,19 @@ fn activity_rule(account: &ActivityAccount) -> String {
 
 /// What each flag weighs, or why it does not count. Those that a later one has replaced are left out.
 fn flags(account: &Explanation, known: &SubjectEvidence) -> Vec<String> {
-    let flags = known.evidence.flags.iter().zip(&known.ids.flags).zip(&account.flags);
+    let flags = known
+        .evidence
+        .flags
+        .iter()
+        .zip(&known.ids.flags)
+        .zip(&account.flags);
     let told = flags.filter_map(|((flag, id), account)| {
         let weight = weight(account)?;
         let (reason, severity) = (flag.reason, flag.severity);
-        Some(format!("{id}: {reason} {severity} of {}: {weight}", flag.position.member))
+        Some(format!(
+            "{id}: {reason} {severity} of {}: {weight}",
+            flag.position.member
+        ))
     });
     let mut told: Vec<String> = told.collect();
     if told.len() > MAX_FLAGS {
@@ -190,13 +255,28 @@ fn weight(account: &FlagScore) -> Option<String> {
 
 /// The points of a flag that counts, what they are made of, and what they are good for.
 fn points(account: &FlagScore) -> String {
-    let Factors { base, confidence, trust, decay, cured } = account.factors;
-    let factors = [(confidence, "confidence"), (trust, "trust"), (decay, "age"), (cured, "a cure")];
+    let Factors {
+        base,
+        confidence,
+        trust,
+        decay,
+        cured,
+    } = account.factors;
+    let factors = [
+        (confidence, "confidence"),
+        (trust, "trust"),
+        (decay, "age"),
+        (cured, "a cure"),
+    ];
     let factors = factors.iter().filter(|(percent, _)| *percent != 100);
     let factors = factors.map(|(percent, what)| format!("{percent} % for {what}"));
     let factors: Vec<String> = std::iter::once(base.to_string()).chain(factors).collect();
     let is_base = factors.len() == 1;
-    let made_of = if is_base { String::new() } else { format!(" ({})", factors.join(" x ")) };
+    let made_of = if is_base {
+        String::new()
+    } else {
+        format!(" ({})", factors.join(" x "))
+    };
     let supports = match account.supports {
         Measure::None => String::new(),
         measure => format!(", for measures up to {measure}"),

@@ -28,10 +28,18 @@ impl fmt::Display for Report<'_> {
             ]);
         }
         writeln!(f, "{table}")?;
-        let failed: Vec<_> = self.outcomes.iter().filter(|outcome| !outcome.passed).collect();
+        let failed: Vec<_> = self
+            .outcomes
+            .iter()
+            .filter(|outcome| !outcome.passed)
+            .collect();
         for outcome in &failed {
             let (case, why) = (printable(outcome.case), printable(outcome.why));
-            let why = if why.is_empty() { why } else { format!(" ({why})") };
+            let why = if why.is_empty() {
+                why
+            } else {
+                format!(" ({why})")
+            };
             writeln!(f, "\n{}:{}: {case}{why}", self.file, outcome.line)?;
             outcome
                 .expect
@@ -50,7 +58,9 @@ impl fmt::Display for Report<'_> {
 impl fmt::Display for Finding<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { at, measure, .. } = self;
-        let whose = self.view.map(|member| format!(" by {member}'s own decision"));
+        let whose = self
+            .view
+            .map(|member| format!(" by {member}'s own decision"));
         let whose = whose.unwrap_or_default();
         let stage = if self.effective { " in force" } else { "" };
         let expected = match (self.at_least, self.at_most) {
@@ -59,12 +69,17 @@ impl fmt::Display for Finding<'_> {
             (least, Measure::Close) => format!("at least {least}"),
             (least, most) => format!("{least} to {most}"),
         };
-        write!(f, "  {at}{whose}: expected {expected}{stage}, got {measure}")?;
+        write!(
+            f,
+            "  {at}{whose}: expected {expected}{stage}, got {measure}"
+        )?;
         if let Some(since) = self.since {
             let because = printable(&self.because.join(" "));
             write!(f, ", since {since} because of {because}")?;
         }
         writeln!(f)?;
-        self.explanation.iter().try_for_each(|line| writeln!(f, "    {}", printable(line)))
+        self.explanation
+            .iter()
+            .try_for_each(|line| writeln!(f, "    {}", printable(line)))
     }
 }

@@ -61,9 +61,17 @@ impl Source {
             );
         }
         let line = u32::try_from(error.line()).unwrap_or(u32::MAX);
-        let place = self.lines.get(error.line() - 1).map_or(0, |line| line + error.column());
-        let quote =
-            |at: usize| self.text.get(at..)?.chars().next().filter(|c| CURLY_QUOTES.contains(c));
+        let place = self
+            .lines
+            .get(error.line() - 1)
+            .map_or(0, |line| line + error.column());
+        let quote = |at: usize| {
+            self.text
+                .get(at..)?
+                .chars()
+                .next()
+                .filter(|c| CURLY_QUOTES.contains(c))
+        };
         let column = error.column();
         let message = match quote(place.saturating_sub(1)) {
             Some(quote) => format!("column {column}: expected a straight quote (\"), got {quote}"),
@@ -76,5 +84,7 @@ impl Source {
 /// What the error says, without the place: that is another one in the whole file.
 fn told(error: &Error) -> String {
     let text = error.to_string();
-    text.rsplit_once(" at line ").map_or(text.as_str(), |(text, _)| text).to_owned()
+    text.rsplit_once(" at line ")
+        .map_or(text.as_str(), |(text, _)| text)
+        .to_owned()
 }

@@ -35,25 +35,47 @@ fn mistakes_are_told_with_line_and_case() {
     let expect = |expect: &str| case("late", FLAG, expect);
     let at = r#""at":"2026-01-02T00:00:00Z""#;
     for (text, expected) in [
-        (flag("\"HIGH\"", "\"SEVERE\""), "9: case \"late\": \"severity\": expected one of LOW"),
-        (flag("\"kind\":\"flag\",", ""), "9: case \"late\": \"kind\": required, but not given"),
-        (case("late", "", EXPECT), "7: case \"late\": \"evidence\": expected at least one entry"),
-        (case("late", "3", EXPECT), "9: case \"late\": column 1: "),
-        (expect(""), "7: case \"late\": \"expect\": expected at least one time"),
-        (expect(&format!("{{{at}}}")), "11: case \"late\": expected \"exactly\", or"),
         (
-            expect(&format!("{{{at},\"exactly\":\"LOCK\",\"at_most\":\"LOCK\"}}")),
+            flag("\"HIGH\"", "\"SEVERE\""),
+            "9: case \"late\": \"severity\": expected one of LOW",
+        ),
+        (
+            flag("\"kind\":\"flag\",", ""),
+            "9: case \"late\": \"kind\": required, but not given",
+        ),
+        (
+            case("late", "", EXPECT),
+            "7: case \"late\": \"evidence\": expected at least one entry",
+        ),
+        (case("late", "3", EXPECT), "9: case \"late\": column 1: "),
+        (
+            expect(""),
+            "7: case \"late\": \"expect\": expected at least one time",
+        ),
+        (
+            expect(&format!("{{{at}}}")),
             "11: case \"late\": expected \"exactly\", or",
         ),
         (
-            expect(&format!("{{{at},\"at_least\":\"LOCK\",\"at_most\":\"REVIEW\"}}")),
+            expect(&format!(
+                "{{{at},\"exactly\":\"LOCK\",\"at_most\":\"LOCK\"}}"
+            )),
+            "11: case \"late\": expected \"exactly\", or",
+        ),
+        (
+            expect(&format!(
+                "{{{at},\"at_least\":\"LOCK\",\"at_most\":\"REVIEW\"}}"
+            )),
             "11: case \"late\": expected \"at_least\" to be no more severe than \"at_most\", got LOCK and REVIEW",
         ),
         (
             expect(&format!("{{{at},\n\"at_most\":\"BAN\"}}")),
             "12: case \"late\": expected one of NONE",
         ),
-        (expect("{\"at_most\":\"LOCK\"}"), "11: case \"late\": missing field `at`"),
+        (
+            expect("{\"at_most\":\"LOCK\"}"),
+            "11: case \"late\": missing field `at`",
+        ),
         (
             expect("{\"at\":\"2 January\"}"),
             "11: case \"late\": expected a time like 2026-01-01T00:00:00Z",
@@ -70,20 +92,38 @@ fn mistakes_are_told_with_line_and_case() {
             expect(&format!("{{{at},\"at_most\":\"LOCK\",\"subject\":\"q\"}}")),
             "11: case \"late\": \"subject\": expected one that the evidence names (p), got \"q\"",
         ),
-        (good.clone(), "7: case \"good\": expected a unique name, but line 1 has the same one"),
+        (
+            good.clone(),
+            "7: case \"good\": expected a unique name, but line 1 has the same one",
+        ),
         (case(" ", FLAG, EXPECT), "7: \"case\": expected a name"),
-        (FLAG.to_owned(), "7: unknown field `kind`, expected one of `case`"),
-        ("{\"case\": \"late\"}".to_owned(), "7: missing field `evidence`"),
-        (format!("[{}]", case("late", FLAG, EXPECT)), "7: expected one case after the other"),
+        (
+            FLAG.to_owned(),
+            "7: unknown field `kind`, expected one of `case`",
+        ),
+        (
+            "{\"case\": \"late\"}".to_owned(),
+            "7: missing field `evidence`",
+        ),
+        (
+            format!("[{}]", case("late", FLAG, EXPECT)),
+            "7: expected one case after the other",
+        ),
         (format!(",{good}"), "7: column 1: "),
-        (case("late", FLAG, EXPECT).replace("]}", "]"), "7: the case that begins here has no end"),
+        (
+            case("late", FLAG, EXPECT).replace("]}", "]"),
+            "7: the case that begins here has no end",
+        ),
         (
             case("late", FLAG, EXPECT).replace("\"evidence\"", "“evidence”"),
             "8: column 2: expected a straight quote (\"), got “",
         ),
     ] {
         let errors = errors(&(good.clone() + "\n" + &text));
-        assert!(errors.starts_with(&format!("c.jsonl:{expected}")), "{text}\n{errors}");
+        assert!(
+            errors.starts_with(&format!("c.jsonl:{expected}")),
+            "{text}\n{errors}"
+        );
     }
     assert!(errors("\n# nothing\n").starts_with("c.jsonl:1: expected at least one case"));
 }
@@ -104,7 +144,11 @@ fn comments_and_empty_lines_are_left_out_and_still_counted() {
     );
     assert_eq!(one(&text).line, 5);
     let text = text.replace("\"at_most\":\"REVIEW\"", "\"at_most\":\"\"");
-    assert!(errors(&text).starts_with("c.jsonl:9: "), "{}", errors(&text));
+    assert!(
+        errors(&text).starts_with("c.jsonl:9: "),
+        "{}",
+        errors(&text)
+    );
 }
 
 #[test]
@@ -112,14 +156,28 @@ fn an_expectation_says_whose_measure_is_meant() {
     let other = FLAG.replace("\"f1\"", "\"f2\"").replace("\"p\"", "\"q\"");
     let expect = r#"{"at":"2026-01-02T00:00:00Z","exactly":"REVIEW","as":"acme","effective":true}"#;
     let named = expect.replace("{\"at\"", "{\"subject\":\"q\",\"at\"");
-    let case = one(&case("two", &format!("{FLAG},\n{other}"), &format!("{expect},\n{named}")));
-    let subjects: Vec<&str> = case.expectations.iter().map(|it| it.subject.as_str()).collect();
+    let case = one(&case(
+        "two",
+        &format!("{FLAG},\n{other}"),
+        &format!("{expect},\n{named}"),
+    ));
+    let subjects: Vec<&str> = case
+        .expectations
+        .iter()
+        .map(|it| it.subject.as_str())
+        .collect();
     assert_eq!(subjects, ["p", "q"]);
     let first = &case.expectations[0];
-    assert_eq!((first.least, first.most), (Measure::Review, Measure::Review));
+    assert_eq!(
+        (first.least, first.most),
+        (Measure::Review, Measure::Review)
+    );
     assert_eq!(
         (first.view, first.stage),
-        (Perspective::Member("acme".parse().expect("an id")), Stage::Effective)
+        (
+            Perspective::Member("acme".parse().expect("an id")),
+            Stage::Effective
+        )
     );
 }
 
@@ -127,7 +185,10 @@ fn an_expectation_says_whose_measure_is_meant() {
 fn what_is_repeated_has_times_and_ids_of_its_own() {
     let repeat = |repeat: &str| {
         let observed = "\"observed_at\":\"2025-12-31T00:00:00Z\"";
-        FLAG.replace("\"kind\"", &format!("\"repeat\":{repeat},{observed},\"kind\""))
+        FLAG.replace(
+            "\"kind\"",
+            &format!("\"repeat\":{repeat},{observed},\"kind\""),
+        )
     };
     let case_of = |entry: &str| case("monthly", entry, EXPECT);
     let known = one(&case_of(&repeat("{\"every\":\"30d\",\"times\":3}")));
@@ -156,7 +217,10 @@ fn what_is_repeated_has_times_and_ids_of_its_own() {
         "3",
     ] {
         let errors = errors(&case_of(&repeat(wrong)));
-        assert!(errors.starts_with("c.jsonl:3: case \"monthly\": \"repeat\": "), "{errors}");
+        assert!(
+            errors.starts_with("c.jsonl:3: case \"monthly\": \"repeat\": "),
+            "{errors}"
+        );
     }
 }
 
@@ -183,7 +247,11 @@ fn a_case_that_fails_says_why() {
         let case = one(&case("late", FLAG, expect));
         let outcome = outcome("c.jsonl", &case, &policies);
         let passed = outcome.passed;
-        let lines = outcome.expect[0].explanation.iter().map(String::as_str).collect::<Vec<_>>();
+        let lines = outcome.expect[0]
+            .explanation
+            .iter()
+            .map(String::as_str)
+            .collect::<Vec<_>>();
         (passed, lines.join("\n"))
     };
     let at = |day: &str, more: &str| format!("{{\"at\":\"2026-{day}T00:00:00Z\",{more}}}");

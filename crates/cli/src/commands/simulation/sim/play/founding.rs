@@ -38,15 +38,24 @@ pub(super) async fn found(
     let breaker = scenario.platforms.breaker.as_ref();
     let release_k = breaker.map(|breaker| breaker.release_k.to_string());
     let mut options = vec!["--name", "play"];
-    options.extend(release_k.iter().flat_map(|release_k| ["--release-k", release_k]));
+    options.extend(
+        release_k
+            .iter()
+            .flat_map(|release_k| ["--release-k", release_k]),
+    );
     let quota = breaker.map(|it| format!(",quota={}/{}", it.quota.flags, it.quota.window));
     let governed = scenario.later_policies().next().is_some();
     let mut governors = Governors::default();
-    let ids: Vec<_> = (0..scenario.platforms.count).map(|it| scenario.member(it)).collect();
+    let ids: Vec<_> = (0..scenario.platforms.count)
+        .map(|it| scenario.member(it))
+        .collect();
     let mut entries = Vec::new();
     for id in &ids {
-        let governance =
-            if governed { format!(",governance={}", governors.add(*id)?) } else { String::new() };
+        let governance = if governed {
+            format!(",governance={}", governors.add(*id)?)
+        } else {
+            String::new()
+        };
         entries.push((id.as_str(), quota.clone().unwrap_or_default() + &governance));
     }
     let policy = scenario.policy_text();
@@ -61,7 +70,10 @@ pub(super) async fn found(
     }
     let mut members = Vec::new();
     for (id, overlay) in ids.iter().zip(&play.overlays) {
-        let member = Member { name: id.to_string(), home: directory.join(id.as_str()) };
+        let member = Member {
+            name: id.to_string(),
+            home: directory.join(id.as_str()),
+        };
         let mut settings = format!(
             "seen_every = \"{NEVER}\"\nretention_every = \"{NEVER}\"\n\
              [clock]\nstands_at = \"{}\"\n[api]\nsocket = \"interlock.sock\"\n",

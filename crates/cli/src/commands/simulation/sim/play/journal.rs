@@ -70,7 +70,11 @@ impl Account {
     /// Takes an event in; nothing where it is not understood.
     fn take(&mut self, event: &DecisionEvent) -> Option<()> {
         let (at, recorded_at) = (time(event.at)?.0, time(event.recorded_at)?.0);
-        let mut step = Step { at, measure: from_wire(event.to)?, because: Vec::new() };
+        let mut step = Step {
+            at,
+            measure: from_wire(event.to)?,
+            because: Vec::new(),
+        };
         let steps = match (event.scope(), event.change()) {
             (Scope::Consortium, DecisionChange::Announced) => {
                 step.because.clone_from(&event.because);
@@ -128,7 +132,10 @@ mod tests {
     }
 
     fn held(steps: &[Step]) -> Vec<(i64, Measure)> {
-        steps.iter().map(|step| (step.at.micros() / 1_000_000, step.measure)).collect()
+        steps
+            .iter()
+            .map(|step| (step.at.micros() / 1_000_000, step.measure))
+            .collect()
     }
 
     #[test]
@@ -159,7 +166,12 @@ mod tests {
     #[test]
     fn what_is_written_down_too_late_is_noted() {
         let mut account = Account::default();
-        let mut event = event(Scope::Consortium, DecisionChange::Effective, v1::Measure::Lock, 3);
+        let mut event = event(
+            Scope::Consortium,
+            DecisionChange::Effective,
+            v1::Measure::Lock,
+            3,
+        );
         event.recorded_at = Some(timestamp(at(4)));
         account.take(&event).expect("it is understood");
         assert_eq!(account.late[0].1, at(4));

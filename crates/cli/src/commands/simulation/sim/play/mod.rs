@@ -93,19 +93,30 @@ impl SimPlay {
         };
         let report = Report::new(&scenario, self.seed, &play, &said, &journals);
         output.result(&report)?;
-        Ok(if report.is_alike() { Exit::Done } else { Exit::No })
+        Ok(if report.is_alike() {
+            Exit::Done
+        } else {
+            Exit::No
+        })
     }
 
     fn ports(&self, nodes: u32) -> Result<Option<RangeInclusive<u16>>, Failure> {
-        let Some(first) = self.port else { return Ok(None) };
+        let Some(first) = self.port else {
+            return Ok(None);
+        };
         let last = u16::try_from(u32::from(first) + nodes - 1);
         let last = last.map_err(|_| {
-            Failure::usage(format!("--port {first}: expected room for {nodes} ports up to 65535"))
+            Failure::usage(format!(
+                "--port {first}: expected room for {nodes} ports up to 65535"
+            ))
         })?;
         // Otherwise only a node's neighbours would fail, after waiting for it.
         for port in first..=last {
             TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|error| {
-                Failure::new(Exit::Failed, format!("cannot listen on 127.0.0.1:{port}: {error}"))
+                Failure::new(
+                    Exit::Failed,
+                    format!("cannot listen on 127.0.0.1:{port}: {error}"),
+                )
             })?;
         }
         Ok(Some(first..=last))
@@ -126,7 +137,10 @@ impl SimPlay {
         }
         let mut scenario = plain;
         if wanted != scenario.platforms.count {
-            let set = |key: &str, value| Setting { key: key.to_owned(), value };
+            let set = |key: &str, value| Setting {
+                key: key.to_owned(),
+                value,
+            };
             settings.push(set("platforms.count", wanted.to_string()));
             if let Lenders::Drawn(numbers) = &scenario.borrowers.lenders {
                 settings.push(set("borrowers.lenders", at_most(numbers, wanted)));
@@ -158,7 +172,9 @@ async fn perform(
             narration.measures_before(answer.at, &mut stage).await?;
             stage.answer(answer).await?;
         }
-        narration.measures_before(line.map_or(play.end, |it| it.at), &mut stage).await?;
+        narration
+            .measures_before(line.map_or(play.end, |it| it.at), &mut stage)
+            .await?;
         if let Some(line) = line {
             stage.say(line).await?;
             narration.published(line)?;
@@ -174,7 +190,13 @@ async fn perform(
 /// How many lenders borrowers have where there are so many platforms: no more than those.
 fn at_most(numbers: &[(u64, u64)], platforms: u32) -> String {
     let entry = |(count, weight): &(u64, u64)| {
-        format!("{{ count = {}, weight = {weight} }}", (*count).min(u64::from(platforms)))
+        format!(
+            "{{ count = {}, weight = {weight} }}",
+            (*count).min(u64::from(platforms))
+        )
     };
-    format!("[{}]", numbers.iter().map(entry).collect::<Vec<_>>().join(", "))
+    format!(
+        "[{}]",
+        numbers.iter().map(entry).collect::<Vec<_>>().join(", ")
+    )
 }

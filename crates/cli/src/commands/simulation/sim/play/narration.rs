@@ -37,10 +37,21 @@ impl<'a> Narration<'a> {
         output: &'a mut Output,
     ) -> io::Result<Self> {
         let example = play.example().filter(|_| screen::is_for_people());
-        let changes =
-            example.iter().flat_map(|it| it.applied.iter().flatten()).map(|it| it.at).collect();
+        let changes = example
+            .iter()
+            .flat_map(|it| it.applied.iter().flatten())
+            .map(|it| it.at)
+            .collect();
         let (borrower, language) = (example.map(|it| it.borrower), language::of_reader());
-        let mut narration = Self { scenario, play, borrower, changes, language, bar, output };
+        let mut narration = Self {
+            scenario,
+            play,
+            borrower,
+            changes,
+            language,
+            bar,
+            output,
+        };
         if let Some(borrower) = borrower {
             let lenders = msg!(lenders, count = scenario.platforms.count);
             let text = msg!(sim_play_introduction, lenders, borrower).text(language);
@@ -51,7 +62,9 @@ impl<'a> Narration<'a> {
 
     /// Tells a statement that a node has just published, if it concerns the borrower.
     pub(super) fn published(&mut self, line: &Line) -> io::Result<()> {
-        let is_told = self.borrower.is_some_and(|borrower| self.play.concerns(line, borrower));
+        let is_told = self
+            .borrower
+            .is_some_and(|borrower| self.play.concerns(line, borrower));
         match event(self.scenario, line.platform, &line.statement).filter(|_| is_told) {
             Some(event) => self.tell(line.at, "", &event),
             None => Ok(()),
@@ -76,7 +89,11 @@ impl<'a> Narration<'a> {
     }
 
     pub(super) fn end(mut self) -> io::Result<()> {
-        if self.borrower.is_some() { self.print("") } else { Ok(()) }
+        if self.borrower.is_some() {
+            self.print("")
+        } else {
+            Ok(())
+        }
     }
 
     fn tell(&mut self, at: Time, prefix: &str, what: &Message) -> io::Result<()> {
@@ -85,6 +102,7 @@ impl<'a> Narration<'a> {
     }
 
     fn print(&mut self, line: &str) -> io::Result<()> {
-        self.bar.suspend(|| self.output.line(line).and_then(|()| self.output.flush()))
+        self.bar
+            .suspend(|| self.output.line(line).and_then(|()| self.output.flush()))
     }
 }

@@ -63,7 +63,12 @@ impl Nodes {
                 tokio::time::sleep(POLL).await;
             };
             let cursor = begin(&node).await?;
-            running.push(Running { member, process, node, cursor });
+            running.push(Running {
+                member,
+                process,
+                node,
+                cursor,
+            });
         }
         Ok(Self(running))
     }
@@ -80,7 +85,9 @@ impl Nodes {
 
     /// That a node has ended, where one has: nothing else that went wrong matters then.
     pub(super) fn ended(&mut self) -> Option<Failure> {
-        self.0.iter_mut().find_map(|running| ended(&running.member, &mut running.process))
+        self.0
+            .iter_mut()
+            .find_map(|running| ended(&running.member, &mut running.process))
     }
 
     /// What each node has written down since it was started.
@@ -105,12 +112,17 @@ async fn ready(member: &Member, others: usize) -> Result<Client, String> {
     let socket = member.home.join("interlock.sock");
     let text = |error: Error| error.to_string();
     let address: NodeAddress = format!("unix:{}", socket.display()).parse().map_err(text)?;
-    let node = connect(&address, CALL_LIMIT).await.map_err(|error| error.to_string())?;
+    let node = connect(&address, CALL_LIMIT)
+        .await
+        .map_err(|error| error.to_string())?;
     if let Some(why) = node.status().await.map_err(text)?.not_signing {
         return Err(why);
     }
     let peers = node.peers().await.map_err(text)?.peers;
-    let reached = peers.iter().filter(|peer| peer.dialled && peer.heard).count();
+    let reached = peers
+        .iter()
+        .filter(|peer| peer.dialled && peer.heard)
+        .count();
     if reached < others {
         return Err(format!("it reaches {reached} of {others} others"));
     }
@@ -134,7 +146,12 @@ fn still(member: &Member, process: &mut Child, give_up: Instant, why: &str) -> R
 fn ended(member: &Member, process: &mut Child) -> Option<Failure> {
     let status = process.try_wait().ok()??;
     let log = std::fs::read_to_string(member.home.join("node.log")).unwrap_or_default();
-    let last = log.trim_end().lines().next_back().unwrap_or_default().to_owned();
+    let last = log
+        .trim_end()
+        .lines()
+        .next_back()
+        .unwrap_or_default()
+        .to_owned();
     let message = format!("the node of {} ended ({status}): {last}", member.name);
     Some(Failure::new(Exit::Failed, message))
 }

@@ -40,7 +40,10 @@ impl Governors {
         let name = path.display().to_string();
         let text = std::fs::read_to_string(path).with_context(|| format!("cannot read {name}"))?;
         let mut newest = Charter::parse(&name, &text)?;
-        let mut chain = vec![SignedCharter { document: text, signatures: Vec::new() }];
+        let mut chain = vec![SignedCharter {
+            document: text,
+            signatures: Vec::new(),
+        }];
         for (from, file, policy) in scenario.later_policies() {
             let mut next = NextDocument::after(&newest)?;
             next.set("issued_at", value(scenario.start.to_string()));
@@ -58,7 +61,10 @@ impl Governors {
                 CharterSignature::new(*member, Role::Governance, key, &document)
             };
             let signatures = self.0.iter().map(sign).collect();
-            chain.push(SignedCharter { document, signatures });
+            chain.push(SignedCharter {
+                document,
+                signatures,
+            });
             newest = charter;
         }
         let chain = serde_json::to_string_pretty(&ChainFile::of(&chain))?;

@@ -118,8 +118,11 @@ impl Report {
 /// What a platform's node ought to say of a borrower.
 fn expected(decided: &Decided, platform: u32, said: &Published) -> Account {
     let plain = |changes: &[Change]| -> Vec<Step> {
-        let step =
-            |change: &Change| Step { at: change.at, measure: change.measure, because: Vec::new() };
+        let step = |change: &Change| Step {
+            at: change.at,
+            measure: change.measure,
+            because: Vec::new(),
+        };
         changes.iter().map(step).collect()
     };
     let announced = decided.announced.iter().map(|step| Step {
@@ -150,13 +153,24 @@ fn compare(expected: &Account, told: &Account) -> Vec<(&'static str, String, Str
         }
     }
     if let Some((step, recorded_at)) = told.late.first() {
-        lines.push(("written down", shown(Some(step)), format!("at {recorded_at}")));
+        lines.push((
+            "written down",
+            shown(Some(step)),
+            format!("at {recorded_at}"),
+        ));
     }
     lines
 }
 
 fn shown(step: Option<&Step>) -> String {
-    let Some(Step { at, measure, because }) = step else { return "nothing".to_owned() };
+    let Some(Step {
+        at,
+        measure,
+        because,
+    }) = step
+    else {
+        return "nothing".to_owned();
+    };
     match because.len() {
         0 => format!("{measure} from {at}"),
         flags => format!("{measure} from {at} by {}", counted(flags, "flag")),
@@ -176,10 +190,17 @@ impl fmt::Display for Report {
         )?;
         if self.idle > 0 {
             let idle = counted(self.idle, "dispute or answer");
-            writeln!(f, "{idle} would have meant nothing, and the nodes refused them")?;
+            writeln!(
+                f,
+                "{idle} would have meant nothing, and the nodes refused them"
+            )?;
         }
         if self.answers > 0 {
-            writeln!(f, "{} by people where a measure waited", counted(self.answers, "answer"))?;
+            writeln!(
+                f,
+                "{} by people where a measure waited",
+                counted(self.answers, "answer")
+            )?;
         }
         writeln!(
             f,
@@ -191,12 +212,22 @@ impl fmt::Display for Report {
         }
         let mut table = Table::new(&["node", "borrower", "what", "in virtual time", "the node"]);
         for line in self.differences.iter().take(MOST_SHOWN) {
-            let cells = [&line.node, &line.borrower, line.what, &line.expected, &line.node_says];
+            let cells = [
+                &line.node,
+                &line.borrower,
+                line.what,
+                &line.expected,
+                &line.node_says,
+            ];
             table.row(cells.map(str::to_owned));
         }
         write!(f, "{table}")?;
         let more = self.differences.len().saturating_sub(MOST_SHOWN);
-        if more > 0 { write!(f, "\n... and {more} more") } else { Ok(()) }
+        if more > 0 {
+            write!(f, "\n... and {more} more")
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -208,7 +239,11 @@ mod tests {
 
     fn step(seconds: i64, measure: Measure, flags: u8) -> Step {
         let at = Time::from_micros(seconds * 1_000_000).expect("a time");
-        Step { at, measure, because: (0..flags).map(|flag| vec![flag; 32]).collect() }
+        Step {
+            at,
+            measure,
+            because: (0..flags).map(|flag| vec![flag; 32]).collect(),
+        }
     }
 
     fn account() -> Account {
@@ -227,10 +262,13 @@ mod tests {
         told.announced[1].because.pop();
         told.in_force[1] = step(8, Measure::Lock, 0);
         told.applied.push(step(7, Measure::Lock, 0));
-        told.late.push((step(7, Measure::Lock, 0), step(9, Measure::None, 0).at));
+        told.late
+            .push((step(7, Measure::Lock, 0), step(9, Measure::None, 0).at));
         let lines = compare(&account(), &told);
-        let lines: Vec<String> =
-            lines.iter().map(|(what, one, other)| format!("{what}: {one}, {other}")).collect();
+        let lines: Vec<String> = lines
+            .iter()
+            .map(|(what, one, other)| format!("{what}: {one}, {other}"))
+            .collect();
         assert_eq!(
             lines,
             [

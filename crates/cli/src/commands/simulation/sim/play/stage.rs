@@ -55,7 +55,10 @@ pub(super) struct Stage<'a> {
 impl Published {
     /// The id of a statement, as the nodes have it.
     pub(super) fn id(&self, planned: &StatementId) -> Vec<u8> {
-        self.ids.get(planned).map(|spoken| spoken.id.clone()).unwrap_or_default()
+        self.ids
+            .get(planned)
+            .map(|spoken| spoken.id.clone())
+            .unwrap_or_default()
     }
 
     fn all(&self, planned: &[StatementId]) -> Vec<Vec<u8>> {
@@ -65,7 +68,12 @@ impl Published {
 
 impl<'a> Stage<'a> {
     pub(super) fn new(scenario: &'a Scenario, nodes: &'a Nodes) -> Self {
-        Self { scenario, nodes, said: Published::default(), last: None }
+        Self {
+            scenario,
+            nodes,
+            said: Published::default(),
+            last: None,
+        }
     }
 
     /// What was said.
@@ -79,7 +87,10 @@ impl<'a> Stage<'a> {
     /// [`Failure`] when a node is gone, or does not get what was said.
     pub(super) async fn step(&mut self, to: Time) -> Result<(), Failure> {
         let after = self.last.take().into_iter().collect();
-        let request = StepRequest { to: Some(timestamp(to)), after };
+        let request = StepRequest {
+            to: Some(timestamp(to)),
+            after,
+        };
         let mut steps = JoinSet::new();
         for node in self.nodes.all() {
             let (node, request) = (node.clone(), request.clone());
@@ -96,12 +107,18 @@ impl<'a> Stage<'a> {
     /// # Errors
     /// [`Failure`] when a node is gone.
     pub(super) async fn look_up(&self, borrower: u32) -> Result<Vec<Measure>, Failure> {
-        let request =
-            v1::LookupRequest { subjects: vec![subject(tag(borrower))], ..Default::default() };
+        let request = v1::LookupRequest {
+            subjects: vec![subject(tag(borrower))],
+            ..Default::default()
+        };
         let mut measures = Vec::new();
         for node in self.nodes.all() {
             let decisions = node.call(&request).await?.decisions;
-            measures.extend(decisions.first().and_then(|it| from_wire::<Measure>(it.apply)));
+            measures.extend(
+                decisions
+                    .first()
+                    .and_then(|it| from_wire::<Measure>(it.apply)),
+            );
         }
         Ok(measures)
     }
@@ -152,14 +169,25 @@ impl<'a> Stage<'a> {
         if let Some(id) = published.statements.into_iter().next() {
             self.said.ids.insert(line.id, Spoken { id, sequence });
         }
-        self.last = Some(KnownRecord { member, feed: FEED, sequence });
+        self.last = Some(KnownRecord {
+            member,
+            feed: FEED,
+            sequence,
+        });
         Ok(())
     }
 }
 
 /// Has a person at a platform answer a measure that waits.
 async fn answered(node: &Client, answer: &Answer) -> Result<(), Error> {
-    let Answer { at, platform, borrower, measure, since, confirms } = *answer;
+    let Answer {
+        at,
+        platform,
+        borrower,
+        measure,
+        since,
+        confirms,
+    } = *answer;
     let subject = tag(borrower).0.to_vec();
     let (measure, since) = (wire(measure), Some(timestamp(since)));
     let (by, why) = ("a reviewer".to_owned(), "as the scenario has it".to_owned());
@@ -209,8 +237,11 @@ async fn publish(node: &Client, line: &Line, said: &Published) -> Result<Publish
                 derived_from: said.all(&flag.derived_from),
                 ..v1::FlagDraft::default()
             };
-            let request =
-                v1::RaiseFlagsRequest { flags: vec![draft], idempotency_key, ..Default::default() };
+            let request = v1::RaiseFlagsRequest {
+                flags: vec![draft],
+                idempotency_key,
+                ..Default::default()
+            };
             node.call(&request).await
         }
         Statement::Withdraw(withdraw) => {
@@ -288,5 +319,7 @@ async fn publish(node: &Client, line: &Line, said: &Published) -> Result<Publish
 }
 
 fn subject(tag: SubjectTag) -> v1::Subject {
-    v1::Subject { by: Some(By::Tag(tag.0.to_vec())) }
+    v1::Subject {
+        by: Some(By::Tag(tag.0.to_vec())),
+    }
 }

@@ -24,7 +24,10 @@ const SERIES_FORMAT: TextFormat = TextFormat {
     name: "results of the simulator",
     may_start: |text| {
         let whole_lines = text.rsplit_once('\n').map_or("", |(lines, _)| lines);
-        let row = whole_lines.lines().skip(1).find(|line| !line.trim().is_empty());
+        let row = whole_lines
+            .lines()
+            .skip(1)
+            .find(|line| !line.trim().is_empty());
         row.is_none_or(|row| {
             let fields: Vec<&str> = row.trim_end().split(',').collect();
             matches!(fields[..], [_, _, last] | [_, _, _, last] if last.parse::<f64>().is_ok())
@@ -92,9 +95,15 @@ impl Plot {
         let file = File::open(&rows).map_err(|error| {
             let hint = "a comparison of policies has its results in subdirectories, so name one";
             let has_parts = |entry: DirEntry| entry.path().join(ROWS).exists();
-            let is_comparison =
-                self.directory.read_dir().is_ok_and(|it| it.flatten().any(has_parts));
-            let why = if is_comparison { hint.to_owned() } else { error.to_string() };
+            let is_comparison = self
+                .directory
+                .read_dir()
+                .is_ok_and(|it| it.flatten().any(has_parts));
+            let why = if is_comparison {
+                hint.to_owned()
+            } else {
+                error.to_string()
+            };
             Failure::bad_input(format!("cannot read {}: {why}", rows.display()))
         })?;
         read_rows(BufReader::new(file))
@@ -105,7 +114,11 @@ impl Plot {
         let stored = Manifest::read(&self.directory)?.and_then(|it| it.trade_off);
         let shows_spread = stored.is_none() && topic == Topic::Locks;
         let default = stored.unwrap_or_else(|| TradeOff::basic(topic));
-        let shown = if shows_spread { "wrongful_share_mean" } else { default.wrongful.as_str() };
+        let shown = if shows_spread {
+            "wrongful_share_mean"
+        } else {
+            default.wrongful.as_str()
+        };
         let column = self.column.as_deref().unwrap_or(shown);
         let weighed = default.overridden(self.contained.as_deref(), self.wrongful.as_deref());
         let check = |grid: &[Point]| {

@@ -14,8 +14,12 @@ use super::super::manifest::Manifest;
 use crate::exit::Failure;
 
 /// The files that have every figure, in the order of the fields of [`SweepRows`].
-const COMPARED: [&str; 4] =
-    [SHARING, "rows-sharing-events.csv", "rows-alone.csv", "rows-alone-events.csv"];
+const COMPARED: [&str; 4] = [
+    SHARING,
+    "rows-sharing-events.csv",
+    "rows-alone.csv",
+    "rows-alone-events.csv",
+];
 
 /// The open files of a sweep's directory.
 pub(super) struct SweepFiles {
@@ -61,8 +65,16 @@ impl SweepFiles {
 
     /// How many runs are in every file.
     pub(super) fn done(&self) -> usize {
-        let others = [&self.sharing, &self.sharing_events, &self.alone, &self.alone_events];
-        others.iter().map(|it| it.rows.len()).fold(self.main.rows.len(), usize::min)
+        let others = [
+            &self.sharing,
+            &self.sharing_events,
+            &self.alone,
+            &self.alone_events,
+        ];
+        others
+            .iter()
+            .map(|it| it.rows.len())
+            .fold(self.main.rows.len(), usize::min)
     }
 
     /// Appends the next run to the files that lack it.
@@ -78,15 +90,27 @@ impl SweepFiles {
 
 impl RowFile {
     fn open(path: &Path, columns: &[&Column], keys: &[&str]) -> anyhow::Result<Self> {
-        let mut file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
+        let mut file = OpenOptions::new()
+            .read(true)
+            .append(true)
+            .create(true)
+            .open(path)?;
         // A row that was being written when the sweep was stopped is written again.
         let end = end_of_last_line(&file)?;
-        let rows = if end == 0 { Vec::new() } else { read_rows((&file).take(end))? };
+        let rows = if end == 0 {
+            Vec::new()
+        } else {
+            read_rows((&file).take(end))?
+        };
         file.set_len(end)?;
         if end == 0 {
             write_header(columns, keys, &mut file)?;
         }
-        Ok(Self { file, column_count: columns.len(), rows })
+        Ok(Self {
+            file,
+            column_count: columns.len(),
+            rows,
+        })
     }
 
     fn add(&mut self, index: usize, mut row: Row) -> anyhow::Result<()> {
@@ -133,7 +157,11 @@ fn prepare(out: &Path, manifest: &Manifest) -> anyhow::Result<()> {
         ))
         .into());
     }
-    if earlier.trade_off == manifest.trade_off { Ok(()) } else { manifest.write(out) }
+    if earlier.trade_off == manifest.trade_off {
+        Ok(())
+    } else {
+        manifest.write(out)
+    }
 }
 
 #[cfg(test)]

@@ -50,9 +50,13 @@ struct FigureReport {
 
 impl<'a> SweepReport<'a> {
     pub(super) fn of(files: &SweepFiles, weighed: &'a TradeOff) -> Self {
-        let [sharing, sharing_events, alone, alone_events] =
-            [&files.sharing, &files.sharing_events, &files.alone, &files.alone_events]
-                .map(|file| points(&file.rows));
+        let [sharing, sharing_events, alone, alone_events] = [
+            &files.sharing,
+            &files.sharing_events,
+            &files.alone,
+            &files.alone_events,
+        ]
+        .map(|file| points(&file.rows));
         let (contained, wrongful) = (weighed.contained.as_str(), weighed.wrongful.as_str());
         let report = |(index, point): (usize, &Point)| {
             let figure = |name: &str| FigureReport {
@@ -67,15 +71,25 @@ impl<'a> SweepReport<'a> {
                 best: None,
                 contained_column: contained,
                 wrongful_column: wrongful,
-                gain: [contained, wrongful].map(|name| (name, figure(name))).into(),
+                gain: [contained, wrongful]
+                    .map(|name| (name, figure(name)))
+                    .into(),
             }
         };
-        Self { points: sharing.iter().enumerate().map(report).collect(), sharing, weighed }
+        Self {
+            points: sharing.iter().enumerate().map(report).collect(),
+            sharing,
+            weighed,
+        }
     }
 
     /// Marks the Pareto-optimal points.
     pub(super) fn mark_frontier(&mut self) {
-        let best = best(&self.sharing, &self.weighed.contained, &self.weighed.wrongful);
+        let best = best(
+            &self.sharing,
+            &self.weighed.contained,
+            &self.weighed.wrongful,
+        );
         for (index, point) in self.points.iter_mut().enumerate() {
             point.best = Some(best.contains(&index));
         }
@@ -84,7 +98,9 @@ impl<'a> SweepReport<'a> {
     /// Only the means with sharing. Scripts rely on this layout.
     pub(super) fn plain(&self) -> Vec<String> {
         self.table(&["contained", "wrongful"], |point| {
-            [point.contained, point.wrongful].map(|it| it.map(number)).into()
+            [point.contained, point.wrongful]
+                .map(|it| it.map(number))
+                .into()
         })
     }
 
@@ -113,11 +129,18 @@ impl<'a> SweepReport<'a> {
         let mut table = Table::new(&titles).right(&["runs"]).right(figures);
         for point in &self.points {
             let mut row = vec![point.set.join(" "), point.runs.to_string()];
-            row.extend(cells(point).into_iter().map(|it| it.unwrap_or_else(|| "-".to_owned())));
+            row.extend(
+                cells(point)
+                    .into_iter()
+                    .map(|it| it.unwrap_or_else(|| "-".to_owned())),
+            );
             row.push(if point.best == Some(true) { "best" } else { "" }.to_owned());
             table.row(row);
         }
-        let TradeOff { contained, wrongful } = self.weighed;
+        let TradeOff {
+            contained,
+            wrongful,
+        } = self.weighed;
         let caption = format!("(contained: {contained}, wrongful: {wrongful}; means over runs)");
         vec![table.to_string(), caption]
     }
@@ -128,11 +151,17 @@ impl<'a> SweepReport<'a> {
             let least = |is_best: bool| {
                 let all = self.points.iter().zip(&self.sharing);
                 let chosen = all.filter(|(report, _)| report.best == Some(is_best));
-                chosen.filter_map(|(_, point)| mean(point, cost)).reduce(f64::min)
+                chosen
+                    .filter_map(|(_, point)| mean(point, cost))
+                    .reduce(f64::min)
             };
-            least(false).zip(least(true)).is_some_and(|(ruled_out, kept)| ruled_out < kept)
+            least(false)
+                .zip(least(true))
+                .is_some_and(|(ruled_out, kept)| ruled_out < kept)
         })?;
-        Some(format!("A point that is ruled out does less harm by --wrongful {cost}."))
+        Some(format!(
+            "A point that is ruled out does less harm by --wrongful {cost}."
+        ))
     }
 }
 
@@ -140,16 +169,33 @@ fn mean(point: &Point, name: &str) -> Option<f64> {
     Some(point.summary(name)?.mean.value)
 }
 
-#[expect(clippy::cast_precision_loss, reason = "there are at most a million runs")]
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "there are at most a million runs"
+)]
 fn estimate(values: Option<&Point>, events: Option<&Point>, name: &str) -> Option<MeanReport> {
     let (values, events) = (values?.summary(name)?, events?.summary(name)?);
-    let (low, high) = (values.runs > 1).then_some((values.mean.low, values.mean.high)).unzip();
+    let (low, high) = (values.runs > 1)
+        .then_some((values.mean.low, values.mean.high))
+        .unzip();
     let few_events = (events.mean.value * events.runs as f64).round() < FEW_EVENTS as f64;
-    Some(MeanReport { value: values.mean.value, low, high, few_events })
+    Some(MeanReport {
+        value: values.mean.value,
+        low,
+        high,
+        few_events,
+    })
 }
 
 fn cell(mean: &MeanReport) -> String {
-    let margin = mean.high.map(|high| high - mean.value).filter(|it| *it > 0.0);
+    let margin = mean
+        .high
+        .map(|high| high - mean.value)
+        .filter(|it| *it > 0.0);
     let margin = margin.map_or_else(String::new, |it| format!(" ±{}", number(it)));
-    format!("{}{margin}{}", number(mean.value), if mean.few_events { " †" } else { "" })
+    format!(
+        "{}{margin}{}",
+        number(mean.value),
+        if mean.few_events { " †" } else { "" }
+    )
 }

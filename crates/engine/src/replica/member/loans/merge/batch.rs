@@ -44,10 +44,14 @@ impl MergedLoan {
             {
                 (merged.result, row.simulated) = (LoanResult::Stored, simulated);
                 for (earlier, it) in accepted.iter_mut().filter(|(_, it)| !it.is_past) {
-                    let LoanReport { state, correction, .. } = &*reports[*earlier];
+                    let LoanReport {
+                        state, correction, ..
+                    } = &*reports[*earlier];
                     // A correction keeps its effect on the history.
                     it.is_past = *correction
-                        && row.state_at(state.as_of).is_some_and(|it| it.state == *state)
+                        && row
+                            .state_at(state.as_of)
+                            .is_some_and(|it| it.state == *state)
                         && state.as_of < row.latest.as_of;
                     if !it.is_past {
                         it.result = LoanResult::Superseded;

@@ -8,7 +8,9 @@ use crate::replica::step::interface::LoanReport;
 impl MergedLoan {
     /// The loan's preferred identifier, unless the report needs no borrower.
     pub(super) fn known_to(&self, report: &LoanReport) -> Option<&IdentifierTags> {
-        self.borrower.first().filter(|_| report.state.status() != LoanStatus::ReportedInError)
+        self.borrower
+            .first()
+            .filter(|_| report.state.status() != LoanStatus::ReportedInError)
     }
 
     pub(super) fn is_other(&self, report: &LoanReport) -> bool {
@@ -49,9 +51,13 @@ impl MergedLoan {
 pub(super) fn is_same_person(known: &[IdentifierTags], given: &[IdentifierTags]) -> bool {
     let is_document = IdentifierTags::is_document;
     let both_have_documents = known.iter().any(is_document) && given.iter().any(is_document);
-    let common = known.iter().find(|it| given.iter().any(|other| other.id_type == it.id_type));
-    common.filter(|it| is_document(it) || !both_have_documents).is_some_and(|common| {
-        let mut same_type = known.iter().filter(|it| it.id_type == common.id_type);
-        same_type.any(|it| given.iter().any(|other| overlap(it, other)))
-    })
+    let common = known
+        .iter()
+        .find(|it| given.iter().any(|other| other.id_type == it.id_type));
+    common
+        .filter(|it| is_document(it) || !both_have_documents)
+        .is_some_and(|common| {
+            let mut same_type = known.iter().filter(|it| it.id_type == common.id_type);
+            same_type.any(|it| given.iter().any(|other| overlap(it, other)))
+        })
 }

@@ -10,7 +10,9 @@ impl MergedLoan {
     pub(in crate::replica::member::loans) fn documents(
         &self,
     ) -> impl Iterator<Item = &IdentifierTags> {
-        self.borrower.iter().filter(|it| self.named_at(it).is_some())
+        self.borrower
+            .iter()
+            .filter(|it| self.named_at(it).is_some())
     }
 
     /// Whether the batch has given today's tags for what identifies the borrower: a document, if there is one.
@@ -20,14 +22,28 @@ impl MergedLoan {
 
     /// The `as_of` of the latest report that named a document.
     pub(super) fn named_at(&self, document: &IdentifierTags) -> Option<i64> {
-        self.row.documents.iter().find(|it| is_listed(&[it.tag], document)).map(|it| it.as_of)
+        self.row
+            .documents
+            .iter()
+            .find(|it| is_listed(&[it.tag], document))
+            .map(|it| it.as_of)
     }
 
     pub(super) fn note_documents(&mut self, named: &[IdentifierTags], as_of: i64) {
         let is_named = |known: &&IdentifierTags| named.iter().any(|new| overlap(known, new));
-        for known in self.borrower.iter().filter(|it| it.is_document()).filter(is_named) {
+        for known in self
+            .borrower
+            .iter()
+            .filter(|it| it.is_document())
+            .filter(is_named)
+        {
             let mut tag = LoanRow::tag_prefix(known.current);
-            match self.row.documents.iter_mut().find(|it| is_listed(&[it.tag], known)) {
+            match self
+                .row
+                .documents
+                .iter_mut()
+                .find(|it| is_listed(&[it.tag], known))
+            {
                 Some(document) => (tag, document.as_of) = (document.tag, document.as_of.max(as_of)),
                 None => self.row.documents.push(DocumentRow { tag, as_of }),
             }
@@ -48,7 +64,8 @@ impl MergedLoan {
     pub(super) fn kept_document(&self, report: &LoanReport) -> Option<LoanCaveat> {
         let corrects = report.correction && report.state.status() != LoanStatus::ReportedInError;
         let kept = self.documents().find(|it| corrects && omits(report, it))?;
-        self.named_at(kept).map(|at| LoanCaveat::DocumentKept(time(at)))
+        self.named_at(kept)
+            .map(|at| LoanCaveat::DocumentKept(time(at)))
     }
 
     /// Removes documents, given each with the time that it was last named. Returns whether there were any.
@@ -56,8 +73,10 @@ impl MergedLoan {
         &mut self,
         is_wrong: impl Fn(&IdentifierTags, i64) -> bool,
     ) -> bool {
-        let wrong =
-            self.borrower.iter().filter(|it| self.named_at(it).is_some_and(|at| is_wrong(it, at)));
+        let wrong = self
+            .borrower
+            .iter()
+            .filter(|it| self.named_at(it).is_some_and(|at| is_wrong(it, at)));
         let wrong: Vec<_> = wrong.cloned().collect();
         let is_kept = |tag: u32| !wrong.iter().any(|it| is_listed(&[tag], it));
         self.borrower.retain(|it| !wrong.contains(it));
@@ -66,7 +85,9 @@ impl MergedLoan {
             state.flagged.retain(|tag| is_kept(*tag));
         }
         // The current flag was on these documents alone, so another identifier has to take it.
-        self.row.flagged_as_of.take_if(|_| !wrong.is_empty() && self.row.documents.is_empty());
+        self.row
+            .flagged_as_of
+            .take_if(|_| !wrong.is_empty() && self.row.documents.is_empty());
         self.removed.extend_from_slice(&wrong);
         !wrong.is_empty()
     }

@@ -26,7 +26,10 @@ impl MergedLoan {
     /// Returns whether either has changed.
     pub(super) fn note_grant(&mut self, report: &LoanReport, is_new: bool) -> bool {
         let (row, as_of) = (&mut self.row, report.state.as_of);
-        if row.state_at(as_of).is_none_or(|it| it.state.status() == LoanStatus::ReportedInError) {
+        if row
+            .state_at(as_of)
+            .is_none_or(|it| it.state.status() == LoanStatus::ReportedInError)
+        {
             return false;
         }
         let (date, application) = (row.granted_at(), row.application());
@@ -35,7 +38,10 @@ impl MergedLoan {
             let entry = GrantRow { as_of, granted_at };
             insert_entry(&mut row.grant_dates, entry, |it| (it.as_of, it.granted_at));
         }
-        if let Some(digest) = report.application.filter(|it| counts(Some(*it) != application)) {
+        if let Some(digest) = report
+            .application
+            .filter(|it| counts(Some(*it) != application))
+        {
             let entry = NamedApplicationRow { as_of, digest };
             insert_entry(&mut row.applications, entry, |it| (it.as_of, it.digest));
         }

@@ -9,13 +9,19 @@ use crate::replica::step::interface::LoanResult;
 impl MergedLoan {
     /// Whether a report repeats an imported state.
     pub(in crate::replica::member::loans) fn confirms_import(&self) -> bool {
-        self.reported.iter().filter_map(|it| self.row.state_at(*it)).any(|it| it.imported.is_some())
+        self.reported
+            .iter()
+            .filter_map(|it| self.row.state_at(*it))
+            .any(|it| it.imported.is_some())
     }
 
     /// Notes that an import has repeated the reported states without changing the loan.
     pub(in crate::replica::member::loans) fn mark_repeated(&mut self, import: u64) {
-        for dated in
-            self.row.history.iter_mut().filter(|it| self.reported.contains(&it.state.as_of))
+        for dated in self
+            .row
+            .history
+            .iter_mut()
+            .filter(|it| self.reported.contains(&it.state.as_of))
         {
             if dated.imports().all(|it| it != import)
                 && let Some(mark) = &mut dated.imported
@@ -32,11 +38,18 @@ impl MergedLoan {
         import: Option<u64>,
     ) {
         let (row, stored) = (&mut self.row, &self.stored);
-        for dated in row.history.iter_mut().filter(|it| self.reported.contains(&it.state.as_of)) {
+        for dated in row
+            .history
+            .iter_mut()
+            .filter(|it| self.reported.contains(&it.state.as_of))
+        {
             let is_new = stored.state_at(dated.state.as_of).is_none();
             dated.is_backfilled = self.is_backfill && (is_new || dated.is_backfilled);
             if is_new && dated.state.status() != LoanStatus::ReportedInError {
-                dated.imported = import.map(|id| ImportMark { id, ..ImportMark::default() });
+                dated.imported = import.map(|id| ImportMark {
+                    id,
+                    ..ImportMark::default()
+                });
             }
             if dated.imports().all(|it| Some(it) != import) {
                 dated.imported = None;
@@ -46,8 +59,13 @@ impl MergedLoan {
             let is_imported = row.state_at(as_of).is_some_and(|it| it.imported.is_some())
                 && (stored.documents.iter().all(|it| it.tag != tag)
                     || imported_documents(&stored.history).contains(&tag));
-            for DatedState { state, imported, .. } in &mut row.history {
-                let Some(ImportMark { documents, .. }) = imported else { continue };
+            for DatedState {
+                state, imported, ..
+            } in &mut row.history
+            {
+                let Some(ImportMark { documents, .. }) = imported else {
+                    continue;
+                };
                 if !is_imported {
                     documents.retain(|it| *it != tag);
                 } else if state.as_of == as_of && !documents.contains(&tag) {
@@ -67,8 +85,11 @@ impl MergedLoan {
 
     /// Notes a cure or withdrawal that was derived from the reported states.
     pub(in crate::replica::member::loans) fn mark_end(&mut self, id: StatementId) {
-        let reported =
-            self.row.history.iter_mut().filter(|it| self.reported.contains(&it.state.as_of));
+        let reported = self
+            .row
+            .history
+            .iter_mut()
+            .filter(|it| self.reported.contains(&it.state.as_of));
         for mark in reported.filter_map(|it| it.imported.as_mut()) {
             mark.ends.push(LoanRow::id_prefix(id));
         }
@@ -94,21 +115,37 @@ impl MergedLoan {
         states: &[i64],
     ) -> Merged {
         self.imported_at = import.started_at;
-        let mut undone: Vec<_> =
-            self.row.history.extract_if(.., |it| states.contains(&it.state.as_of)).collect();
+        let mut undone: Vec<_> = self
+            .row
+            .history
+            .extract_if(.., |it| states.contains(&it.state.as_of))
+            .collect();
         // Without any state, the row is emptied instead, which spares the flags from other calls.
         if !self.row.history.is_empty() {
-            let (added, kept) =
-                (imported_documents(&undone), imported_documents(&self.row.history));
+            let (added, kept) = (
+                imported_documents(&undone),
+                imported_documents(&self.row.history),
+            );
             self.remove_documents(|it, _| is_listed(&added, it) && !is_listed(&kept, it));
         }
-        for DatedState { state, imported, .. } in undone.iter_mut().rev() {
-            let (Some(mark), as_of) = (imported, state.as_of) else { continue };
-            let mut later = self.row.history.iter_mut().filter(|it| it.state.as_of > as_of);
+        for DatedState {
+            state, imported, ..
+        } in undone.iter_mut().rev()
+        {
+            let (Some(mark), as_of) = (imported, state.as_of) else {
+                continue;
+            };
+            let mut later = self
+                .row
+                .history
+                .iter_mut()
+                .filter(|it| it.state.as_of > as_of);
             // A later repayment needed no cure of its own, so it takes this one over.
             if let Some(paid) = later.find(|it| it.state.is_caught_up()) {
                 let ends = std::mem::take(&mut mark.ends);
-                paid.imported.iter_mut().for_each(|mark| mark.ends.extend(&ends));
+                paid.imported
+                    .iter_mut()
+                    .for_each(|mark| mark.ends.extend(&ends));
             }
             self.forget(as_of);
         }
@@ -120,7 +157,12 @@ impl MergedLoan {
     fn forget(&mut self, as_of: i64) {
         let row = &mut self.row;
         let states = || row.history.iter().map(|it| &it.state);
-        let current = || row.history.iter().skip_while(|it| it.is_backfilled).map(|it| &it.state);
+        let current = || {
+            row.history
+                .iter()
+                .skip_while(|it| it.is_backfilled)
+                .map(|it| &it.state)
+        };
         let was_latest = row.latest.as_of == as_of;
         if was_latest {
             row.latest = current().last().cloned().unwrap_or_else(never);
@@ -128,12 +170,18 @@ impl MergedLoan {
         }
         if was_latest || row.previous.as_ref().is_some_and(|it| it.as_of == as_of) {
             let earlier = current().filter(|it| it.as_of < row.latest.as_of);
-            row.previous = earlier.filter(|it| it.status() != LoanStatus::Sold).last().cloned();
+            row.previous = earlier
+                .filter(|it| it.status() != LoanStatus::Sold)
+                .last()
+                .cloned();
         }
         if row.grant.is_some_and(|it| it.as_of == as_of) {
-            row.grant = states()
-                .rev()
-                .find_map(|it| Some(GrantRow { as_of: it.as_of, granted_at: it.granted_at? }));
+            row.grant = states().rev().find_map(|it| {
+                Some(GrantRow {
+                    as_of: it.as_of,
+                    granted_at: it.granted_at?,
+                })
+            });
         }
         row.grant_dates.retain(|it| it.as_of != as_of);
         row.applications.retain(|it| it.as_of != as_of);
@@ -149,5 +197,10 @@ impl MergedLoan {
 
 /// The tag prefixes of the documents that these states name, and that only imports have named.
 fn imported_documents(states: &[DatedState]) -> Vec<u32> {
-    states.iter().flat_map(|it| &it.imported).flat_map(|it| &it.documents).copied().collect()
+    states
+        .iter()
+        .flat_map(|it| &it.imported)
+        .flat_map(|it| &it.documents)
+        .copied()
+        .collect()
 }

@@ -38,7 +38,10 @@ impl MergedLoan {
             Err(why @ (LoanCaveat::Conflict | LoanCaveat::AlreadyCorrected))
                 if is_late && !(self.is_backfill || settings.is_strict) =>
             {
-                return Ok(Merged { caveat: Some(why), ..Merged::past(LoanResult::Superseded) });
+                return Ok(Merged {
+                    caveat: Some(why),
+                    ..Merged::past(LoanResult::Superseded)
+                });
             }
             merged => merged?,
         };
@@ -80,12 +83,16 @@ impl MergedLoan {
         }
         // It may be meant for a voided report of that date.
         let is_ambiguous = is_voided
-            && row.last_dropped.is_none_or(|at| at >= as_of || is_same_date(at, as_of, &zone));
-        let mut candidates = stored().filter(|it| is_same_date(*it, as_of, &zone)).map(|as_of| {
-            let mut moved = LoanReport::clone(report);
-            moved.state.as_of = as_of;
-            moved
-        });
+            && row
+                .last_dropped
+                .is_none_or(|at| at >= as_of || is_same_date(at, as_of, &zone));
+        let mut candidates = stored()
+            .filter(|it| is_same_date(*it, as_of, &zone))
+            .map(|as_of| {
+                let mut moved = LoanReport::clone(report);
+                moved.state.as_of = as_of;
+                moved
+            });
         let matched = if self.has_seen(report) {
             // A retry finds the same report, even if its date has another by now.
             candidates.find(|it| self.has_seen(it))?
@@ -115,7 +122,12 @@ impl MergedLoan {
 
     /// Remembers the last state before `as_of`, which is about to be dropped.
     pub(super) fn note_dropped(&mut self, as_of: i64) {
-        let last = self.row.history.iter().map(|it| it.state.as_of).rfind(|it| *it < as_of);
+        let last = self
+            .row
+            .history
+            .iter()
+            .map(|it| it.state.as_of)
+            .rfind(|it| *it < as_of);
         self.row.last_dropped = self.row.last_dropped.max(last).or(Some(i64::MIN));
     }
 
@@ -138,7 +150,10 @@ impl MergedLoan {
             .iter()
             .rev()
             .take_while(|it| it.state.status().has_ended() || !it.is_corrected);
-        match unconfirmed.map(|it| &it.state).find(|it| it.buyer.is_some()) {
+        match unconfirmed
+            .map(|it| &it.state)
+            .find(|it| it.buyer.is_some())
+        {
             Some(sale)
                 if reader.is_member(sale.buyer.as_deref())
                     && row.new_facts_at <= Some(sale.as_of) =>

@@ -57,7 +57,9 @@ impl MergedLoan {
             && !(is_replaced && (self.is_backfill || !self.borrower.is_empty()));
         if is_void {
             let why = self.row.voided_at.map(|at| LoanCaveat::Voided(time(at)));
-            return why.filter(|_| self.is_backfill).map_or(Ok(dropped(report, why)), Err);
+            return why
+                .filter(|_| self.is_backfill)
+                .map_or(Ok(dropped(report, why)), Err);
         }
         let is_current = self.is_backfill && latest.is_some_and(|it| as_of >= it);
         let is_restated = known.is_some() && !is_replaced;
@@ -73,20 +75,31 @@ impl MergedLoan {
             self.retract();
         }
         if !is_restated || !self.restores_document(report) {
-            self.merge_history(&LoanReport { correction: is_replaced, ..report.clone() });
+            self.merge_history(&LoanReport {
+                correction: is_replaced,
+                ..report.clone()
+            });
         }
         let is_same = (&self.row, self.borrower.len()) == (&before.0, before.1);
-        let result = match (self.is_backfill || report.correction || is_replaced, is_same) {
+        let result = match (
+            self.is_backfill || report.correction || is_replaced,
+            is_same,
+        ) {
             (false, _) => LoanResult::Superseded,
             (true, true) => LoanResult::Unchanged,
             (true, false) => LoanResult::Stored,
         };
         let caveat = if is_error && result != LoanResult::Superseded {
-            latest.filter(|it| *it > as_of).map(|it| LoanCaveat::LaterFlagStands(time(it)))
+            latest
+                .filter(|it| *it > as_of)
+                .map(|it| LoanCaveat::LaterFlagStands(time(it)))
         } else {
             self.kept_document(report)
         };
-        Ok(Merged { caveat, ..Merged::past(result) })
+        Ok(Merged {
+            caveat,
+            ..Merged::past(result)
+        })
     }
 
     /// Removes what the row had taken from the state that this report replaces.
@@ -94,7 +107,8 @@ impl MergedLoan {
         let (row, as_of) = (&mut self.row, report.state.as_of);
         row.past_corrections.push(fingerprint(report));
         row.previous.take_if(|it| it.as_of == as_of);
-        row.grant.take_if(|it| it.as_of == as_of && report.state.granted_at.is_some());
+        row.grant
+            .take_if(|it| it.as_of == as_of && report.state.granted_at.is_some());
         row.flagged_as_of.take_if(|it| *it == as_of);
     }
 
@@ -102,7 +116,13 @@ impl MergedLoan {
         let (as_of, is_comparable) = (report.state.as_of, self.is_comparable(report));
         let is_known = self.row.state_at(as_of).is_some();
         let is_new_correction = report.correction && !self.has_seen(report);
-        if is_new_correction && (if self.is_backfill { !self.row.has_latest() } else { is_known }) {
+        if is_new_correction
+            && (if self.is_backfill {
+                !self.row.has_latest()
+            } else {
+                is_known
+            })
+        {
             return Ok(self.correct_borrower(report));
         }
         if self.is_backfill && !is_comparable {
@@ -128,8 +148,12 @@ impl MergedLoan {
     /// for the report that names them, and currently only if the loan has been unpaid ever since.
     fn correct_borrower(&mut self, report: &LoanReport) -> Merged {
         let (state, until) = (&report.state, self.newest_as_of());
-        let mut later =
-            self.row.history.iter().map(|it| &it.state).filter(|it| it.as_of > state.as_of);
+        let mut later = self
+            .row
+            .history
+            .iter()
+            .map(|it| &it.state)
+            .filter(|it| it.as_of > state.as_of);
         let is_unpaid =
             self.is_current() && later.all(|it| it.status().is_in_arrears() && !it.is_trivial);
         self.retract();
@@ -141,12 +165,20 @@ impl MergedLoan {
         row.corrected_until = Some(until);
         self.merge_history(report);
         let caveat = (until > state.as_of).then(|| LoanCaveat::LaterReportsVoided(time(until)));
-        Merged { result: LoanResult::Stored, caveat, is_past: !is_unpaid, reading: None }
+        Merged {
+            result: LoanResult::Stored,
+            caveat,
+            is_past: !is_unpaid,
+            reading: None,
+        }
     }
 }
 
 /// A late report that does not join the history. If it reports arrears, the outcome says why.
 fn dropped(report: &LoanReport, why: Option<LoanCaveat>) -> Merged {
     let caveat = why.filter(|_| report.state.status().is_in_arrears());
-    Merged { caveat, ..Merged::past(LoanResult::Superseded) }
+    Merged {
+        caveat,
+        ..Merged::past(LoanResult::Superseded)
+    }
 }

@@ -11,7 +11,9 @@ impl MergedLoan {
     /// report that makes it the current one.
     pub(super) fn keep_state(&mut self, report: &LoanReport) {
         let (state, row) = (&report.state, &mut self.row);
-        let place = row.history.binary_search_by_key(&state.as_of, |it| it.state.as_of);
+        let place = row
+            .history
+            .binary_search_by_key(&state.as_of, |it| it.state.as_of);
         let is_correction = match place {
             Ok(place) => {
                 let known = &mut row.history[place];
@@ -67,15 +69,21 @@ impl MergedLoan {
     pub(in crate::replica::member::loans) fn trim(&mut self, retention: Span) {
         let row = &mut self.row;
         row.drop_expired_states(retention, self.now);
-        let (mut excess, latest) =
-            (row.state_count().saturating_sub(LoanRow::MAX_STATES), row.latest.as_of);
+        let (mut excess, latest) = (
+            row.state_count().saturating_sub(LoanRow::MAX_STATES),
+            row.latest.as_of,
+        );
         row.drop_states(|as_of| {
             let is_dropped = excess > 0 && as_of != latest;
             excess = excess.saturating_sub(1);
             is_dropped
         });
-        row.past_corrections
-            .drain(..row.past_corrections.len().saturating_sub(LoanRow::MAX_STATES));
+        row.past_corrections.drain(
+            ..row
+                .past_corrections
+                .len()
+                .saturating_sub(LoanRow::MAX_STATES),
+        );
     }
 }
 
@@ -105,10 +113,20 @@ pub(in crate::replica::member::loans) fn upgrade(row: &mut LoanRow) {
         .leading_types
         .iter()
         .filter_map(|id_type| (0..borrower.len()).find(|index| number(*index) == Some(*id_type)));
-    let documents = borrower.first().into_iter().chain(leading.map(|index| &borrower[index]));
-    let mut tags: Vec<_> =
-        documents.filter(|it| it.is_document()).map(|it| LoanRow::tag_prefix(it.current)).collect();
+    let documents = borrower
+        .first()
+        .into_iter()
+        .chain(leading.map(|index| &borrower[index]));
+    let mut tags: Vec<_> = documents
+        .filter(|it| it.is_document())
+        .map(|it| LoanRow::tag_prefix(it.current))
+        .collect();
     tags.dedup();
-    row.documents =
-        tags.into_iter().map(|tag| DocumentRow { tag, as_of: row.latest.as_of }).collect();
+    row.documents = tags
+        .into_iter()
+        .map(|tag| DocumentRow {
+            tag,
+            as_of: row.latest.as_of,
+        })
+        .collect();
 }

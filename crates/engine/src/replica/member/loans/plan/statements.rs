@@ -32,13 +32,16 @@ impl Planner<'_> {
         if self.undo.is_some() {
             loan.claim_returned(number, history)?;
         } else if !self.batch.signs_waiting {
-            trusted = self.recovery.screen(loan, accepted.iter().map(|it| &*self.reports[it.0]));
+            trusted = self
+                .recovery
+                .screen(loan, accepted.iter().map(|it| &*self.reports[it.0]));
         }
         let is_changed = loan.is_changed();
         loan.cancel_waiting(history)?;
         let is_waiting = loan.is_current() && loan.row.has_waiting_flag();
         // If the waiting flag is no longer called for, as after a sale, its state still needs a history flag.
-        loan.due.extend(loan.row.payment().filter(|_| is_waiting).map(|it| it.as_of));
+        loan.due
+            .extend(loan.row.payment().filter(|_| is_waiting).map(|it| it.as_of));
         let interval = self.settings.loans.renewal(self.reader.policy());
         let interval = interval.filter(|_| !self.settings.simulates(Reason::Overdue));
         let mut derived = derive_news(number, loan, history, interval);
@@ -70,11 +73,15 @@ impl Planner<'_> {
         }
         if self.settings.uses_counter {
             let erased = loan.follow_erasure(number, self.reader.ledger)?;
-            derived.caveat.take_if(|it| erased.is_some() && *it == LoanCaveat::NotCounted);
+            derived
+                .caveat
+                .take_if(|it| erased.is_some() && *it == LoanCaveat::NotCounted);
             // A resent close is dated by its arrival, so it also covers the report that resumed the loan.
             let is_closed = self.recovery.is_pending() && loan.stays_closed();
-            derived.caveat =
-                derived.caveat.or(erased).or(is_closed.then_some(LoanCaveat::NotCounted));
+            derived.caveat = derived
+                .caveat
+                .or(erased)
+                .or(is_closed.then_some(LoanCaveat::NotCounted));
             derived.erased = erased;
         }
         Ok((derived, simulated))
@@ -88,7 +95,10 @@ impl Planner<'_> {
         if !self.settings.simulates(Reason::Overdue) {
             return None;
         }
-        let unsigned = derived.history.drain(..).map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
+        let unsigned = derived
+            .history
+            .drain(..)
+            .map(|(as_of, _)| (as_of, LoanCaveat::Simulated));
         derived.past_caveats.extend(unsigned);
         let flag = derived.statements.iter().position(is_flag)?;
         derived.caveat = Some(LoanCaveat::Simulated);
@@ -126,14 +136,21 @@ impl Planner<'_> {
             derived.caveat = Some(LoanCaveat::Held(0));
         }
         if admitted.is_err()
-            || matches!(derived.caveat, Some(LoanCaveat::Held(_) | LoanCaveat::FlagWaits(_)))
+            || matches!(
+                derived.caveat,
+                Some(LoanCaveat::Held(_) | LoanCaveat::FlagWaits(_))
+            )
         {
             self.budget.admit_outdated(derived, history);
         }
-        derived.activity_ended.take_if(|_| !derived.statements.iter().any(is_activity));
+        derived
+            .activity_ended
+            .take_if(|_| !derived.statements.iter().any(is_activity));
         let has_ended = |it| derived.activity_ended.is_some() && is_activity(it);
-        for statement in
-            derived.statements.iter().filter(|it| !(is_held && is_flag(it) || has_ended(it)))
+        for statement in derived
+            .statements
+            .iter()
+            .filter(|it| !(is_held && is_flag(it) || has_ended(it)))
         {
             // A withdrawal has no effect on the tags that lack its target.
             let tags = history.tags.iter().map(|on| on.tag);

@@ -32,11 +32,18 @@ pub(super) struct Cutoffs {
 impl Cutoffs {
     pub(super) fn new(limits: &Limits, now: Time) -> Self {
         let midnight = Time::from_micros(day_of(now) * DAY_MICROS);
-        let at = midnight.filter(|_| limits.retention >= DAILY_FROM).unwrap_or(now);
+        let at = midnight
+            .filter(|_| limits.retention >= DAILY_FROM)
+            .unwrap_or(now);
         let ended_by = at.minus(limits.retention);
         let half = Span::from_micros(limits.retention.micros() / 2).unwrap_or_default();
         let signed_by = ended_by.min(at.minus(limits.min_keep));
-        Self { now, ended_by, signed_by, recheck: at.minus(half) }
+        Self {
+            now,
+            ended_by,
+            signed_by,
+            recheck: at.minus(half),
+        }
     }
 }
 
@@ -111,9 +118,16 @@ impl RetentionCheck<'_> {
             return Ok(Verdict::Retained(end.min(self.cutoffs.recheck)));
         }
         let (member, now) = (header.feed.member, self.cutoffs.now);
-        let erase = Erase { statement: id, ground: EraseGround::Retention };
+        let erase = Erase {
+            statement: id,
+            ground: EraseGround::Retention,
+        };
         let revived = flags_revived_by(self.ledger, self.charters, &erase, member, now)?;
-        Ok(if revived.is_empty() { Verdict::Expired(id) } else { next_round })
+        Ok(if revived.is_empty() {
+            Verdict::Expired(id)
+        } else {
+            next_round
+        })
     }
 
     /// Whether the statement's issuer has already requested its erasure.
@@ -153,7 +167,9 @@ impl RetentionCheck<'_> {
                 || !matches!(it.statement, Statement::Cure(_) | Statement::Dispute(_))
         });
         let after = flag_accounts(self.charters, &statements, self.cutoffs.ended_by);
-        Ok(after.iter().any(|(id, after)| before[id] != *after && !after.standing.has_ended()))
+        Ok(after
+            .iter()
+            .any(|(id, after)| before[id] != *after && !after.standing.has_ended()))
     }
 
     fn setting(&self) -> EvaluationContext<'_> {

@@ -57,8 +57,13 @@ impl Forks {
         by: MemberId,
     ) -> bool {
         let newest = charters.newest();
-        let Some(line) = self.finality.line_cache.get_mut(&head.feed) else { return false };
-        let witness = newest.members.get(&by).filter(|member| member.status == Status::Active);
+        let Some(line) = self.finality.line_cache.get_mut(&head.feed) else {
+            return false;
+        };
+        let witness = newest
+            .members
+            .get(&by)
+            .filter(|member| member.status == Status::Active);
         let issuer = newest.group_of(head.feed.member);
         let Some(witness) = witness.filter(|member| Some(&*member.group) != issuer) else {
             // This member's `Seen` statements do not count for this feed.
@@ -82,8 +87,17 @@ impl Forks {
             self.finality.line_cache.remove(&feed);
             return;
         }
-        let NamedHeads { line, members, needed, .. } = named;
-        let line = CachedLine { heights: line.clone(), members: members.clone(), needed: *needed };
+        let NamedHeads {
+            line,
+            members,
+            needed,
+            ..
+        } = named;
+        let line = CachedLine {
+            heights: line.clone(),
+            members: members.clone(),
+            needed: *needed,
+        };
         self.finality.line_cache.insert(feed, line);
     }
 }

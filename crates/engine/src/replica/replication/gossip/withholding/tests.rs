@@ -9,7 +9,10 @@ fn at(secs: i64) -> Time {
 }
 
 fn feed() -> FeedId {
-    FeedId { member: "acme".parse().expect("a member id"), number: FeedNumber(1) }
+    FeedId {
+        member: "acme".parse().expect("a member id"),
+        number: FeedNumber(1),
+    }
 }
 
 #[test]
@@ -38,7 +41,10 @@ fn the_history_is_bounded_and_covers_every_age() {
     for age in [1_i64, 10, 60, 1_000, 50_000] {
         let since = past.held_since(feed(), (100_000 - age).unsigned_abs());
         let told = at(100_000).since(since).micros() / 1_000_000;
-        assert!(told <= age && told * 5 >= age * 4 - 5, "{age} s are told as {told} s");
+        assert!(
+            told <= age && told * 5 >= age * 4 - 5,
+            "{age} s are told as {told} s"
+        );
     }
 }
 
@@ -84,7 +90,10 @@ fn a_pull_that_ends_after_its_stream_is_no_sign() {
         delivery.dial_lost();
         delivery.pull_ended(false, at(second));
     }
-    assert_eq!((delivery.undelivered, delivery.undelivered_in_a_row), (4, 0));
+    assert_eq!(
+        (delivery.undelivered, delivery.undelivered_in_a_row),
+        (4, 0)
+    );
     assert!(delivery.is_asked_last(at(4)));
 }
 
@@ -101,7 +110,10 @@ fn pulls_that_cannot_be_told_apart_are_not_judged() {
     assert_eq!(delivery.undelivered, 0);
     delivery.asked(true);
     delivery.pull_ended(false, at(2));
-    assert_eq!((delivery.undelivered, delivery.undelivered_in_a_row), (1, 1));
+    assert_eq!(
+        (delivery.undelivered, delivery.undelivered_in_a_row),
+        (1, 1)
+    );
     // An end without a pull is nothing.
     delivery.pull_ended(false, at(3));
     assert_eq!(delivery.undelivered, 1);

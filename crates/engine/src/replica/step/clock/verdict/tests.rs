@@ -20,10 +20,16 @@ fn nothing(other_groups: usize) -> ClockEvidence {
 
 /// Compared with clocks of which this one is so many seconds ahead.
 fn compared(other_groups: usize, seconds: &[i64]) -> ClockStatus {
-    let sample =
-        |seconds: &i64| ClockSample { ahead: seconds * SECOND, round_trip: Span::from_millis(40) };
+    let sample = |seconds: &i64| ClockSample {
+        ahead: seconds * SECOND,
+        round_trip: Span::from_millis(40),
+    };
     let compared = seconds.iter().map(sample).collect();
-    ClockEvidence { compared, ..nothing(other_groups) }.verdict()
+    ClockEvidence {
+        compared,
+        ..nothing(other_groups)
+    }
+    .verdict()
 }
 
 #[test]
@@ -67,10 +73,17 @@ fn a_wrong_clock_is_corrected_by_the_median() {
 #[test]
 fn another_clock_may_confirm_the_time_before_and_not_this_one() {
     let confirmed = |ahead: i64, before: i64| {
-        let sample = ClockSample { ahead: ahead * SECOND, round_trip: Span::from_millis(40) };
+        let sample = ClockSample {
+            ahead: ahead * SECOND,
+            round_trip: Span::from_millis(40),
+        };
         let ahead_of_before = before * SECOND;
-        ClockEvidence { compared: vec![sample], ahead_of_before, ..nothing(1) }
-            .confirms_time_before()
+        ClockEvidence {
+            compared: vec![sample],
+            ahead_of_before,
+            ..nothing(1)
+        }
+        .confirms_time_before()
     };
     assert!(confirmed(3_600, 3_600));
     assert!(confirmed(-3_600, -3_600));
@@ -81,24 +94,57 @@ fn another_clock_may_confirm_the_time_before_and_not_this_one() {
 
 #[test]
 fn a_slow_network_speaks_against_no_clock() {
-    let sample = ClockSample { ahead: 2 * SECOND, round_trip: Span::from_secs(3) };
-    let slow = ClockEvidence { compared: vec![sample; 3], ..nothing(3) };
+    let sample = ClockSample {
+        ahead: 2 * SECOND,
+        round_trip: Span::from_secs(3),
+    };
+    let slow = ClockEvidence {
+        compared: vec![sample; 3],
+        ..nothing(3)
+    };
     assert_eq!(slow.verdict().state, ClockState::Good);
 }
 
 #[test]
 fn with_no_other_clock_in_reach_records_and_the_time_before_show_what_is_wrong() {
     let later = clock().plus(Span::from_secs(3_600));
-    let records = ClockEvidence { records: Some(later), ..nothing(3) }.verdict();
-    assert_eq!((records.state, records.time(clock())), (ClockState::BehindRecords, later));
-    let before = ClockEvidence { ahead_of_before: -3_600 * SECOND, ..nothing(3) };
+    let records = ClockEvidence {
+        records: Some(later),
+        ..nothing(3)
+    }
+    .verdict();
+    assert_eq!(
+        (records.state, records.time(clock())),
+        (ClockState::BehindRecords, later)
+    );
+    let before = ClockEvidence {
+        ahead_of_before: -3_600 * SECOND,
+        ..nothing(3)
+    };
     let status = before.verdict();
-    assert_eq!((status.state, status.time(clock())), (ClockState::Unconfirmed, later));
+    assert_eq!(
+        (status.state, status.time(clock())),
+        (ClockState::Unconfirmed, later)
+    );
     // Another clock confirms this one.
-    let sample = ClockSample { ahead: 0, round_trip: Span::ZERO };
-    let confirmed = ClockEvidence { compared: vec![sample], ..before.clone() }.verdict();
-    assert_eq!((confirmed.state, confirmed.time(clock())), (ClockState::Good, clock()));
+    let sample = ClockSample {
+        ahead: 0,
+        round_trip: Span::ZERO,
+    };
+    let confirmed = ClockEvidence {
+        compared: vec![sample],
+        ..before.clone()
+    }
+    .verdict();
+    assert_eq!(
+        (confirmed.state, confirmed.time(clock())),
+        (ClockState::Good, clock())
+    );
     // Nobody else could ever confirm it.
-    let alone = ClockEvidence { other_groups: 0, ..before }.verdict();
+    let alone = ClockEvidence {
+        other_groups: 0,
+        ..before
+    }
+    .verdict();
     assert_eq!(alone.state, ClockState::Good);
 }

@@ -46,14 +46,22 @@ pub(crate) fn kind_of(name: &str) -> Option<&'static str> {
 impl JournalEvent {
     /// The event's row.
     pub(crate) fn to_row(&self, recorded_at: Time) -> JournalRow {
-        let mut row = JournalRow { recorded_at: recorded_at.micros(), ..JournalRow::default() };
+        let mut row = JournalRow {
+            recorded_at: recorded_at.micros(),
+            ..JournalRow::default()
+        };
         let place = |row: &mut JournalRow, feed: FeedId, sequence| {
             row.member = feed.member.to_string();
             row.feed = feed.number.0;
             row.sequence = sequence;
         };
         match self {
-            Self::Statement { kind, subject, place, .. } => {
+            Self::Statement {
+                kind,
+                subject,
+                place,
+                ..
+            } => {
                 row.kind = STATEMENT;
                 (*kind).clone_into(&mut row.code);
                 // Kinds that contain their subject are read from the log.
@@ -107,10 +115,17 @@ impl JournalEvent {
             Self::SigningForced { reason, given_up } => {
                 row.kind = SIGNING_FORCED;
                 row.code.clone_from(reason);
-                if let Some(MissingHead { head, shown_by, ledger_ends }) = given_up {
+                if let Some(MissingHead {
+                    head,
+                    shown_by,
+                    ledger_ends,
+                }) = given_up
+                {
                     row.because = vec![head.id.0.to_vec()];
                     (row.sequence, row.count) = (head.sequence, *ledger_ends);
-                    row.member = shown_by.map(|member| member.to_string()).unwrap_or_default();
+                    row.member = shown_by
+                        .map(|member| member.to_string())
+                        .unwrap_or_default();
                 }
             }
             Self::BackupMade { backup, records } => {
@@ -118,13 +133,21 @@ impl JournalEvent {
                 row.backup = backup.0.to_vec();
                 row.count = *records;
             }
-            Self::Restored { backup, made_at, erased } => {
+            Self::Restored {
+                backup,
+                made_at,
+                erased,
+            } => {
                 row.kind = RESTORED;
                 row.backup = backup.0.to_vec();
                 row.at = made_at.micros();
                 row.count = *erased;
             }
-            Self::CommitsLost { entries, records, committed_at } => {
+            Self::CommitsLost {
+                entries,
+                records,
+                committed_at,
+            } => {
                 row.kind = COMMITS_LOST;
                 (row.count, row.arrivals) = (*entries, *records);
                 row.until = committed_at.map(Time::micros);
@@ -133,12 +156,20 @@ impl JournalEvent {
                 row.kind = LOSS_ACKNOWLEDGED;
                 row.code.clone_from(reason);
             }
-            Self::Late { feed, sequence, time } => {
+            Self::Late {
+                feed,
+                sequence,
+                time,
+            } => {
                 row.kind = LATE;
                 row.at = time.micros();
                 place(&mut row, *feed, *sequence);
             }
-            Self::LateBurst { feed, sequence, flags } => {
+            Self::LateBurst {
+                feed,
+                sequence,
+                flags,
+            } => {
                 row.kind = LATE_BURST;
                 row.flags = *flags;
                 place(&mut row, *feed, *sequence);
@@ -187,7 +218,11 @@ impl WrongfulMeasure {
             lifted_at: self.lifted_at.micros(),
             corrected_at: self.corrected_at.micros(),
             since: self.ending.since.map(Time::micros),
-            flag: self.ending.flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
+            flag: self
+                .ending
+                .flag
+                .map(|flag| flag.0.to_vec())
+                .unwrap_or_default(),
             upheld: self.ending.cause == EndCause::Upheld,
         }
     }
@@ -199,7 +234,11 @@ impl WrongfulMeasure {
             lifted_at: Time::from_micros(row.lifted_at)?,
             corrected_at: Time::from_micros(row.corrected_at)?,
             ending: Ending {
-                cause: if row.upheld { EndCause::Upheld } else { EndCause::Mistake },
+                cause: if row.upheld {
+                    EndCause::Upheld
+                } else {
+                    EndCause::Mistake
+                },
                 flag: StatementId::from_slice(&row.flag),
                 since: row.since.and_then(Time::from_micros),
             },
@@ -221,7 +260,14 @@ impl JournalEntry {
                     SubjectTag::from_slice(&row.subject).zip(WrongfulMeasure::from_row(it))
                 });
                 let (simulated, wrongful) = (row.simulated, wrongful.collect::<Option<_>>()?);
-                Some(Self { number, recorded_at, event, simulated, ended: None, wrongful })
+                Some(Self {
+                    number,
+                    recorded_at,
+                    event,
+                    simulated,
+                    ended: None,
+                    wrongful,
+                })
             })
             .ok_or_else(|| LedgerError::Corrupt {
                 column: crate::ledger::Column::Journal.name(),
@@ -234,7 +280,10 @@ impl JournalEntry {
 fn given_up(row: &JournalRow) -> Option<MissingHead> {
     let id = RecordId::from_slice(row.because.first()?)?;
     Some(MissingHead {
-        head: SignedHead { sequence: row.sequence, id },
+        head: SignedHead {
+            sequence: row.sequence,
+            id,
+        },
         shown_by: row.member.parse().ok(),
         ledger_ends: row.count,
     })
@@ -243,20 +292,36 @@ fn given_up(row: &JournalRow) -> Option<MissingHead> {
 fn read(row: &JournalRow) -> Option<JournalEvent> {
     let feed = || {
         let member: MemberId = row.member.parse().ok()?;
-        Some(FeedId { member, number: FeedNumber(row.feed) })
+        Some(FeedId {
+            member,
+            number: FeedNumber(row.feed),
+        })
     };
     let id = || StatementId::from_slice(&row.statement);
     let sequence = row.sequence;
     Some(match row.kind {
         ANNOUNCED => JournalEvent::Announced(DecidedMeasure::of(row)?),
         EFFECTIVE => JournalEvent::Effective(DecidedMeasure::of(row)?),
-        REVISED => {
-            JournalEvent::Revised { decided: DecidedMeasure::of(row)?, corrects: row.corrects }
-        }
-        TRIPPED => JournalEvent::Tripped { feed: feed()?, sequence },
-        EQUIVOCATION => JournalEvent::Equivocation { feed: feed()?, sequence },
-        VOID => JournalEvent::Void { feed: feed()?, from: sequence },
-        BRANCH_TAKEN => JournalEvent::BranchTaken { feed: feed()?, sequence },
+        REVISED => JournalEvent::Revised {
+            decided: DecidedMeasure::of(row)?,
+            corrects: row.corrects,
+        },
+        TRIPPED => JournalEvent::Tripped {
+            feed: feed()?,
+            sequence,
+        },
+        EQUIVOCATION => JournalEvent::Equivocation {
+            feed: feed()?,
+            sequence,
+        },
+        VOID => JournalEvent::Void {
+            feed: feed()?,
+            from: sequence,
+        },
+        BRANCH_TAKEN => JournalEvent::BranchTaken {
+            feed: feed()?,
+            sequence,
+        },
         CHARTER_CHANGED => JournalEvent::CharterChanged {
             version: row.to,
             id: Digest::from_slice(row.because.first()?)?,
@@ -264,13 +329,22 @@ fn read(row: &JournalRow) -> Option<JournalEvent> {
         },
         CHARTER_FORKED => JournalEvent::CharterForked {
             version: row.to,
-            ids: row.because.iter().map(|id| Digest::from_slice(id)).collect::<Option<_>>()?,
+            ids: row
+                .because
+                .iter()
+                .map(|id| Digest::from_slice(id))
+                .collect::<Option<_>>()?,
         },
-        ERASED => JournalEvent::Erased { id: id()?, feed: feed()?, sequence },
+        ERASED => JournalEvent::Erased {
+            id: id()?,
+            feed: feed()?,
+            sequence,
+        },
         kind if local_event::KINDS.contains(&kind) => JournalEvent::Local(LocalEvent::of(row)?),
-        SIGNING_FORCED => {
-            JournalEvent::SigningForced { reason: row.code.clone(), given_up: given_up(row) }
-        }
+        SIGNING_FORCED => JournalEvent::SigningForced {
+            reason: row.code.clone(),
+            given_up: given_up(row),
+        },
         BACKUP_MADE => JournalEvent::BackupMade {
             backup: Digest::from_slice(&row.backup)?,
             records: row.count,
@@ -285,9 +359,19 @@ fn read(row: &JournalRow) -> Option<JournalEvent> {
             records: row.arrivals,
             committed_at: row.until.and_then(Time::from_micros),
         },
-        LOSS_ACKNOWLEDGED => JournalEvent::LossAcknowledged { reason: row.code.clone() },
-        LATE => JournalEvent::Late { feed: feed()?, sequence, time: Time::from_micros(row.at)? },
-        LATE_BURST => JournalEvent::LateBurst { feed: feed()?, sequence, flags: row.flags },
+        LOSS_ACKNOWLEDGED => JournalEvent::LossAcknowledged {
+            reason: row.code.clone(),
+        },
+        LATE => JournalEvent::Late {
+            feed: feed()?,
+            sequence,
+            time: Time::from_micros(row.at)?,
+        },
+        LATE_BURST => JournalEvent::LateBurst {
+            feed: feed()?,
+            sequence,
+            flags: row.flags,
+        },
         _ => return None,
     })
 }
@@ -303,7 +387,9 @@ mod tests {
     fn rows() -> impl Iterator<Item = JournalRow> {
         let codes = ManualAction::NAMES.into_iter().chain(["ANSWERED", ""]);
         let codes = codes.chain(AppliedReason::ALL.iter().map(|because| because.name()));
-        let codes: Vec<&str> = codes.chain(ActKind::ALL.iter().map(|kind| kind.name())).collect();
+        let codes: Vec<&str> = codes
+            .chain(ActKind::ALL.iter().map(|kind| kind.name()))
+            .collect();
         let row = move |kind: u32, code: &str, is_first: bool| JournalRow {
             kind,
             code: code.to_owned(),
@@ -324,12 +410,22 @@ mod tests {
             let of_code = move |code: &str| [row(kind, code, true), row(kind, code, false)];
             codes.iter().copied().flat_map(of_code).collect::<Vec<_>>()
         };
-        (0..100).flat_map(codes).flat_map(|row| [JournalRow { reason: 0, ..row.clone() }, row])
+        (0..100).flat_map(codes).flat_map(|row| {
+            [
+                JournalRow {
+                    reason: 0,
+                    ..row.clone()
+                },
+                row,
+            ]
+        })
     }
 
     #[test]
     fn all_names_are_known() {
-        let read = rows().filter_map(|row| read(&row)).map(|event| event.name());
+        let read = rows()
+            .filter_map(|row| read(&row))
+            .map(|event| event.name());
         // Entries of statements are read together with their records.
         let is_other = |name: &String| !name.ends_with("_ACCEPTED") && name != "STATEMENT_INERT";
         let known: BTreeSet<String> = JournalEvent::names().filter(is_other).collect();

@@ -91,7 +91,7 @@ pub enum Callers {
 impl Method {
     /// The method's row in the table.
     #[rustfmt::skip]
-    #[expect(clippy::match_same_arms, clippy::too_many_lines, reason = "one row for each method")]
+    #[expect(clippy::match_same_arms, reason = "one row for each method")]
     pub const fn spec(self) -> MethodSpec {
         use Audit::{Audited, ByPeople, Unaudited};
         use Callers::{AnyToken, Owner, Roles};

@@ -175,7 +175,8 @@ fn moves(summary: &Summary, language: Language) -> (String, Figures) {
     ];
     let rows = summary.moves.iter().map(|it| {
         let [from, to] = [it.from, it.to].map(|it| measure(it.name(), language));
-        let (loans, bad) = (it.loans.to_string(), it.bad.to_string());
+        let loans = it.loans.to_string();
+        let bad = it.bad.to_string();
         vec![
             format!("{from} → {to}"),
             loans,

@@ -99,7 +99,8 @@ impl ListsBuilder {
             dates,
             ..
         } = self;
-        let (mut missing, mut repeated) = (0, 0);
+        let mut missing = 0;
+        let mut repeated = 0;
         rows.sort_unstable_by_key(|it| (it.loan, it.lender, it.as_of));
         for (index, it) in rows.iter().enumerate() {
             let next = rows.get(index + 1).filter(|next| next.is_same_loan(it));
@@ -131,7 +132,9 @@ impl ListsBuilder {
 
 /// Removes the rows that give a loan wholly different documents and may not, and returns their places.
 fn remove_moves(sorted: &mut Vec<Row>) -> Vec<(MemberId, Time, u64)> {
-    let (mut moved, mut loan, mut known) = (Vec::new(), None, Vec::new());
+    let mut moved = Vec::new();
+    let mut loan = None;
+    let mut known = Vec::new();
     sorted.retain(|row| {
         if loan.replace((row.lender, row.loan)) != loan {
             known.clear();
@@ -176,7 +179,8 @@ impl MonthlyLists {
             .get(&lender)
             .and_then(|it| it.first().zip(it.last()));
         own.is_some_and(|(first, last)| {
-            let (before, after) = (first.minus(SHORTEST_MONTH), last.plus(SHORTEST_MONTH));
+            let before = first.minus(SHORTEST_MONTH);
+            let after = last.plus(SHORTEST_MONTH);
             self.dates
                 .values()
                 .flatten()

@@ -84,7 +84,8 @@ impl Loans {
         offset: UtcOffset,
     ) -> Result<Self, FileErrors> {
         let mut table = Table::open(file, source, &COLUMNS, &Options::default())?;
-        let (mut all, mut mistakes) = (Vec::new(), Mistakes::new(file));
+        let mut all = Vec::new();
+        let mut mistakes = Mistakes::new(file);
         while let Some(entry) = table.next_entry()? {
             match entry.outcome {
                 Outcome::Data => match Loan::read(&entry.row, offset) {
@@ -118,10 +119,8 @@ impl Loans {
         lists: &MonthlyLists,
         country: Country,
     ) -> Result<(), FileErrors> {
-        let (id_types, mut mistakes) = (
-            lists.identifiers.subject_types(country),
-            Mistakes::new(file),
-        );
+        let id_types = lists.identifiers.subject_types(country);
+        let mut mistakes = Mistakes::new(file);
         for loan in &mut self.all {
             let mut readings = id_types
                 .iter()
@@ -155,7 +154,8 @@ fn read_subject(text: &str, id_type: IdType, country: Country) -> Option<Normali
 
 impl Loan {
     fn read(row: &Row<'_>, offset: UtcOffset) -> Result<Self, String> {
-        let (amount, outcome) = (row.required(AMOUNT)?, row.required(OUTCOME)?.to_lowercase());
+        let amount = row.required(AMOUNT)?;
+        let outcome = row.required(OUTCOME)?.to_lowercase();
         if !BAD.iter().chain(&GOOD).any(|it| *it == outcome) {
             return Err(format!("outcome: expected good or bad, got {outcome:?}"));
         }

@@ -81,10 +81,13 @@ impl Ranking {
                 .map(|(_, it)| u128::from(count(it)))
                 .sum::<u128>()
         };
-        let (bad, good) = (sum(|it| it.bad), sum(|it| it.good));
-        let (mut above, mut by_measure) = (Tally::default(), Vec::new());
+        let bad = sum(|it| it.bad);
+        let good = sum(|it| it.good);
+        let mut above = Tally::default();
+        let mut by_measure = Vec::new();
         // Both are counted in pairs of a bad and a good loan, the first doubled.
-        let (mut ordered, mut gap) = (0, 0);
+        let mut ordered = 0;
+        let mut gap = 0;
         for (measure, it) in classes.iter().rev().filter(|(_, it)| it.loans() > 0) {
             ordered += u128::from(it.good) * u128::from(2 * above.bad + it.bad);
             (above.bad, above.good) = (above.bad + it.bad, above.good + it.good);

@@ -49,7 +49,9 @@ pub(crate) fn chunks(lists: &MonthlyLists, is_wanted: impl Fn(&str) -> bool) -> 
         .filter(|it| is_wanted(it.0))
         .collect();
     subjects.sort_unstable_by_key(|(_, it)| (lists.groups.of(*it), *it));
-    let (mut chunks, mut chunk, mut rows) = (Vec::new(), Chunk::default(), 0);
+    let mut chunks = Vec::new();
+    let mut chunk = Chunk::default();
+    let mut rows = 0;
     for group in subjects.chunk_by(|a, b| lists.groups.of(a.1) == lists.groups.of(b.1)) {
         chunk.subjects.extend(group);
         // Most loans are never in arrears, and cause no statement.

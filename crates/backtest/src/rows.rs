@@ -68,7 +68,8 @@ impl<W: io::Write> Writer<W> {
         if subject.contains([',', '"', '\t', ';', '\r', '\n']) {
             subject = format!("\"{}\"", subject.replace('"', "\"\""));
         }
-        let (applied_at, amount) = (loan.applied_at.to_string(), loan.amount.to_string());
+        let applied_at = loan.applied_at.to_string();
+        let amount = loan.amount.to_string();
         let first = [
             subject.as_str(),
             &applied_at,

@@ -104,14 +104,10 @@ impl Book {
         let reference = self.reference.as_ref();
         let reference =
             reference.context("the part release needs --reference or INTERLOCK_RELEASED")?;
-        let (loans, nights) = (
-            Loans::overdue(self.subjects.unwrap_or(10)),
-            self.nights.unwrap_or(365),
-        );
-        let (directory, measured) = (
-            self.site.directory.join("other"),
-            nights.min(RENEW_EVERY_DAYS),
-        );
+        let loans = Loans::overdue(self.subjects.unwrap_or(10));
+        let nights = self.nights.unwrap_or(365);
+        let directory = self.site.directory.join("other");
+        let measured = nights.min(RENEW_EVERY_DAYS);
         let this = self.lender("this", loans, Setup::Feeds).await?;
         let other = Lender::start(reference, &directory, loans, Setup::Minimal).await?;
         this.age(nights - measured).await?;
@@ -139,10 +135,8 @@ impl Book {
 
     /// The last month of an old book, in turns with the first month of a new one.
     async fn aged(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let (loans, nights) = (
-            Loans::mixed(self.subjects.unwrap_or(2_000)),
-            self.nights.unwrap_or(730),
-        );
+        let loans = Loans::mixed(self.subjects.unwrap_or(2_000));
+        let nights = self.nights.unwrap_or(730);
         let old = self.lender("old", loans, Setup::Feeds).await?;
         let measured = nights.min(MONTH);
         old.age(nights - measured).await?;

@@ -45,7 +45,10 @@ impl Borrower {
             rest /= values;
             value
         };
-        let (serial, day, month, year) = (take(1_000), 1 + take(28), 1 + take(12), 1960 + take(40));
+        let serial = take(1_000);
+        let day = 1 + take(28);
+        let month = 1 + take(12);
+        let year = 1960 + take(40);
         let date = (year * 100 + month) * 100 + day;
         let mut digits = ((310_000 + take(10_000)) * 100_000_000 + date) * 1_000 + serial;
         let mut text = vec![0; 18];

@@ -23,7 +23,8 @@ pub(crate) fn calling<C: Caller>(callers: impl IntoIterator<Item = C>) -> Case<'
 /// Even a lone caller gets a task: on the main thread, each of its calls would include two
 /// needless thread switches.
 pub(crate) async fn drive<C: Caller>(callers: &mut Vec<C>, budget: Budget) -> anyhow::Result<Turn> {
-    let (budget, begun) = (budget.shared_by(callers.len()), Instant::now());
+    let budget = budget.shared_by(callers.len());
+    let begun = Instant::now();
     let mut tasks: JoinSet<_> = callers.drain(..).map(|it| run(it, budget, begun)).collect();
     let mut all = Turn::default();
     while let Some(ended) = tasks.join_next().await {

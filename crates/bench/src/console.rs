@@ -157,7 +157,8 @@ impl Console {
                 .await?
                 .into_inner();
             if !overview.counting {
-                let (got, expected) = (overview.queued, self.queued);
+                let got = overview.queued;
+                let expected = self.queued;
                 ensure!(
                     got == expected,
                     "expected {expected} queued measures, got {got}"
@@ -169,7 +170,8 @@ impl Console {
     }
 
     fn borrowers(&self, mut browser: Browser) -> Case<'static> {
-        let (mut dice, subjects) = (Dice::new(7), self.subjects);
+        let mut dice = Dice::new(7);
+        let subjects = self.subjects;
         Case::repeating(async move || {
             let number = dice.below(subjects);
             let form = format!(
@@ -354,7 +356,8 @@ impl Browser {
             .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
             .body(Full::from(form))?;
         let response = self.client.send(request).await?;
-        let (status, body) = (response.status(), response.body());
+        let status = response.status();
+        let body = response.body();
         ensure!(
             status == expected,
             "{path}: expected {expected}, got {status}\n{body}"

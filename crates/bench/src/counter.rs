@@ -44,7 +44,8 @@ pub(crate) struct Counter {
 
 impl Counter {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let (site, few) = (&self.site, self.subjects);
+        let site = &self.site;
+        let few = self.subjects;
         let database = Database::start(&site.directory.join("postgres"), few)?;
         if let Some(interlock) = self.reference.clone() {
             let reference = Site {
@@ -77,7 +78,8 @@ impl Counter {
             ])
             .await?;
         let floor = "  floor: PostgreSQL, insert and count";
-        let (plain, one_plain) = (plain.rate(floor, "checks/s"), one_plain.latency(floor));
+        let plain = plain.rate(floor, "checks/s");
+        let one_plain = one_plain.latency(floor);
         let mut rows = vec![
             with_few
                 .rate(format!("checks, {CALLERS} callers"), "checks/s")
@@ -174,10 +176,8 @@ fn growth(
     target: &'static str,
 ) -> [Row; 4] {
     let floor = format!("  floor: {floor}");
-    let (busy_floor, lone_floor) = (
-        busy_floor.micros(&floor, "µs/check"),
-        lone_floor.latency(floor),
-    );
+    let busy_floor = busy_floor.micros(&floor, "µs/check");
+    let lone_floor = lone_floor.latency(floor);
     [
         busy.micros(format!("{name}, {CALLERS} callers"), "µs/check")
             .beside(&busy_floor)
@@ -205,7 +205,8 @@ struct Checks(ActivitiesClient<Channel>, Device);
 
 impl Caller for Checks {
     async fn call(&mut self) -> anyhow::Result<u64> {
-        let (Self(client, device), borrower) = (self, Borrower::next());
+        let Self(client, device) = self;
+        let borrower = Borrower::next();
         let mut identifiers = vec![borrower.subject()];
         if *device != Device::None {
             let value = format!(

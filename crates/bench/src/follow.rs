@@ -45,7 +45,8 @@ impl Follow {
         let mut rows = Vec::new();
         for &followers in &self.followers {
             let case = |stuck| {
-                let (this, start) = (&self, &start);
+                let this = &self;
+                let start = &start;
                 let case = Case::new(async move |budget: Budget| {
                     let mut turn = Turn::default();
                     while !budget.is_spent(turn.took, turn.operations) {
@@ -144,7 +145,8 @@ fn from(cursor: &str) -> v1::WatchDecisionsRequest {
 async fn one_follower(channel: Channel, start: String, expected: u64) -> anyhow::Result<()> {
     let mut client = PlatformClient::new(channel);
     let mut watch = client.watch_decisions(from(&start)).await?.into_inner();
-    let (mut announced, mut last) = (0, 0);
+    let mut announced = 0;
+    let mut last = 0;
     while announced < expected {
         let message = watch.message().await?.context("the watch ended")?;
         if let Some(Kind::Event(event)) = message.kind {

@@ -117,7 +117,8 @@ impl Growth {
     async fn by_subjects(&self, schedule: Schedule, rows: &mut Vec<Row>) -> anyhow::Result<Curve> {
         let consortium = consortium(SENDERS + 1);
         let mut load = Load::open(&consortium, self.directory.join("subjects"))?;
-        let (mut curve, mut known) = (Vec::new(), 0);
+        let mut curve = Vec::new();
+        let mut known = 0;
         for &subjects in &self.subjects {
             load.node.fill_up(&mut load.senders, known, subjects)?;
             known = subjects;
@@ -200,7 +201,8 @@ impl<'a> Load<'a> {
             first += PILES;
             let mut add = |_| self.node.take(vec![self.senders.record(PILES, first)?]);
             (1..flags).try_for_each(&mut add)?;
-            let (records, begun) = ((flags / 10).clamp(1, 20), Instant::now());
+            let records = (flags / 10).clamp(1, 20);
+            let begun = Instant::now();
             (0..records).try_for_each(&mut add)?;
             Ok(Turn::of(records * PILES, begun.elapsed()))
         })

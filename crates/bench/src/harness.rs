@@ -130,7 +130,8 @@ impl Budget {
         self,
         mut operation: impl AsyncFnMut() -> anyhow::Result<Duration>,
     ) -> anyhow::Result<Turn> {
-        let (begun, mut turn) = (Instant::now(), Turn::default());
+        let begun = Instant::now();
+        let mut turn = Turn::default();
         while !self.is_spent(turn.took, turn.operations) {
             turn.latencies.push(operation().await?);
             turn.operations += 1;
@@ -189,7 +190,8 @@ impl<'a> Case<'a> {
 
     async fn take_turn(&mut self, budget: Budget) -> anyhow::Result<Round> {
         let server_time = || self.server.as_ref().map(Processes::cpu_time).transpose();
-        let (server_before, client_before) = (server_time()?, Processes::own().cpu_time()?);
+        let server_before = server_time()?;
+        let client_before = Processes::own().cpu_time()?;
         let mut lead_in = 0;
         if !self.deferral.is_zero() {
             lead_in = self

@@ -54,7 +54,9 @@ impl Heal {
         let proxy = CountingProxy::open(&self.from).await?;
         let mut rows = Vec::new();
         let mut steps: Vec<Frames> = Vec::new();
-        let (mut done, mut records, mut bytes) = (0, 0, 0);
+        let mut done = 0;
+        let mut records = 0;
+        let mut bytes = 0;
         for missing in self.missing {
             for record in fill(&self.from, done..missing, 0)? {
                 records += 1;
@@ -97,7 +99,8 @@ async fn at_hand(config: &Path, steps: Vec<Frames>) -> anyhow::Result<Duration> 
     let mut materials = Config::load_file(config)?.materials()?;
     let home = materials.config.data.with_file_name("at-hand");
     materials.config.data = home.join("data");
-    let (feed, charter) = (materials.feed, Arc::new(materials.first.clone()));
+    let feed = materials.feed;
+    let charter = Arc::new(materials.first.clone());
     let mut node = open(materials)?;
     let disk = node.disk(&home.join("last-signed"), feed)?;
     let took = node.ingest(&charter, disk, steps, None).await?;

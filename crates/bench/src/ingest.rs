@@ -91,7 +91,8 @@ impl Ingest {
                     .map(|_| Ok(vec![senders.any(size, self.subjects)?.signed().encode()]))
                     .collect::<anyhow::Result<_>>()?;
                 let disk = node.disk(&self.directory.join("last-signed"), feed(0, 1))?;
-                let (copy, before) = (steps.clone(), Processes::own().cpu_time()?);
+                let copy = steps.clone();
+                let before = Processes::own().cpu_time()?;
                 let until = Some(senders.wait(NOTICE_DELAY)?);
                 let took = node.ingest(&consortium.charter, disk, steps, until).await?;
                 same.set(copy);
@@ -100,7 +101,8 @@ impl Ingest {
                 Ok(turn)
             });
             let floor = Case::new(async |_| {
-                let (steps, before) = (same.take(), Processes::own().cpu_time()?);
+                let steps = same.take();
+                let before = Processes::own().cpu_time()?;
                 let took = floor(&consortium.charter, &floor_store, &steps)?;
                 with_cpu_since(before, Turn::of(steps.len() as u64 * size, took)).await
             });
@@ -221,7 +223,8 @@ fn verifying(
 
 /// Verifies the records and appends them to a log, in the same batches.
 fn floor(charter: &Arc<Charter>, store: &Store, steps: &[Frames]) -> anyhow::Result<Duration> {
-    let (copy, begun) = (steps.to_vec(), Instant::now());
+    let copy = steps.to_vec();
+    let begun = Instant::now();
     for (records, frames) in verifying(charter, copy).into_iter().zip(steps) {
         let key = time_of(&records?)?.micros().to_be_bytes();
         store.apply([(Column::Log, &key[..], Some(&frames.concat()[..]))].into_iter())?;

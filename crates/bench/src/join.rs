@@ -119,18 +119,19 @@ fn history(config: &Path, applications: u64) -> anyhow::Result<Vec<VerifiedRecor
     let mut replica = Replica::open(&ledger, opening)?.without_clock_check();
     let statements = applications + applications / APPLICATIONS_PER_FLAG;
     let gap = Span::from_micros(HISTORY.1.micros() / i64::try_from(statements)?);
-    let (gap, mut at) = (
-        gap.context("too many")?,
-        now().minus(HISTORY.0).minus(HISTORY.1),
-    );
+    let gap = gap.context("too many")?;
+    let mut at = now().minus(HISTORY.0).minus(HISTORY.1);
     let mut records = Vec::new();
     for number in 1..=statements {
         let subject = SubjectTag(random()?);
         let statement = if number % (APPLICATIONS_PER_FLAG + 1) == 0 {
             Statement::Flag(hard_flag(subject, at))
         } else {
-            let (id_type, kind) = (IdType::IdNumber, ActivityKind::Applied);
-            let (observed_at, case_ref, journey) = (at, None, None);
+            let id_type = IdType::IdNumber;
+            let kind = ActivityKind::Applied;
+            let observed_at = at;
+            let case_ref = None;
+            let journey = None;
             Statement::Activity(Activity {
                 subject,
                 id_type,
@@ -225,10 +226,8 @@ async fn wait_for(
         .api
         .socket
         .context("expected a node with a socket")?;
-    let (address, deadline) = (
-        format!("unix:{}", socket.display()),
-        Instant::now() + TIMEOUT,
-    );
+    let address = format!("unix:{}", socket.display());
+    let deadline = Instant::now() + TIMEOUT;
     let mut client = None;
     while Instant::now() < deadline {
         ensure!(

@@ -120,7 +120,8 @@ impl Questions {
             flagged |= u64::from(borrower.is_flagged()) << place;
             borrower.subject()
         });
-        let (subjects, brief) = (subjects.collect(), self.brief);
+        let subjects = subjects.collect();
+        let brief = self.brief;
         (
             v1::LookupRequest {
                 subjects,
@@ -273,7 +274,8 @@ impl Flags {
         borrowers: Range<u64>,
         idempotency_key: &str,
     ) -> anyhow::Result<()> {
-        let (mut attempts, loan) = (Attempts::default(), self.flagged.1);
+        let mut attempts = Attempts::default();
+        let loan = self.flagged.1;
         let flag = |number| {
             let mut flag = Borrower(number).flag();
             flag.case_ref.extend((0..loan).map(|_| 'R'));
@@ -312,7 +314,8 @@ impl Flags {
         let (running, mut is_over) = oneshot::channel::<()>();
         let raise = async move {
             let mut flags = Self::new(connect(&url).await?, per_call);
-            let (begun, mut raised) = (Instant::now(), 0);
+            let begun = Instant::now();
+            let mut raised = 0;
             loop {
                 raised += flags.call().await?;
                 let due = begun + Duration::from_secs_f64(raised as f64 / f64::from(per_second));

@@ -175,7 +175,8 @@ impl Run {
 
     async fn json(&self) -> anyhow::Result<Vec<Row>> {
         let socket = self.node.home().join("interlock.sock");
-        let (mut lookups, mut empty) = (Vec::new(), Vec::new());
+        let mut lookups = Vec::new();
+        let mut empty = Vec::new();
         for _ in 0..CALLERS {
             let applicants = Applicants::mixed(self.subjects);
             lookups.push(JsonLookups::new(
@@ -208,7 +209,8 @@ impl Run {
                 self.questions().brief(),
             ),
         ];
-        let (mut names, mut cases) = (Vec::new(), Vec::new());
+        let mut names = Vec::new();
+        let mut cases = Vec::new();
         for (borrowers, form, link, questions) in forms {
             names.push(format!(
                 "stream, {IN_FLIGHT} in flight, {borrowers} per message{form}"
@@ -229,13 +231,12 @@ impl Run {
 
     async fn busy(&self, flags_per_second: u32) -> anyhow::Result<Vec<Row>> {
         let mut lookups = vec![Lookups::new(&self.plain, self.questions())];
-        let (mut raised, mut took) = (0, Duration::ZERO);
+        let mut raised = 0;
+        let mut took = Duration::ZERO;
         let busy = Case::new(async |budget| {
             let begun = Instant::now();
-            let (rate, calls) = (
-                (ARRIVING_BATCH, flags_per_second),
-                drive(&mut lookups, budget),
-            );
+            let rate = (ARRIVING_BATCH, flags_per_second);
+            let calls = drive(&mut lookups, budget);
             let (turn, count) = Flags::during(self.node.url(), rate, calls).await?;
             raised += count;
             took += begun.elapsed();

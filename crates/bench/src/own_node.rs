@@ -68,7 +68,8 @@ pub(crate) fn found(
     members: usize,
     notice: Notice,
 ) -> anyhow::Result<Consortium> {
-    let (program, directory) = (program.canonicalize()?, own_directory(directory)?);
+    let program = program.canonicalize()?;
+    let directory = own_directory(directory)?;
     let run = |line: &str| {
         process::run(
             program::command(&program)
@@ -88,7 +89,8 @@ pub(crate) fn found(
     }
     let mut nodes = Vec::new();
     for number in 1..=members {
-        let (name, address) = (format!("lender-{number}"), reserve_address()?);
+        let name = format!("lender-{number}");
+        let address = reserve_address()?;
         run(&format!("init --member {name} --address {address}"))?;
         nodes.push(Node::new(
             &name,
@@ -137,7 +139,8 @@ impl OwnNode {
 
     /// Starts the nodes of a consortium, and waits until they sign.
     pub(crate) async fn start(consortium: Consortium, tcp: Tcp) -> anyhow::Result<Self> {
-        let (node, address) = (&consortium.nodes[0], reserve_address()?);
+        let node = &consortium.nodes[0];
+        let address = reserve_address()?;
         let (keys, tcp) = match tcp {
             Tcp::Plain => ("", Endpoint::from_shared(format!("http://{address}"))?),
             Tcp::Tls => {

@@ -89,7 +89,8 @@ struct Servers {
 
 impl Peers {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let (directory, subjects) = (self.site.directory.canonicalize()?, self.subjects);
+        let directory = self.site.directory.canonicalize()?;
+        let subjects = self.subjects;
         let servers = Servers {
             node: OwnNode::fresh(&self.site, Tcp::Plain).await?,
             postgres: PostgreSql::start(&directory.join("postgres"), postgres::TABLE)?,
@@ -183,7 +184,8 @@ impl Servers {
                     .case([StreamedLookups::open(&link, questions, IN_FLIGHT).await?]),
             )
         };
-        let (singles, groups) = (usize::try_from(IN_FLIGHT)?, usize::try_from(PER_MESSAGE)?);
+        let singles = usize::try_from(IN_FLIGHT)?;
+        let groups = usize::try_from(PER_MESSAGE)?;
         // Queries that share a connection are pipelined.
         let postgres = self.postgres.connect().await?;
         let redis = self.redis.connect().await?.keys_per_command(groups);

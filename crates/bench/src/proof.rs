@@ -42,7 +42,8 @@ impl Proof {
         });
         let (ledger, replica, now) = flagged(&consortium, self.records)?;
         let charters = replica.charters();
-        let (about, wanted) = (subject(0), DecisionSelector::AsOf(now));
+        let about = subject(0);
+        let wanted = DecisionSelector::AsOf(now);
         let file = export(&ledger, charters, about, wanted)?;
         let verdict = verify(&file, Some(consortium.id()))?;
         ensure!(
@@ -59,7 +60,8 @@ impl Proof {
             beside <= MOST_BYTES,
             "the bundle takes {beside} bytes beside the charter"
         );
-        let (key, message) = (consortium.key(feed(1, 1)), [7; 200]);
+        let key = consortium.key(feed(1, 1));
+        let message = [7; 200];
         let signature = key.sign(Domain::Record, &message);
         let check = |_| {
             key.public()

@@ -75,10 +75,8 @@ impl Propagation {
         });
         let cases = [flags, empty, floor::fsyncs(&self.directory)?, late_timers()];
         let [flags, empty, fsync, timers] = schedule.compare(cases).await?;
-        let (empty, fsync) = (
-            empty.latency("  floor: empty call"),
-            fsync.latency("  floor: fsync"),
-        );
+        let empty = empty.latency("  floor: empty call");
+        let fsync = fsync.latency("  floor: fsync");
         let timers = timers.latency("  floor: how late a timer fires");
         let everywhere = flags.latency("from acknowledgement to decision on all nodes");
         // The first round was the warm-up.
@@ -122,7 +120,8 @@ async fn propagate(nodes: &mut [Node], tags: &mut Vec<Vec<u8>>) -> anyhow::Resul
 async fn in_force_apart(nodes: &mut [Node], tags: &[Vec<u8>]) -> anyhow::Result<Vec<Duration>> {
     let mut apart = Vec::with_capacity(tags.len());
     for tag in tags {
-        let (mut first, mut last) = (None, UNIX_EPOCH);
+        let mut first = None;
+        let mut last = UNIX_EPOCH;
         for node in nodes.iter_mut() {
             let at = node.journaled(tag, Wanted::Effective).await?;
             first = Some(first.map_or(at, |first: SystemTime| first.min(at)));

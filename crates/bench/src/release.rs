@@ -158,7 +158,8 @@ impl Load {
                     import(site, node, 0..subjects)?;
                     applicants = Applicants::all_flagged(subjects);
                 }
-                let (link, questions) = (channels[0].clone().into(), Questions::new(applicants));
+                let link = channels[0].clone().into();
+                let questions = Questions::new(applicants);
                 node.case([StreamedLookups::open(&link, questions, IN_FLIGHT).await?])
             }
             Self::Flags => node.flags(&channels, 1),
@@ -198,13 +199,12 @@ async fn check_delivery(node: &OwnNode) -> anyhow::Result<()> {
 
 /// Times `customers import` on a file with an identity number and a phone in each row.
 fn import(site: &Site, node: &OwnNode, borrowers: Range<u64>) -> anyhow::Result<Turn> {
-    let (file, count) = (
-        node.home().join("customers.csv"),
-        borrowers.end - borrowers.start,
-    );
+    let file = node.home().join("customers.csv");
+    let count = borrowers.end - borrowers.start;
     let mut text = "reference,id_number,phone\n".to_owned();
     for number in borrowers {
-        let (id_number, serial) = (Borrower(number).id_number(), number % 100_000_000);
+        let id_number = Borrower(number).id_number();
+        let serial = number % 100_000_000;
         writeln!(
             text,
             "C-{serial},{id_number},139{:08}",
@@ -212,7 +212,8 @@ fn import(site: &Site, node: &OwnNode, borrowers: Range<u64>) -> anyhow::Result<
         )?;
     }
     std::fs::write(&file, text)?;
-    let (mut command, begun) = (program::command(&site.interlock), Instant::now());
+    let mut command = program::command(&site.interlock);
+    let begun = Instant::now();
     command
         .args([
             "customers",

@@ -68,7 +68,8 @@ impl Results {
         node.process().idle().await?;
         let set_up = Row::of("set-up", begun.elapsed().as_secs_f64(), "s");
 
-        let (channel, expected) = (connect(&node.url()).await?, self.expected());
+        let channel = connect(&node.url()).await?;
+        let expected = self.expected();
         let mut during = Vec::new();
         let report = Case::repeating(async || {
             let fetching = tokio::spawn(fetch(channel.clone()));
@@ -98,10 +99,8 @@ impl Results {
 
     /// Fills the store of a stopped node, and times one pass over the new rows.
     fn fill(&self, config: &Config) -> anyhow::Result<Row> {
-        let (store, now) = (
-            Store::open(&config.data, [0; 8])?,
-            interlock_node::system::clock::now(),
-        );
+        let store = Store::open(&config.data, [0; 8])?;
+        let now = interlock_node::system::clock::now();
         for first in (0..self.subjects).step_by(LOANS_PER_COMMIT.into()) {
             let mut draft = Draft::new(&store);
             for number in (first..self.subjects).take(LOANS_PER_COMMIT.into()) {
@@ -124,10 +123,8 @@ impl Results {
                 .map(Loan)
                 .filter(|it| it.age_days() >= WINDOW_DAYS)
         };
-        let (all, bad) = (
-            mature().count() as u64,
-            mature().filter(|it| it.is_bad()).count() as u64,
-        );
+        let all = mature().count() as u64;
+        let bad = mature().filter(|it| it.is_bad()).count() as u64;
         [self.subjects - all, all - bad, bad, self.subjects - all]
     }
 }
@@ -144,16 +141,12 @@ impl Loan {
 
     /// Writes its row and its check's summary, and the check unless that has expired.
     fn put(self, draft: &mut Draft<'_>, now: Time) {
-        let (case_ref, key) = (
-            format!("A-{}", self.0),
-            loan_key(&Borrower(self.0).case_ref()),
-        );
+        let case_ref = format!("A-{}", self.0);
+        let key = loan_key(&Borrower(self.0).case_ref());
         // Any hash serves as a tag or an id.
         let hash = |purpose: &str| CheckRow::unrecorded_id(&format!("{purpose} {}", self.0)).0;
-        let (tag, granted_at) = (
-            SubjectTag(hash("tag")),
-            now.minus(Span::from_days(self.age_days())),
-        );
+        let tag = SubjectTag(hash("tag"));
+        let granted_at = now.minus(Span::from_days(self.age_days()));
         let history: Vec<_> = (0..=self.age_days())
             .step_by(30)
             .map(|age| self.state(granted_at, age))
@@ -234,7 +227,8 @@ impl Loan {
 
 /// The counts in the order of [`Results::expected`], and how long the report took.
 async fn fetch(channel: Channel) -> anyhow::Result<([u64; 4], Duration)> {
-    let (begun, request) = (Instant::now(), v1::ReportResultsRequest::default());
+    let begun = Instant::now();
+    let request = v1::ReportResultsRequest::default();
     let mut parts = ReportsClient::new(channel)
         .report_results(request)
         .await?

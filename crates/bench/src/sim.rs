@@ -55,8 +55,10 @@ impl Sim {
         let thresholds = Thresholds::of_receipts(&policy, MOST_PEERS);
         let mut dice = Dice::new(self.seed);
         let mut spread = Spread::default();
-        let (mut cascade, mut asking, mut with_graph, mut floor) =
-            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut cascade = Vec::new();
+        let mut asking = Vec::new();
+        let mut with_graph = Vec::new();
+        let mut floor = Vec::new();
         while cascade.len() < self.cascades {
             let joined = Chance::of(u64::from(PEERS), u64::from(MEMBERS - 1));
             let (graph, drawn) = timed(|| erdos_renyi(MEMBERS, joined, &mut dice))?;
@@ -109,7 +111,8 @@ impl Sim {
     /// Plays trials: how fast time passes in them, and how many statements are taken in.
     fn trials(&self) -> anyhow::Result<[Row; 2]> {
         let shape = TrialShape::USUAL;
-        let (mut tally, mut took) = (Tally::default(), Duration::ZERO);
+        let mut tally = Tally::default();
+        let mut took = Duration::ZERO;
         for seed in self.seed..self.seed + self.trials {
             let (outcome, cpu) = timed(|| Trial { shape, seed }.run())?;
             if let Some(wrong) = outcome.wrong {

@@ -192,7 +192,8 @@ fn by_column((measured, reference): Columns<'_>, count: u64) -> Vec<Row> {
         .collect();
     let rows = names.into_iter().filter_map(|name| {
         let each = |it: &BTreeMap<String, u64>| *it.get(name).unwrap_or(&0) as f64 / count as f64;
-        let (bytes, reference) = (each(measured), reference.map(each));
+        let bytes = each(measured);
+        let reference = reference.map(each);
         let is_listed = bytes.max(reference.unwrap_or(0.0)) >= MIN_LISTED_BYTES;
         is_listed.then(|| row(format!("  {name}"), bytes, reference))
     });

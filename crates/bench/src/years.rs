@@ -127,7 +127,8 @@ impl Years {
         if let Some(file) = &self.plot {
             std::fs::write(file, over_years(&MEASURES.map(|it| it.series(&samples)))?)?;
         }
-        let (mut rows, mut growing) = (Vec::new(), Vec::new());
+        let mut rows = Vec::new();
+        let mut growing = Vec::new();
         for Measure {
             name,
             unit,
@@ -138,7 +139,8 @@ impl Years {
         {
             let mean = |year: &[Sample]| year.iter().map(of).sum::<f64>() / year.len() as f64;
             let years: Vec<f64> = samples.chunks(SAMPLES_PER_YEAR).map(mean).collect();
-            let (base, last) = (years[base_year - 1], years[years.len() - 1]);
+            let base = years[base_year - 1];
+            let last = years[years.len() - 1];
             let label = format!("{name}: year {} over year {base_year}", years.len());
             let row = Row::of(label, last, unit).over(base);
             rows.push(if must_be_flat { row.aim("1.3") } else { row });
@@ -166,10 +168,8 @@ impl Measure {
 
 /// How much each column has grown in the last year, per statement of that year.
 fn growth(samples: &[Sample]) -> Vec<Row> {
-    let (first, last) = (
-        &samples[samples.len() - 1 - SAMPLES_PER_YEAR],
-        &samples[samples.len() - 1],
-    );
+    let first = &samples[samples.len() - 1 - SAMPLES_PER_YEAR];
+    let last = &samples[samples.len() - 1];
     let statements = (last.statements - first.statements) as f64;
     let each = |before: u64, after: u64| (after as f64 - before as f64) / statements;
     let total = each(first.disk(), last.disk());

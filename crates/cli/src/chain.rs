@@ -106,7 +106,8 @@ impl CharterFile {
     /// # Errors
     /// When it cannot be read, is none of these, or does not verify.
     pub(crate) fn read(path: &Path) -> anyhow::Result<Self> {
-        let (name, text) = (path.display().to_string(), read_text(path)?);
+        let name = path.display().to_string();
+        let text = read_text(path)?;
         if !text.trim_start().starts_with('{') || DraftFile::has_chain(&text) {
             return Ok(Self::Document(Box::new(
                 DraftFile::parse(&name, &text)?.draft,

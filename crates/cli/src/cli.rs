@@ -120,7 +120,8 @@ impl Cli {
 
 /// Whether the command that was given has an option that names a node.
 fn asks_a_node(program: &clap::Command, matches: &ArgMatches) -> bool {
-    let (mut command, mut matches) = (program, matches);
+    let mut command = program;
+    let mut matches = matches;
     while let Some((name, below)) = matches.subcommand() {
         let Some(found) = command.find_subcommand(name) else {
             return false;

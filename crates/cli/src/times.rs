@@ -70,7 +70,8 @@ impl Moment {
     /// # Errors
     /// [`Failure`] when it has not come yet: there is nothing to show.
     pub(crate) fn come(self, option: &str) -> Result<Time, Failure> {
-        let (now, time) = (now(), self.time());
+        let now = now();
+        let time = self.time();
         // The node's clock may be a little ahead of this one.
         if time > now.plus(LEEWAY) {
             let message = format!(

@@ -173,7 +173,9 @@ impl Client {
     /// When the node refuses or is unavailable.
     pub async fn call<Q: Rpc>(&self, request: &Q) -> Result<Q::Response, Error> {
         let attempts = if Q::RETRIED { MAX_ATTEMPTS } else { 1 };
-        let (deadline, mut back_off, mut attempt) = (self.deadline(), FIRST_RETRY, 0);
+        let deadline = self.deadline();
+        let mut back_off = FIRST_RETRY;
+        let mut attempt = 0;
         loop {
             let error = match self.attempt(request).await {
                 Ok(response) => return Ok(response),
@@ -321,7 +323,9 @@ impl Client {
         }: Options,
     ) -> Self {
         let nodes = Arc::new(Nodes::new(connections));
-        let (address, streams, runtime) = (address.clone(), Arc::default(), Handle::current());
+        let address = address.clone();
+        let streams = Arc::default();
+        let runtime = Handle::current();
         let verified = Arc::default();
         Self {
             address,

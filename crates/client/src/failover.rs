@@ -54,7 +54,8 @@ impl Client {
         } else {
             self.find_node(deadline, GiveUp::Never).await?
         };
-        let (mut failures, mut refusal) = (0, None);
+        let mut failures = 0;
+        let mut refusal = None;
         loop {
             let error = match timeout_at(deadline, self.send(node, request)).await {
                 Ok(Ok(response)) => return Ok((node, response)),
@@ -96,11 +97,14 @@ impl Client {
         mut deadline: Instant,
         give_up: GiveUp,
     ) -> Answer<Q> {
-        let (nodes, delay) = (&self.nodes, HEDGE_AFTER.min(self.timeout / 3));
+        let nodes = &self.nodes;
+        let delay = HEDGE_AFTER.min(self.timeout / 3);
         // In the order in which they started.
         let mut running: Vec<(usize, _)> = Vec::new();
-        let (mut start_at, mut failures) = (Instant::now(), 0);
-        let (mut failure, mut degraded) = (None::<Error>, None);
+        let mut start_at = Instant::now();
+        let mut failures = 0;
+        let mut failure = None::<Error>;
+        let mut degraded = None;
         loop {
             if Instant::now() >= start_at
                 && let Some(node) = nodes.first_idle(|node| running.iter().any(|it| it.0 == node))

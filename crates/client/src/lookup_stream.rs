@@ -72,7 +72,8 @@ impl LookupStream {
             let mut state = self.state();
             if matches!(*state, State::Closed { until } if until <= Instant::now()) {
                 *state = State::Opening;
-                let (this, channel) = (Arc::downgrade(&self), channel());
+                let this = Arc::downgrade(&self);
+                let channel = channel();
                 self.runtime.spawn(async move {
                     let until = Instant::now() + run(&this, channel).await;
                     if let Some(this) = this.upgrade() {
@@ -155,7 +156,8 @@ async fn receive(
         pending: HashMap::new(),
         last_id: 0,
     };
-    let (mut periods, mut silent_ticks) = (interval_at(Instant::now() + PERIOD, PERIOD), 0);
+    let mut periods = interval_at(Instant::now() + PERIOD, PERIOD);
+    let mut silent_ticks = 0;
     loop {
         tokio::select! {
             biased;

@@ -77,7 +77,8 @@ impl Nodes {
 
     /// Prefers another node to a degraded one. Returns false if all were degraded or failed lately.
     pub(crate) fn leave_degraded(&self, node: usize, avoid_for: Duration) -> bool {
-        let (mut order, now) = (self.order(), Instant::now());
+        let mut order = self.order();
+        let now = Instant::now();
         for rank in order.iter_mut().filter(|rank| rank.node == node) {
             rank.avoid_until = rank.avoid_until.max(now + avoid_for);
         }

@@ -88,10 +88,8 @@ impl Verifier {
             .key_usage()
             .is_ok_and(|it| it.is_none_or(|it| it.value.key_cert_sign()));
         let understood = [OID_X509_EXT_BASIC_CONSTRAINTS, OID_X509_EXT_KEY_USAGE];
-        let (message, signature) = (
-            certificate.tbs_certificate.as_ref(),
-            &certificate.signature_value.data,
-        );
+        let message = certificate.tbs_certificate.as_ref();
+        let signature = &certificate.signature_value.data;
         is_authority
             && may_sign
             && is_for_servers(issuer)
@@ -125,7 +123,8 @@ impl Verifier {
             .iter_common_name()
             .next()
             .and_then(|it| it.as_str().ok());
-        let (name, host) = (name.unwrap_or_default(), host.to_str());
+        let name = name.unwrap_or_default();
+        let host = host.to_str();
         if name.eq_ignore_ascii_case(&host) {
             return Ok(());
         }

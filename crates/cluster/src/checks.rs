@@ -56,7 +56,8 @@ impl Session {
 
     /// A transaction pooler gives two clients the same server process, or one client several.
     async fn detect_pooler(&self) -> Result<bool, Error> {
-        let (own, other) = (self.process_id().await?, self.another());
+        let own = self.process_id().await?;
+        let other = self.another();
         // A server without a spare connection is still usable.
         Ok(other.process_id().await == Ok(own) || self.process_id().await? != own)
     }

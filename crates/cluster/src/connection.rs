@@ -246,7 +246,8 @@ impl Connection {
                 }
             }
         });
-        let (task, statements) = (task.abort_handle(), std::sync::Mutex::default());
+        let task = task.abort_handle();
+        let statements = std::sync::Mutex::default();
         let mut this = Self {
             started_at: String::new(),
             client,
@@ -324,7 +325,8 @@ pub(crate) async fn race<T: Send + 'static>(
 ) -> Result<T, Failure> {
     let mut waiting = attempts.into_iter();
     let mut running = JoinSet::new();
-    let (mut errors, mut is_wrong_password) = (Vec::new(), false);
+    let mut errors = Vec::new();
+    let mut is_wrong_password = false;
     loop {
         if let Some(attempt) = waiting.next() {
             running.spawn_on(attempt, runtime);

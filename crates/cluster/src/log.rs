@@ -183,22 +183,22 @@ impl Database {
     /// # Errors
     /// [`Error::Unavailable`], [`Error::NotInitialised`] or [`Error::Unreadable`].
     pub async fn steps_before(&self, step: u64, keys: &Keys) -> Result<Vec<Step>, Error> {
-        let (end, first) = (bigint(step), (bigint(step) - MAX_STEPS_PER_FETCH).max(1));
+        let end = bigint(step);
+        let first = (bigint(step) - MAX_STEPS_PER_FETCH).max(1);
         let mut steps = Vec::new();
         for row in self
             .housekeeping
             .query(STEPS_BEFORE, &[&end, &first, &MAX_BYTES_PER_FETCH])
             .await?
         {
-            let (step, hash) = (unsigned(&row, "step")? - 1, array(&row, "previous_hash")?);
-            let (before, sealed) = (
-                Position {
-                    cluster: keys.cluster(),
-                    step,
-                    hash,
-                },
-                column(&row, "payload")?,
-            );
+            let step = unsigned(&row, "step")? - 1;
+            let hash = array(&row, "previous_hash")?;
+            let before = Position {
+                cluster: keys.cluster(),
+                step,
+                hash,
+            };
+            let sealed = column(&row, "payload")?;
             match keys.open(unsigned(&row, "epoch")?, before.next_step_context(), sealed) {
                 Err(Error::Pruned) => break,
                 payload => steps.push(Step {

@@ -286,7 +286,8 @@ async fn prefers(
         // The next comparison tries again. This may wait for a standby, so it has its own limit.
         let _ = timeout(HALT_TIMEOUT, server.query(HALT_IF_LACKING, parameters)).await;
     }
-    let (chosen, rejected) = (better.progress, worse.progress);
+    let chosen = better.progress;
+    let rejected = worse.progress;
     let is_replaced = rejected.head.cluster != chosen.head.cluster
         && rejected.lease.0 > 0
         && rejected.epoch_started_at > chosen.epoch_started_at;
@@ -335,7 +336,8 @@ impl Side {
 
     /// The greater one is the better server.
     fn rank_against(&self, other: &Self) -> Ordering {
-        let (this, that) = (&self.progress, &other.progress);
+        let this = &self.progress;
+        let that = &other.progress;
         let by_history = |it: &Self| (it.is_own_cluster, !it.lacks_position, !it.lacks_other);
         // A copy of a halted log is no more complete than that one, and must not be led instead.
         let by_halt = if this.head == that.head {

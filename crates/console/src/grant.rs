@@ -63,7 +63,8 @@ async fn keep_renewed(app: &App, grant: &mut Grant, session: SignedIn) -> Sessio
         client,
         mut ended,
     } = session;
-    let (mut issued, mut lifetime) = (Instant::now(), grant.lifetime());
+    let mut issued = Instant::now();
+    let mut lifetime = grant.lifetime();
     let mut is_failing = false;
     let error = loop {
         let interval = (lifetime / RENEWALS_PER_LIFETIME).max(MIN_RENEWAL_INTERVAL);

@@ -225,7 +225,8 @@ impl Sessions {
         let Some(session) = close(open, secret) else {
             return;
         };
-        let (token_id, state) = (session.token_id.clone(), lock(&session.resumable).clone());
+        let token_id = session.token_id.clone();
+        let state = lock(&session.resumable).clone();
         let mut suspended = lock(&self.suspended);
         if suspended
             .values()

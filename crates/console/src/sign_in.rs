@@ -268,7 +268,8 @@ async fn follow_link(visitor: Visitor, Path(link): Path<String>) -> Response {
 }
 
 async fn sign_in(visitor: &Visitor, token: &str) -> Response {
-    let (attempts, address) = (&visitor.app.attempts, visitor.address);
+    let attempts = &visitor.app.attempts;
+    let address = visitor.address;
     if !attempts.begin(address, Instant::now()) {
         return visitor.refuse_for_now();
     }

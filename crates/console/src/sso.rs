@@ -121,7 +121,8 @@ async fn redeem(
     attempt: Attempt,
     code: String,
 ) -> Response {
-    let (app, address) = (&visitor.app, visitor.address);
+    let app = &visitor.app;
+    let address = visitor.address;
     if !app.sso_attempts.begin(address, Instant::now()) {
         return visitor.refuse_for_now();
     }
@@ -136,7 +137,8 @@ async fn redeem(
     let mut signed_in = None;
     let response = match visitor.identify(grant.id_token(), Credential::Sso).await {
         Ok(session) => {
-            let (client, ended) = (session.client.clone(), session.ended());
+            let client = session.client.clone();
+            let ended = session.ended();
             visitor.enter(session, |secret| {
                 signed_in = Some(SignedIn {
                     secret,

@@ -28,7 +28,8 @@ fn documents(person: &[Identifier]) -> impl Iterator<Item = &Vec<u8>> {
 impl Transaction {
     /// `shared` has the indexes of the phones, cards and devices whose users are counted.
     pub(crate) fn answer(&self, caller: MemberId, person: &[Identifier], shared: &[u32]) -> Answer {
-        let (charters, at) = (&self.consortium.charters, time(self.now));
+        let charters = &self.consortium.charters;
+        let at = time(self.now);
         let setting = EvaluationContext::consortium(charters);
         let mut rules = Vec::new();
         for (identifier, Identifier { pseudonyms, .. }) in (0..).zip(person) {
@@ -102,7 +103,8 @@ impl Transaction {
 
     /// Adds the counts at all lenders, and at the caller alone if it has seen enough people.
     fn add_shared(&self, answer: &mut Answer, caller: MemberId, person: &[Identifier], index: u32) {
-        let (identifier, search) = (&person[index as usize], self.user_search(person));
+        let identifier = &person[index as usize];
+        let search = self.user_search(person);
         let count = |windows| v1::SharedIdentifier {
             index,
             id_type: identifier.id_type,
@@ -187,7 +189,8 @@ impl Transaction {
 
 /// An application or loan as the engine knows it. What is stored has happened, even if the clock is set back.
 fn activity(entry: &Entry, now: i64) -> Option<Activity> {
-    let (closed_at, disproved_at) = (entry.closed_at.map(|at| at.min(now)), entry.disproved_at());
+    let closed_at = entry.closed_at.map(|at| at.min(now));
+    let disproved_at = entry.disproved_at();
     let earliest = |at: Option<i64>| at.into_iter().chain(disproved_at).min().map(time);
     Some(Activity {
         kind: entry.kind().try_into().ok()?,

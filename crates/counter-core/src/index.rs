@@ -102,7 +102,8 @@ pub(crate) fn short(pseudonym: &[u8]) -> u64 {
 }
 
 pub(crate) fn derive(subject: &[u8], row: &SubjectRow) -> BTreeMap<Vec<u8>, Vec<u8>> {
-    let (mut rows, now) = (BTreeMap::new(), row.updated_at);
+    let mut rows = BTreeMap::new();
+    let now = row.updated_at;
     let has_link = row.entries.iter().any(Entry::is_link);
     for entry @ Entry { member, id, .. } in &row.entries {
         let mut keys = Vec::new();

@@ -36,7 +36,8 @@ fn split_members(
     charters: &Charters,
     selects: impl Fn(&String) -> bool,
 ) -> (Vec<String>, Vec<String>) {
-    let (mut active, mut left) = (Vec::new(), Vec::new());
+    let mut active = Vec::new();
+    let mut left = Vec::new();
     for (id, member) in &charters.newest().members {
         let is_active = member.feeds.values().any(|feed| feed.last.is_none());
         let list = if is_active { &mut active } else { &mut left };
@@ -98,7 +99,8 @@ impl Transaction {
 
     /// Notes what a member's poll says about its entries, given the verdict on its marks.
     pub(crate) fn note_poll(&mut self, member: &str, sync: &counter::Sync, verdict: Verdict) {
-        let (recovery, is_lost) = (&mut self.recovery, verdict == Verdict::Lost);
+        let recovery = &mut self.recovery;
+        let is_lost = verdict == Verdict::Lost;
         if sync.has_moved {
             insert(&mut recovery.moved, member);
         }

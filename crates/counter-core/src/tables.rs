@@ -221,7 +221,8 @@ impl Tables {
         let Some(list) = self.changes.get(member) else {
             return History::default();
         };
-        let (mut page, mut bytes) = (BTreeMap::new(), 0);
+        let mut page = BTreeMap::new();
+        let mut bytes = 0;
         let later = after
             .iter()
             .flat_map(|it| list.range(it.saturating_add(1)..));

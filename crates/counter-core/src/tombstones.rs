@@ -58,7 +58,8 @@ impl Transaction {
         let loan = version
             .map(|it| [&it[..], moved_to].concat())
             .unwrap_or_default();
-        let (key, time) = (key(member, id), at.to_be_bytes());
+        let key = key(member, id);
+        let time = at.to_be_bytes();
         self.commit
             .index
             .insert([BY_TIME, &time, &key].concat(), Some(key.clone()));

@@ -84,7 +84,8 @@ impl<'a, F: Fn(&MemberId) -> bool> UserSearch<'a, F> {
         if !self.read.is_cut(range) {
             return false;
         }
-        let (links, enough) = (self.links.within(from_ref(range)), MAX_PEOPLE as usize);
+        let links = self.links.within(from_ref(range));
+        let enough = MAX_PEOPLE as usize;
         let repeated = repeated_documents(&links);
         let is_unique =
             |it: &u64| repeated.binary_search(it).is_err() && !self.applicant.contains(it);

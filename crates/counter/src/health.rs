@@ -50,7 +50,8 @@ impl Options {
 }
 
 async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, StoreError> {
-    let (revision, mut rows) = (consortium.revision, Transaction::new(consortium));
+    let revision = consortium.revision;
+    let mut rows = Transaction::new(consortium);
     let query = Query {
         revision,
         ..Query::default()

@@ -134,7 +134,8 @@ impl Endpoint for Monitor {
     }
 
     async fn text(&self) -> anyhow::Result<String> {
-        let (mut to, health) = (MetricsBuilder::default(), self.health());
+        let mut to = MetricsBuilder::default();
+        let health = self.health();
         let meters = &self.shared.meters;
         let Meters {
             calls,

@@ -52,10 +52,8 @@ impl Options {
     /// # Errors
     /// As [`Self::initialise`].
     pub async fn initialise_after_loss(&self) -> anyhow::Result<()> {
-        let (now, window) = (
-            self.store.stamps().next(self.clock.now().micros()),
-            self.limits.recovery_window,
-        );
+        let now = self.store.stamps().next(self.clock.now().micros());
+        let window = self.limits.recovery_window;
         if !self.is_initialised().await? {
             let recovery = recovery::begin(&read_charters(&self.charter)?, now, window);
             return Ok(self

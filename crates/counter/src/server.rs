@@ -162,7 +162,8 @@ impl Counter {
             charter,
             ..
         } = options.clone();
-        let (problem, meters) = (watch::Sender::new(None), Meters::new());
+        let problem = watch::Sender::new(None);
+        let meters = Meters::new();
         let shared = Arc::new(InstanceState {
             options,
             consortium,
@@ -195,15 +196,16 @@ impl Counter {
             roster: shared.clone(),
             clock,
         };
-        let ((trigger, shutdown), (refused, refusals)) =
-            (Shutdown::channel(), mpsc::channel(MAX_WAITING_REFUSALS));
+        let (trigger, shutdown) = Shutdown::channel();
+        let (refused, refusals) = mpsc::channel(MAX_WAITING_REFUSALS);
         let listening = transport
             .listen(address, Refusals::new(refused), shutdown.begun())
             .await;
         let (addresses, incoming) =
             listening.with_context(|| format!("cannot listen at {address}"))?;
 
-        let (mut server, mut tasks) = (JoinSet::new(), JoinSet::new());
+        let mut server = JoinSet::new();
+        let mut tasks = JoinSet::new();
         let [checks, others] = [CHECKS, OTHER_CALLS].map(|(waiting, together)| {
             let (sender, queue) = mpsc::channel(waiting);
             tasks.spawn(Worker::new(&shared).serve(queue, together));
@@ -299,7 +301,8 @@ impl counter_server::Counter for Service {
         &self,
         request: Request<CheckBatchRequest>,
     ) -> Result<Response<CheckBatchResponse>, Status> {
-        let (feed, checks) = (caller(&request)?, request.into_inner().checks);
+        let feed = caller(&request)?;
+        let checks = request.into_inner().checks;
         let is_check = |it: &CallRequest| it.operation.as_ref().is_some_and(Operation::is_check);
         if checks.len() > counter::MAX_BATCH || !checks.iter().all(is_check) {
             let most = counter::MAX_BATCH;
@@ -337,16 +340,14 @@ impl Service {
     }
 
     async fn answer(&self, feed: FeedId, request: CallRequest) -> Result<CallResponse, Status> {
-        let (
-            CallRequest {
-                key_check,
-                charter,
-                charters,
-                operation,
-                keeps_copies,
-            },
-            options,
-        ) = (request, &self.shared.options);
+        let CallRequest {
+            key_check,
+            charter,
+            charters,
+            operation,
+            keeps_copies,
+        } = request;
+        let options = &self.shared.options;
         if key_check != options.key_check.0 {
             return Err(refusal(
                 ErrorReason::CounterWrongKey,
@@ -355,7 +356,8 @@ impl Service {
         }
         let mut operation = operation
             .ok_or_else(|| Status::unimplemented("the counter does not know this operation"))?;
-        let (member, limits) = (feed.member.as_str(), &options.limits);
+        let member = feed.member.as_str();
+        let limits = &options.limits;
         validate::operation(&operation, member)?;
         // Nodes judge an instance by this call, which only reads.
         let is_poll = matches!(

@@ -119,10 +119,8 @@ impl Worker {
 
     /// Tables without settings are left alone, because a restore may be filling them.
     async fn create_tables(&self) -> Result<(), StoreError> {
-        let (options, known) = (
-            &self.shared.options,
-            self.shared.consortium.borrow().clone(),
-        );
+        let options = &self.shared.options;
+        let known = self.shared.consortium.borrow().clone();
         if !known.keeps_history() || self.store.has_tables().await? {
             return Err(StoreError::NotInitialised);
         }

@@ -116,7 +116,8 @@ impl Worker {
     }
 
     async fn commit(&self, mut rows: Transaction) -> Result<Option<Marks>, StoreError> {
-        let (before, after) = (&rows.consortium.recovery, &rows.recovery);
+        let before = &rows.consortium.recovery;
+        let after = &rows.recovery;
         let is_loss = after.detected_at != before.detected_at;
         let has_recovered = after.awaited.is_empty() && !before.awaited.is_empty();
         let restored = std::mem::take(&mut rows.restored);

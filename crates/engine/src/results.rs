@@ -219,10 +219,8 @@ fn judge(
     granted_at: i64,
     now: Time,
 ) -> (LoanOutcome, Option<u64>) {
-    let (end, balance) = (
-        granted_at + days(criteria.window_days.into()),
-        loan.shown().balance,
-    );
+    let end = granted_at + days(criteria.window_days.into());
+    let balance = loan.shown().balance;
     if now.micros() < end {
         return (LoanOutcome::Immature, balance);
     }

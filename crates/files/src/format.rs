@@ -83,7 +83,8 @@ fn may_start_toml(text: &str) -> bool {
 }
 
 fn skip_key(text: &str) -> &str {
-    let (mut quote, mut is_escaped) = (None, false);
+    let mut quote = None;
+    let mut is_escaped = false;
     text.trim_start_matches(|letter: char| {
         match (quote, letter) {
             _ if is_escaped => is_escaped = false,

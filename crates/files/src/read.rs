@@ -89,7 +89,8 @@ fn into_text(bytes: Vec<u8>) -> io::Result<String> {
 }
 
 fn read_stream(mut stream: impl Read, expected: u64, limit: u64) -> io::Result<Vec<u8>> {
-    let (mut chunks, mut total) = (Vec::new(), 0);
+    let mut chunks = Vec::new();
+    let mut total = 0;
     let mut wanted = if expected == 0 {
         CHUNK_BYTES
     } else {

@@ -105,7 +105,8 @@ async fn forward(
             Ok((destination, stored)) => {
                 has_opened = true;
                 info!(customers = stored.customers.len(), "opened {connector}");
-                let (opened, destination) = (Instant::now(), Arc::new(destination));
+                let opened = Instant::now();
+                let destination = Arc::new(destination);
                 let (sender, items) = mpsc::channel(MAX_BATCH);
                 let mirror = Mirror::new(stored.customers, stored.cursor.as_deref());
                 let source = Source::new(config, mirror, stored.cursor, sender, metrics);

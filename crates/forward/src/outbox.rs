@@ -252,8 +252,10 @@ impl<'a, D: Destination> Outbox<'a, D> {
             return;
         };
         if self.saving.is_empty() {
-            let (destination, at) = (self.destination.clone(), self.next_save);
-            let (cursor, read_at) = (next.cursor.clone(), next.read_at);
+            let destination = self.destination.clone();
+            let at = self.next_save;
+            let cursor = next.cursor.clone();
+            let read_at = next.read_at;
             self.saving.spawn(async move {
                 sleep_until(at).await;
                 destination.save_cursor(&cursor).await.map(|()| read_at)

@@ -168,9 +168,11 @@ impl<'a> Source<'a> {
             cursor,
         } = Snapshot::take(&self.config.client, earlier_cursor).await?;
         self.set_health(health);
-        let (trust, count) = (self.trust(), customers.len());
+        let trust = self.trust();
+        let count = customers.len();
         let changes = self.mirror.on_snapshot(customers, trust);
-        let (now, took) = (Instant::now(), started.elapsed());
+        let now = Instant::now();
+        let took = started.elapsed();
         info!(
             customers = count,
             changes = changes.len(),

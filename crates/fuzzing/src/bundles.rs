@@ -90,7 +90,8 @@ fn judge(file: &[u8]) {
 fn decided(verdict: &Verdict) {
     let decided = &verdict.decided;
     for pair in decided.transitions.windows(2) {
-        let ((first, _, to, _), (second, from, _, _)) = (&pair[0], &pair[1]);
+        let (first, _, to, _) = &pair[0];
+        let (second, from, _, _) = &pair[1];
         assert!(
             first < second && to == from,
             "each change goes on from the last one"
@@ -188,7 +189,8 @@ fn sign_feed(feed: &mut Feed, id: FeedId, ids: &mut Ids) -> bool {
             header.previous = Some(previous);
         }
         show_whole_body(record, &mut header);
-        let (old, bytes) = (record_id(&record.header), header.encode());
+        let old = record_id(&record.header);
+        let bytes = header.encode();
         changed |= bytes != record.header;
         record.signature = key.sign(Domain::Record, &bytes).0.to_vec();
         record.header = bytes;
@@ -220,7 +222,8 @@ fn show_whole_body(record: &mut Record, header: &mut Header) {
             .iter()
             .map(|hash| Digest::from_slice(hash))
             .collect();
-        let (index, size) = (u64::from(statement.index), u64::from(header.statements));
+        let index = u64::from(statement.index);
+        let size = u64::from(header.statements);
         path.is_some_and(|path| {
             let leaf = leaf(statement);
             interlock_record::verify_inclusion(&header.body_root, &leaf, index, size, &path)

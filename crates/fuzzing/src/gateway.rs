@@ -64,7 +64,8 @@ pub fn http2_headers(bytes: &[u8]) {
         assert_eq!(rewrite(&sent, read_size), result);
     }
     assert_eq!(rewrite(&result, usize::MAX), result);
-    let (mut expected, mut at) = (sent.clone(), PREFACE.len());
+    let mut expected = sent.clone();
+    let mut at = PREFACE.len();
     while let Some(&[high, middle, low, kind, ..]) = sent.get(at..at + 9) {
         let start = at + 9;
         at = sent
@@ -79,7 +80,8 @@ pub fn http2_headers(bytes: &[u8]) {
 }
 
 fn rewrite(sent: &[u8], read_size: usize) -> Vec<u8> {
-    let (mut rewriter, mut bytes) = (AuthorityRewriter::default(), sent.to_vec());
+    let mut rewriter = AuthorityRewriter::default();
+    let mut bytes = sent.to_vec();
     for chunk in bytes.chunks_mut(read_size) {
         rewriter.change(chunk);
     }

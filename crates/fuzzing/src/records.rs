@@ -68,7 +68,8 @@ fn signed_by_us(mut header: Header, mut record: SignedRecord) -> SignedRecord {
 
 /// What holds of every record that verified.
 fn holds(record: &VerifiedRecord) {
-    let (header, signed) = (record.header(), record.signed());
+    let header = record.header();
+    let signed = record.signed();
     assert_eq!(
         record.id(),
         record_id(&signed.header),
@@ -228,7 +229,8 @@ pub fn fork(bytes: &[u8]) {
     let conflict = (a.feed, a.sequence, a.consortium) == (b.feed, b.sequence, b.consortium)
         && proof.a.0 != proof.b.0;
     let sign = |header: Vec<u8>| (own_key().sign(Domain::Record, &header), header);
-    let ((sign_a, bytes_a), (sign_b, bytes_b)) = (sign(proof.a.0), sign(proof.b.0));
+    let (sign_a, bytes_a) = sign(proof.a.0);
+    let (sign_b, bytes_b) = sign(proof.b.0);
     let signed = ForkProof {
         a: (bytes_a, sign_a),
         b: (bytes_b, sign_b),

@@ -69,7 +69,8 @@ fn time() -> Time {
 }
 
 fn statements() -> impl Iterator<Item = (&'static str, Vec<u8>)> {
-    let (subject, id) = (SubjectTag([1; 32]), StatementId([2; 32]));
+    let subject = SubjectTag([1; 32]);
+    let id = StatementId([2; 32]);
     let flag = Flag {
         subject,
         id_type: IdType::IdNumber,
@@ -320,10 +321,10 @@ fn lines() -> Vec<Whole> {
     let looked_at = "batch,subject,op,issuer,time,severity,confidence\n\
         7,s1,add,acme,2026-01-01T00:00:00Z,LOW,\n\
         \"7\",\"s 1\",del,bolt,2026-01-01T00:00:01Z,,55\r\n";
-    let (key, refused) = (own_key().public(), |code: &str| {
-        (code.to_owned(), "why".to_owned())
-    });
-    let ((code, text), (other, more)) = (refused("ALREADY_SIGNED"), refused("DISK_FAILED"));
+    let key = own_key().public();
+    let refused = |code: &str| (code.to_owned(), "why".to_owned());
+    let (code, text) = refused("ALREADY_SIGNED");
+    let (other, more) = refused("DISK_FAILED");
     let spoken = format!(
         "{}\n{}\n{}\n{}\n{}\n",
         SignerRequest::Public,
@@ -381,7 +382,8 @@ fn frames() -> Vec<Whole> {
         head: second.id().0.to_vec(),
         ..peer::Range::default()
     };
-    let (last_id, missing) = (second.id().0.to_vec(), vec![0, 1, 256]);
+    let last_id = second.id().0.to_vec();
+    let missing = vec![0, 1, 256];
     let content = peer::Range {
         head: Vec::new(),
         last_id,

@@ -252,7 +252,8 @@ fn written(events: &Events) -> Option<String> {
     let mut played = Vec::new();
     for (issuer, events) in events {
         for event in events {
-            let (issuer, subject) = (issuer.clone(), event.subject.clone());
+            let issuer = issuer.clone();
+            let subject = event.subject.clone();
             if !plain(&issuer) || !plain(&subject) {
                 return None;
             }

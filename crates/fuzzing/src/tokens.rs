@@ -21,7 +21,8 @@ const MAX_VALIDITY_SECS: i64 = 390;
 
 /// No verdict depends on which key this is.
 static PROVIDER: LazyLock<(EcdsaKeyPair, KeySet)> = LazyLock::new(|| {
-    let (algorithm, random) = (&ECDSA_P256_SHA256_FIXED_SIGNING, SystemRandom::new());
+    let algorithm = &ECDSA_P256_SHA256_FIXED_SIGNING;
+    let random = SystemRandom::new();
     let key = EcdsaKeyPair::generate_pkcs8(algorithm, &random).expect("randomness");
     let key = EcdsaKeyPair::from_pkcs8(algorithm, key.as_ref(), &random).expect("a new key");
     let (x, y) = key.public_key().as_ref()[1..].split_at(32);

@@ -32,7 +32,9 @@ fn has_more_entries(text: &[u8], limit: usize) -> bool {
     }
     // For each open bracket, whether it began a batch.
     let mut brackets = Vec::new();
-    let (mut entries, mut previous, mut last_string) = (0, b' ', &text[..0]);
+    let mut entries = 0;
+    let mut previous = b' ';
+    let mut last_string = &text[..0];
     let mut bytes = text
         .iter()
         .copied()

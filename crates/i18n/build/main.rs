@@ -36,7 +36,8 @@ fn main() -> Result<(), Box<dyn Error>> {
 
     let mut code = String::new();
     for (key, arguments) in check::signatures(&catalogues)? {
-        let (mut fields, mut values) = (String::new(), String::new());
+        let mut fields = String::new();
+        let mut values = String::new();
         for (name, usage) in arguments {
             write!(fields, "pub {name}: crate::argument::{:?},", usage.kind)?;
             write!(values, "({name:?}, self.{name}.0),")?;

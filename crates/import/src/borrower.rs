@@ -49,7 +49,8 @@ pub(crate) fn identifiers(
     });
     let are_others_optional = cells.len() > 1
         && preferred.is_some_and(|it| (may_choose || it.id_type.is_document()) && is_valid(it));
-    let (mut identifiers, mut warnings) = (Vec::new(), Vec::new());
+    let mut identifiers = Vec::new();
+    let mut warnings = Vec::new();
     if let Some(IdentifierCell {
         id_type: IdType::Phone,
         value: Ok(_),

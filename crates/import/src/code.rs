@@ -169,7 +169,8 @@ impl CodeMeaning {
 
 impl CellReading {
     pub(crate) fn of(meaning: CodeMeaning) -> Self {
-        let (code, status) = (meaning.code, by_name(&Status::ALL, meaning.code));
+        let code = meaning.code;
+        let status = by_name(&Status::ALL, meaning.code);
         let reading = Self {
             meaning: Some(meaning),
             status,

@@ -50,7 +50,8 @@ pub(crate) fn pick<T>(
         effect: None,
     };
     let coded = &rows.with_new_code[..rows.with_new_code.len().min(MAX_CODES)];
-    let (mut examples, mut reasons) = (Vec::new(), Vec::new());
+    let mut examples = Vec::new();
+    let mut reasons = Vec::new();
     for row in (0..u32::MAX).take_while(|it| rows.line(*it).is_some()) {
         // The rest of a cause quotes the row's cells.
         let cause = rows.cause(row).unwrap_or_default();
@@ -69,9 +70,11 @@ pub(crate) fn pick<T>(
         }
     }
     for id in items.ids() {
-        let (item, (state, effect)) = (items.get(id), state_and_effect(id));
+        let item = items.get(id);
+        let (state, effect) = state_and_effect(id);
         let fate = rows.fate(item.row);
-        let (state, effect) = (Some(state), effect.filter(|_| fate == RowOutcome::Applied));
+        let state = Some(state);
+        let effect = effect.filter(|_| fate == RowOutcome::Applied);
         let is_new = examples
             .iter()
             .all(|it| (it.state, it.effect, it.fate) != (state, effect, fate));

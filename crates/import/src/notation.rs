@@ -169,7 +169,8 @@ impl<'a> Symbol<'a> {
         const MAX_LETTERS: [usize; 2] = [4, 8];
         let start = text.find(|it: char| it.is_ascii_digit())?;
         let end = text.rfind(|it: char| it.is_ascii_digit())? + 1;
-        let (before, after) = (&text[..start], &text[end..]);
+        let before = &text[..start];
+        let after = &text[end..];
         let is_fraction = before
             .strip_suffix(['.', ','])
             .is_some_and(|it| !it.ends_with(char::is_alphabetic));
@@ -177,10 +178,8 @@ impl<'a> Symbol<'a> {
             return None;
         }
         let [prefix, suffix] = [before, after].map(|it| it.replace([' ', '.', '-', '(', ')'], ""));
-        let (key, digits) = (
-            TermKind::Symbol.key(&format!("{prefix}{suffix}")),
-            &text[start..end],
-        );
+        let key = TermKind::Symbol.key(&format!("{prefix}{suffix}"));
+        let digits = &text[start..end];
         // These are read without a map.
         let is_yuan = key.contains(['元', '万']);
         let is_symbol = !key.is_empty()
@@ -281,7 +280,8 @@ impl DateOrder {
         let mark = text.chars().take(3).find(|it| "/-.".contains(*it))?;
         let mut parts = text.splitn(3, mark);
         let mut number = || parts.next()?.parse::<u8>().ok();
-        let (first, second) = (number()?, number()?);
+        let first = number()?;
+        let second = number()?;
         let (day, month) = if self == Self::DayFirst {
             (first, second)
         } else {
@@ -319,7 +319,8 @@ fn with_point(text: &str, mark: char) -> Option<String> {
         }
         _ => true,
     };
-    let (whole, point) = (groups.concat(), if fraction.is_empty() { "" } else { "." });
+    let whole = groups.concat();
+    let point = if fraction.is_empty() { "" } else { "." };
     (is_grouped
         && whole
             .bytes()

@@ -43,7 +43,8 @@ pub(crate) async fn send_together<B: Copy, T, F: Future<Output = Result<T, Error
     batches: &[B],
     send: impl Fn(B) -> F,
 ) -> (Vec<(B, T)>, Option<Error>) {
-    let (mut calls, has_failed) = (Vec::new(), &AtomicBool::new(false));
+    let has_failed = &AtomicBool::new(false);
+    let mut calls = Vec::new();
     for batch in batches {
         let call = send(*batch);
         calls.push(async move {
@@ -57,7 +58,8 @@ pub(crate) async fn send_together<B: Copy, T, F: Future<Output = Result<T, Error
         });
     }
     let results: Vec<_> = stream::iter(calls).buffered(MAX_IN_FLIGHT).collect().await;
-    let (mut answers, mut failure) = (Vec::new(), None);
+    let mut answers = Vec::new();
+    let mut failure = None;
     for (result, batch) in results.into_iter().zip(batches) {
         let mut result = match result {
             Some(result) => result,

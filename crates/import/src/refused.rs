@@ -67,7 +67,8 @@ impl Input {
         write(&lower)?;
         let mut left = self.rows.counts().refused;
         let columns = self.kind.columns();
-        let (mut table, mut id) = (self.source.open(self.kind, &columns, self.map())?, 0);
+        let mut table = self.source.open(self.kind, &columns, self.map())?;
+        let mut id = 0;
         while left > 0 {
             let changed = || {
                 Error::at(

@@ -99,7 +99,8 @@ impl Rows {
 
     /// Every skipped or refused row and every warning, grouped by cause, in file order.
     pub fn remarks(&self) -> Vec<Remark<'_>> {
-        let (mut remarks, mut places) = (Vec::new(), BTreeMap::new());
+        let mut remarks = Vec::new();
+        let mut places = BTreeMap::new();
         let mut warnings: Vec<_> = self.warnings.iter().collect();
         warnings.sort_by_key(|it| it.0);
         let mut warnings = warnings.into_iter().peekable();

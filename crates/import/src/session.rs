@@ -171,7 +171,8 @@ impl Input {
         node: &Client,
         request: v1::ListImportsRequest,
     ) -> Result<Vec<v1::Import>, Error> {
-        let (mut pages, mut imports) = (node.pages(request), Vec::new());
+        let mut pages = node.pages(request);
+        let mut imports = Vec::new();
         while let Some(page) = if_supported(pages.next().await)?.flatten() {
             imports.extend(page.imports);
         }
@@ -309,7 +310,8 @@ impl Source {
     /// # Errors
     /// [`Error::File`].
     pub fn digest(&self) -> Result<Vec<u8>, Error> {
-        let (mut stream, mut hash) = (BufReader::new(self.stream()?), Sha256::new());
+        let mut stream = BufReader::new(self.stream()?);
+        let mut hash = Sha256::new();
         loop {
             let bytes = stream.fill_buf().map_err(|error| self.unreadable(&error))?;
             if bytes.is_empty() {

@@ -357,7 +357,8 @@ impl Config {
             self.borrower_contact.as_deref().is_none_or(is_line),
             "borrower_contact: expected 1 to 256 bytes without control characters"
         );
-        let (keys, data) = (self.content_keys(), &self.data);
+        let keys = self.content_keys();
+        let data = &self.data;
         ensure!(
             !keys.starts_with(data) && !data.starts_with(&keys),
             "content_keys: expected a directory outside of data, got {}: copies of data would hold the keys",

@@ -97,7 +97,8 @@ impl Provider {
         let metadata: Metadata = serde_json::from_slice(&self.get(&url).await?)
             .map_err(|error| unavailable(&url, &error))?;
         if metadata.issuer != self.issuer {
-            let (expected, got) = (&self.issuer, metadata.issuer);
+            let expected = &self.issuer;
+            let got = metadata.issuer;
             return Err(Error::Unusable(format!(
                 "{url}: expected the issuer {expected:?}, got {got:?}"
             )));

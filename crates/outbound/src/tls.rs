@@ -91,7 +91,8 @@ impl Verifier {
                 return Err(CertificateError::UnknownIssuer.into());
             }
         }
-        let (roots, algorithms) = (&self.roots, self.algorithms.all);
+        let roots = &self.roots;
+        let algorithms = self.algorithms.all;
         verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, now, algorithms)
     }
 
@@ -184,10 +185,8 @@ pub fn check_validity(
     certificate: &X509Certificate<'_>,
     now: UnixTime,
 ) -> Result<(), rustls::Error> {
-    let (validity, now) = (
-        certificate.validity(),
-        now.as_secs().try_into().unwrap_or(i64::MAX),
-    );
+    let validity = certificate.validity();
+    let now = now.as_secs().try_into().unwrap_or(i64::MAX);
     if now < validity.not_before.timestamp() {
         Err(CertificateError::NotValidYet.into())
     } else if now > validity.not_after.timestamp() {

@@ -124,7 +124,8 @@ pub fn verify_inclusion(
     if index >= size {
         return false;
     }
-    let (mut at, mut last) = (index, size - 1);
+    let mut at = index;
+    let mut last = size - 1;
     let mut hash = *leaf;
     for sibling in proof {
         if last == 0 {

@@ -215,7 +215,8 @@ impl SignedRecord {
     /// As [`Self::decode`], but the body has only the entry at `index`, if there is one.
     pub(crate) fn decode_one(mut bytes: &[u8], index: u32) -> Result<Self, RecordError> {
         let undecodable = |_| RecordError::Undecodable { what: "record" };
-        let (mut selected, mut entries) = (Vec::new(), 0..);
+        let mut selected = Vec::new();
+        let mut entries = 0..;
         while !bytes.is_empty() {
             let field = bytes;
             let (number, wire_type) = decode_key(&mut bytes).map_err(undecodable)?;

@@ -121,10 +121,8 @@ impl StoredEntry {
     /// When the bytes are damaged.
     pub fn from_trusted_store(bytes: &[u8], index: u32) -> Result<Option<Self>, RecordError> {
         let mut record = SignedRecord::decode_one(bytes, index)?;
-        let (id, position) = (
-            statement_id(&id_of(&record), index),
-            position(&peek_header(&record)?, index),
-        );
+        let id = statement_id(&id_of(&record), index);
+        let position = position(&peek_header(&record)?, index);
         Ok(record.body.pop().map(|entry| Self {
             id,
             position,
@@ -198,7 +196,8 @@ impl VerifiedRecord {
         &self,
         rules: u32,
     ) -> impl Iterator<Item = (u32, StatementId, Result<Statement, Inert>)> + '_ {
-        let (mut flags, mut erased) = (0, 0);
+        let mut flags = 0;
+        let mut erased = 0;
         let mut statements: Vec<Result<Statement, Inert>> =
             Vec::with_capacity(self.signed.body.len());
         for entry in &self.signed.body {

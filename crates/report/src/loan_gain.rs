@@ -35,7 +35,8 @@ impl ComparedMeasures {
         count: u64,
         matches: fn(Term<Measure>) -> bool,
     ) {
-        let (alone, sharing) = (matches(self.alone), matches(self.sharing));
+        let alone = matches(self.alone);
+        let sharing = matches(self.sharing);
         figure.of += count;
         figure.alone += count * u64::from(alone);
         figure.sharing += count * u64::from(sharing);
@@ -53,7 +54,8 @@ impl LoanGain {
 
     /// The gain and its cost in words, or `None` without loans.
     pub fn answer(&self) -> Option<Message> {
-        let (bad, good) = (self.bad_warned, self.good_troubled);
+        let bad = self.bad_warned;
+        let good = self.good_troubled;
         (bad.of + good.of > 0).then(|| {
             msg!(
                 results_answer_loans,

@@ -26,7 +26,9 @@ pub fn reach(quota: &Quota, allowance: Option<&Allowance>) -> Span {
 /// How much of a quota the flags in a window use at `time`; what an allowance covers is left out.
 pub fn used((quota, allowance): (Quota, Option<Allowance>), window: &Window, time: Time) -> u64 {
     let start = time.minus(quota.window);
-    let (mut total, mut allowed, mut used) = (0, 0, 0);
+    let mut total = 0;
+    let mut allowed = 0;
+    let mut used = 0;
     for (at, flags) in window {
         let inside = allowance.is_some_and(|some| some.from <= *at && *at < some.until);
         match (inside, *at > start) {

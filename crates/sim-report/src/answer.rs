@@ -114,7 +114,8 @@ fn introduction(outcome: &Outcome) -> Message {
 }
 
 fn result(outcome: &Outcome) -> Message {
-    let (scenario, reach) = (&outcome.scenario, outcome.scenario.reach());
+    let scenario = &outcome.scenario;
+    let reach = outcome.scenario.reach();
     let policy = outcome
         .policy
         .as_ref()

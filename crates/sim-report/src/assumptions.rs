@@ -111,7 +111,8 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
     let shares = Message::list(shares, msg!(separator_items));
     main.extend(shares.map(|shares| msg!(sim_assumed_erring_together, shares)));
     main.extend(scenario.cut_off.map(|it| {
-        let (after, share) = (span(it.after), percent(it.defaults_ppm));
+        let after = span(it.after);
+        let share = percent(it.defaults_ppm);
         msg!(
             sim_assumed_cut_off,
             after,
@@ -128,7 +129,8 @@ fn causes(scenario: &Scenario) -> impl Iterator<Item = &Cause> {
 }
 
 fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
-    let (usual, differing) = (&scenario.delays.usual, scenario.delays.differing.len());
+    let usual = &scenario.delays.usual;
+    let differing = scenario.delays.differing.len();
     let reaction = msg!(
         sim_assumed_delays,
         react = spread(usual.react),
@@ -155,7 +157,8 @@ fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
         msg!(sim_assumed_no_payout_check)
     };
     let breaker = scenario.platforms.breaker.as_ref().map(|it| {
-        let (flags, window) = (grouped(it.quota.flags), span(it.quota.window));
+        let flags = grouped(it.quota.flags);
+        let window = span(it.quota.window);
         let after = spread(it.released_after);
         let releases = match it.releases {
             Releases::None => msg!(sim_assumed_releases_none),
@@ -189,7 +192,8 @@ fn receipts(scenario: &Scenario) -> Message {
 /// How staff decide, if any result depends on them.
 fn review(outcomes: &[Outcome]) -> Option<Message> {
     let needs_staff = |outcome: &Outcome| {
-        let (scenario, reach) = (&outcome.scenario, outcome.scenario.reach());
+        let scenario = &outcome.scenario;
+        let reach = outcome.scenario.reach();
         let is_manual = |policy: &Policy| {
             policy
                 .measures
@@ -236,7 +240,8 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
             )
         }),
         cause.draws.map(|it| {
-            let (times, amount) = (numbers(it.count), numbers(it.amount));
+            let times = numbers(it.count);
+            let amount = numbers(it.amount);
             let place = match it.at {
                 DrawsAt::Platforms => msg!(sim_at_any_lender),
                 DrawsAt::Lenders => msg!(sim_at_own_lenders),
@@ -250,7 +255,8 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
             )
         }),
         cause.echoed.map(|it| {
-            let (who, chance) = (observers(it.by, scenario), percent(it.share_ppm));
+            let who = observers(it.by, scenario);
+            let chance = percent(it.share_ppm);
             sentences([
                 Some(msg!(
                     sim_assumed_echoes,
@@ -345,7 +351,8 @@ fn observers(observers: Observers, scenario: &Scenario) -> Message {
 }
 
 fn applications(group: &Applicants) -> Message {
-    let (lenders, within) = (weighted(&group.lenders), spread(group.within));
+    let lenders = weighted(&group.lenders);
+    let within = spread(group.within);
     let amount = numbers(group.amount);
     let repayment = match group.repays {
         Repayment::Never => msg!(sim_assumed_defaulters, lenders, within, amount),

@@ -71,16 +71,13 @@ impl Cascade {
         let traces = outcomes
             .iter()
             .map(|it| Trace::of(&it.scenario, seed, borrower));
-        let (traces, scenario) = (
-            traces.collect::<Result<Vec<_>, _>>()?,
-            &outcomes[0].scenario,
-        );
-        let (mut steps, mut notes) = (
-            steps(scenario, &traces),
-            vec![msg!(sim_cascade_choice, borrower)],
-        );
+        let traces = traces.collect::<Result<Vec<_>, _>>()?;
+        let scenario = &outcomes[0].scenario;
+        let mut steps = steps(scenario, &traces);
+        let mut notes = vec![msg!(sim_cascade_choice, borrower)];
         if steps.len() > MAX_STEPS {
-            let (last, mut index) = (steps.len() - 1, 0..);
+            let last = steps.len() - 1;
+            let mut index = 0..;
             let kept: BTreeSet<_> = (0..MAX_STEPS)
                 .map(|it| it * last / (MAX_STEPS - 1))
                 .collect();
@@ -175,10 +172,8 @@ fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
         events.push((wave[wave.len() - 1], None));
     }
     events.sort_by_key(|(at, _)| *at);
-    let (mut steps, mut before) = (
-        Vec::new(),
-        vec![Measure::None; traces.len() * traces[0].applied.len()],
-    );
+    let mut steps = Vec::new();
+    let mut before = vec![Measure::None; traces.len() * traces[0].applied.len()];
     for (at, event) in events {
         let now: Vec<_> = traces.iter().flat_map(|it| it.measures_at(at)).collect();
         let [rise, fall] = [(&before, &now), (&now, &before)]

@@ -54,7 +54,8 @@ impl PairedRuns {
     /// A figure alone, with sharing, and as their difference run by run. It is `None` if the figure is
     /// not modelled or no run has it.
     pub fn compare(&self, name: &str) -> Option<[FigureMean; 3]> {
-        let (alone, sharing) = (self.alone.mean(name)?, self.sharing.mean(name)?);
+        let alone = self.alone.mean(name)?;
+        let sharing = self.sharing.mean(name)?;
         let pairs = self.alone.values(name).zip(self.sharing.values(name));
         let differences = pairs.map(|(alone, sharing)| Some(sharing? - alone?));
         // Losses rest on everybody with money at risk, and other differences on the cases that differ.

@@ -21,7 +21,8 @@ pub fn moment(scenario: &Scenario, at: Time) -> Message {
 
 /// A setting's duration, in a unit that needs no rounding.
 pub(crate) fn span(span: Span) -> Message {
-    let (millis, count) = (span.micros().unsigned_abs() / 1_000, seconds(span));
+    let millis = span.micros().unsigned_abs() / 1_000;
+    let count = seconds(span);
     if !millis.is_multiple_of(1_000) {
         msg!(sim_milliseconds, count = millis)
     } else if !count.is_multiple_of(60) {
@@ -45,7 +46,8 @@ pub fn event(scenario: &Scenario, platform: u32, statement: &Statement) -> Optio
     Some(match statement {
         Statement::Flag(flag) if !flag.derived_from.is_empty() => msg!(sim_event_copy, lender),
         Statement::Flag(flag) => {
-            let (reason, severity) = (flag.reason, msg!(severity, severity = flag.severity));
+            let reason = flag.reason;
+            let severity = msg!(severity, severity = flag.severity);
             msg!(
                 sim_event_flag,
                 lender,

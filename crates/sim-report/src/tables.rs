@@ -77,7 +77,8 @@ pub(crate) fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
 /// Who is locked or refused when lenders share, with a column per policy.
 pub(crate) fn details(outcomes: &[Outcome]) -> Table {
     let scenario = &outcomes[0].scenario;
-    let (mut rows, mut notes) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut notes = Vec::new();
     if scenario.has_draws() {
         rows.push(row(
             msg!(sim_loss_prevented_elsewhere),

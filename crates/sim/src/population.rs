@@ -71,10 +71,12 @@ pub fn events(population: &Population) -> Vec<PlayedEvent> {
 /// The identity number of a borrower: a valid one that nobody can have, since no region begins with 99.
 fn id_number(borrower: u32) -> String {
     // Every month has 28 days.
-    let (rest, sequence) = (borrower / 1_000, borrower % 1_000);
+    let rest = borrower / 1_000;
+    let sequence = borrower % 1_000;
     let (rest, day) = (rest / 28, 1 + rest % 28);
     let (rest, month) = (rest / 12, 1 + rest % 12);
-    let (region, year) = (999_999 - rest / 50, 50 + rest % 50);
+    let region = 999_999 - rest / 50;
+    let year = 50 + rest % 50;
     // In the old form, which has no check digit.
     let digits = format!("{region}{year}{month:02}{day:02}{sequence:03}");
     let number = normalise(IdType::IdNumber, &digits, 1).expect("each part is in its range");

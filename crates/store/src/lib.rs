@@ -242,7 +242,8 @@ impl Store {
             .iter()
             .map(|(_, key, value)| FRAMING_BYTES + key.len() + value.map_or(0, <[u8]>::len));
         let mut batch = WriteBatch::with_capacity_bytes(sizes.sum());
-        let (filter, mut last) = (self.filter.begin_commit(), None);
+        let filter = self.filter.begin_commit();
+        let mut last = None;
         for &(column, key, value) in rows {
             filter.add(column, key);
             last.take_if(|(other, _)| *other != column);
@@ -366,7 +367,8 @@ impl Ledger for Store {
                 *slot = self.get(column, key)?;
             }
         } else {
-            let (column, is_sorted) = (self.handle(column), keys.is_sorted());
+            let column = self.handle(column);
+            let is_sorted = keys.is_sorted();
             let read = self
                 .db
                 .batched_multi_get_cf_opt(column, &keys, is_sorted, &FROM_ANYWHERE);
@@ -401,7 +403,8 @@ impl Ledger for Store {
         let sequence = self.db.latest_sequence_number();
         self.counts
             .get_or_count(sequence, (column, from, to), |from| {
-                let (mut options, mut count) = (ReadOptions::default(), 0);
+                let mut options = ReadOptions::default();
+                let mut count = 0;
                 options.set_iterate_upper_bound(to);
                 let mut rows = self.db.raw_iterator_cf_opt(self.handle(column), options);
                 rows.seek(from);

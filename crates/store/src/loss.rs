@@ -42,7 +42,8 @@ impl Store {
         let counters: CountersRow = self
             .read_row(MetaKey::Counters.bytes())?
             .unwrap_or_default();
-        let (entries, records) = (counters.journal, counters.arrivals);
+        let entries = counters.journal;
+        let records = counters.arrivals;
         Ok(LastCommit {
             store: self.id,
             row,

@@ -33,7 +33,8 @@ impl Store {
         let old = listed?.into_iter().filter(|name| is_manifest(name));
         let mut options = CompactOptions::default();
         options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
-        let (meta, all) = (self.handle(Column::Meta), None::<&[u8]>);
+        let meta = self.handle(Column::Meta);
+        let all = None::<&[u8]>;
         self.db.compact_range_cf_opt(meta, all, all, &options);
         wait_until_gone(
             &self.db,

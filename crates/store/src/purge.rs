@@ -127,7 +127,8 @@ impl Store {
     pub fn destroy_applicant_rows(&self) -> Result<usize, StoreError> {
         const PAGE_ROWS: usize = 16_384;
         self.bury_loans(&self.live_summaries()?.into_iter().collect())?;
-        let (mut from, mut count) = (APPLICANT_ROWS.start.to_vec(), 0);
+        let mut from = APPLICANT_ROWS.start.to_vec();
+        let mut count = 0;
         loop {
             let rows = self.range(Column::Retention, &from, APPLICANT_ROWS.end, PAGE_ROWS);
             let rows = rows.map_err(StoreError::Unreadable)?;
@@ -290,7 +291,8 @@ pub(crate) fn wait_until_gone(
     mut files: Vec<PathBuf>,
     cancellation: &Cancellation,
 ) -> Result<(), StoreError> {
-    let (deadline, mut pause) = (Instant::now() + GONE_WITHIN, MIN_PAUSE);
+    let deadline = Instant::now() + GONE_WITHIN;
+    let mut pause = MIN_PAUSE;
     loop {
         cancellation.check()?;
         files.retain(|file| file.exists());

@@ -228,7 +228,8 @@ fn repair_files(path: &Path) -> Result<(Vec<(PathBuf, String)>, bool), StoreErro
         path: path.to_owned(),
         source,
     };
-    let (mut files, mut lost) = (Vec::new(), false);
+    let mut files = Vec::new();
+    let mut lost = false;
     while let Some(damage) = find_damage(path)? {
         if files.len() == MAX_DAMAGED_FILES || damage.repair == Repair::Impossible {
             return Err(StoreError::Irreparable {
@@ -292,7 +293,8 @@ impl SavedFiles {
 
     fn fill(&self, path: &Path) -> io::Result<()> {
         for name in &self.names {
-            let (from, to) = (path.join(name), self.directory.join(name));
+            let from = path.join(name);
+            let to = self.directory.join(name);
             let linked = is_table(name) && std::fs::hard_link(&from, &to).is_ok();
             if !linked {
                 std::fs::copy(&from, &to)?;
@@ -310,7 +312,8 @@ impl SavedFiles {
             }
         }
         for name in &self.names {
-            let (from, to) = (self.directory.join(name), path.join(name));
+            let from = self.directory.join(name);
+            let to = path.join(name);
             if !(is_table(name) && to.exists()) {
                 std::fs::copy(&from, &to)?;
                 File::open(&to)?.sync_all()?;

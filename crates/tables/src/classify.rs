@@ -229,7 +229,8 @@ pub(crate) fn is_other_header(record: &Record, matcher: &Matcher<'_>) -> bool {
 
 /// A total or note has its label no later than the first value that is read.
 fn total_or_note(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Option<Skip> {
-    let (columns, country) = (matcher.columns, matcher.options.country);
+    let columns = matcher.columns;
+    let country = matcher.options.country;
     let cell = |place: usize| clean(record.cells.get(place).unwrap_or_default());
     let values = || {
         header

@@ -68,7 +68,8 @@ fn names_country(text: &str, country: Country) -> bool {
     if let Ok(named) = text.parse::<Country>() {
         return named == country;
     }
-    let (name, code) = (text.to_ascii_uppercase(), country.code());
+    let name = text.to_ascii_uppercase();
+    let code = country.code();
     let mut letters = name.chars();
     // Other codes also abbreviate a neighbour, as ZMB does Zimbabwe.
     matches!(country, Country::KENYA | Country::NIGERIA)

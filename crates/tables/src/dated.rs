@@ -23,7 +23,8 @@ pub struct WrittenDate<'a> {
 
 /// The dates in a text that have a word for their month, or only a month and a year.
 pub fn written_dates(text: &str) -> Vec<WrittenDate<'_>> {
-    let (tokens, mut dates) = (tokens(text), Vec::<WrittenDate<'_>>::new());
+    let tokens = tokens(text);
+    let mut dates = Vec::<WrittenDate<'_>>::new();
     for (index, token) in tokens.iter().enumerate() {
         if dates.last().is_none_or(|it| it.range.end <= token.start) {
             dates.extend(date_at(text, &tokens[index..]));
@@ -44,7 +45,8 @@ pub fn english_month(word: &str) -> Option<u8> {
 /// are "DPD Nov-26" and "DPD 31 Des 2026". Bands such as 31-60 and multiples such as 1000 stay.
 pub fn undated(name: &str) -> String {
     let name = composed(&clean(name)).to_lowercase();
-    let (dates, tokens) = (written_dates(&name), tokens(&name));
+    let dates = written_dates(&name);
+    let tokens = tokens(&name);
     let is_named = |at: &Range<usize>| {
         english_month(&name[at.clone()]).is_some()
             || dates
@@ -55,7 +57,8 @@ pub fn undated(name: &str) -> String {
     let mut plain = String::new();
     for run in tokens.chunk_by(|one, other| is_part(one) && is_part(other)) {
         let parts: Vec<_> = run.iter().map(|it| &name[it.clone()]).collect();
-        let (text, rest) = (parts.concat(), name[run[run.len() - 1].end..].trim_start());
+        let text = parts.concat();
+        let rest = name[run[run.len() - 1].end..].trim_start();
         let is_band = matches!(parts[..], [first, last] if first.len() <= 3 && matches!(last.parse(), Ok(32..1000)));
         let is_long = text.chars().count() >= 4 && !is_band && !is_multiple(&text);
         if run.iter().any(is_named)
@@ -73,9 +76,11 @@ pub fn undated(name: &str) -> String {
 /// list. Currency signs and multiples such as `'000` stay.
 pub fn wording(caption: &str) -> String {
     let text = composed(&clean(caption)).to_lowercase();
-    let (dates, tokens) = (written_dates(&text), tokens(&text));
+    let dates = written_dates(&text);
+    let tokens = tokens(&text);
     let is_number = |at: &Range<usize>| text[at.start..].starts_with(is_numeral);
-    let (mut words, mut follows_figure) = (Vec::new(), false);
+    let mut words = Vec::new();
+    let mut follows_figure = false;
     for run in tokens.chunk_by(|one, other| is_number(one) && is_number(other)) {
         let mut word: String = run.iter().map(|it| &text[it.clone()]).collect();
         if follows_figure {
@@ -160,7 +165,8 @@ fn date_at<'a>(text: &'a str, tokens: &[Range<usize>]) -> Option<WrittenDate<'a>
         }
         _ => return None,
     };
-    let (before, after) = (&text[..range.start], &text[range.end..]);
+    let before = &text[..range.start];
+    let after = &text[range.end..];
     let is_within_number = before
         .strip_suffix(MARKS)
         .is_some_and(|it| it.ends_with(is_numeral))

@@ -121,7 +121,9 @@ fn may_be_chinese(bytes: &mut impl Rewind) -> io::Result<bool> {
     /// Most Chinese names are shorter.
     const MIN_WORD_LETTERS: usize = 4;
     let alphabet = |letter: char| letter.is_alphabetic().then_some(u32::from(letter) >> 7);
-    let (mut is_chinese, mut last, mut run) = (true, ' ', 0);
+    let mut is_chinese = true;
+    let mut last = ' ';
+    let mut run = 0;
     scan(bytes, UTF_8, |_, letter| {
         let is_accent = last.is_ascii_alphabetic() && matches!(letter, 'À'..='\u{36f}');
         run = if alphabet(last) == alphabet(letter) {
@@ -162,7 +164,9 @@ fn likeliest(
     if let Some(encoding) = marked.or_else(|| utf_16_without_mark(&start)) {
         return Ok(scan(bytes, encoding, |_, _| {})?.map_or(Ok((encoding, None)), neither));
     }
-    let (mut doubtful, mut has_wide, mut follows) = (None, false, false);
+    let mut doubtful = None;
+    let mut has_wide = false;
+    let mut follows = false;
     let invalid = scan(bytes, UTF_8, |line, letter| {
         has_wide |= letter.len_utf8() > 2;
         if follows && !letter.is_ascii() {
@@ -188,7 +192,9 @@ fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::
     /// After so many broken characters, the rest of the text is not needed for a verdict.
     const ENOUGH_BROKEN: usize = 1_000;
     let mut chunks = Chunks::new(bytes.restart()?, encoding);
-    let (mut valid, mut broken, mut text) = (0, 0, String::new());
+    let mut valid = 0;
+    let mut broken = 0;
+    let mut text = String::new();
     loop {
         text.clear();
         let state = chunks.append_to(&mut text)?;
@@ -207,7 +213,8 @@ fn is_mostly_valid(bytes: &mut impl Rewind, encoding: &'static Encoding) -> io::
 fn western(bytes: &mut impl Rewind) -> io::Result<Windows1252Fit> {
     const MAX_WORD_BYTES: usize = 64;
     const NO_BREAK_SPACE: u8 = 0xa0;
-    let (mut verdict, mut word) = (Windows1252Fit::Possible, Vec::new());
+    let mut verdict = Windows1252Fit::Possible;
+    let mut word = Vec::new();
     for byte in BufReader::new(bytes.restart()?).bytes().chain([Ok(b' ')]) {
         let byte = byte?;
         if (byte.is_ascii_alphabetic() || !byte.is_ascii()) && word.len() < MAX_WORD_BYTES {
@@ -257,7 +264,8 @@ fn scan(
     mut visit: impl FnMut(u64, char),
 ) -> io::Result<Option<u64>> {
     let mut chunks = Chunks::new(bytes.restart()?, encoding);
-    let (mut line, mut text) = (1, String::new());
+    let mut line = 1;
+    let mut text = String::new();
     loop {
         text.clear();
         let state = chunks.append_to(&mut text)?;
@@ -335,7 +343,8 @@ fn utf_16_without_mark(start: &[u8]) -> Option<&'static Encoding> {
             .filter(|byte| **byte == 0)
             .count()
     };
-    let (even, odd) = (zeros(0), zeros(1));
+    let even = zeros(0);
+    let odd = zeros(1);
     let most = start.len() / 4;
     match (even, odd) {
         (0, odd) if odd > 0 && odd >= most => Some(UTF_16LE),

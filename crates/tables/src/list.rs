@@ -172,7 +172,8 @@ fn value(row: &Row<'_>, wanted: IdType, only: &[(String, String)]) -> Result<Lis
         .iter()
         .filter_map(|(title, _)| place_of(row.header, title))
     {
-        let (text, value) = (row.text_at(place)?, row.value_at(place)?);
+        let text = row.text_at(place)?;
+        let value = row.value_at(place)?;
         let mut allowed = only
             .iter()
             .filter(|(title, _)| row.header.is_named(place, title));

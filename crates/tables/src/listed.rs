@@ -89,7 +89,8 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
         }
         above = Some((record.line, titles));
     }
-    let (line, known) = (best.lines.1.max(1), best.known());
+    let line = best.lines.1.max(1);
+    let known = best.known();
     let mut read = columns.iter().zip(&best.places);
     let repeated = read.find(|(column, places)| places.len() > 1 && !column.is_repeatable());
     let obstacle = repeated.map(|it| OpenObstacle::RivalTitles(it.0.name));

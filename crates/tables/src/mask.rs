@@ -18,7 +18,8 @@ const MAX_VISIBLE: usize = 3;
 pub fn mask(value: &str) -> String {
     let letters: Vec<char> = value.chars().collect();
     let visible = (letters.len() / 5).min(MAX_VISIBLE);
-    let (start, end) = (&letters[..visible], &letters[letters.len() - visible..]);
+    let start = &letters[..visible];
+    let end = &letters[letters.len() - visible..];
     start.iter().chain(&['*'; 4]).chain(end).collect()
 }
 
@@ -30,7 +31,8 @@ pub fn mask_identifiers(text: &str) -> String {
         .iter()
         .map(|it| Some(ascii_form(*it)).filter(char::is_ascii));
     let narrow: String = narrow.map(|it| it.unwrap_or('?')).collect();
-    let (mut masked, mut done) = (String::new(), 0);
+    let mut masked = String::new();
+    let mut done = 0;
     let is_hidden =
         |code: &Range<usize>| may_identify(&narrow[code.clone()]) || follows_country(&narrow, code);
     for code in codes(&narrow).into_iter().filter(is_hidden) {
@@ -44,7 +46,8 @@ pub fn mask_identifiers(text: &str) -> String {
 
 /// Runs of words that have a digit or are hexadecimal, such as `138 1234 5678` or a UUID.
 fn codes(text: &str) -> Vec<Range<usize>> {
-    let (mut codes, mut start) = (Vec::<Range<usize>>::new(), 0);
+    let mut codes = Vec::<Range<usize>>::new();
+    let mut start = 0;
     for word in text.split(|it: char| !it.is_ascii_alphanumeric()) {
         let end = start + word.len();
         let is_hex = word.len() > 1 && word.bytes().all(|it| it.is_ascii_hexdigit());
@@ -75,10 +78,8 @@ fn follows_country(text: &str, code: &Range<usize>) -> bool {
 
 fn may_identify(code: &str) -> bool {
     let count = |text: &str, is: fn(&u8) -> bool| text.bytes().filter(is).count();
-    let (digits, length) = (
-        count(code, u8::is_ascii_digit),
-        count(code, u8::is_ascii_alphanumeric),
-    );
+    let digits = count(code, u8::is_ascii_digit);
+    let length = count(code, u8::is_ascii_alphanumeric);
     let is_passport = length == code.len() && length >= MIN_DIGITS && digits >= 5;
     let is_date = (code.starts_with("20") || code.contains(['-', '/']))
         && moment(code, UtcOffset::default()).is_ok();

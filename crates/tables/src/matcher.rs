@@ -152,7 +152,8 @@ impl<'a> Matcher<'a> {
     /// For each column, the places that could be it, the best first.
     pub(crate) fn candidates(&self, titles: &[Title]) -> Vec<Vec<(Rank, usize)>> {
         let mut candidates = vec![Vec::new(); self.columns.len()];
-        let (assigned, ignored) = (self.assigned(titles), self.ignored(titles));
+        let assigned = self.assigned(titles);
+        let ignored = self.ignored(titles);
         for (place, title) in titles.iter().enumerate() {
             let names = || assigned.iter().filter(|it| it.0 == place).map(|it| it.1);
             let chosen =
@@ -283,7 +284,8 @@ impl<'a> Matcher<'a> {
             cause: Box::new(cause),
             obstacle,
         };
-        let (mut places, mut outranked) = (Vec::new(), BTreeMap::new());
+        let mut places = Vec::new();
+        let mut outranked = BTreeMap::new();
         for (column, candidates) in self.columns.iter().zip(&candidates) {
             let Some(&(best, first)) = candidates.first() else {
                 places.push(Vec::new());

@@ -30,7 +30,8 @@ pub(crate) fn places_named(titles: &[Title], name: &str, purpose: Purpose) -> Ve
             .filter(|place| is_it(*place, &titles[*place]))
             .collect()
     };
-    let (text, name) = (name, folded(name));
+    let text = name;
+    let name = folded(name);
     // A title such as "#" has nothing left once it is folded.
     let whole = places(&|place, title| {
         is_named(place, title.whole(), &name) || (!text.is_empty() && title.text == text)

@@ -68,7 +68,8 @@ impl Opener<'_, '_> {
                 .head(separator)
                 .map_err(|error| OpenError::new(self.file, 1, read_failed(&error)))
         };
-        let (mut best, mut separator) = (self.matcher.find(&[]), SEPARATORS.first().copied());
+        let mut best = self.matcher.find(&[]);
+        let mut separator = SEPARATORS.first().copied();
         // A list has a separator only if nothing follows it, as in a copied SQL list.
         let mut terminator = None;
         for candidate in SEPARATORS.map(Some) {

@@ -204,7 +204,9 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
     let declared = zip.decompressed_size().unwrap_or_default();
     check_unpacked(u64::try_from(declared).unwrap_or(u64::MAX), limits)?;
     // The declared sizes may be wrong, so the content is measured before anything is held.
-    let (mut size, mut files, mut is_workbook) = (0, Vec::new(), false);
+    let mut size = 0;
+    let mut files = Vec::new();
+    let mut is_workbook = false;
     for index in 0..zip.len() {
         let entry = zip.by_index(index)?;
         let name = entry.name()?.into_owned();

@@ -205,7 +205,8 @@ impl Survey {
             .iter()
             .filter(|(place, it)| it.sampled > 0 || !header.titles[*place].is_empty());
         shown.map(|(place, values)| {
-            let (title, owner) = (&header.titles[*place], header.owners.get(*place));
+            let title = &header.titles[*place];
+            let owner = header.owners.get(*place);
             let concern = values.concern(title);
             let is_identifier = matches!(concern, Some(Concern::Identifier(_)));
             Unread {

@@ -228,7 +228,8 @@ impl<'a> Table<'a> {
 
     /// How much has been read, and how much there is: bytes of a text, or rows of a workbook.
     pub fn progress(&self) -> (u64, u64) {
-        let (done, mut left) = (self.counts.all(), 0);
+        let done = self.counts.all();
+        let mut left = 0;
         for (part, _) in &self.parts {
             match &part.rows {
                 Rows::Text(lines, _) => return lines.progress(),
@@ -389,7 +390,8 @@ impl<'a> Table<'a> {
         }
         let is_left_out =
             self.record.is_hidden && self.matcher.options.hidden_rows == HiddenRows::Skip;
-        let (cells, width) = (&self.record.cells, part.header.titles.len());
+        let cells = &self.record.cells;
+        let width = part.header.titles.len();
         let is_ragged = matches!(part.rows, Rows::Text(..))
             && (cells.len() < width || !cells.iter().skip(width).all(is_blank));
         match outcome {

@@ -85,7 +85,8 @@ impl Lines {
             separator,
             header: None,
         };
-        let (mut head, mut at) = (Vec::new(), 0);
+        let mut head = Vec::new();
+        let mut at = 0;
         while head.len() < MAX_HEAD_ROWS && at < MAX_LINES_PER_ROW && self.load(at)? {
             let mut record = Record::default();
             at += self.split_row(at, dialect, &mut record)?;
@@ -143,7 +144,8 @@ impl Lines {
         let Some(separator) = dialect.separator else {
             return Ok(None);
         };
-        let (mut count, mut bytes) = (1, 0);
+        let mut count = 1;
+        let mut bytes = 0;
         while splitter.is_open {
             if count == MAX_LINES_PER_ROW || !self.load(at + count)? {
                 return Ok(None);

@@ -143,8 +143,10 @@ impl Title {
     /// A title with any stars, bracketed notes, or a translation after a slash or a line break.
     pub(crate) fn new(cell: &str) -> Self {
         let text: String = clean(cell).chars().take(MAX_TITLE_CHARS).collect();
-        let (mut base, mut note, mut depth, mut is_past_base) =
-            (String::new(), String::new(), 0_u32, false);
+        let mut base = String::new();
+        let mut note = String::new();
+        let mut depth = 0_u32;
+        let mut is_past_base = false;
         for letter in text.chars() {
             depth += u32::from("([【<".contains(letter));
             is_past_base |= depth == 0 && (letter == '\n' || (letter == '/' && !text.is_ascii()));
@@ -156,7 +158,8 @@ impl Title {
             .push(letter);
             depth = depth.saturating_sub(u32::from(")]】>".contains(letter)));
         }
-        let (base, note) = (folded(&base), folded(&note));
+        let base = folded(&base);
+        let note = folded(&note);
         let mut readings = vec![folded(&text)];
         // A value such as "imei(861)" is not a title with a note.
         let is_code = text.bytes().all(|byte| byte.is_ascii_graphic())
@@ -204,7 +207,8 @@ impl Title {
 
 /// The titles of a header of two rows. An upper title spans both rows, or heads a group.
 pub(crate) fn stacked(upper: &[Title], lower: &[Title]) -> Vec<Title> {
-    let (blank, mut group) = (Title::default(), None);
+    let blank = Title::default();
+    let mut group = None;
     let titles = (0..upper.len().max(lower.len())).map(|place| {
         let [above, below] = [upper, lower].map(|row| row.get(place).unwrap_or(&blank));
         if below.text.is_empty() || below.text == above.text {

@@ -39,7 +39,8 @@ pub fn found(
     options: &[&str],
     members: impl IntoIterator<Item = String>,
 ) -> io::Result<()> {
-    let (script_file, policy_file) = (dir.join("found.sh"), dir.join("policy.toml"));
+    let script_file = dir.join("found.sh");
+    let policy_file = dir.join("policy.toml");
     std::fs::write(&script_file, FOUND)?;
     std::fs::write(&policy_file, policy)?;
     let mut script = command(Path::new("bash"));

@@ -92,7 +92,8 @@ async fn relay(
     observer: Observer,
 ) -> io::Result<()> {
     client.set_nodelay(true)?;
-    let (mut requests, answers) = (link.clone(), link.clone());
+    let mut requests = link.clone();
+    let answers = link.clone();
     let passes_requests = |link: &Link| matches!(link, Link::Open | Link::OneWay);
     let copying = async {
         requests
@@ -101,7 +102,8 @@ async fn relay(
             .map_err(io::Error::other)?;
         let mut server = TcpStream::connect(&*targets).await?;
         server.set_nodelay(true)?;
-        let ((from_client, to_client), (from_server, to_server)) = (client.split(), server.split());
+        let (from_client, to_client) = client.split();
+        let (from_server, to_server) = server.split();
         tokio::try_join!(
             copy(from_client, to_server, requests, passes_requests, &observer),
             copy(

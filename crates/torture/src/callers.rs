@@ -127,7 +127,8 @@ impl Caller {
         let number = self.history.begin(self.node, write.clone());
         let tries_until_known = self.dice.permille(700);
         let begun = Instant::now();
-        let (mut tries, mut unanswered) = (0, 0);
+        let mut tries = 0;
+        let mut unanswered = 0;
         let outcome = loop {
             tries += 1;
             let again = match self.send(number, &write).await {
@@ -235,7 +236,8 @@ impl Caller {
                         self.history
                             .wrong(format!("{} leaves look-ups out: {decided:?}", node.name));
                     }
-                    let (count, longest) = (Figure::LookUps, Figure::LongestLookUpMs);
+                    let count = Figure::LookUps;
+                    let longest = Figure::LongestLookUpMs;
                     return self.history.count(count, longest, begun.elapsed());
                 }
                 Err(status) if !is_transient(&status) => {

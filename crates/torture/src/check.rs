@@ -128,7 +128,8 @@ pub async fn check(
     for (node, theirs) in consortium.nodes.iter().zip(&statements) {
         let differ = statements[0].symmetric_difference(theirs).count();
         if differ > 0 {
-            let (first, second) = (&consortium.nodes[0].name, &node.name);
+            let first = &consortium.nodes[0].name;
+            let second = &node.name;
             history.wrong(format!(
                 "{first} and {second} differ in {differ} statements"
             ));

@@ -40,7 +40,8 @@ impl ClockLibrary {
     /// # Errors
     /// When this system has no C compiler.
     pub fn compile(dir: &Path) -> anyhow::Result<Self> {
-        let (source, library) = (dir.join("clock.c"), dir.join("clock.so"));
+        let source = dir.join("clock.c");
+        let library = dir.join("clock.so");
         std::fs::write(&source, SOURCE)?;
         let mut command = Command::new("cc");
         command

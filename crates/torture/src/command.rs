@@ -135,7 +135,8 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
         let seed = options.seed + number;
         let dir = own_directory(&dir.join(format!("seed-{seed}")))?;
         let faults = shuffled(seed, &counts);
-        let (program, upgrade_from) = (program.clone(), upgrade_from.clone());
+        let program = program.clone();
+        let upgrade_from = upgrade_from.clone();
         let round = Round {
             seed,
             callers: options.callers,
@@ -152,7 +153,8 @@ pub async fn run(options: &Options) -> anyhow::Result<ExitCode> {
             println!("{}", total.table());
             return Ok(ExitCode::FAILURE);
         }
-        let (faults, seconds) = (round.faults.len(), figures.of(Figure::Seconds));
+        let faults = round.faults.len();
+        let seconds = figures.of(Figure::Seconds);
         eprintln!(
             "{}/{rounds}: seed {seed}, {faults} faults, {seconds} s, nothing wrong",
             number + 1
@@ -217,7 +219,8 @@ async fn run_cluster(
             println!("{}", total.table());
             return Ok(ExitCode::FAILURE);
         }
-        let (faults, seconds) = (round.faults, figures.of(Figure::Seconds));
+        let faults = round.faults;
+        let seconds = figures.of(Figure::Seconds);
         eprintln!(
             "{}/{rounds}: seed {seed}, {faults} faults, {seconds} s, nothing wrong",
             number + 1
@@ -233,7 +236,8 @@ async fn run_cluster(
 /// Leaves out faults for which this system lacks the means; says which, and why.
 fn leave_out_what_cannot_be(counts: &mut [(Fault, u64)], dir: &Path) -> Vec<String> {
     let mut left_out = Vec::new();
-    let (mut disks, mut clocks) = (None, None);
+    let mut disks = None;
+    let mut clocks = None;
     for (fault, count) in counts.iter_mut().filter(|(_, count)| *count > 0) {
         let means = if fault.needs_own_disk() {
             disks.get_or_insert_with(|| can_mount(dir).context("FUSE cannot mount anything"))

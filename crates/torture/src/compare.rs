@@ -42,7 +42,8 @@ impl Comparer {
                 }
                 sleep(RETRY).await;
             }
-            let (count, longest) = (Figure::ComparedMeanwhile, Figure::LongestUnlikeMs);
+            let count = Figure::ComparedMeanwhile;
+            let longest = Figure::LongestUnlikeMs;
             self.history.count(count, longest, begun.elapsed());
             sleep(PAUSE).await;
         }

@@ -115,7 +115,8 @@ impl Consortium {
     pub async fn connected(&self) -> anyhow::Result<()> {
         self.until_settled("every node reaches every other, and signs", async || {
             for node in &self.nodes {
-                let (status, peers) = (node.status().await?, node.peers().await?);
+                let status = node.status().await?;
+                let peers = node.peers().await?;
                 ensure!(
                     status.not_signing.is_empty(),
                     "{}: {}",

@@ -85,7 +85,8 @@ impl History {
     pub fn begin(&self, node: usize, write: Write) -> usize {
         let mut calls = lock(&self.calls);
         let outcome = Outcome::Unknown;
-        let (begun, took) = (Instant::now(), Duration::ZERO);
+        let begun = Instant::now();
+        let took = Duration::ZERO;
         calls.push(Call {
             node,
             write,

@@ -208,7 +208,8 @@ impl Load {
         for node in 0..consortium.nodes.len() {
             for _ in 0..callers {
                 let dice = Dice::new(dice.next());
-                let (consortium, history) = (consortium.clone(), history.clone());
+                let consortium = consortium.clone();
+                let history = history.clone();
                 load.add(
                     Caller {
                         consortium,
@@ -220,7 +221,8 @@ impl Load {
                 );
             }
             let follower = || {
-                let (consortium, history) = (consortium.clone(), history.clone());
+                let consortium = consortium.clone();
+                let history = history.clone();
                 Follower {
                     consortium,
                     node,
@@ -228,7 +230,8 @@ impl Load {
                     ends: load.ends.subscribe(),
                 }
             };
-            let (journal, decisions) = (FollowedJournal::default(), FollowedDecisions::default());
+            let journal = FollowedJournal::default();
+            let decisions = FollowedDecisions::default();
             load.followers.spawn(follower().follow(journal.clone()));
             load.followers.spawn(follower().follow(decisions.clone()));
             load.followed.push((journal, decisions));
@@ -265,7 +268,8 @@ impl Load {
         } = self;
         consortium.connected().await?;
         consortium.agreed().await?;
-        let (mut journals, mut ends) = (Vec::new(), Vec::new());
+        let mut journals = Vec::new();
+        let mut ends = Vec::new();
         for (node, (_, decisions)) in consortium.nodes.iter().zip(&followed) {
             let told = async || told_the_truth(node, decisions).await;
             settled("followers were told what holds", told).await?;

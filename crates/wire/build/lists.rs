@@ -30,7 +30,8 @@ const BATCH_FIELDS: &[&str] = &[
 
 /// The source that implements `CountedLists` for every request and response.
 pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::Error> {
-    let (mut messages, mut bodies) = (Messages::new(), BTreeMap::new());
+    let mut messages = Messages::new();
+    let mut bodies = BTreeMap::new();
     for file in &descriptors.file {
         index(
             &format!(".{}", file.package()),
@@ -100,7 +101,8 @@ fn fields(
         .into_iter()
         .flat_map(|message| &message.field)
     {
-        let (number, name) = (field.number(), field.name());
+        let number = field.number();
+        let name = field.name();
         let is_list = field.label() == Label::Repeated && is_counted(name);
         let nested = fields(field.type_name(), messages, is_counted)?;
         if is_list || !nested.is_empty() {

@@ -32,7 +32,8 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
     ] = [const { String::new() }; 7];
     for service in files().flat_map(|file| &file.service) {
         for method in &service.method {
-            let (service, name) = (service.name(), method.name());
+            let service = service.name();
+            let name = method.name();
             let path = format!("/{PACKAGE}.{service}/{name}");
             writeln!(variants, "#[doc = \"`{service}.{name}`\"] {name},")?;
             writeln!(all, "Self::{name},")?;
@@ -50,7 +51,8 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
             }
             writeln!(requests, "impl MethodRequest for v1::{request} {{")?;
             writeln!(requests, "const METHOD: Method = Method::{name}; }}")?;
-            let (module, function) = (service.to_snake_case(), name.to_snake_case());
+            let module = service.to_snake_case();
+            let function = name.to_snake_case();
             write!(
                 rpcs,
                 "{module}_client::{service}Client.r#{function}({request}) -> {response}"

@@ -88,10 +88,8 @@ impl ItemTree {
 
 /// The root to which all of a batch's proofs lead, in a tree over `items` items.
 pub fn proven_root(batch: &Batch, proofs: &[Vec<u8>], items: u64) -> Option<Hash> {
-    let (leaves, height) = (
-        batch.leaves(),
-        items.checked_next_power_of_two()?.ilog2() as usize,
-    );
+    let leaves = batch.leaves();
+    let height = items.checked_next_power_of_two()?.ilog2() as usize;
     let mut roots = leaves.iter().zip(proofs).map(|(leaf, proof)| {
         let (siblings, rest) = proof.as_chunks();
         (rest.is_empty() && siblings.len() <= height)
@@ -122,7 +120,8 @@ fn loan_leaves(label: &str, reports: &[LoanReport]) -> Vec<Hash> {
             application: report.application.clone(),
             ..LoanReport::default()
         };
-        let (mut bytes, suffix) = (report.encode_to_vec(), last_field.encode_to_vec());
+        let mut bytes = report.encode_to_vec();
+        let suffix = last_field.encode_to_vec();
         if bytes.ends_with(&suffix) {
             bytes.truncate(bytes.len() - suffix.len());
         }

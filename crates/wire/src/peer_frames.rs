@@ -127,7 +127,8 @@ impl TryFrom<&peer::Range> for RequestedRange {
                 .map(Some)
                 .ok_or(BadFrame("a record id of 32 bytes")),
         };
-        let (head, last_id) = (id(&range.head)?, id(&range.last_id)?);
+        let head = id(&range.head)?;
+        let last_id = id(&range.last_id)?;
         let is_inside =
             |place: &u64| last_id.is_some() && place / STATEMENTS_PER_RECORD <= last - first;
         if !missing.is_sorted_by(|one, next| one < next) || !missing.last().is_none_or(is_inside) {

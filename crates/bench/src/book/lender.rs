@@ -77,7 +77,8 @@ impl Lender {
         setup: Setup<'_>,
     ) -> anyhow::Result<Self> {
         let consortium = found(program, directory, 1, Notice::Default)?;
-        let (file, now) = (consortium.nodes[0].home.join("node.toml"), clock::now());
+        let file = consortium.nodes[0].home.join("node.toml");
+        let now = clock::now();
         let settings = match setup {
             Setup::Minimal => String::new(),
             _ => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
@@ -219,7 +220,8 @@ impl Lender {
             ticks.reset();
             loop {
                 ticks.tick().await;
-                let (mut caller, begun) = (Applications::new(self.online.clone()), Instant::now());
+                let mut caller = Applications::new(self.online.clone());
+                let begun = Instant::now();
                 checks.spawn(async move { caller.call().await.map(|_| begun.elapsed()) });
             }
         };

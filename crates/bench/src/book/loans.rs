@@ -58,7 +58,8 @@ impl Loans {
         night: u32,
         as_of: SystemTime,
     ) -> anyhow::Result<Turn> {
-        let (begun, mut callers) = (Instant::now(), JoinSet::new());
+        let begun = Instant::now();
+        let mut callers = JoinSet::new();
         for (first, mut sink) in (0..).zip(sinks.iter().cloned()) {
             let batches = (first..self.count.div_ceil(BATCH)).step_by(sinks.len());
             callers.spawn(async move {
@@ -78,7 +79,8 @@ impl Loans {
 
     /// Arrears start at 1 to 113 days and grow daily. Other loans pay an instalment every 30 days.
     fn loan(self, number: u64, night: u32) -> Loan {
-        let (borrower, days) = (Borrower(number), 1 + (number * 37 % 113) as u32 + night);
+        let borrower = Borrower(number);
+        let days = 1 + (number * 37 % 113) as u32 + night;
         if number.is_multiple_of(self.overdue_every) {
             Loan {
                 borrower,

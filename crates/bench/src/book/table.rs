@@ -34,7 +34,8 @@ struct Upserts(Arc<Client>, Statement);
 
 impl Table {
     pub(super) async fn start(directory: &Path) -> anyhow::Result<Self> {
-        let (server, mut connections) = (PostgreSql::start(directory, TABLE)?, Vec::new());
+        let server = PostgreSql::start(directory, TABLE)?;
+        let mut connections = Vec::new();
         for _ in 0..BATCH_CALLERS {
             let client = server.client().await?;
             let upsert = client.prepare(UPSERT).await?;
@@ -66,11 +67,9 @@ impl LoanSink for Upserts {
             .map(|it| (it.borrower.case_ref(), it.borrower.id_number()))
             .unzip();
         let column = |of: fn(&Loan) -> u32| loans.iter().map(of).map(i64::from).collect::<Vec<_>>();
-        let (days, balances, overdue) = (
-            column(|it| it.days_overdue),
-            column(|it| it.balance),
-            column(|it| it.overdue_amount),
-        );
+        let days = column(|it| it.days_overdue);
+        let balances = column(|it| it.balance);
+        let overdue = column(|it| it.overdue_amount);
         let Self(client, upsert) = &*self;
         let rows = client
             .execute(

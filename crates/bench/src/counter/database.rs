@@ -132,7 +132,8 @@ struct PlainChecks {
 impl Caller for PlainChecks {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let borrower = Borrower::next();
-        let (number, case) = (borrower.id_number(), borrower.case_ref());
+        let number = borrower.id_number();
+        let case = borrower.case_ref();
         let (_, row) = tokio::try_join!(
             biased;
             async { self.client.execute(&self.insert, &[&number, &case]).await },

@@ -55,7 +55,8 @@ struct History {
 
 impl Caller for History {
     async fn call(&mut self) -> anyhow::Result<u64> {
-        let (subjects, attributes) = (vec![self.borrower.subject()], self.attributes);
+        let subjects = vec![self.borrower.subject()];
+        let attributes = self.attributes;
         let request = v1::LookupRequest {
             subjects,
             attributes,

@@ -93,10 +93,8 @@ impl Server for PostgreSql {
 
     async fn connect(&self) -> anyhow::Result<Arc<Session>> {
         let client = self.client().await?;
-        let (select, insert) = (
-            "SELECT id_number, measure FROM blacklist WHERE id_number",
-            "INSERT INTO blacklist (id_number, case_ref)",
-        );
+        let select = "SELECT id_number, measure FROM blacklist WHERE id_number";
+        let insert = "INSERT INTO blacklist (id_number, case_ref)";
         let unnest = "SELECT * FROM unnest($1::text[], $2::text[])";
         Ok(Arc::new(Session {
             select_one: client.prepare(&format!("{select} = $1")).await?,

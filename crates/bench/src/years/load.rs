@@ -142,7 +142,8 @@ impl<'a> Load<'a> {
     }
 
     fn activity(&mut self, feed: FeedId, kind: ActivityKind, observed_at: Time) -> Statement {
-        let (subject, case_ref) = (self.borrower(), Some(self.case(feed)));
+        let subject = self.borrower();
+        let case_ref = Some(self.case(feed));
         let id_type = IdType::IdNumber;
         Statement::Activity(Activity {
             subject,
@@ -164,7 +165,8 @@ impl<'a> Load<'a> {
             } else {
                 Severity::Medium
             };
-            let (subject, case_ref) = (self.borrower(), Some(self.case(feed)));
+            let subject = self.borrower();
+            let case_ref = Some(self.case(feed));
             statements.push(Statement::Flag(Flag {
                 severity,
                 case_ref,

@@ -69,7 +69,8 @@ impl<'a> Node<'a> {
     pub(super) fn open(consortium: &'a Consortium, directory: &Path) -> anyhow::Result<Self> {
         let (store, keys, replica) = start(consortium, directory)?;
         store.set_table_size((TABLE_BYTES / SCALE) as u64)?;
-        let (directory, purges) = (directory.to_owned(), Vec::new());
+        let directory = directory.to_owned();
+        let purges = Vec::new();
         Ok(Self {
             consortium,
             directory,
@@ -107,7 +108,8 @@ impl<'a> Node<'a> {
     pub(super) fn purge(&mut self) -> anyhow::Result<()> {
         let written = || proc_value("/proc/self/io", "wchar:");
         let keys = || tables(&self.directory.join("content-keys"));
-        let (before, old_keys) = (written()?, keys()?);
+        let before = written()?;
+        let old_keys = keys()?;
         let report = destroy(&self.store, &self.keys, Scope::Queued)?;
         let new_keys = keys()?
             .into_iter()

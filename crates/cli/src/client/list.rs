@@ -124,7 +124,8 @@ impl<'a> ListUse<'a> {
         )
         .map_err(|error| self.with_advice(error))?;
         self.check_columns(id_type, &list.summary)?;
-        let (mut listed, mut mistakes) = (Listed::default(), Mistakes::new(FILE));
+        let mut listed = Listed::default();
+        let mut mistakes = Mistakes::new(FILE);
         let mut skipped = BTreeMap::<_, Vec<u64>>::new();
         let mut has_malformed = false;
         for ListRow { sheet, line, value } in list.rows {

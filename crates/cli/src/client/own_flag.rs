@@ -26,7 +26,8 @@ pub(crate) async fn own_flag(node: &Client, statement: StatementId) -> Result<St
         case_ref,
         ..
     } = &flag;
-    let (subject, at) = (short(subject), time_or_dash(flag.time));
+    let subject = short(subject);
+    let at = time_or_dash(flag.time);
     Ok(format!(
         "It is a flag of this member: {reason} on {subject}, raised at {at}, case {case_ref:?}."
     ))

@@ -158,7 +158,8 @@ impl SubjectArgs {
     }
 
     fn read(&self, list: ListUse<'_>, country: Country) -> anyhow::Result<Subjects> {
-        let (mut named, mut has_refused) = (Vec::new(), false);
+        let mut named = Vec::new();
+        let mut has_refused = false;
         let mut stdin_read = false;
         for (name, id_type, values) in [
             ("id-number", IdType::IdNumber, &self.id_number),

@@ -46,7 +46,9 @@ fn example(line: &str, width: usize) -> String {
             example(command.trim_end(), width)
         );
     }
-    let (mut lines, mut rest, mut quote) = (Vec::new(), line.to_owned(), None);
+    let mut lines = Vec::new();
+    let mut rest = line.to_owned();
+    let mut quote = None;
     while rest.chars().count() > width {
         let Some(place) = place_of_break(&rest, quote, width - " \\".len()) else {
             break;
@@ -69,7 +71,9 @@ fn example(line: &str, width: usize) -> String {
 fn place_of_break(line: &str, mut quote: Option<char>, most: usize) -> Option<usize> {
     let begin = line.len() - line.trim_start().len();
     let mut depth = 0_u32;
-    let (mut option, mut comma, mut blank) = (None, None, None);
+    let mut option = None;
+    let mut comma = None;
+    let mut blank = None;
     for (place, c) in line.char_indices().take(most) {
         match (c, quote) {
             ('\'' | '"', None) => quote = Some(c),

@@ -89,7 +89,8 @@ pub(super) fn groups() -> Vec<(&'static str, Vec<Command>)> {
 /// The template of the page: clap fills in what is in braces.
 pub(crate) fn template() -> String {
     let styles = Styles::styled();
-    let (header, literal) = (styles.get_header(), styles.get_literal());
+    let header = styles.get_header();
+    let literal = styles.get_literal();
     let groups = groups();
     let names = groups.iter().flat_map(|(_, commands)| commands);
     let width = names

@@ -51,10 +51,8 @@ pub(crate) fn with_current_names(mut words: Vec<OsString>) -> Vec<OsString> {
     let Some((released, current)) = RELEASED.iter().find(|(name, _)| is_named(name)) else {
         return words;
     };
-    let (mut current, places) = (
-        current.split(' ').map(OsString::from),
-        &places[..released.split(' ').count()],
-    );
+    let mut current = current.split(' ').map(OsString::from);
+    let places = &places[..released.split(' ').count()];
     if let [first, second] = *places {
         // The second word first, so that the first keeps its place.
         words.splice(second..=second, current.next_back());

@@ -49,7 +49,8 @@ impl Render for LocalActView {
             audit,
             ..
         } = self;
-        let (at, until) = (time_or_dash(self.at), self.until);
+        let at = time_or_dash(self.at);
+        let until = self.until;
         write!(f, "{kind} {measure} by {by} at {at}")?;
         if let Some(until) = until.map(LocalTime) {
             write!(f, " until {until}")?;

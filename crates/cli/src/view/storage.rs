@@ -19,7 +19,8 @@ impl Render for LossView {
             );
         }
         if let (true, Some(since), Some(until)) = (self.restored, self.since, self.until()) {
-            let (since, until) = (LocalTime(since), LocalTime(until));
+            let since = LocalTime(since);
+            let until = LocalTime(until);
             return write!(f, "commits from {since} to {until}, by restoring a backup");
         }
         if self.committed_at.is_none() && self.entries == 0 && self.records == 0 {
@@ -61,7 +62,8 @@ pub(crate) fn lost_data(loss: &LossView) -> Option<String> {
 impl Render for DiskView {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const MIB: u64 = 1024 * 1024;
-        let (free, total) = (self.free_bytes / MIB, self.total_bytes / MIB);
+        let free = self.free_bytes / MIB;
+        let total = self.total_bytes / MIB;
         write!(f, "{free} of {total} MiB free")?;
         match self.state {
             DiskState::Low => write!(f, ", NEARLY FULL: make room"),

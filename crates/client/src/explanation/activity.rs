@@ -85,10 +85,8 @@ impl Writer<'_> {
             within,
             loans,
         } = check.seen?;
-        let (time, lenders) = (
-            self.minute_or_dash(check.at),
-            msg!(lenders, count = lenders),
-        );
+        let time = self.minute_or_dash(check.at);
+        let lenders = msg!(lenders, count = lenders);
         let title = msg!(
             explain_check,
             time,

@@ -134,7 +134,8 @@ impl Writer<'_> {
             .flat_map(|measure| iter::repeat(measure).zip(&measure.rules));
         let has_peers = rules.clone().any(|(_, rule)| rule.needs.peer_permille > 0);
         let rows = rules.map(|(measure, rule)| {
-            let (sums, needs) = (&measure.sums, &rule.needs);
+            let sums = &measure.sums;
+            let needs = &rule.needs;
             let whole = |number: u64| number.to_string();
             let mut row = vec![
                 (msg!(column_measure), Text, name(measure.measure)),

@@ -160,7 +160,8 @@ impl Writer<'_> {
             at,
             ..
         } = *self.account.borrower.ended.as_ref()?;
-        let (since, until) = (since.map(|since| self.minute(since)), self.minute(at?));
+        let since = since.map(|since| self.minute(since));
+        let until = self.minute(at?);
         let cause = msg!(explain_end_cause, cause = because);
         Some(msg!(
             explain_earlier,
@@ -301,7 +302,8 @@ impl Writer<'_> {
 
 /// A rule on applications or loans that is met, as a reason.
 pub fn activity_reason(rule: &ActivityView) -> Message {
-    let (period, lenders) = (duration(rule.within), msg!(lenders, count = rule.counted));
+    let period = duration(rule.within);
+    let lenders = msg!(lenders, count = rule.counted);
     if rule.kind == ActivityKind::Granted {
         msg!(explain_reason_loans, period, lenders)
     } else {

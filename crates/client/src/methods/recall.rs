@@ -63,11 +63,10 @@ pub struct RecallResult {
 
 impl From<v1::PublishResponse> for RecallResult {
     fn from(mut response: v1::PublishResponse) -> Self {
-        let (effect, count) = (
-            response.effect.take().map(Into::into),
-            response.restored as usize,
-        );
-        let (mut recall, mut counts) = (PublishView::from(response), RestoreCounts::default());
+        let effect = response.effect.take().map(Into::into);
+        let count = response.restored as usize;
+        let mut recall = PublishView::from(response);
+        let mut counts = RestoreCounts::default();
         let statements = recall
             .statements
             .split_off(recall.statements.len().saturating_sub(count));

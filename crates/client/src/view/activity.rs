@@ -42,7 +42,8 @@ fn span(duration: Option<Duration>) -> Span {
 
 impl From<v1::ActivityAccount> for ActivityView {
     fn from(account: v1::ActivityAccount) -> Self {
-        let (kind, measure) = (account.kind, account.measure);
+        let kind = account.kind;
+        let measure = account.measure;
         Self {
             kind: Term::from_wire(kind),
             within: span(account.within),

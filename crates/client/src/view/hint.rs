@@ -125,13 +125,15 @@ impl Hint {
             });
         }
         if (&own.announced, &own.effective) != (&consortium.announced, &consortium.effective) {
-            let (announced, effective) = (own.announced, own.effective);
+            let announced = own.announced;
+            let effective = own.effective;
             hints.push(Self::OwnDecision {
                 announced,
                 effective,
             });
         }
-        let (measure, apply) = (own.effective, *apply);
+        let measure = own.effective;
+        let apply = *apply;
         match because {
             AppliedBecause::Waits => hints.push(Self::Waits { measure, apply }),
             AppliedBecause::Refused => hints.push(Self::Refused { measure, apply }),

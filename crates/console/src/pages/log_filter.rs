@@ -94,7 +94,8 @@ impl LogFilter {
         let subject = subject
             .transpose()
             .map_err(|_| msg!(ui_problem_not_found_advice))?;
-        let (person, action) = (self.person.trim().to_owned(), self.action.trim().to_owned());
+        let person = self.person.trim().to_owned();
+        let action = self.action.trim().to_owned();
         Ok(Conditions {
             from,
             to,
@@ -105,7 +106,8 @@ impl LogFilter {
     }
 
     fn period(&self, staff: &Staff) -> Option<(Option<Time>, Option<Time>)> {
-        let (mut from, mut to) = (None, None);
+        let mut from = None;
+        let mut to = None;
         if !(self.first.is_empty() && self.from.is_empty()) {
             let time = if self.from.is_empty() {
                 civil::Time::MIN
@@ -134,7 +136,8 @@ impl Conditions {
             act: self.action,
             borrower: self.borrower,
         });
-        let (from, to) = (self.from.map(timestamp), self.to.map(timestamp));
+        let from = self.from.map(timestamp);
+        let to = self.to.map(timestamp);
         v1::SearchAuditRequest {
             from,
             to,
@@ -153,7 +156,8 @@ impl Conditions {
             caller: self.person,
             purposes,
         });
-        let (from, to) = (self.from.map(timestamp), self.to.map(timestamp));
+        let from = self.from.map(timestamp);
+        let to = self.to.map(timestamp);
         v1::ListLookupsRequest {
             from,
             to,

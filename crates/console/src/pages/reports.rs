@@ -169,7 +169,8 @@ async fn export_log(
     let conditions = filter
         .conditions(&staff)
         .map_err(|advice| Problem::Other(StatusCode::UNPROCESSABLE_ENTITY, advice))?;
-    let (by, why) = (String::new(), reason(&form.why)?);
+    let by = String::new();
+    let why = reason(&form.why)?;
     let request = match form.what.as_str() {
         "AUDIT" => {
             let v1::SearchAuditRequest {
@@ -296,7 +297,8 @@ fn period(staff: &Staff, first: &str, last: &str) -> Result<[Option<Time>; 2], F
             at => Ok(at),
         }
     };
-    let (from, to) = (bound(first, 0)?, bound(last, 1)?);
+    let from = bound(first, 0)?;
+    let to = bound(last, 1)?;
     if from.zip(to).is_some_and(|(from, to)| from >= to) {
         return Err(Failure::Form("PERIOD"));
     }
@@ -315,7 +317,8 @@ pub(super) fn form_problem(problem: &'static str) -> Message {
 impl ExportForm {
     /// The name of the file, and the request.
     fn request(&self, staff: &Staff) -> Result<(&'static str, Request), Failure> {
-        let (by, why) = (String::new(), reason(&self.why)?);
+        let by = String::new();
+        let why = reason(&self.why)?;
         let [from, to] = period(staff, &self.from, &self.to)?.map(|it| it.map(timestamp));
         Ok(match self.what.as_str() {
             "FLAGS" => (

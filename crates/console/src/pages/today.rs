@@ -110,7 +110,8 @@ fn tiles(
         ..
     }: &WorkList,
 ) -> Vec<Tile> {
-    let (has_cases, may_review) = (staff.may(CASE_ROLES), staff.may(&[Role::Review]));
+    let has_cases = staff.may(CASE_ROLES);
+    let may_review = staff.may(&[Role::Review]);
     let open = |kind: Kind| {
         items
             .iter()

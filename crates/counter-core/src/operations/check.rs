@@ -77,7 +77,8 @@ impl Call {
                 .sort_by_key(|it| (it.id == application.id, it.answer.as_ref().map(|it| it.at)));
             for (age, entry) in answered.into_iter().rev().enumerate() {
                 if entry.id == application.id {
-                    let (exempt, repeats) = (exempt.clone().collect(), repeats.clone());
+                    let exempt = exempt.clone().collect();
+                    let repeats = repeats.clone();
                     entry.answer = Some(Answer {
                         attributes: None,
                         shared_alone: Vec::new(),

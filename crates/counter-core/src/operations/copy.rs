@@ -124,7 +124,8 @@ impl Call {
         response: &mut CallResponse,
     ) -> Option<usize> {
         let copies = &mut response.copies.get_or_insert_default().entries;
-        let (mut served, mut bytes) = (BTreeSet::new(), 0);
+        let mut served = BTreeSet::new();
+        let mut bytes = 0;
         for (index, subject) in subjects
             .iter()
             .enumerate()

@@ -13,10 +13,8 @@ use crate::transaction::Transaction;
 
 impl Call {
     pub(super) fn follow_loan(&self, loan: &Loan, rows: &mut Transaction) {
-        let (draft, now) = (
-            loan.draft.as_ref().expect("the request was validated"),
-            rows.now,
-        );
+        let draft = loan.draft.as_ref().expect("the request was validated");
+        let now = rows.now;
         if self.may_be_replay(loan, draft, rows) {
             return show(draft, rows);
         }
@@ -66,7 +64,8 @@ impl Call {
                 && entry.closed_at.is_none()
                 && entry.id != draft.ids[0]
             {
-                let (cause, earlier_disputes) = (WithdrawCause::Error.into(), Vec::new());
+                let cause = WithdrawCause::Error.into();
+                let earlier_disputes = Vec::new();
                 rows.put(
                     &subject,
                     &Entry {

@@ -140,7 +140,8 @@ impl Call {
             at: rows.now,
             ..CallResponse::default()
         };
-        let (known, (newest, count)) = (|| rows.consortium.charters.known(), &self.charters);
+        let known = || rows.consortium.charters.known();
+        let (newest, count) = &self.charters;
         if !matches!(self.operation, Operation::Offer(_)) {
             if known().count() < *count || known().all(|it| it.id().0[..] != *newest) {
                 return Ok(CallResponse {
@@ -227,7 +228,8 @@ impl Call {
     }
 
     fn authorise(&self, rows: &Transaction) -> Result<(), Status> {
-        let (charters, name) = (&rows.consortium.charters, self.feed);
+        let charters = &rows.consortium.charters;
+        let name = self.feed;
         let Some(feed) = charters.feed(name).filter(|it| it.last.is_none()) else {
             return Err(refusal(
                 ErrorReason::CounterNotAMember,
@@ -286,7 +288,9 @@ impl Call {
             .iter()
             .map(|it| it.pseudonyms.len().div_ceil(epochs.len() + 1))
             .sum();
-        let (member, budget, at) = (self.member(), self.budget, rows.now);
+        let member = self.member();
+        let budget = self.budget;
+        let at = rows.now;
         let (limit, used) = match self.operation {
             Operation::Drawdown(_) => (
                 budget - budget.div_ceil(5),

@@ -61,7 +61,8 @@ impl Call {
 
     pub(super) fn update(&self, update: &Update, rows: &mut Transaction) {
         let is_trustee = rows.consortium.charters.is_trustee_feed(self.feed);
-        let (id, now) = (from_ref(&update.id), rows.now);
+        let id = from_ref(&update.id);
+        let now = rows.now;
         if update.action == Some(Action::Dispute(DisputeGround::NotMine.into())) {
             self.change(id, rows, crate::stolen::note_ground);
         }
@@ -132,7 +133,8 @@ impl Call {
 
     /// A reported loan's entry, or else its tombstone, keeps the time of the close.
     fn close_by_call(&self, update: &Update, cause: WithdrawCause, rows: &mut Transaction) {
-        let (id, now) = (from_ref(&update.id), rows.now);
+        let id = from_ref(&update.id);
+        let now = rows.now;
         let affected = self.find(id, rows).find(|(_, it)| it.is_closed_by(cause));
         let closed_until = affected.and_then(|(_, it)| it.date_close(update.queued_at, now));
         self.change(id, rows, |entry| {

@@ -67,7 +67,8 @@ impl Call {
                     {
                         continue;
                     }
-                    let (id_type, pseudonyms) = (old.id_type, vec![old.linked.clone()]);
+                    let id_type = old.id_type;
+                    let pseudonyms = vec![old.linked.clone()];
                     let named = Identifier {
                         id_type,
                         pseudonyms,

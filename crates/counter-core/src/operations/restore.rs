@@ -119,7 +119,8 @@ impl Call {
         let before = by_id(rows);
         let mut merged = EntriesById::new();
         // The links of a case that was recorded again must not extend the life of its predecessor.
-        let (stored, sent) = (Expiry::new(before.values()), Expiry::new(copies));
+        let stored = Expiry::new(before.values());
+        let sent = Expiry::new(copies);
         let is_replaced = |old: &Entry, expires_at: i64| {
             let mut all = before.values().chain(copies);
             expires_at <= rows.now

@@ -240,8 +240,10 @@ impl Postgres {
         };
         let mut recovery = None;
         for row in rows {
-            let (first, second): (i64, i64) = (row.get(1), row.get(2));
-            let (key, value): (Vec<u8>, Vec<u8>) = (row.get(3), row.get(4));
+            let first: i64 = row.get(1);
+            let second: i64 = row.get(2);
+            let key: Vec<u8> = row.get(3);
+            let value: Vec<u8> = row.get(4);
             match row.get(0) {
                 "now" => snapshot.now = first,
                 "recovery" => recovery = Some(value),
@@ -359,7 +361,8 @@ impl Postgres {
     }
 
     pub(super) async fn questions(&self, subject: &[u8]) -> Result<Vec<Question>, StoreError> {
-        let (mut questions, mut last_hour) = (Vec::new(), i64::MIN);
+        let mut questions = Vec::new();
+        let mut last_hour = i64::MIN;
         loop {
             let rows = self
                 .session

@@ -44,7 +44,8 @@ pub(crate) fn with_history(
     ledger: &dyn Ledger,
     subject: SubjectTag,
 ) -> Result<(Option<DecisionRow>, History), LedgerError> {
-    let (mut first, mut history) = (None, History::new());
+    let mut first = None;
+    let mut history = History::new();
     for (key, value) in ledger.prefix(Column::Decisions, subject.as_bytes())? {
         let row = DecisionRow::decode(&value)?;
         match key[subject.as_bytes().len()..].try_into() {
@@ -81,7 +82,8 @@ impl ScopeRow {
         let Some(earlier) = self.earlier.take() else {
             return Ok(());
         };
-        let (mut transitions, mut effective) = (Vec::new(), Vec::new());
+        let mut transitions = Vec::new();
+        let mut effective = Vec::new();
         for number in earlier.rows {
             let part = history.get(&number).ok_or_else(|| LedgerError::Corrupt {
                 column: Column::Decisions.name(),

@@ -87,7 +87,8 @@ impl Ledger for ForecastLedger<'_> {
             return stored(most);
         };
         // Later changes cannot be among the first `most` rows, and there may be millions.
-        let (mut changes, mut written) = (Vec::new(), 0);
+        let mut changes = Vec::new();
+        let mut written = 0;
         for (key, value) in rows.range::<[u8], _>((Bound::Included(from), Bound::Excluded(to))) {
             if written == most {
                 break;

@@ -38,10 +38,8 @@ impl ApprovalRow {
 
     /// The requested action.
     pub fn act(&self) -> ManualAction {
-        let (measure, until) = (
-            self.terms.measure(),
-            self.terms.ends_at().unwrap_or(Time::MIN),
-        );
+        let measure = self.terms.measure();
+        let until = self.terms.ends_at().unwrap_or(Time::MIN);
         match (self.is_lift, self.is_override) {
             (true, _) => ManualAction::Lift(self.kind()),
             (false, true) => ManualAction::Override { measure, until },

@@ -294,7 +294,8 @@ impl<'a> Reports<'a> {
 
     /// Follows a flag back through those that it renews without a gap.
     fn first_observed(&self, tag: usize, flag: &Flag, history: &[(usize, &Flag, Period)]) -> Time {
-        let (mut start, mut observed) = (self.at, flag.observed_at);
+        let mut start = self.at;
+        let mut observed = flag.observed_at;
         for (other_tag, other, period) in history {
             // Digests of case numbers cannot be compared across tags.
             let same_case = *other_tag != tag

@@ -81,7 +81,8 @@ impl Profile {
         let Some(rows) = self.tags.iter_mut().find(|it| Some(it.tag) == current) else {
             return;
         };
-        let (mut scope, until) = (rows.scope().clone(), until.filter(|it| *it > at));
+        let mut scope = rows.scope().clone();
+        let until = until.filter(|it| *it > at);
         let before = scope.announced(at);
         if measure <= before {
             return;
@@ -350,7 +351,8 @@ impl Profile {
         tags: &[SubjectTag],
     ) -> Result<(), E> {
         for &tag in tags {
-            let (decision, local) = (read(get, &tag.0)?, read(get, &tag.0)?);
+            let decision = read(get, &tag.0)?;
+            let local = read(get, &tag.0)?;
             self.tags.push(TagRows {
                 tag,
                 identifier,

@@ -322,13 +322,16 @@ fn statements(
     subject: SubjectTag,
     on_its_word: &mut Vec<String>,
 ) -> Result<(Vec<BundleRow>, Vec<SeenAt>), VerifyError> {
-    let (mut rows, mut seen) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut seen = Vec::new();
     for line in lines.values() {
         for (sequence, checked_record) in &line.records {
             let before = rows.len();
-            let (header, record) = (&checked_record.header, checked_record.record);
+            let header = &checked_record.header;
+            let record = checked_record.record;
             let rules = charters.rules_at(header.time);
-            let (mut flags, mut others) = (0, 0);
+            let mut flags = 0;
+            let mut others = 0;
             for statement in &record.statements {
                 let place = format!("{} #{sequence}[{}]", line.feed, statement.index);
                 let decoded = Statement::decode(&statement.statement, rules, header.time)
@@ -409,7 +412,8 @@ impl CheckedBundle {
         let Some(entry) = &self.taken.entry else {
             return Ok(());
         };
-        let (scope, at) = (&self.decided, entry.changed_at);
+        let scope = &self.decided;
+        let at = entry.changed_at;
         let so = match entry.kind {
             "ANNOUNCED" => scope.transitions.iter().any(|step| {
                 step.at == at.micros()

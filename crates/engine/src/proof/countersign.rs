@@ -41,7 +41,8 @@ pub(super) fn select_seen(
         .map(|feed| (*feed, needed(newest, *feed)))
         .collect();
     let mut named: BTreeSet<(FeedId, String)> = BTreeSet::new();
-    let (mut selected, mut bytes) = (Vec::new(), 0);
+    let mut selected = Vec::new();
+    let mut bytes = 0;
     loop {
         // A group counts for a feed if it has named the highest record concerned.
         let gain = |seen: &SelectedSeen| -> usize {
@@ -173,7 +174,8 @@ fn seen_of_other_branch(
         };
         // Include this node's record with the same sequence number, to show that the two differ.
         let place = Some((feed, mark.sequence)).filter(|(feed, at)| snapshot.had(*feed, *at));
-        let (names, group) = (place.into_iter().collect(), group.to_owned());
+        let names = place.into_iter().collect();
+        let group = group.to_owned();
         return Ok(Some(SelectedSeen {
             source,
             sequence,

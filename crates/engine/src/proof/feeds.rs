@@ -142,7 +142,8 @@ fn included(checked_record: &CheckedRecord<'_>) -> Result<(), VerifyError> {
         }
         .leaf();
         let path = digests(&statement.path);
-        let (index, size) = (u64::from(statement.index), u64::from(header.statements));
+        let index = u64::from(statement.index);
+        let size = u64::from(header.statements);
         let shown =
             path.is_some_and(|path| verify_inclusion(&header.body_root, &leaf, index, size, &path));
         if !shown {
@@ -163,7 +164,8 @@ fn link(feed: FeedId, records: &mut BTreeMap<u64, CheckedRecord<'_>>) -> Result<
             "its last record must be signed, without a Merkle path",
         ));
     }
-    let (last, root) = (*last, anchor.header.feed_root);
+    let last = *last;
+    let root = anchor.header.feed_root;
     let mut next: Option<(u64, Option<RecordId>, bool)> = None;
     for (sequence, checked_record) in records.iter_mut().rev() {
         let place = format!("{feed} #{sequence}");

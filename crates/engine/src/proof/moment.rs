@@ -176,7 +176,8 @@ fn heads_at(
         let head = interlock_record::FeedHead::from_bytes(&HeadRow::decode(&value)?.head);
         let head = head.map_or(0, |head| head.sequence);
         // The records up to `arrived` had arrived, those from `later` on had not.
-        let (mut arrived, mut later) = (0, head + 1);
+        let mut arrived = 0;
+        let mut later = head + 1;
         let mut id = None;
         while arrived + 1 < later {
             let middle = if later == head + 1 && arrived == 0 {
@@ -227,9 +228,11 @@ fn journaled_state(
     if charters.known().count() == 1 && !forked && voids(ledger)?.is_empty() {
         return Ok(JournaledStateRow::default());
     }
-    let (mut state, mut through) = (JournaledStateRow::default(), 0);
+    let mut state = JournaledStateRow::default();
+    let mut through = 0;
     while through < entry {
-        let (from, end) = (number_key(through + 1), number_key(entry + 1));
+        let from = number_key(through + 1);
+        let end = number_key(entry + 1);
         let rows = ledger.range(Column::Journal, &from, &end, MAX_ENTRIES_AT_ONCE)?;
         // After the rows, since the writer may have trimmed while they were read.
         let floor: Option<JournalFloorRow> = row(ledger, MetaKey::JournalFloor.bytes())?;

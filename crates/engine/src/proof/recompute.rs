@@ -271,7 +271,8 @@ impl Recomputation<'_> {
             let kept = head.ok().unwrap_or_default();
             let recomputed = self.replica.heads().get(&feed).cloned().unwrap_or_default();
             if kept != recomputed {
-                let (kept, recomputed) = (kept.sequence, recomputed.sequence);
+                let kept = kept.sequence;
+                let recomputed = recomputed.sequence;
                 differ.push(Difference::Head {
                     feed,
                     kept,
@@ -330,12 +331,11 @@ impl Recomputation<'_> {
         if evidence(self.ledger, subject)? != evidence(&*self.fresh, subject)? {
             differ.push(Difference::Evidence { subject });
         }
-        let (kept, recomputed) = (
-            decision(self.ledger, subject)?,
-            decision(&*self.fresh, subject)?,
-        );
+        let kept = decision(self.ledger, subject)?;
+        let recomputed = decision(&*self.fresh, subject)?;
         if kept != recomputed {
-            let (kept, recomputed) = (describe(&kept), describe(&recomputed));
+            let kept = describe(&kept);
+            let recomputed = describe(&recomputed);
             differ.push(Difference::Decision {
                 subject,
                 kept,

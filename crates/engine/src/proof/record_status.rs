@@ -38,11 +38,13 @@ pub(super) fn check_hold_and_day(
     on_its_word: &mut Vec<String>,
 ) -> Result<(), VerifyError> {
     let placement = &line.records[&sequence];
-    let (header, record) = (&placement.header, placement.record);
+    let header = &placement.header;
+    let record = placement.record;
     let place = format!("{} #{sequence}", line.feed);
     let mut window = Window::new();
     let mut day = 0;
-    let (mut window_whole, mut day_whole) = (sequence == 1, sequence == 1);
+    let mut window_whole = sequence == 1;
+    let mut day_whole = sequence == 1;
     let quota = charters.quota_at(line.feed, header.time);
     let reach = quota.map(|(quota, allowance)| breaker::reach(&quota, allowance.as_ref()));
     let start = reach.map(|reach| header.time.minus(reach));
@@ -115,7 +117,8 @@ impl<'a> FinalityCheck<'a> {
         heads: &Heads,
         seen: Vec<SeenAt>,
     ) -> Self {
-        let (named, against) = (BTreeMap::new(), BTreeMap::new());
+        let named = BTreeMap::new();
+        let against = BTreeMap::new();
         let mut check = Self {
             charters,
             lines,

@@ -450,7 +450,8 @@ impl Replica {
 
     /// Decides whether the rest of this step shares activity through a counter.
     fn follow_counter_terms(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
-        let (settings, charters) = (&mut self.decisions.settings, &self.feeds.charters);
+        let settings = &mut self.decisions.settings;
+        let charters = &self.feeds.charters;
         // An unconfirmed jump of the clock must not make the switch permanent.
         let has_switched = settings.counter_use.has_switched(charters, work.horizon());
         if has_switched {

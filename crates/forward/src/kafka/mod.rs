@@ -127,7 +127,8 @@ impl Connector for Cluster {
 
 impl Topic {
     async fn read_cursor(&self, claim_offset: i64) -> Result<Option<String>> {
-        let (mut cursor, mut is_superseded) = (None, false);
+        let mut cursor = None;
+        let mut is_superseded = false;
         let read = self.claims.read_to_end(|record| match key(record) {
             Some(CURSOR) => {
                 cursor = record
@@ -146,7 +147,8 @@ impl Topic {
     }
 
     async fn read_records(&self) -> Result<Stored> {
-        let (mut stored, mut foreign) = (Stored::default(), 0_u64);
+        let mut stored = Stored::default();
+        let mut foreign = 0_u64;
         let read = self.records.read_to_end(|record| {
             let Some(reference) = key(record) else {
                 return foreign += 1;

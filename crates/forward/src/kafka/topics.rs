@@ -26,7 +26,8 @@ pub(super) async fn inspect(
     writer: &Writer,
     topic: &str,
 ) -> Result<Option<i32>> {
-    let (producer, name) = (writer.producer.clone(), topic.to_owned());
+    let producer = writer.producer.clone();
+    let name = topic.to_owned();
     let described = spawn_blocking(move || {
         let metadata = producer
             .client()

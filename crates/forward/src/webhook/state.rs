@@ -168,8 +168,10 @@ impl StateFile {
 
 impl Contents {
     fn read(file: File) -> Result<Self> {
-        let (mut contents, mut is_damaged) = (Self::default(), false);
-        let (mut reader, mut bytes) = (BufReader::new(file), Vec::new());
+        let mut contents = Self::default();
+        let mut is_damaged = false;
+        let mut reader = BufReader::new(file);
+        let mut bytes = Vec::new();
         // A last line without a line break was torn by a crash, and nothing was sent because of it.
         while reader.read_until(b'\n', &mut bytes)? > 0 && bytes.ends_with(b"\n") {
             match serde_json::from_slice(&bytes) {
@@ -200,7 +202,8 @@ impl Contents {
                     .customers
                     .get(&reference)
                     .map_or(measure, |entry| entry.measure);
-                let (measure, status) = (measure.max(before), Status::Uncertain);
+                let measure = measure.max(before);
+                let status = Status::Uncertain;
                 self.customers.insert(
                     reference,
                     Entry {
@@ -222,7 +225,8 @@ impl Contents {
 
     fn lines(&self) -> impl Iterator<Item = Line> {
         let customers = self.customers.iter().map(|(reference, entry)| {
-            let (reference, measure) = (reference.clone(), entry.measure);
+            let reference = reference.clone();
+            let measure = entry.measure;
             if entry.status == Status::Uncertain {
                 Line::Pending { reference, measure }
             } else {

@@ -60,6 +60,7 @@ fn flag() -> Statement {
 }
 
 fn proof(network: &Network, wanted: DecisionSelector) -> Vec<u8> {
-    let (ledger, replica) = (network.ledger(member(3)), network.replica(member(3)));
+    let ledger = network.ledger(member(3));
+    let replica = network.replica(member(3));
     export(ledger, replica.charters(), SUBJECT, wanted).expect("it is proven")
 }

@@ -121,7 +121,8 @@ impl Plan {
         meter: &mut Meter<'_>,
     ) -> Result<Vec<&'a [ItemId]>, Error> {
         let patient = &node.with_timeout(batch_timeout(node.timeout(), batches.len() * MAX_BATCH));
-        let (mut unsent, mut is_in_feed) = (Vec::new(), true);
+        let mut unsent = Vec::new();
+        let mut is_in_feed = true;
         let (first, rest) = batches.split_at(batches.len().min(1));
         for group in [first].into_iter().chain(rest.chunks(MAX_GROUP)) {
             // A counter would regroup concurrent batches, and an undo could no longer recognise them.

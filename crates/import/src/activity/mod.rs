@@ -177,7 +177,8 @@ impl Plan {
                 _ => {}
             }
         }
-        let (changes, measures) = (Changes::default(), Some(Measures::default()));
+        let changes = Changes::default();
+        let measures = Some(Measures::default());
         Ok(Self {
             input,
             changes,

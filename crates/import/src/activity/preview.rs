@@ -200,7 +200,8 @@ impl Plan {
                             by: Some(By::Tag(tag)),
                         }) = &case.subject
                     {
-                        let (tag, number) = (hex(tag), &case.case_ref);
+                        let tag = hex(tag);
+                        let number = &case.case_ref;
                         let cause = cause!(
                             OtherBorrower,
                             "{OTHER_BORROWER}, where it keeps counting. If that is a mistake, run `interlock activity close --tag {tag} --case-ref {number:?} --cause ERROR`"

@@ -46,7 +46,8 @@ impl Reader for ActivityReader {
             _ if row.has(Field::ObservedAt) => Field::ObservedAt,
             _ => Field::AppliedAt,
         };
-        let (granted_at, closed_at) = (row.date(date)?, row.closed_at()?);
+        let granted_at = row.date(date)?;
+        let closed_at = row.closed_at()?;
         // An application counts whatever became of it.
         let status = match kind {
             ActivityKind::Applied => None,

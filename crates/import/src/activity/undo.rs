@@ -85,8 +85,9 @@ impl Plan {
         progress: OnProgress<'_>,
     ) -> Result<bool, Error> {
         let mut meter = Meter::start(Stage::Planning, self.selected.len(), progress);
-        let (mut records, mut open, mut kept) =
-            (BTreeMap::<Time, Recorded>::new(), Vec::new(), Vec::new());
+        let mut records = BTreeMap::<Time, Recorded>::new();
+        let mut open = Vec::new();
+        let mut kept = Vec::new();
         for batch in self.selected.clone().chunks(MAX_BATCH) {
             let Some(answer) = if_supported(self.ask(node, batch).await)? else {
                 return Ok(false);

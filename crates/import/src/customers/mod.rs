@@ -146,7 +146,8 @@ impl CustomerList {
             .filter(|id| input.rows.fate(items.get(*id).row) != RowOutcome::Refused)
             .collect();
         customers.sort_unstable();
-        let (changes, measures) = (Changes::default(), Some(Measures::default()));
+        let changes = Changes::default();
+        let measures = Some(Measures::default());
         let mut plan = Plan {
             input,
             changes,
@@ -170,7 +171,8 @@ impl CustomerList {
         for batches in batches.chunks(MAX_GROUP) {
             let this = &plan;
             let previews = send_together(batches, |batch| async move {
-                let (add, remove) = (this.batch(batch), Vec::new());
+                let add = this.batch(batch);
+                let remove = Vec::new();
                 let leaves = customer_leaves(&add, is_correction);
                 let request = v1::PreviewCustomersRequest {
                     add,
@@ -280,10 +282,8 @@ impl Plan {
             ..Changes::default()
         };
         self.leaves = Vec::new();
-        let (customers, removals) = (
-            std::mem::take(&mut self.customers),
-            std::mem::take(&mut self.removals),
-        );
+        let customers = std::mem::take(&mut self.customers);
+        let removals = std::mem::take(&mut self.removals);
         let mut meter = Meter::start(Stage::Applying, customers.len() + removals.len(), progress);
         // Unchanged customers are sent too: that completes registrations made by older versions.
         let batches: Vec<_> = customers.chunks(MAX_BATCH).collect();
@@ -342,7 +342,9 @@ impl Plan {
             page_size: CUSTOMERS_PER_PAGE,
             ..Default::default()
         };
-        let (mut pages, mut known, mut missing) = (node.pages(request), 0, Vec::new());
+        let mut pages = node.pages(request);
+        let mut known = 0;
+        let mut missing = Vec::new();
         while let Some(page) = pages.next().await? {
             known += page.customers.len();
             let references = page
@@ -477,10 +479,8 @@ impl Plan {
             let Some(id) = batch.get(index as usize) else {
                 continue;
             };
-            let (text, diagnostic) = (
-                self.items.text(*id),
-                DiagnosticView::from_wire(why_diagnostic),
-            );
+            let text = self.items.text(*id);
+            let diagnostic = DiagnosticView::from_wire(why_diagnostic);
             let why = refused_cell(&why, diagnostic.as_ref(), |it| {
                 (it == "group").then(|| text.note.clone())
             });

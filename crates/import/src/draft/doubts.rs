@@ -31,7 +31,8 @@ const SIGNS_OF_DEBT: [Field; 5] = [
 impl Draft {
     pub(super) fn add_doubts(&mut self, mapping: &Mapping, profiles: &Profiles) {
         let all: Vec<_> = mapping.columns().map(|it| (it, profiles.of(it))).collect();
-        let (keys, names) = (rival_keys(&all), self.kind.column_names());
+        let keys = rival_keys(&all);
+        let names = self.kind.column_names();
         let has_document = all
             .iter()
             .filter_map(|it| column_id_type(it.0.read_as()?))
@@ -145,7 +146,8 @@ impl Draft {
 
     /// `ignore`, and then each of these fields that this kind of list has.
     fn choices(&self, names: impl Iterator<Item = &'static str>) -> Vec<&'static str> {
-        let (known, mut choices) = (self.kind.column_names(), vec![IGNORE]);
+        let known = self.kind.column_names();
+        let mut choices = vec![IGNORE];
         for name in names {
             if known.contains(&name) && !choices.contains(&name) {
                 choices.push(name);

@@ -84,7 +84,8 @@ impl Profiles {
     }
 
     pub(super) fn add(&mut self, row: &Row<'_>, mapping: &Mapping) {
-        let (fields, is_repaid) = (mapping.fields(row), mapping.is_repaid());
+        let fields = mapping.fields(row);
+        let is_repaid = mapping.is_repaid();
         let status = fields.stated_status().map(|it| it.map(|it| it.0));
         let days = fields
             .all(Field::Days)

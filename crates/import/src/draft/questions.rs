@@ -58,7 +58,9 @@ impl Questions {
     /// [`Error::File`] if no map can make it readable.
     pub fn find(source: &Source, kind: Kind, map: &Map) -> Result<Self, Error> {
         let survey = |map: &Map| Draft::survey(source, kind, map, &[].into());
-        let (mut provisional, mut list, mut draft) = (map.clone(), Vec::new(), survey(map)?);
+        let mut provisional = map.clone();
+        let mut list = Vec::new();
+        let mut draft = survey(map)?;
         for _ in 0..MAX_ROUNDS {
             let Some(question) = obstacle(&draft) else {
                 break;
@@ -272,7 +274,8 @@ fn about_column(column: &DraftColumn) -> Question {
         .iter()
         .map(|it| quoted(&column.entry_for(it)))
         .collect();
-    let (title, reason) = (quoted(column.name()), reason(column));
+    let title = quoted(column.name());
+    let reason = reason(column);
     Question {
         text: format!("What is column {}? {reason}", described(column)),
         without_samples: Some(format!("What is column {title}? {reason}")),
@@ -354,10 +357,8 @@ fn about_setting(
         });
         (label, Answer::Setting(*setting, value.clone()))
     };
-    let (text, listed) = (
-        setting_question(*setting),
-        choices.iter().map(|it| quoted(it)).collect::<Vec<_>>(),
-    );
+    let text = setting_question(*setting);
+    let listed = choices.iter().map(|it| quoted(it)).collect::<Vec<_>>();
     Question {
         text: if samples.is_empty() {
             text.to_owned()
@@ -399,10 +400,8 @@ fn about_term(
             },
         )
     };
-    let (question, mut hint) = (
-        kind.question(&quoted(text)),
-        format!("fill in one of {}", kind.choices().join(", ")),
-    );
+    let question = kind.question(&quoted(text));
+    let mut hint = format!("fill in one of {}", kind.choices().join(", "));
     if *kind == TermKind::Caption {
         hint += "; remove any caption that it replaces, and check amount_unit and caption_date";
     }
@@ -452,13 +451,12 @@ fn about_missing(name: &'static str, draft: &Draft) -> Question {
 }
 
 fn about_code(column: &DraftColumn, code: &DraftCode, draft: &Draft) -> Question {
-    let (value, is_status) = (
-        quoted(&code.value),
-        column.read_as == Some(Field::Status.name()),
-    );
+    let value = quoted(&code.value);
+    let is_status = column.read_as == Some(Field::Status.name());
     let names = &column.code_choices;
     let choice = |name: &&'static str| {
-        let (title, value) = (column.title.clone(), code.value.clone());
+        let title = column.title.clone();
+        let value = code.value.clone();
         (
             (*name).to_owned(),
             Answer::Code {

@@ -105,7 +105,8 @@ impl Draft {
     }
 
     fn add_problem(&mut self, obstacle: Option<&OpenObstacle>) {
-        let (map, titles) = (self.map.clone(), self.titles());
+        let map = self.map.clone();
+        let titles = self.titles();
         let keys: Vec<_> = map.entries().map(|it| it.0).collect();
         let found = match_titles(&titles, &keys);
         for (column, key) in self.columns.iter_mut().zip(&found) {
@@ -308,10 +309,8 @@ impl DraftColumn {
                 same.rows += rows;
                 continue;
             }
-            let (meaning, lacks_days) = (
-                reading.in_map(label.field),
-                takes_days && reading.lacks_days(),
-            );
+            let meaning = reading.in_map(label.field);
+            let lacks_days = takes_days && reading.lacks_days();
             let is_plain = column.has_own_title() && !takes_days;
             let meaning = meaning.or(column.default_meaning(text).filter(|_| is_plain));
             let is_new = mapping.map.is_confirmed() && (!is_in_map || lacks_days);

@@ -158,7 +158,8 @@ impl Input {
             unread_keys: HashSet::new(),
             mentions: HashSet::new(),
         };
-        let (mut items, mut count) = (Items::new(), 0);
+        let mut items = Items::new();
+        let mut count = 0;
         while let Some(entry) = table.next_entry()? {
             // An outdated map may be why a row stops the import.
             input

@@ -70,7 +70,9 @@ impl Plan {
             self.update_quota(&answer);
         }
         let mut meter = Meter::start(Stage::Applying, self.queue.len(), progress);
-        let (mut postponed, mut room_at, mut is_full) = (Vec::new(), None, false);
+        let mut postponed = Vec::new();
+        let mut room_at = None;
+        let mut is_full = false;
         let is_approved = self.input.session.as_ref().is_some_and(|it| it.is_approved);
         let mut is_grouped = is_approved;
         if is_grouped {
@@ -245,10 +247,8 @@ impl Plan {
     ) -> (Vec<(Queued, v1::LoanOutcome)>, Result<(), Error>) {
         let front = self.queue[..size].to_vec();
         let mut batches: Vec<_> = front.chunks(MAX_BATCH).collect();
-        let (this, patient) = (
-            &*self,
-            &node.with_timeout(batch_timeout(node.timeout(), size)),
-        );
+        let this = &*self;
+        let patient = &node.with_timeout(batch_timeout(node.timeout(), size));
         let (answers, failure) =
             send_together(&batches, |batch| this.send_batch(patient, batch)).await;
         let mut result = match failure {
@@ -314,7 +314,8 @@ impl Plan {
     }
 
     fn fitting_of(&self, most: usize) -> usize {
-        let (mut flags, queue) = (0, self.queue.iter().take(most));
+        let mut flags = 0;
+        let queue = self.queue.iter().take(most);
         let fits = |flags: u64, queued: &Queued| {
             self.quota.is_none_or(|it| {
                 let is_urgent = queued.turn == Turn::AtOnce && !it.is_backfill;

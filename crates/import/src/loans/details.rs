@@ -231,10 +231,8 @@ pub(super) fn withhold_other_units(input: &mut Input, items: &mut Items<Loan>, d
             .filter_map(|id| items.get(id).data.amounts.overdue)
             .filter(|it| *it > 0)
     };
-    let (count, large) = (
-        overdue().count(),
-        overdue().filter(|it| *it >= SMALL_AMOUNT).count(),
-    );
+    let count = overdue().count();
+    let large = overdue().filter(|it| *it >= SMALL_AMOUNT).count();
     let note = input
         .mapping
         .unexplained_note()

@@ -211,7 +211,8 @@ impl LoanList {
         reader.unread.warn(&mut input.rows);
         let mut repeated = Vec::new();
         for group in items.groups() {
-            let (key, first) = (items.key(group[0]), items.get(group[0]).data);
+            let key = items.key(group[0]);
+            let first = items.get(group[0]).data;
             let facts = |id| {
                 let loan = items.get(id).data.without_details();
                 (
@@ -353,7 +354,8 @@ impl Plan {
             .items
             .groups()
             .filter(|it| self.items.get(it[0]).data.is_in_arrears());
-        let (loans, quota) = (in_arrears.count() as u64 - self.planned.exempt, self.quota?);
+        let loans = in_arrears.count() as u64 - self.planned.exempt;
+        let quota = self.quota?;
         let is_slow = self.remaining.is_some() && quota.is_too_small_for(loans);
         is_slow.then(|| quota.hourly_for(loans))
     }
@@ -365,7 +367,8 @@ impl Plan {
 
     fn request(&self, ids: impl Iterator<Item = ItemId>) -> v1::ReportLoansRequest {
         let report = |id| {
-            let (text, loan) = (self.items.text(id), self.items.get(id).data);
+            let text = self.items.text(id);
+            let loan = self.items.get(id).data;
             v1::LoanReport {
                 borrower: Some(Borrower::new(subjects(text.identifiers)).into()),
                 loan: text.key,

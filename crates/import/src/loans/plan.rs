@@ -158,7 +158,8 @@ impl Plan {
             self.warn_of_many_loans(batch);
         }
         let listed: usize = batches.iter().map(|it| it.len()).sum();
-        let (mut meter, mut superseded) = (Meter::start(Stage::Planning, listed, progress), 0);
+        let mut meter = Meter::start(Stage::Planning, listed, progress);
+        let mut superseded = 0;
         let patient = &node.with_timeout(batch_timeout(node.timeout(), listed));
         for batches in batches.chunks(MAX_GROUP) {
             let this = &*self;
@@ -424,7 +425,8 @@ impl Plan {
     /// Tells changes from renewals, and sorts the queue.
     fn order(&mut self, standing: &StandingFlags) {
         for queued in &mut self.queue {
-            let (item, loan) = (self.items.get(queued.id), self.items.key(queued.id));
+            let item = self.items.get(queued.id);
+            let loan = self.items.key(queued.id);
             let applied = item.data.applied_measure.map_or(0, wire);
             if queued.replaces_flag && standing.is_easing(loan, queued.severity.0, applied) {
                 queued.turn = Turn::Easing;

@@ -102,7 +102,8 @@ impl Reader for LoanReader<'_> {
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
         let application = application(row);
         self.fillers.add(row);
-        let (key, as_of) = (number(row)?, self.options.as_of);
+        let key = number(row)?;
+        let as_of = self.options.as_of;
         let status = row.stated_status()?;
         let other_date = self.check_date(row)?;
         let grant = row.date(Field::GrantedAt);
@@ -151,10 +152,12 @@ impl Reader for LoanReader<'_> {
         sort_by_preference(&mut identifiers);
         warnings.extend(warning.into_iter().chain(other_date).chain(unread_grant));
         row.omit(|it| self.omitted.contains(it.title()));
-        let (amounts, buyer) = (self.amounts(row, status, &mut warnings), buyer(row, status));
+        let amounts = self.amounts(row, status, &mut warnings);
+        let buyer = buyer(row, status);
         warnings.extend(application.is_none().then_some(BAD_APPLICATION));
         let application = application.unwrap_or_default();
-        let (has_buyer, has_application) = (!buyer.is_empty(), !application.is_empty());
+        let has_buyer = !buyer.is_empty();
+        let has_application = !application.is_empty();
         let note = if is_in_arrears {
             row.value(Field::Notice)?.unwrap_or_default()
         } else {
@@ -277,7 +280,8 @@ impl LoanReader<'_> {
         status: Stated<'a, Status>,
         granted_at: Stated<'a, Time>,
     ) -> Result<(LoanStatus, u16, Option<Cause>), Unusable> {
-        let (until, has_status) = (self.end_of_day(), status.is_some());
+        let until = self.end_of_day();
+        let has_status = status.is_some();
         let marked = row.status(status, until)?;
         let is_settled = matches!(marked, Some((Status::Settled, _)));
         let closed_at = match row.closed_at() {

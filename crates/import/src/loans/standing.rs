@@ -30,7 +30,8 @@ impl StandingFlags {
             limit: 1_000,
             ..Default::default()
         };
-        let (mut pages, mut flags) = (node.pages(request), BTreeMap::new());
+        let mut pages = node.pages(request);
+        let mut flags = BTreeMap::new();
         while let Some(page) = pages.next().await? {
             // A trustee lists only repayments, so it neither renews a flag nor leaves one out.
             if page.is_trustee {

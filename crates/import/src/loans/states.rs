@@ -58,7 +58,8 @@ impl LoanList {
     /// The loans whose rows were neither skipped nor refused, in file order.
     pub fn states(&self) -> impl Iterator<Item = LoanState> {
         self.items.ids().filter_map(|id| {
-            let (item, text) = (self.items.get(id), self.items.text(id));
+            let item = self.items.get(id);
+            let text = self.items.text(id);
             (self.input.rows.fate(item.row) == RowOutcome::Applied).then_some(LoanState {
                 line: self.input.rows.line(item.row)?,
                 may_move: self.options.correction || !self.input.map().is_confirmed(),

@@ -50,7 +50,8 @@ impl Map {
         text: &str,
         questions: &[Question],
     ) -> Result<SavedMap, Error> {
-        let (old, mut document) = (Self::parse(file, text)?, document(file, text)?);
+        let old = Self::parse(file, text)?;
+        let mut document = document(file, text)?;
         if old.is_confirmed && !self.is_confirmed {
             // Nobody has confirmed these entries.
             let differing = self

@@ -102,7 +102,8 @@ impl Map {
     /// The neutral caption from which this one differs only as printouts do: after a colon, in a month, or in
     /// the word before a date. The first line is the list's title, in which only a month may differ.
     pub(crate) fn similar_caption(&self, caption: &str, lines_above: usize) -> Option<&String> {
-        let (own, text) = (self.wording(caption), caption.to_lowercase());
+        let own = self.wording(caption);
+        let text = caption.to_lowercase();
         let label = text
             .split_once(':')
             .filter(|it| !it.0.ends_with(char::is_numeric))

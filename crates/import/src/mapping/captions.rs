@@ -94,7 +94,8 @@ impl Captions {
             }
             _ => return false,
         };
-        let (text, is_above) = (text_of(row), position == CaptionPosition::AboveHeader);
+        let text = text_of(row);
+        let is_above = position == CaptionPosition::AboveHeader;
         let subject = filled().next().filter(|_| is_above).and_then(subject);
         self.record(&text, subject, position, (row.sheet, row.line), map);
         self.add_unit(row.cells().filter(|_| !map.is_confirmed()));
@@ -155,7 +156,8 @@ impl Captions {
                 self.overflow = Some(line);
                 return;
             }
-            let (text, sheet) = (text.to_owned(), sheet.map(str::to_owned));
+            let text = text.to_owned();
+            let sheet = sheet.map(str::to_owned);
             let above = self
                 .all
                 .iter()
@@ -187,7 +189,8 @@ impl Captions {
 
     fn add_dates(&mut self, row: &Row<'_>, text: &str, map: &Map) {
         const MAX_PER_SHEET: usize = 20;
-        let (notation, wording) = (map.notation(), map.wording(text));
+        let notation = map.notation();
+        let wording = map.wording(text);
         let Notation { offset, order, .. } = notation;
         let is_in_map = wording.is_empty()
             || map.term(TermKind::Caption, &wording).is_some()
@@ -213,7 +216,8 @@ impl Captions {
             let later = readings.0.1.plus(SLACK).plus(SLACK);
             let known = other_date(row, later, offset);
             let yearless = written_dates(text).into_iter().find_map(|it| {
-                let (year, month) = (it.year, notation.month(&it)?);
+                let year = it.year;
+                let month = notation.month(&it)?;
                 let is_this = readings
                     .0
                     .0

@@ -34,7 +34,8 @@ impl Mapping {
                 list.push(item);
             }
         }
-        let (mut guesses, mut is_own) = (Guesses::default(), self.dates.all().next().is_none());
+        let mut guesses = Guesses::default();
+        let mut is_own = self.dates.all().next().is_none();
         is_own &= self.terms().iter().all(|it| it.kind == TermKind::Caption);
         for column in self.columns() {
             let title = mask_identifiers(&column.place.name);
@@ -145,7 +146,8 @@ impl Mapping {
 
     /// A cell that needs another notation than the map's.
     fn misfit(&self, setting: Setting) -> Option<&Sample> {
-        let (notation, Self { dates, numbers, .. }) = (self.map.notation(), self);
+        let notation = self.map.notation();
+        let Self { dates, numbers, .. } = self;
         match (setting, notation.order, notation.decimal_mark) {
             (Setting::DateFormat, Some(order), _) => {
                 dates.misfit(usize::from(order == DateOrder::MonthFirst))
@@ -183,7 +185,8 @@ impl Mapping {
 
     /// Checks that the file is of the kind that the map was made for. `line` is that of its header.
     pub(crate) fn check(&self, file: &str, line: u64) -> Result<(), Error> {
-        let (is_confirmed, mut changes) = (self.map.is_confirmed(), Mistakes::new(file));
+        let is_confirmed = self.map.is_confirmed();
+        let mut changes = Mistakes::new(file);
         if let Some(line) = self
             .captions
             .overflow
@@ -241,7 +244,8 @@ impl Mapping {
             .filter(|it| it.place.named_by.is_some() || it.has_own_title())
         {
             for code in column.used_codes() {
-                let (title, text) = (in_quotes(&column.place.name), in_quotes(&code.text));
+                let title = in_quotes(&column.place.name);
+                let text = in_quotes(&code.text);
                 let message = match look_up(&column.misfits, &code.text).filter(|_| !code.is_in_map)
                 {
                     Some(meaning) => format!(
@@ -267,11 +271,9 @@ impl Mapping {
             .iter()
             .filter(|it| it.is_needed && self.map.term(it.kind, &it.key).is_none())
         {
-            let (key, sample, table) = (
-                in_quotes(&term.key),
-                in_quotes(&term.sample),
-                term.kind.name(),
-            );
+            let key = in_quotes(&term.key);
+            let sample = in_quotes(&term.sample);
+            let table = term.kind.name();
             changes.add(
                 term.line,
                 format!("{sample} is not in the map: [{table}] lacks {key}"),
@@ -305,7 +307,8 @@ impl Mapping {
     pub(crate) fn check_easing(&self, file: &str) -> Result<(), Error> {
         let mut changes = Mistakes::new(file);
         for term in self.reworded_captions() {
-            let (sample, key) = (in_quotes(&term.sample), in_quotes(&term.key));
+            let sample = in_quotes(&term.sample);
+            let key = in_quotes(&term.key);
             changes.add(term.line, format!("{sample} is not in the map, and this list would end or ease flags: confirm it at a terminal, or add {key} = \"NEUTRAL\" under [captions] if it says nothing about the rows"));
         }
         changes.or(()).map_err(Error::MapOutdated)

@@ -294,7 +294,8 @@ impl Mapping {
     }
 
     fn read_names(&mut self, row: &Row<'_>) {
-        let (is_confirmed, mut names) = (self.map.is_confirmed(), Vec::new());
+        let is_confirmed = self.map.is_confirmed();
+        let mut names = Vec::new();
         let names_borrower = self
             .current()
             .iter()
@@ -402,9 +403,11 @@ impl Mapping {
 
 fn columns(places: &[FileColumn], kind: Kind, map: &Map) -> Vec<Column> {
     let titles: Vec<_> = places.iter().map(|it| it.title.as_str()).collect();
-    let (codes, units) = (entries(places, &map.codes), entries(places, &map.units));
+    let codes = entries(places, &map.codes);
+    let units = entries(places, &map.units);
     let column = |(index, place): (usize, &FileColumn)| {
-        let (codes, unit) = (codes[index], units[index].copied());
+        let codes = codes[index];
+        let unit = units[index].copied();
         Column::new(
             place.clone(),
             &ColumnContext {

@@ -58,7 +58,8 @@ impl CellTerms {
     pub(super) fn add_number(&mut self, cell: &Cell<'_>, line: u64) {
         /// These are read without a map.
         const USUAL: [&str; 6] = ["¥", "cny", "rmb", "天", "day", "days"];
-        let (field, symbol) = (cell.field(), cell.symbol());
+        let field = cell.field();
+        let symbol = cell.symbol();
         if field.is_sent_amount() && cell.has_figure() {
             self.forms[usize::from(field == Field::Balance)][usize::from(symbol.is_some())] = true;
             if field == Field::OverdueAmount {
@@ -108,7 +109,8 @@ impl Mapping {
                 || !is_first
                 || self.has_other_magnitude(CaptionPosition::Note);
         }
-        let (notation, has_lost) = (self.map.notation(), self.lost_captions().next().is_some());
+        let notation = self.map.notation();
+        let has_lost = self.lost_captions().next().is_some();
         for caption in self
             .captions
             .all
@@ -234,7 +236,8 @@ impl Mapping {
 /// The months in a text that only a map can explain.
 fn months(text: &str, line: u64, notation: &Notation) -> impl Iterator<Item = FileTerm> {
     written_dates(text).into_iter().filter_map(move |date| {
-        let (kind, key) = (TermKind::Month, TermKind::Month.key(date.month));
+        let kind = TermKind::Month;
+        let key = TermKind::Month.key(date.month);
         (notation.months.contains_key(&key) || notation.month(&date).is_none()).then(|| FileTerm {
             kind,
             key,

@@ -91,7 +91,8 @@ pub(crate) struct Hints {
 
 impl Hints {
     pub(crate) fn new(titles: &[&str], place: usize) -> Self {
-        let (title, topic) = (titles[place], topic(titles[place]));
+        let title = titles[place];
+        let topic = topic(titles[place]);
         let of_topic = match topic {
             Topic::UnpaidSince => Some(Field::UnpaidSince),
             Topic::Remaining => Some(Field::Remaining),
@@ -146,7 +147,8 @@ impl Hints {
 }
 
 fn topic(title: &str) -> Topic {
-    let (is_mark, title) = (says_impersonated(title), folded(title));
+    let is_mark = says_impersonated(title);
+    let title = folded(title);
     let fits = |(_, needed, barred): &&(Topic, &[&str], &str)| {
         needed.iter().all(|words| has_word(&title, words)) && !has_word(&title, barred)
     };

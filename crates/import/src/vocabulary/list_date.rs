@@ -140,7 +140,8 @@ fn with_year_first(text: &str) -> String {
         .split_inclusive(|it: char| !it.is_ascii_alphanumeric())
         .collect();
     let word = |at: usize| parts[at].trim_end_matches(|it: char| !it.is_ascii_alphanumeric());
-    let (mut rewritten, mut at) = (String::new(), 0);
+    let mut rewritten = String::new();
+    let mut at = 0;
     while at < parts.len() {
         // A comma and a space may separate two words.
         let places = (at..parts.len().min(at + 4)).filter(|it| *it == at || parts[*it] != " ");

@@ -79,7 +79,8 @@ pub(super) fn of_relationship(text: &str, phone: Option<&str>) -> Role {
 /// The role that a value gives. `unknown` is the result for other words, unless the title says "role".
 pub(super) fn of_value(title: &str, text: &str, unknown: Option<Role>) -> Option<Role> {
     const MAIN: &str = "主借 主贷 primary";
-    let (role, name) = (folded(text), folded(title));
+    let role = folded(text);
+    let name = folded(title);
     // A column such as 客户类型 may just as well tell farmers from traders, or secured loans from others.
     let is_of_roles = has_word(&name, "角色 role");
     let is_person = role.is_ascii()

@@ -79,7 +79,8 @@ pub(crate) fn of_assigned_role(hints: &Hints, text: &str) -> CellReading {
 
 /// What a value says in a column whose title suggests this field.
 pub(crate) fn of_recognised(field: Field, hints: &Hints, text: &str) -> CellReading {
-    let (title, none) = (hints.title.as_str(), CellReading::default());
+    let title = hints.title.as_str();
+    let none = CellReading::default();
     match field {
         Field::Status | Field::ClosedAt => CellReading {
             status: usual_meaning(text),

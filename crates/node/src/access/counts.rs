@@ -27,7 +27,8 @@ impl CallCounts {
         let method = path
             .and_then(|path| path.rsplit('/').next())
             .unwrap_or("unknown");
-        let (token, code) = (String::new(), Code::Cancelled);
+        let token = String::new();
+        let code = Code::Cancelled;
         CountedCall {
             counts: self.clone(),
             method,

@@ -288,7 +288,8 @@ pub(crate) fn role_name(role: Role) -> String {
 fn lacks_role(path: &str, roles: &[Role], token: &Token) -> Status {
     let method = path.rsplit('/').next().unwrap_or(path);
     let needed: Vec<String> = roles.iter().copied().map(role_name).collect();
-    let (name, needed) = (&token.shown.name, needed.join(" or "));
+    let name = &token.shown.name;
+    let needed = needed.join(" or ");
     let why = format!("the token {name:?} may not call {method}: it needs the role {needed}");
     refusal(ErrorReason::MissingRole, why)
 }

@@ -204,7 +204,8 @@ impl TokenStore {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Tokens::new(),
             Err(error) => return Err(error).with_context(wrong),
         };
-        let (tokens, writing) = (Mutex::new(tokens), Mutex::new(()));
+        let tokens = Mutex::new(tokens);
+        let writing = Mutex::new(());
         Ok(Self {
             file: file.to_owned(),
             tokens,

@@ -106,7 +106,9 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
         if let Some(keys) = Keys::load(&config.keys)? {
             // Whatever the old log still offers is kept.
             let _ = catch_up(&database, &store, &keys, &mut applied).await;
-            let (database, keys, store) = (&database, &keys, &store);
+            let database = &database;
+            let keys = &keys;
+            let store = &store;
             let history = History {
                 database,
                 keys,
@@ -135,7 +137,8 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
         },
     )?;
     let synchronous_replication = database.roster().await?.synchronous_replication;
-    let (cluster, step) = (hex(&position.cluster), position.step);
+    let cluster = hex(&position.cluster);
+    let step = position.step;
     Ok(Initialised {
         cluster,
         step,
@@ -191,7 +194,8 @@ pub(super) fn adopt(
     let tokens = store
         .meta(MetaKey::Tokens)?
         .or(tokens.map(|(_, text)| text.into_bytes()));
-    let (applied, salts) = (applied.encode(), last_commit.salts());
+    let applied = applied.encode();
+    let salts = last_commit.salts();
     let rows = [
         (MetaKey::Position, Some(applied.as_slice())),
         (MetaKey::Tokens, tokens.as_deref()),

@@ -91,7 +91,8 @@ fn request_for(input: Input) -> Option<SubmitRequest> {
             detail,
             ..
         } => {
-            let (account, uid) = (person.by().to_owned(), person.uid());
+            let account = person.by().to_owned();
+            let uid = person.uid();
             Submitted::BackupStarted(BackupStarted {
                 account,
                 uid,
@@ -112,7 +113,8 @@ pub(crate) fn submitted_input(request: SubmitRequest) -> Option<Input> {
     Some(match request.input? {
         Submitted::LookedUp(subject) => Input::LookedUp(SubjectTag::from_slice(&subject)?),
         Submitted::Checks(bytes) => {
-            let (mut rest, mut rows) = (bytes.as_slice(), Vec::new());
+            let mut rest = bytes.as_slice();
+            let mut rows = Vec::new();
             while !rest.is_empty() {
                 rows.push(CheckRow::decode_length_delimited(&mut rest).ok()?);
             }

@@ -178,10 +178,8 @@ impl Discarded {
             .range_from(Column::Journal, &[], 1)?
             .pop()
             .map(|(key, _)| key);
-        let (charters, now) = (
-            with_stored_charters(Charters::first(node.first.clone()), store)?,
-            node.clock.now(),
-        );
+        let charters = with_stored_charters(Charters::first(node.first.clone()), store)?;
+        let now = node.clock.now();
         let may_have_expired = |time: Time| {
             charters
                 .scheduled()
@@ -192,7 +190,8 @@ impl Discarded {
             note,
             ..Self::default()
         };
-        let (mut shared, mut first) = (Vec::new(), Time::MAX);
+        let mut shared = Vec::new();
+        let mut first = Time::MAX;
         for (column, key, value) in ungroup(&step.changes)? {
             let value = value.unwrap_or_default();
             let Some(time) = entry_time(column, key, value) else {
@@ -229,7 +228,8 @@ impl Discarded {
     /// A view of the store with the loss alarm raised. A replica that is opened on it journals the loss
     /// in its first step, and so commits it.
     pub(super) fn raised_in(&self, store: &Store, now: Time) -> anyhow::Result<Store> {
-        let (since, until) = (self.since.map(Time::micros), self.until.map(Time::micros));
+        let since = self.since.map(Time::micros);
+        let until = self.until.map(Time::micros);
         let known = store.loss()?.unwrap_or(LossRow {
             since,
             ..LossRow::default()

@@ -113,7 +113,9 @@ impl<N: Network> Candidate<N> {
     /// # Errors
     /// When the store fails, or has fallen behind the start of the log.
     pub(super) async fn run(mut self, stop: Shutdown) -> anyhow::Result<()> {
-        let (mut observed, mut not_before, mut own_term) = (None, Instant::now(), None);
+        let mut observed = None;
+        let mut not_before = Instant::now();
+        let mut own_term = None;
         while !stop.has_begun() {
             self.handles.writer.progress().note();
             let is_current = tokio::select! {
@@ -243,7 +245,8 @@ impl<N: Network> Candidate<N> {
 
     /// Runs one round. Returns whether it has completed.
     async fn follow(&mut self, observed: &mut Option<Observed>) -> anyhow::Result<bool> {
-        let (round, started_at) = (self.cluster.rounds.start(), Instant::now());
+        let round = self.cluster.rounds.start();
+        let started_at = Instant::now();
         let position = self.copy.lock().position;
         let fetched = match self
             .cluster
@@ -254,7 +257,8 @@ impl<N: Network> Candidate<N> {
             Ok(fetched) => fetched,
             Err(error) => return self.fetch_failed(&error, position).await.map(|()| false),
         };
-        let (head, now) = (fetched.head.clone(), Instant::now());
+        let head = fetched.head.clone();
+        let now = Instant::now();
         let last = observed.take();
         let unchanged = last
             .as_ref()
@@ -294,7 +298,8 @@ impl<N: Network> Candidate<N> {
 
     async fn apply(&self, fetched: Fetched, is_current: bool, is_new: bool) -> anyhow::Result<()> {
         let Fetched { steps, state, .. } = fetched;
-        let (copy, has_steps) = (self.copy.clone(), !steps.is_empty());
+        let copy = self.copy.clone();
+        let has_steps = !steps.is_empty();
         let apply = move || {
             let mut copy = copy.lock();
             if let Some(position) = steps.last().map(|step| step.position) {

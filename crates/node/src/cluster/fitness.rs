@@ -119,7 +119,8 @@ fn pepper_epoch(label: &str) -> Option<u32> {
 /// Compares this node with the roster as it was last read.
 pub(super) fn assess(cluster: &Cluster, handles: &NodeHandles) -> Fitness {
     let read = &handles.read;
-    let (charters, now) = (read.charters.now(), read.writer.time(read.clock.now()));
+    let charters = read.charters.now();
+    let now = read.writer.time(read.clock.now());
     let leader = match &*cluster.leader.borrow() {
         Leader::Remote { name, .. } => Some(name.clone()),
         Leader::Local(_) | Leader::None => None,
@@ -163,7 +164,8 @@ impl Facts<'_> {
             )
         };
         let other_feed = self.leader.and_then(|leader| {
-            let (own, theirs) = (feed_of(self.labels)?, feed_of(&leader.labels)?);
+            let own = feed_of(self.labels)?;
+let theirs = feed_of(&leader.labels)?;
             (own != theirs).then(|| format!(
                 "this node uses the key of feed {own}, and the leader {} that of feed {theirs}: give all nodes the same key",
                 leader.name

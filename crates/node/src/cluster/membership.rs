@@ -134,10 +134,8 @@ impl Membership {
         let Ok(roster) = self.cluster.database.register(&node).await else {
             return;
         };
-        let (at, path) = (
-            roster.registered_at(&node.name),
-            self.cluster.registration.clone(),
-        );
+        let at = roster.registered_at(&node.name);
+        let path = self.cluster.registration.clone();
         self.cluster.note_roster(roster);
         let Some(at) = at else { return };
         if let Ok(Err(error)) = run_blocking(move || record_registration(&path, at)).await {
@@ -214,7 +212,8 @@ impl Membership {
                 Leader::Remote { name, term } => Some((name.clone(), *term)),
                 Leader::Local(_) | Leader::None => None,
             };
-            let (mut probes, began_at) = (JoinSet::new(), Instant::now());
+            let mut probes = JoinSet::new();
+            let began_at = Instant::now();
             for node in self.cluster.view().nodes() {
                 let is_leader = leader.as_ref().is_some_and(|(name, _)| *name == node.name);
                 if is_leader || (node.labels.is_empty() && node.idle < MAX_IDLE) {

@@ -379,7 +379,8 @@ impl ClusterNode for Cluster {
             Leader::Local(_) if is_leader => self.name.clone(),
             Leader::Local(_) | Leader::None => String::new(),
         };
-        let (id, node) = (self.keys.cluster().to_vec(), self.name.clone());
+        let id = self.keys.cluster().to_vec();
+        let node = self.name.clone();
         let view = self.view();
         let leader = if view.has_leader() {
             leader

@@ -307,7 +307,8 @@ fn open(
 
 /// A digest of the settings that all nodes must share.
 fn settings_digest(node: &Node) -> anyhow::Result<Vec<u8>> {
-    let (config, settings) = (&node.config, &node.settings);
+    let config = &node.config;
+    let settings = &node.settings;
     let mut hash = Sha256::new();
     hash.update(settings.digest().0);
     let switches = [

@@ -48,7 +48,8 @@ impl ClusterApi for ClusterService {
     }
 
     async fn step_down(&self, call: Request<v1::StepDownRequest>) -> Reply<v1::ClusterStatus> {
-        let (cluster, request) = (self.cluster()?, call.into_inner());
+        let cluster = self.cluster()?;
+        let request = call.into_inner();
         drop(cluster.catch_up().await);
         Caller::check_revoked()?;
         let leader = cluster.status().leader;

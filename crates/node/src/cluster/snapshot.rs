@@ -57,7 +57,9 @@ pub(crate) fn send(store: Store, keys: &Keys) -> ReceiverStream<Result<CopyStore
                 .block_on(sender.send_timeout(part, MAX_STALL))
                 .is_ok()
         };
-        let (mut bytes, mut position, mut is_received) = (0, Vec::new(), true);
+        let mut bytes = 0;
+        let mut position = Vec::new();
+        let mut is_received = true;
         let visited = store.visit_all(|column, key, value| {
             if is_position(column, key) {
                 position = value.to_vec();
@@ -206,7 +208,8 @@ async fn write(
     first: CopyStoreResponse,
     mut parts: Streaming<CopyStoreResponse>,
 ) -> anyhow::Result<(u64, u64)> {
-    let (mut next, mut count) = (Some(first), 0);
+    let mut next = Some(first);
+    let mut count = 0;
     while let Some(part) = next {
         let store = store.clone();
         let write = move || {

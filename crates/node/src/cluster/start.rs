@@ -39,11 +39,13 @@ pub async fn start(
     stop: impl Future<Output = ()>,
     ready: impl FnOnce(&NodeHandles),
 ) -> anyhow::Result<()> {
-    let (node, mut stop) = (Node::from(materials), pin!(stop));
+    let node = Node::from(materials);
+    let mut stop = pin!(stop);
     let database = node
         .cluster_config()?
         .connect(node.config.secret_access())?;
-    let (mut logged, mut new_keys) = (String::new(), None);
+    let mut logged = String::new();
+    let mut new_keys = None;
     while let Err(error) = enter(&node, &database, &mut new_keys).await {
         let is_passing = error.is::<NoSource>()
             || error.is::<LostStore>()
@@ -79,7 +81,8 @@ async fn enter(
     let config = node.cluster_config()?;
     let (_lock, last_signed) = node.lock()?;
     let store = node.config.open_store()?;
-    let (is_blank, is_replicated) = (is_blank(&store)?, store.is_replicated()?);
+    let is_blank = is_blank(&store)?;
+    let is_replicated = store.is_replicated()?;
     drop(store);
     if is_replicated && !is_blank {
         return Ok(());

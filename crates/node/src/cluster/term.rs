@@ -134,7 +134,8 @@ impl<N: Network> Candidate<N> {
 
     /// How the replica starts. `is_confirmed`: the last leader knew the feed's last record.
     fn start(&mut self, resumes: bool, is_confirmed: bool) -> anyhow::Result<SigningPrecondition> {
-        let (store, feed) = (&self.handles.read.store, self.node.feed);
+        let store = &self.handles.read.store;
+        let feed = self.node.feed;
         let first = std::mem::replace(&mut self.first_signature, FirstSignature::Careful);
         let start = if is_confirmed && first == FirstSignature::Careful {
             self.last_signed.catch_up(head_of(store, feed)?)?;
@@ -166,7 +167,8 @@ impl<N: Network> Candidate<N> {
         }
         let confirmed = previous.as_ref().and_then(|state| state.confirmed_feed);
         let start = self.start(resumes, confirmed == Some(self.node.feed.number.0))?;
-        let (node, mut store) = (self.node.clone(), self.handles.read.store.clone());
+        let node = self.node.clone();
+        let mut store = self.handles.read.store.clone();
         if let Some(discarded) = &self.cluster.view().discarded {
             store = discarded.raised_in(&store, node.clock.now())?;
         }
@@ -193,7 +195,8 @@ impl<N: Network> Candidate<N> {
             .peer_context(&self.network, &self.credentials, &handles);
         listeners::open_peers(&self.node.config, &context, &handles, tasks).await?;
         self.copy.lock().load_tokens()?;
-        let (tokens, writer) = (handles.access.tokens().cloned(), handles.writer.clone());
+        let tokens = handles.access.tokens().cloned();
+        let writer = handles.writer.clone();
         let has_tokens = handles.read.store.meta(MetaKey::Tokens)?.is_some();
         let settings = self.copy.lock().settings.clone();
         // The result of an earlier term is outdated.

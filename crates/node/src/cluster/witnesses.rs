@@ -131,9 +131,11 @@ pub(super) fn record_registration(path: &Path, at: Duration) -> std::io::Result<
 /// Whether every witness is running and follows the log.
 pub(super) async fn confirm_log(cluster: &Cluster) -> Result<bool, Error> {
     cluster.note_roster(cluster.database.roster().await?);
-    let (id, mut asked) = (cluster.keys.cluster(), JoinSet::new());
+    let id = cluster.keys.cluster();
+    let mut asked = JoinSet::new();
     for node in cluster.view().witnesses() {
-        let (name, channel) = (node.name.clone(), cluster.siblings.channel(&node.address));
+        let name = node.name.clone();
+        let channel = cluster.siblings.channel(&node.address);
         asked.spawn(async move {
             let status = current_status(channel, STATUS_TIMEOUT).await.ok()?;
             // It knows the term once it has read the log.

@@ -47,7 +47,8 @@ impl DatabaseConfig {
             interlock_files::read(path)
                 .with_context(|| format!("cannot read {}ca_file {}", self.prefix, path.display()))
         });
-        let (password, ca_pem) = (password.transpose()?, ca_pem.transpose()?);
+        let password = password.transpose()?;
+        let ca_pem = ca_pem.transpose()?;
         Ok(Settings {
             url: self.url.clone(),
             password,

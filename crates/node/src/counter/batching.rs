@@ -83,7 +83,8 @@ impl InstanceClient {
         self: &Arc<Self>,
         check: &mut CallRequest,
     ) -> Option<oneshot::Receiver<Result<CallResponse, Status>>> {
-        let ((reply, receiver), mut waiting) = (oneshot::channel(), self.waiting());
+        let (reply, receiver) = oneshot::channel();
+        let mut waiting = self.waiting();
         match waiting.len() {
             0 => drop(tokio::spawn(self.clone().send_batch())),
             MAX_BATCH => return None,

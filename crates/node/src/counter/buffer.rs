@@ -49,7 +49,8 @@ fn decode(buffered: &Buffered) -> CallResponse {
 impl CopyBuffer {
     /// Moves a response's copies and mark into the buffer.
     pub(super) fn push(&self, response: &mut CallResponse) {
-        let (copies, mark) = (response.copies.take(), response.mark.take());
+        let copies = response.copies.take();
+        let mark = response.mark.take();
         if copies.is_some() || mark.is_some() {
             let response = CallResponse {
                 copies,
@@ -88,7 +89,8 @@ impl CopyBuffer {
         ids: &BTreeSet<Vec<u8>>,
     ) -> Result<Copies, LedgerError> {
         // The buffer is read first, because a response leaves it only once it is stored.
-        let (buffered, mut draft) = (self.queue().clone(), CopyDraft::new(ledger));
+        let buffered = self.queue().clone();
+        let mut draft = CopyDraft::new(ledger);
         for copies in buffered.iter().filter_map(|it| decode(it).copies) {
             let mut entries = copies.entries.iter().filter_map(EntryCopy::read);
             if entries.any(|it| ids.contains(&it.id))
@@ -101,7 +103,9 @@ impl CopyBuffer {
     }
 
     fn batches(&self) -> Vec<Batch> {
-        let (buffered, mut batches, mut bytes) = (self.queue().clone(), Vec::<Batch>::new(), 0);
+        let buffered = self.queue().clone();
+        let mut batches = Vec::<Batch>::new();
+        let mut bytes = 0;
         for next in buffered {
             let size = next.len();
             bytes += size;
@@ -204,7 +208,8 @@ impl CopyWriter<'_> {
         batch: Batch,
         change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
     ) -> Result<T, Status> {
-        let (store, buffered) = (self.node.store.clone(), batch.clone());
+        let store = self.node.store.clone();
+        let buffered = batch.clone();
         let (result, changes, deleted, sent) = read_for_stream(move || {
             let mut draft = CopyDraft::new(&store);
             let mut marks = Vec::new();

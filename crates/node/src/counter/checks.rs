@@ -41,11 +41,10 @@ fn rebuilt(node: &CounterContext, entry: &Entry) -> Option<(SubjectTag, CheckRow
     if entry.is_retracted() && entry.cause() != v1::WithdrawCause::DisputeUpheld {
         return None;
     }
-    let (counter, answer) = (node.configured.as_ref()?, entry.answer.as_ref()?);
-    let (owned, id_type) = (
-        counter.key.open(node.me, entry)?,
-        entry.id_type().try_into().ok()?,
-    );
+    let counter = node.configured.as_ref()?;
+    let answer = entry.answer.as_ref()?;
+    let owned = counter.key.open(node.me, entry)?;
+    let id_type = entry.id_type().try_into().ok()?;
     let row = CheckRow {
         subject: owned.subject.0.to_vec(),
         application: entry.id.clone(),
@@ -84,7 +83,8 @@ fn lender_ranges(answer: &Answer, id_type: IdType, policy: &Policy) -> Vec<Lende
         .iter()
         .filter(|it| it.covers(id_type, policy))
     {
-        let (kind, within) = (v1::ActivityKind::from(rule.kind), rule.within.micros());
+        let kind = v1::ActivityKind::from(rule.kind);
+        let within = rule.within.micros();
         let met = answer.rules.iter().filter_map(|it| it.account);
         let same = met.filter(|it| it.kind() == kind && micros(it.within) == within);
         ranges.push(match same.map(|it| u64::from(it.counted)).max() {

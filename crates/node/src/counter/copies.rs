@@ -127,7 +127,8 @@ impl<'a> CopyDraft<'a> {
     }
 
     fn add_to_row(&mut self, subject: &[u8], copies: &[EntryCopy]) -> Result<(), LedgerError> {
-        let (mut row, mut is_changed) = (self.row(subject)?, false);
+        let mut row = self.row(subject)?;
+        let mut is_changed = false;
         let expiry = Expiry::new(row.iter().map(|it| &it.0));
         for copy in copies {
             let Some(new) = copy.read() else { continue };
@@ -212,7 +213,9 @@ impl<'a> CopyDraft<'a> {
         kind: CopyKey,
         after: &[u8],
     ) -> Result<(Copies, Vec<u8>), LedgerError> {
-        let (mut page, mut last, mut bytes) = (Copies::default(), Vec::new(), 0);
+        let mut page = Copies::default();
+        let mut last = Vec::new();
+        let mut bytes = 0;
         for name in self.page(kind.prefix(), after)? {
             if matches!(kind, CopyKey::Entries) {
                 let row = self.stored(&name)?;
@@ -234,7 +237,8 @@ impl<'a> CopyDraft<'a> {
         &self,
         ids: impl IntoIterator<Item = &'i Vec<u8>>,
     ) -> Result<Copies, LedgerError> {
-        let (mut held, mut subjects) = (Copies::default(), BTreeSet::new());
+        let mut held = Copies::default();
+        let mut subjects = BTreeSet::new();
         for id in ids {
             held.tombstones.extend(self.tombstone(id)?);
             subjects.extend(self.subject(id)?);

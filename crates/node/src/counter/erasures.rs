@@ -201,7 +201,8 @@ impl ErasureFinder {
                     }
                     .encode_to_vec()
                 };
-                let (number, updates) = (number.to_owned(), returned.map(erase).collect());
+                let number = number.to_owned();
+                let updates = returned.map(erase).collect();
                 draft.changes.erased_loans.push(ErasedLoan {
                     number,
                     tag,

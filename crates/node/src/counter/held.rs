@@ -26,7 +26,8 @@ impl Counter {
         node: &CounterContext,
         ids: &[Vec<u8>],
     ) -> Result<Copies, Status> {
-        let (buffer, store) = (self.buffer.clone(), node.store.clone());
+        let buffer = self.buffer.clone();
+        let store = node.store.clone();
         let ids: BTreeSet<_> = ids.iter().cloned().collect();
         read_for_stream(move || buffer.held(&store, &ids)).await
     }
@@ -105,7 +106,8 @@ impl Counter {
         if outdated.is_empty() || !self.keeps_history(node).await? {
             return Ok(found);
         }
-        let (buffer, store) = (self.buffer.clone(), node.store.clone());
+        let buffer = self.buffer.clone();
+        let store = node.store.clone();
         let parts = read_for_stream(move || {
             let parts = buffer.split(&store, &outdated, |id| vec![id.clone()])?;
             Ok(parts.into_iter().map(|(_, held)| held).collect::<Vec<_>>())
@@ -142,7 +144,8 @@ impl CopyBuffer {
         mut items: &'a [T],
         ids: impl Fn(&T) -> Vec<Vec<u8>>,
     ) -> Result<Vec<(&'a [T], Copies)>, LedgerError> {
-        let (mut parts, mut most) = (Vec::new(), MAX_BATCH);
+        let mut parts = Vec::new();
+        let mut most = MAX_BATCH;
         while !items.is_empty() {
             let (part, rest) = items.split_at(most.min(items.len()));
             let held = self.held(ledger, &part.iter().flat_map(&ids).collect())?;

@@ -167,7 +167,8 @@ impl CounterKey {
 
     /// The entry for an activity in the feeds, under the tag that it has there.
     pub(crate) fn moved_draft(&self, member: MemberId, moved: &FeedActivity) -> Draft {
-        let (activity, unique) = (&moved.activity, Self::unnumbered_case(moved.id));
+        let activity = &moved.activity;
+        let unique = Self::unnumbered_case(moved.id);
         let case = activity.case_ref.as_deref().unwrap_or(&unique);
         let borrower = [IdentifierTags::of_tag(
             activity.subject,

@@ -222,7 +222,8 @@ impl Counter {
             .channels
             .get()
             .expect("the node connects before it serves");
-        let (first, mut why) = (self.preferred.load(Relaxed), String::new());
+        let first = self.preferred.load(Relaxed);
+        let mut why = String::new();
         // The first is tried twice, because its connection may have been closed since the last call.
         for index in (first..=first + channels.len()).map(|it| it % channels.len()) {
             let cause = match timeout_at(deadline, self.call_at(&channels[index], node, &operation))

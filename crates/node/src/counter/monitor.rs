@@ -223,10 +223,8 @@ async fn is_activity_split(
     }
     let since = node.now().minus(RECENT_ACTIVITY);
     for feed in unreported {
-        let (store, before) = (
-            node.store.clone(),
-            searched.get(&feed).copied().unwrap_or_default(),
-        );
+        let store = node.store.clone();
+        let before = searched.get(&feed).copied().unwrap_or_default();
         let after = read_for_stream(move || before.continued(&store, feed)).await?;
         searched.insert(feed, after);
         if after.last_activity >= Some(since) {

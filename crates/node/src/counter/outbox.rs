@@ -94,7 +94,8 @@ pub(crate) async fn keep_in_step(node: CounterContext, writer: WriterHandle) {
         }
     };
     let copy = async {
-        let (mut has_erased, mut problem) = (false, None);
+        let mut has_erased = false;
+        let mut problem = None;
         loop {
             // `keep_connected` reports an outage.
             let _ = counter.copy_disputes(&node, &writer).await;

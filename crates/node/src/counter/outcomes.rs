@@ -55,7 +55,8 @@ impl Counter {
         if ended.is_empty() {
             return Ok(EndingReports(BTreeSet::new()));
         }
-        let (this, reader) = (self.clone(), node.clone());
+        let this = self.clone();
+        let reader = node.clone();
         let ids_of = move |(at, mut loan): (usize, NamedLoan)| -> Result<_, LedgerError> {
             // Earlier reports may have named further documents.
             let stored = row::<LoanRow>(&reader.store, &loan_key(&loan.0))?.unwrap_or_default();
@@ -116,7 +117,8 @@ impl Counter {
         if running.is_empty() {
             return;
         }
-        let (this, node) = (self.clone(), node.clone());
+        let this = self.clone();
+        let node = node.clone();
         let refused = read_for_stream(move || this.refusals(&node, &running)).await;
         let outcomes = outcomes.iter_mut().filter(|it| it.running.is_some());
         // The reports are stored, so the call must succeed. A failed read is logged.

@@ -191,10 +191,8 @@ impl CopyWriter<'_> {
         }
         self.counter.moved_members.send_replace(moved);
         self.copy_changes(changes.unwrap_or_default()).await?;
-        let (changed, batches) = (
-            (progress != before).then(|| progress.clone()),
-            stored.batches,
-        );
+        let changed = (progress != before).then(|| progress.clone());
+        let batches = stored.batches;
         let is_first_sync = before == ReconcileProgress::default();
         self.update(move |draft| {
             draft.changes.doubts_all_loans = is_lost || is_stale || is_first_sync;
@@ -242,7 +240,8 @@ impl CopyWriter<'_> {
     /// Stores a page of copies, and the checks that this node lacks. Returns where the next page begins.
     async fn fetch(self, operation: Operation) -> Result<Vec<u8>, Status> {
         let response = Box::pin(self.counter.call(self.node, operation)).await?;
-        let (node, answered) = (self.node.clone(), response.entries);
+        let node = self.node.clone();
+        let answered = response.entries;
         self.update(move |draft| {
             for entry in &answered {
                 if draft.deleted_at(entry)?.is_none() {
@@ -326,7 +325,8 @@ impl CopyWriter<'_> {
     }
 
     async fn compare_loans(self, progress: ReconcileProgress) -> Result<Vec<u8>, Status> {
-        let (key, member) = (self.counter.key.clone(), self.node.me);
+        let key = self.counter.key.clone();
+        let member = self.node.me;
         let erasures = self.erasure_finder();
         self.update(move |draft| {
             let mut names = draft.page(LOANS, &progress.position)?;
@@ -392,7 +392,8 @@ impl CopyWriter<'_> {
 
 /// When each loan's last correction in the outbox was queued, by the loan's key.
 fn unsent_corrections(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, i64>, LedgerError> {
-    let (outbox, mut corrections) = (OutboxRow::read(ledger)?, BTreeMap::new());
+    let outbox = OutboxRow::read(ledger)?;
+    let mut corrections = BTreeMap::new();
     for number in outbox.sent + 1..=outbox.last {
         if let Some(item) = QueuedItem::read(ledger, &OutboxItem::key(number))?
             && let QueuedWrite::Loan(loan) = item.write

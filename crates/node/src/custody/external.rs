@@ -158,7 +158,9 @@ impl ExternalSigner {
     }
 
     fn check_key(&self, state: &mut SignerState) -> Result<(), SigningFailed> {
-        let (way, key, has) = (&self.client.way, self.key, self.client.public_key(state)?);
+        let way = &self.client.way;
+        let key = self.key;
+        let has = self.client.public_key(state)?;
         if has == key {
             return Ok(());
         }
@@ -350,7 +352,8 @@ impl Connection {
             SignerAddress::Socket(path) => {
                 let stream = UnixStream::connect(path)?;
                 stream.set_write_timeout(Some(SIGNER_TIMEOUT))?;
-                let (requests, responses) = (stream.try_clone()?, stream.try_clone()?);
+                let requests = stream.try_clone()?;
+                let responses = stream.try_clone()?;
                 Self::new(Box::new(requests), responses, SignerPeer::Stream(stream))
             }
         }

@@ -146,7 +146,8 @@ impl EncryptedKey {
         cost: KdfCost,
         randomness: [u8; SALT_BYTES + NONCE_BYTES],
     ) -> Result<Self, KeyFileError> {
-        let (mut salt, mut nonce) = ([0; SALT_BYTES], [0; NONCE_BYTES]);
+        let mut salt = [0; SALT_BYTES];
+        let mut nonce = [0; NONCE_BYTES];
         salt.copy_from_slice(&randomness[..SALT_BYTES]);
         nonce.copy_from_slice(&randomness[SALT_BYTES..]);
         let public = SigningKey::from_seed(**seed).public();

@@ -110,7 +110,9 @@ impl LastSigned {
         };
         match slots.into_iter().max_by_key(|slot| slot.count) {
             Some(slot) if slot.feed != feed.to_string() => {
-                let (path, expected, found) = (this.path, feed, slot.feed);
+                let path = this.path;
+                let expected = feed;
+                let found = slot.feed;
                 return Err(LastSignedError::OtherFeed {
                     path,
                     expected,

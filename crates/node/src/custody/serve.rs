@@ -47,7 +47,8 @@ pub fn serve(guard: Guard, listener: &UnixListener) -> io::Result<()> {
             tracing::warn!("too many connections at a time: one was turned away");
             continue;
         }
-        let (guard, open) = (guard.clone(), open.clone());
+        let guard = guard.clone();
+        let open = open.clone();
         std::thread::Builder::new()
             .name("connection".into())
             .spawn(move || {

@@ -102,7 +102,8 @@ impl TransportKeys {
 
     /// Renews the transport key until the node shuts down. Open connections keep the old one.
     async fn renew_forever(self, credentials: Arc<Credentials>, shutdown: Shutdown) {
-        let (mut tried_at, mut wait) = (self.clock.now(), TRANSPORT_KEY_RENEWAL);
+        let mut tried_at = self.clock.now();
+        let mut wait = TRANSPORT_KEY_RENEWAL;
         loop {
             tokio::select! {
                 () = self.clock.sleep_from(tried_at, wait) => {}

@@ -87,10 +87,8 @@ pub(super) async fn serve(
 
 async fn routes(handles: &NodeHandles, listeners: &mut JoinSet<()>) -> Routes {
     let (health, health_service) = tonic_health::server::health_reporter();
-    let (readiness, shutdown) = (
-        handles.read.readiness.clone(),
-        handles.read.shutdown.clone(),
-    );
+    let readiness = handles.read.readiness.clone();
+    let shutdown = handles.read.shutdown.clone();
     let verdict = readiness.verdict();
     probes::set_health(&health, &verdict).await;
     readiness.published.send_replace(verdict);

@@ -251,7 +251,8 @@ impl ApiListener {
         self.links.count_refusal("TOO_MANY_CONNECTIONS");
         if Instant::now() >= *next_log {
             *next_log = Instant::now() + LOG_INTERVAL;
-            let (listener, most) = (self.name, self.most);
+            let listener = self.name;
+            let most = self.most;
             tracing::warn!(
                 listener,
                 most,

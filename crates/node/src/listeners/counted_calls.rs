@@ -92,7 +92,8 @@ impl Service<Request<Body>> for CountedCalls {
         ) = &self.answers
             && access.has_unknown_token(request.headers())
         {
-            let (cluster, mut this) = (cluster.clone(), self.clone());
+            let cluster = cluster.clone();
+            let mut this = self.clone();
             return Box::pin(async move {
                 match cluster.require_current().await {
                     Ok(()) => this.answer(request).await,

@@ -106,7 +106,8 @@ type Versions = [Option<(u64, i64, i64)>; 2];
 
 impl ApiCertificate {
     fn read(files: &ApiTlsFiles, provider: Arc<CryptoProvider>) -> anyhow::Result<Self> {
-        let (certificate, key) = (files.certificate.clone(), files.key.clone());
+        let certificate = files.certificate.clone();
+        let key = files.key.clone();
         let versions = versions(&certificate, &key);
         let certified = Arc::new(certified(&certificate, &key, &provider)?);
         let loaded = Mutex::new(Loaded {

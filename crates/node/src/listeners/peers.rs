@@ -121,7 +121,8 @@ impl<N: Network> PeerListeners<N> {
             .await?;
         self.tasks
             .spawn(log_refusals(self.context.links.clone(), refusals));
-        let (context, most) = (self.context.clone(), self.max_connections());
+        let context = self.context.clone();
+        let most = self.max_connections();
         let incoming = incoming.filter_map(move |accepted| {
             let Ok(mut connection) = accepted else {
                 return Some(accepted);
@@ -161,7 +162,8 @@ impl<N: Network> PeerListeners<N> {
             ReceiverStream::new(connections),
             self.context.shutdown.begun(),
         );
-        let (links, most) = (self.context.links.clone(), self.max_connections());
+        let links = self.context.links.clone();
+        let most = self.max_connections();
         let transport = self.transport.clone();
         self.tasks
             .spawn(either(self.context.shutdown.begun(), async move {
@@ -172,7 +174,8 @@ impl<N: Network> PeerListeners<N> {
                     let Some(permit) = links.admission.admit_connection(member, most) else {
                         continue;
                     };
-                    let (transport, opened) = (transport.clone(), opened.clone());
+                    let transport = transport.clone();
+                    let opened = opened.clone();
                     dialling.spawn(async move {
                         match transport.call_back(&address, member).await {
                             Ok(mut connection) => {
@@ -265,7 +268,8 @@ impl<N: Network> PeerListeners<N> {
     async fn move_to(&mut self, address: &str) -> io::Result<()> {
         let wanted = self.transport.network.resolve(address).await?;
         let heard = |at: &SocketAddr| self.open.iter().any(|listener| listener.hears(at));
-        let (some, all) = (wanted.iter().any(heard), wanted.iter().all(heard));
+        let some = wanted.iter().any(heard);
+        let all = wanted.iter().all(heard);
         if !all
             && let Err(error) = self.open(address).await
             && !some

@@ -53,9 +53,11 @@ pub(crate) async fn open<N: Network>(
     let own = own
         .add_service(ClusterServer::new(ClusterService(Some(cluster.clone()))))
         .prepare();
-    let (shutdown, handles) = (handles.read.shutdown.clone(), Arc::new(handles.clone()));
+    let shutdown = handles.read.shutdown.clone();
+    let handles = Arc::new(handles.clone());
     let calls = tower::service_fn(move |request| {
-        let (handles, own) = (handles.clone(), own.clone());
+        let handles = handles.clone();
+        let own = own.clone();
         async move {
             let response = answer(&handles, own, request).await;
             Ok::<_, Infallible>(response.unwrap_or_else(Status::into_http))

@@ -97,7 +97,8 @@ impl Endpoint for Source {
             ..
         } = &self.handles;
         let leader = self.leader().await?;
-        let (data, certificate) = (self.data.clone(), self.certificate.clone());
+        let data = self.data.clone();
+        let certificate = self.certificate.clone();
         let (store_bytes, certificate_ends) = run_blocking(move || {
             let ends = certificate.and_then(|certificate| certificate.ends_at());
             anyhow::Ok((bytes_in(&data)?, ends))

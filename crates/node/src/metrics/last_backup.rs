@@ -39,7 +39,8 @@ impl EarlierBackup {
     /// Looks for it among the entries that are there now, until the node shuts down.
     pub(crate) fn find(self, handles: &NodeHandles) -> impl Future<Output = ()> + Send + use<> {
         let last = *handles.writer.watch_journal().borrow();
-        let (store, now) = (handles.read.store.clone(), handles.started_at);
+        let store = handles.read.store.clone();
+        let now = handles.started_at;
         self.find_through(last, store, now, handles.read.shutdown.begun())
     }
 

@@ -68,7 +68,8 @@ fn peer_and(member: MemberId, label: &'static str, value: &str) -> Labels {
 impl LeaderScrape {
     /// Reads the values from the handles whose writer made this report.
     pub(super) async fn read(handles: &NodeHandles, report: Arc<Report>) -> anyhow::Result<Self> {
-        let (writer, links) = (&handles.writer, &handles.links);
+        let writer = &handles.writer;
+        let links = &handles.links;
         let at = report.clock.time(handles.read.clock.now());
         let read = handles.read.clone();
         // A range from the first key would read the tombstones of all fired timers.
@@ -87,7 +88,8 @@ impl LeaderScrape {
         })
         .await??;
         let members = expected_peers(&report).map(|peer| peer.member);
-        let (charters, mailbox) = (handles.read.charters.now(), links.mailbox());
+        let charters = handles.read.charters.now();
+        let mailbox = links.mailbox();
         Ok(Self {
             unavailable_statements: writer.freshness().sync.unavailable_statements,
             accounts: members

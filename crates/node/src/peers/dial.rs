@@ -135,7 +135,8 @@ pub(super) async fn keep_callback(
     closed: Shutdown,
 ) {
     let context = &context;
-    let (links, kind) = (&context.links, LinkKind::Callback(inbound));
+    let links = &context.links;
+    let kind = LinkKind::Callback(inbound);
     let push = |wait| async move {
         tokio::time::sleep(wait).await;
         match links.request_callback(node).await {
@@ -227,7 +228,8 @@ async fn push_until_closed(
         peer,
         connection: _open,
     } = dialled;
-    let (member, node) = (peer.member(), peer.feed());
+    let member = peer.member();
+    let node = peer.feed();
     let mut hello = context.hello();
     hello.set_callback(address.map_or(peer::Callback::InUse, |_| peer::Callback::Offered));
     let clock = context.clock.clone();

@@ -71,7 +71,8 @@ pub async fn ask_members(
     network: impl Network,
     mut is_enough: impl FnMut(&JoinResponse) -> bool,
 ) -> Result<(Vec<JoinResponse>, Vec<NoAnswer>), IdentityError> {
-    let (clock, consortium) = (Clock::system(), known.consortium());
+    let clock = Clock::system();
+    let consortium = known.consortium();
     let keys = TransportKeys {
         consortium,
         feed,
@@ -93,7 +94,8 @@ pub async fn ask_members(
         roster,
         clock,
     };
-    let (mut responses, mut failed) = (Vec::new(), Vec::new());
+    let mut responses = Vec::new();
+    let mut failed = Vec::new();
     for (member, address) in members {
         match transport.dial(&address, member).await {
             Ok(dialled) => match welcome(&dialled, member, consortium).await {

@@ -30,7 +30,8 @@ pub(crate) enum LinkError {
 
 impl From<DialError> for LinkError {
     fn from(cause: DialError) -> Self {
-        let (reason, error) = (cause.code(), cause.to_string());
+        let reason = cause.code();
+        let error = cause.to_string();
         match cause {
             DialError::BadAddress(_) | DialError::Unreachable { .. } => {
                 Self::Unreachable { reason, error }

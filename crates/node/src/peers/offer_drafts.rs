@@ -101,7 +101,8 @@ impl DraftOffers for PeerService {
         request: Request<Streaming<OfferDraftsRequest>>,
     ) -> Result<Response<OfferDraftsResponse>, Status> {
         let from = self.authorize(&request)?.feed();
-        let (member, admission) = (from.member, &self.context.links.admission);
+        let member = from.member;
+        let admission = &self.context.links.admission;
         let _permit = admission
             .admit_pull(member)
             .map_err(|error| self.rejected(error))?;

@@ -131,7 +131,8 @@ async fn pull(
     from: MemberId,
     ranges: Vec<RequestedRange>,
 ) -> (PullEnd, Vec<(FeedId, u64)>) {
-    let (mut ended, mut confirmed) = (PullEnd::Complete, Vec::new());
+    let mut ended = PullEnd::Complete;
+    let mut confirmed = Vec::new();
     for (route, ranges) in context.links.route_ranges(from, ranges) {
         match pull_records(context, route, &ranges).await {
             Ok(indexes) => {

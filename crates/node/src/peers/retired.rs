@@ -76,7 +76,8 @@ pub(super) async fn confirm_retirement(context: &PeerContext, peer: MemberId, er
         tracing::warn!(%peer, %error, "cannot verify a peer's claim that this feed is retired");
     }
     if let Some(charter) = context.charters.now().retired_by(context.feed) {
-        let (feed, version) = (context.feed, charter.version);
+        let feed = context.feed;
+        let version = charter.version;
         tracing::error!(%feed, version, "the charter has retired this feed: writes are refused");
     }
 }

@@ -55,7 +55,8 @@ impl Links {
         member: MemberId,
         ranges: Vec<RequestedRange>,
     ) -> BTreeMap<Route, Vec<RequestedRange>> {
-        let (routes, streams) = (self.routes(member), self.inbound.of(member));
+        let routes = self.routes(member);
+        let streams = self.inbound.of(member);
         let direct = Route::Direct(member);
         let mut assigned: BTreeMap<Route, Vec<RequestedRange>> = BTreeMap::new();
         for requested in ranges {

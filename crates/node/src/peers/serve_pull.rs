@@ -118,7 +118,8 @@ impl Chunks for RecordChunks {
     type Chunk = PullResponse;
 
     fn next(&mut self) -> anyhow::Result<Option<PullResponse>> {
-        let (mut records, mut bytes) = (Vec::new(), 0);
+        let mut records = Vec::new();
+        let mut bytes = 0;
         while let Some(record) = self.next_record()? {
             if bytes + record.len() > self.chunk_bytes && !records.is_empty() {
                 self.left = Some(record);

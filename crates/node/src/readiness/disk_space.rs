@@ -169,7 +169,8 @@ async fn look_forever(
             () = tokio::time::sleep(CHECK_EVERY) => {}
             () = &mut shutdown => return,
         }
-        let (path, before) = (path.clone(), sender.borrow().state);
+        let path = path.clone();
+        let before = sender.borrow().state;
         // A disk that does not answer shows elsewhere.
         let Ok(Ok(space)) = run_blocking(move || DiskSpace::read(&path, before)).await else {
             continue;

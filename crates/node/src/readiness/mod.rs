@@ -124,7 +124,9 @@ impl Readiness {
             links,
             charters,
         } = side;
-        let (disk, peppers, clock) = (disk.clone(), peppers.clone(), clock.clone());
+        let disk = disk.clone();
+        let peppers = peppers.clone();
+        let clock = clock.clone();
         let published = watch::Sender::default();
         Arc::new(Self {
             feed,

@@ -56,7 +56,8 @@ pub(crate) fn of_node(path: &str, verdict: impl Fn() -> Verdict) -> Option<Probe
     match path {
         "/readyz" => {
             let verdict = verdict();
-            let (reasons, draining) = (verdict.names(), verdict.is_draining);
+            let reasons = verdict.names();
+            let draining = verdict.is_draining;
             let body =
                 json!({ "ready": reasons.is_empty(), "reasons": reasons, "draining": draining });
             Some((verdict.accepts_traffic(), body))

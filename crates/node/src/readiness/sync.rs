@@ -96,8 +96,8 @@ pub(crate) struct SyncTracker {
 
 impl SyncTracker {
     pub(crate) fn new(now: Instant, seen: &Observation) -> Self {
-        let (is_behind, lacks_content) =
-            (seen.peers > 0, seen.peers > 0 && seen.content.missing > 0);
+        let is_behind = seen.peers > 0;
+        let lacks_content = seen.peers > 0 && seen.content.missing > 0;
         Self {
             status: SyncStatus {
                 is_behind,
@@ -245,7 +245,8 @@ impl SyncTracker {
 impl CatchUp {
     /// One member's claim counts only while the old records that it promises keep arriving.
     fn is_done(&mut self, now: Instant, gaps: &[FeedGap]) -> bool {
-        let (mut lacks_verified, mut lacks_claimed) = (false, false);
+        let mut lacks_verified = false;
+        let mut lacks_claimed = false;
         for gap in gaps {
             let Some(target) = self.targets.get_mut(&gap.feed) else {
                 continue;

@@ -89,13 +89,15 @@ impl NodeHandles {
 
     /// The services that work on the member's data.
     pub(crate) fn member_routes(&self) -> RoutesBuilder {
-        let (read, write) = (|| self.read.clone(), || self.write_context());
+        let read = || self.read.clone();
+        let write = || self.write_context();
         let Self {
             needs_notice,
             restrict_lender_names,
             ..
         } = *self;
-        let (summaries, content_keys) = (Arc::default(), self.content_keys.clone());
+        let summaries = Arc::default();
+        let content_keys = self.content_keys.clone();
         let min_overdue_amount = self.loans.min_overdue_amount;
         let loans = LoansService {
             read: read(),
@@ -110,7 +112,8 @@ impl NodeHandles {
         };
         let mut routes = Routes::builder();
         if let Some(clock) = self.read.clock.stepped() {
-            let (writer, has_standbys) = (self.read.writer.clone(), self.cluster.is_some());
+            let writer = self.read.writer.clone();
+            let has_standbys = self.cluster.is_some();
             routes.add_service(SteppingServer::new(SteppingService::new(
                 clock.clone(),
                 writer,
@@ -171,7 +174,8 @@ impl NodeHandles {
     }
 
     pub(crate) fn platform_service(&self) -> PlatformService {
-        let (read, write) = (self.read.clone(), self.write_context());
+        let read = self.read.clone();
+        let write = self.write_context();
         PlatformService {
             read,
             write,

@@ -63,7 +63,8 @@ pub async fn run(
     let (writing, side) = Writing::new(replica, &node.clock);
     let destructions = PurgeHandle::new(Scope::of(has_unqueued_destruction(&store)?));
     let (shutdown_trigger, shutdown) = Shutdown::channel();
-    let (mut listeners, mut peers) = (JoinSet::new(), JoinSet::new());
+    let mut listeners = JoinSet::new();
+    let mut peers = JoinSet::new();
     let stores = (store.clone(), content_keys, last_commit.salts());
     let handles = node.handles(stores, side, None, &shutdown, &mut peers)?;
     handles.read.readiness.require_credentials(&credentials);

@@ -137,10 +137,8 @@ fn status_of(report: &Report, problem: Option<SigningProblem>, disk: DiskState) 
         parts.insert(0, "the disk is full: takes no new flags".to_owned());
     }
     let others = report.peers.iter().filter(|peer| !peer.has_left);
-    let (reached, others) = (
-        others.clone().filter(|peer| peer.dialled).count(),
-        others.count(),
-    );
+    let reached = others.clone().filter(|peer| peer.dialled).count();
+    let others = others.count();
     if others > 0 {
         parts.push(format!("connected to {reached} of {others} other members"));
     }

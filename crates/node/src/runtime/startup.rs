@@ -81,8 +81,10 @@ impl From<LoadedConfig> for Node {
             clock,
             ..
         } = materials;
-        let (peppers, placeholders) = (materials.peppers.into(), materials.placeholders.into());
-        let (settings, sandbox) = (materials.settings.into(), materials.sandbox.into());
+        let peppers = materials.peppers.into();
+        let placeholders = materials.placeholders.into();
+        let settings = materials.settings.into();
+        let sandbox = materials.sandbox.into();
         let counter = config.counter.clone().zip(materials.counter_key);
         let counter = counter.map(|(config, key)| Arc::new(Counter::new(config, key)));
         Self {
@@ -134,7 +136,8 @@ impl Node {
     }
 
     pub(crate) fn transport_keys(&self) -> TransportKeys {
-        let (signer, clock) = (self.signer.clone(), self.clock.clone());
+        let signer = self.signer.clone();
+        let clock = self.clock.clone();
         TransportKeys {
             consortium: self.consortium(),
             feed: self.feed,
@@ -156,7 +159,9 @@ impl Node {
         store: &Store,
         last_run: Option<Time>,
     ) -> anyhow::Result<Replica> {
-        let (first, later, signer) = (self.first.clone(), self.later.clone(), self.signer.clone());
+        let first = self.first.clone();
+        let later = self.later.clone();
+        let signer = self.signer.clone();
         let opening = ReplicaConfig {
             first,
             later,

@@ -256,7 +256,8 @@ pub(super) async fn read_dispute(
             identifiers_of.as_ref().or(borrower.as_ref()),
         ))
         .await?;
-    let (mut violations, mut shared) = (Violations::default(), Vec::new());
+    let mut violations = Violations::default();
+    let mut shared = Vec::new();
     resolver.check_key(&request.idempotency_key, &mut violations);
     let borrower = if identifiers_of.is_some() {
         let named = resolver.borrower(

@@ -71,7 +71,8 @@ impl Approvals for ApprovalsService {
         &self,
         call: Call<v1::ListApprovalsRequest>,
     ) -> Reply<v1::ListApprovalsResponse> {
-        let (caller, mut request) = (Caller::require()?, call.into_inner());
+        let caller = Caller::require()?;
+        let mut request = call.into_inner();
         let mut violations = Violations::default();
         let borrower = match request.borrower.as_mut() {
             None => None,
@@ -89,7 +90,8 @@ impl Approvals for ApprovalsService {
         };
         let after = violations.check("page", after);
         let after = violations.finish(after)?;
-        let (this, id) = (self.clone(), request.id);
+        let this = self.clone();
+        let id = request.id;
         let listed = read_store(move || {
             let mut rows = requests(&this)?;
             let total = rows.len() as u64;

@@ -51,7 +51,8 @@ impl Backup for BackupService {
         let entry = origin.entry(BACKUP_ACT, "download started".to_owned());
         self.write.submit(&origin, Disclosure(entry)).await?;
         let (sender, pieces) = mpsc::channel(MAX_WAITING);
-        let (this, runtime) = (self.clone(), Handle::current());
+        let this = self.clone();
+        let runtime = Handle::current();
         tokio::task::spawn_blocking(move || this.make_backup_now(&origin, &sender, &runtime));
         Ok(Response::new(ReceiverStream::new(pieces)))
     }

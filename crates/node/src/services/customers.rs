@@ -67,7 +67,8 @@ impl Customers for CustomersService {
         let changed = if customers.is_empty() {
             CustomersChanged::default()
         } else {
-            let (kind, person) = (kind(request.correction), origin.account());
+            let kind = kind(request.correction);
+            let person = origin.account();
             let write = Write::Customers(CustomersChange::Add {
                 customers,
                 kind,
@@ -102,7 +103,8 @@ impl Customers for CustomersService {
         )
         .await?;
         let (indexes, customers): (Vec<_>, Vec<_>) = customers.into_iter().unzip();
-        let (kind, mut preview) = (kind(correction), CustomersPreview::new());
+        let kind = kind(correction);
+        let mut preview = CustomersPreview::new();
         let added = preview
             .add(
                 self,
@@ -230,10 +232,8 @@ fn customer_draft(
         .filter_map(|it| it.tags.last())
         .map(|(epoch, _)| *epoch)
         .min()?;
-    let (reference, group) = (
-        std::mem::take(&mut customer.reference),
-        std::mem::take(&mut customer.group),
-    );
+    let reference = std::mem::take(&mut customer.reference);
+    let group = std::mem::take(&mut customer.group);
     Some(CustomerDraft {
         reference,
         group,
@@ -280,7 +280,8 @@ impl CustomersService {
         let charters = self.charters.now();
         let resolver = self.resolver(names).await?;
         let peppers = self.peppers.ids(charters.at(resolver.now));
-        let (mut customers, mut refused) = (Vec::with_capacity(count), Vec::new());
+        let mut customers = Vec::with_capacity(count);
+        let mut refused = Vec::new();
         for (index, customer) in (0..).zip(&mut request.customers) {
             let mut of_customer = Violations::default();
             let field = format!("customers[{index}]");

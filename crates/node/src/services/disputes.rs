@@ -332,7 +332,8 @@ fn why_not_opened(
     dispute: &Dispute,
     id: &[u8],
 ) -> Result<Option<Caveat>, LedgerError> {
-    let (known, charters) = (context.evidence_with(dispute.flag)?, context.charters.now());
+    let known = context.evidence_with(dispute.flag)?;
+    let charters = context.charters.now();
     let Some(position) = position_of(&known, id) else {
         return Ok(Some(Caveat::OverLimit {
             limit: charters.limits_at(context.now()).disputes_a_day,
@@ -389,8 +390,10 @@ fn is_uncorrected(
     flag: StatementId,
     id: &[u8],
 ) -> Result<bool, LedgerError> {
-    let (known, charters) = (context.evidence_with(flag)?, context.charters.now());
-    let (evidence, position) = (&known.evidence, position_of(&known, id));
+    let known = context.evidence_with(flag)?;
+    let charters = context.charters.now();
+    let evidence = &known.evidence;
+    let position = position_of(&known, id);
     let disputes = Disputes::new(charters.policies(), evidence);
     let is_answered =
         |it: &&FlagDispute<'_>| it.answer.is_some_and(|it| Some(it.position) == position);
@@ -399,10 +402,8 @@ fn is_uncorrected(
     };
     let at = dispute.closes_at();
     let index = dispute.latest_flag(evidence, at);
-    let (named, latest) = (
-        &evidence.flags[dispute.opened_by.flag],
-        &evidence.flags[index],
-    );
+    let named = &evidence.flags[dispute.opened_by.flag];
+    let latest = &evidence.flags[index];
     let setting = context.evidence_reader(&charters).setting();
     let facts = |it: &evidence::Flag| (it.severity, it.confidence, it.applied_measure);
     let is_replaced = !named.is_only_history()
@@ -471,7 +472,8 @@ fn other_cases(
     let charters = context.charters.now();
     let setting = EvaluationContext::member(context.me, charters.policies(), &charters);
     let accounts = explain(&setting, &known.evidence, at).flags;
-    let (flags, named) = (&known.evidence.flags, &known.evidence.flags[named]);
+    let flags = &known.evidence.flags;
+    let named = &known.evidence.flags[named];
     let others = flags
         .iter()
         .zip(accounts)

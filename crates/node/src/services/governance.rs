@@ -181,13 +181,11 @@ impl Governance for GovernanceService {
             violations.add("feed", "expected a feed number from 1");
         }
         let member = violations.finish(member)?;
-        let (feed, store) = (
-            FeedId {
-                member,
-                number: FeedNumber(feed),
-            },
-            self.store.clone(),
-        );
+        let feed = FeedId {
+            member,
+            number: FeedNumber(feed),
+        };
+        let store = self.store.clone();
         let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
         let effect = if with_effect {
             Some(read_voided_effect(self, feed, after_sequence).await?)
@@ -415,7 +413,8 @@ impl GovernanceService {
         row: &LogRow,
     ) -> Result<v1::HeldRecord, LedgerError> {
         let header = row.verified()?.header().clone();
-        let (from, to) = (index_key(feed, sequence), index_key(feed, sequence + 1));
+        let from = index_key(feed, sequence);
+        let to = index_key(feed, sequence + 1);
         let releases = self.store.range(Column::Releases, &from, &to, usize::MAX)?;
         let mut released_by: Vec<String> = releases
             .iter()
@@ -447,7 +446,8 @@ impl GovernanceService {
         let Some(row) = record_at(&self.store, feed, held.sequence)? else {
             return Ok(());
         };
-        let (record, mut customers) = (row.verified()?, BTreeSet::new());
+        let record = row.verified()?;
+        let mut customers = BTreeSet::new();
         for (_, _, statement) in
             record.statements(self.charters.now().rules_at(record.header().time))
         {

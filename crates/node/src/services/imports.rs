@@ -75,7 +75,8 @@ impl Imports for ImportsService {
             ));
         }
         extensions.insert(ImportId(id));
-        let (read, write) = (self.0.read.clone(), self.0.write.clone());
+        let read = self.0.read.clone();
+        let write = self.0.write.clone();
         macro_rules! forward {
             ($($kind:ident => $service:expr, $method:ident;)+) => {
                 match batch {$(
@@ -96,10 +97,8 @@ impl Imports for ImportsService {
     }
 
     async fn finish_import(&self, call: Call<v1::FinishImportRequest>) -> Reply<v1::Import> {
-        let (origin, import) = (
-            person::origin(&call, self.0.read.country)?,
-            self.permitted(call.get_ref().id).await?,
-        );
+        let origin = person::origin(&call, self.0.read.country)?;
+        let import = self.permitted(call.get_ref().id).await?;
         self.submit(&origin, Write::FinishImport(import.id)).await
     }
 
@@ -114,7 +113,8 @@ impl Imports for ImportsService {
             file_digest,
             items_root,
         } = call.into_inner();
-        let (caller, mut violations) = (Caller::require()?, Violations::default());
+        let caller = Caller::require()?;
+        let mut violations = Violations::default();
         let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
         let last = if page.is_empty() {
             Ok(u64::MAX)
@@ -125,7 +125,8 @@ impl Imports for ImportsService {
             "page",
             last.map_err(|_| "expected `next_page` of the previous page"),
         );
-        let (last, this) = (violations.finish(last)?, self.0.read.clone());
+        let last = violations.finish(last)?;
+        let this = self.0.read.clone();
         let require_map = self.1.require_map;
         let listed = read_store(move || {
             let mut rows = match id {
@@ -170,7 +171,8 @@ impl Imports for ImportsService {
         &self,
         call: Call<v1::PreviewUndoRequest>,
     ) -> Reply<v1::PreviewUndoResponse> {
-        let (caller, id) = (Caller::require()?, call.get_ref().id);
+        let caller = Caller::require()?;
+        let id = call.get_ref().id;
         // A reviewer may have to approve the undo.
         let import = if caller.has_any(&[v1::Role::Review]) {
             self.find(id).await?
@@ -193,10 +195,8 @@ impl Imports for ImportsService {
     }
 
     async fn undo_import(&self, call: Call<v1::UndoImportRequest>) -> Reply<v1::Import> {
-        let (origin, import) = (
-            person::origin(&call, self.0.read.country)?,
-            self.permitted(call.get_ref().id).await?,
-        );
+        let origin = person::origin(&call, self.0.read.country)?;
+        let import = self.permitted(call.get_ref().id).await?;
         require_reason(&origin)?;
         self.0.write.check_can_sign()?;
         self.submit(&origin, Write::UndoImport(import.id)).await
@@ -211,7 +211,8 @@ impl ImportsService {
             .write
             .commit(origin, Submission::new(write, person, None))
             .await?;
-        let (mut row, this) = (self.find(id).await?, self.0.read.clone());
+        let mut row = self.find(id).await?;
+        let this = self.0.read.clone();
         if !Caller::require()?.may_look_up() {
             row.file.measures.clear();
         }

@@ -273,10 +273,8 @@ pub(super) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Sta
 /// The number of the last entry that was written before `since`; 0: there is none. Trimmed entries
 /// count as earlier, so the caller needs [`check_retained`] afterwards.
 pub(super) async fn last_before(context: &ReadContext, since: Time) -> Result<u64, Status> {
-    let (store, end) = (
-        context.store.clone(),
-        *context.writer.watch_journal().borrow(),
-    );
+    let store = context.store.clone();
+    let end = *context.writer.watch_journal().borrow();
     read_for_stream(move || last_recorded_before(&store, since, end)).await
 }
 
@@ -320,7 +318,8 @@ async fn next_page(
     if let Some(page) = recent() {
         return Ok(page);
     }
-    let (store, charters) = (context.store.clone(), context.charters.now());
+    let store = context.store.clone();
+    let charters = context.charters.now();
     let read = read_store_in(turn, move || {
         let mut page = match read_journal(&store, from, ENTRIES_AT_ONCE, entries) {
             Err(LedgerError::JournalTrimmed { first }) => {

@@ -111,7 +111,9 @@ impl LoansService {
         let borrowers = request.loans.iter().filter_map(|it| it.borrower.as_ref());
         let names = Names::default().borrowers(borrowers);
         let resolver = self.resolver(names).await?;
-        let (mut reports, mut gaps, mut invalid) = (Vec::new(), Vec::new(), Vec::new());
+        let mut reports = Vec::new();
+        let mut gaps = Vec::new();
+        let mut invalid = Vec::new();
         let mut ignored = Vec::new();
         for (index, item) in request.loans.iter_mut().enumerate() {
             let borrower = repayment::RawBorrower::of_repayment(item);
@@ -153,8 +155,9 @@ impl LoansService {
             within_quota: request.over_quota() == v1::OverQuota::Refuse,
             ..LoanBatch::new(reports, random_seed()?, author)
         };
-        let (is_single, write, mut needs_approval) =
-            (batch.reports.len() == 1, Write::Loans(batch), None);
+        let is_single = batch.reports.len() == 1;
+        let write = Write::Loans(batch);
+        let mut needs_approval = None;
         let (
             LoansReported {
                 mut outcomes,
@@ -240,8 +243,10 @@ impl LoansService {
     }
 
     fn check_may_report(&self) -> Result<(), Status> {
-        let (charters, now) = (self.charters.now(), self.now());
-        let (rules, policy) = (charters.rules_at(now), charters.policy_at(now));
+        let charters = self.charters.now();
+        let now = self.now();
+        let rules = charters.rules_at(now);
+        let policy = charters.policy_at(now);
         // A policy with cases needs rules 2.
         if !policy.has_cases() {
             let message = format!(

@@ -130,7 +130,8 @@ impl ReadContext {
                 .collect(),
             None => Vec::new(),
         };
-        let (from, to) = (from.map(Time::micros), to.map(Time::micros));
+        let from = from.map(Time::micros);
+        let to = to.map(Time::micros);
         let request = ReadLookupsRequest {
             from,
             to,

@@ -258,7 +258,8 @@ async fn oldest_entry(directory: PathBuf) -> Result<Option<Time>, Status> {
             to: Time::MAX,
             subjects: Vec::new(),
         };
-        let (mut reader, mut since) = (LogReader::open(directory, everything)?, None);
+        let mut reader = LogReader::open(directory, everything)?;
+        let mut since = None;
         while since.is_none() && reader.next(|at, _| since = since.or(Some(at)))? {}
         Ok(since)
     })
@@ -272,7 +273,8 @@ async fn send_entries(
     sender: &MessageSender<ReadLookupsResponse>,
 ) -> Result<Option<String>, Status> {
     let mut reader = read(move || LogReader::open(directory, query)).await?;
-    let (mut more, mut sent_at) = (true, Instant::now());
+    let mut more = true;
+    let mut sent_at = Instant::now();
     while more {
         let lookups;
         (reader, lookups, more) = read(move || {

@@ -370,7 +370,8 @@ impl OperatorService {
     fn customers_status(&self, report: &Report) -> Option<v1::CustomersStatus> {
         let charters = self.charters.now();
         let newest = charters.newest();
-        let (count, now) = (report.customers.total(), self.now());
+        let count = report.customers.total();
+        let now = self.now();
         let peppers = self.peppers.required(
             &charters,
             newest.effective_from.map_or(now, |it| it.max(now)),

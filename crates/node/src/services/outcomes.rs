@@ -24,7 +24,8 @@ pub(super) async fn draft_outcomes(
 ) -> Result<Vec<v1::StatementOutcome>, Status> {
     let published = published.clone();
     let outcomes = context.read_memory_first(drafts.len(), move |context, source| {
-        let (charters, now) = (context.charters.now(), context.now());
+        let charters = context.charters.now();
+        let now = context.now();
         let outcomes = drafts
             .iter()
             .zip(&published.outcomes)

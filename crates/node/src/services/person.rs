@@ -135,7 +135,8 @@ pub(super) fn origin<T: MethodRequest>(
     country: Country,
 ) -> Result<Origin, Status> {
     let uid = SystemUser::of(call.extensions()).map(|SystemUser(uid)| uid);
-    let (caller, import) = (Caller::require()?, call.extensions().get().copied());
+    let caller = Caller::require()?;
+    let import = call.extensions().get().copied();
     let reason = call
         .metadata()
         .get_bin(REASON_HEADER)

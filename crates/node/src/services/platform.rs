@@ -284,7 +284,8 @@ impl Platform for PlatformService {
         let this = self.clone();
         let texts = (request.purpose, request.consent);
         let logged = log_explanation(self, &resolver, texts, borrower.preferred().current)?;
-        let (counted, past) = (self.counted_person(&borrower).await, request.at.map(|_| at));
+        let counted = self.counted_person(&borrower).await;
+        let past = request.at.map(|_| at);
         let answer =
             read_store(move || this.notice(&borrower, (&counted, past), at, language)).await?;
         logged.answered(self.now(), answer.borrower.iter().map(|part| part.measure));

@@ -42,7 +42,8 @@ impl CaseworkService {
         &self,
         call: Call<v1::PreviewActionRequest>,
     ) -> Reply<v1::PreviewActionResponse> {
-        let (caller, origin) = (Caller::require()?, person::origin(&call, self.country)?);
+        let caller = Caller::require()?;
+        let origin = person::origin(&call, self.country)?;
         let mut request = call.into_inner();
         let texts = (take(&mut request.purpose), take(&mut request.consent));
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
@@ -78,7 +79,8 @@ impl CaseworkService {
             state,
         } = self.write.preview(write, WriteMode::Preview).await?;
         let after = self.with_store(self.store.with_changes(state.changes));
-        let (now, mut response) = (self.now(), v1::PreviewActionResponse::default());
+        let now = self.now();
+        let mut response = v1::PreviewActionResponse::default();
         response.needs_approval = state.needs_approval;
         response.effect = Some(self.effect(&effect, !caller.may_look_up()));
         let then = state.at.map_or(now, |at| at.max(now));
@@ -99,7 +101,8 @@ impl CaseworkService {
             }
             response.before = Some(before);
             if let Some(flag) = disputed {
-                let (after, borrower) = (after.clone(), borrower.clone());
+                let after = after.clone();
+                let borrower = borrower.clone();
                 let may_extend = move || issuer_may_extend(&after, flag, &borrower, then);
                 response.issuer_may_extend = read_store(may_extend).await?;
             }
@@ -358,12 +361,11 @@ fn issuer_may_extend(
     borrower: &Borrower,
     at: Time,
 ) -> Result<bool, LedgerError> {
-    let (all, charters) = (
-        context.evidence(&context.profile(borrower)?)?,
-        context.charters.now(),
-    );
+    let all = context.evidence(&context.profile(borrower)?)?;
+    let charters = context.charters.now();
     let setting = EvaluationContext::consortium(&charters);
-    let (mut open, mut undisputed) = (None, Vec::new());
+    let mut open = None;
+    let mut undisputed = Vec::new();
     for (tag, known) in &all {
         let accounts = explain(&setting, &known.evidence, at).flags;
         for (index, flag) in known.evidence.flags.iter().enumerate() {

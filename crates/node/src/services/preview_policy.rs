@@ -34,7 +34,8 @@ pub(super) fn policy_preview(
     context: &ReadContext,
     policy: &str,
 ) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
-    let (examples, charters) = (examples_for_caller(MAX_EXAMPLES)?, context.charters.now());
+    let examples = examples_for_caller(MAX_EXAMPLES)?;
+    let charters = context.charters.now();
     let at = context.now();
     let mut violations = Violations::default();
     let policy = violations.check("policy", Policy::from_toml("policy", policy));

@@ -119,8 +119,10 @@ impl WriteContext {
                        }: &Draft| {
             let place = u32::try_from(*index).unwrap_or(u32::MAX);
             let salt = self.salts.salt(request, place, &mut seed);
-            let (notice, borrower) = (notice.clone(), borrower.clone());
-            let (terms, seed) = (*terms, Some(seed.split()));
+            let notice = notice.clone();
+            let borrower = borrower.clone();
+            let terms = *terms;
+            let seed = Some(seed.split());
             SaltedDraft {
                 salt,
                 statement: statement.clone(),

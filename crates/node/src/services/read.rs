@@ -161,10 +161,8 @@ impl ReadContext {
     /// The same for a brief answer, with the state from which a full one is made.
     pub(super) fn brief_freshness(&self) -> (Time, Freshness, v1::Freshness) {
         let mut fresh = self.readiness.freshness();
-        let (mut now, verdict) = (
-            fresh.clock.time(self.clock.now()),
-            self.readiness.judge(&fresh),
-        );
+        let mut now = fresh.clock.time(self.clock.now());
+        let verdict = self.readiness.judge(&fresh);
         // Only a leader applies the brake. Without one, measures that fall due would pass it unchecked.
         if self.cluster.is_some() && self.settings.brake.is_some() {
             now = now.min(fresh.at.plus(MAX_UNBRAKED));

@@ -218,9 +218,8 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         Err(_) => (Vec::new(), value.to_vec()),
     };
     let row = <AuditRow as Message>::decode(entry.as_slice()).unwrap_or_default();
-    let (facts, time) = (row.facts(), |micros| {
-        Time::from_micros(micros).map(timestamp)
-    });
+    let facts = row.facts();
+    let time = |micros| Time::from_micros(micros).map(timestamp);
     v1::AuditEntry {
         person: row.person.unwrap_or_default(),
         measure: facts

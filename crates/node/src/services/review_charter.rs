@@ -64,7 +64,8 @@ fn run_review(
     examples: usize,
     sender: &MessageSender<Message>,
 ) -> Result<Result<Message, Status>, LedgerError> {
-    let (mut progress, mut reported_at) = (0, Instant::now());
+    let mut progress = 0;
+    let mut reported_at = Instant::now();
     let mut may_continue = || {
         progress += 1;
         if reported_at.elapsed() >= PROGRESS_INTERVAL {
@@ -82,7 +83,8 @@ fn run_review(
         may_continue: &mut may_continue,
     };
     let result: Result<_, ReviewError> = context.store.with_long_snapshot(|ledger| {
-        let (charters, readiness) = (context.charters.now(), context.readiness.verdict());
+        let charters = context.charters.now();
+        let readiness = context.readiness.verdict();
         let node = ReviewedNode {
             ledger,
             charters: &charters,

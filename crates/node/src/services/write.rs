@@ -139,7 +139,8 @@ impl WriteContext {
         origin: &Origin,
         write: W,
     ) -> Result<W::Output, Status> {
-        let (method, class) = (origin.method, write.class());
+        let method = origin.method;
+        let class = write.class();
         let spec = method.spec();
         if class != (spec.effect, spec.audit) {
             tracing::error!(?method, ?class, "a write contradicts the method table");
@@ -157,7 +158,8 @@ impl WriteContext {
         } else {
             Oversight::None
         };
-        let (queued, closes_entries) = (self.queued_for_counter(), write.closes_entries());
+        let queued = self.queued_for_counter();
+        let closes_entries = write.closes_entries();
         let output = write
             .run(&Writing {
                 context: self,
@@ -298,7 +300,8 @@ where
     }
 
     async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status> {
-        let (Self(entry, change), writer) = (self, node.context.handles.writer.clone());
+        let Self(entry, change) = self;
+        let writer = node.context.handles.writer.clone();
         // On its own task, so that the change is audited even if the caller disconnects in between.
         let task = tokio::spawn(async move {
             let result = run_blocking(change).await.map_err(|_| shutting_down())?;

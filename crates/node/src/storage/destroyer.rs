@@ -25,7 +25,8 @@ pub(crate) async fn destroy_forever(
 ) {
     let mut scope = destructions.first;
     loop {
-        let (store, keys) = (store.clone(), keys.clone());
+        let store = store.clone();
+        let keys = keys.clone();
         let Ok(done) = run_blocking(move || destroy(&store, &keys, scope)).await else {
             return;
         };

@@ -58,11 +58,13 @@ impl Retention {
     }
 
     async fn once(&self) -> anyhow::Result<RetentionRound> {
-        let (now, charters) = (self.writer.report().await?.horizon, self.charters.now());
+        let now = self.writer.report().await?.horizon;
+        let charters = self.charters.now();
         let mut round = RetentionRound::begin(&self.store, &charters, self.feed, now)?;
         // A charter version that arrives meanwhile may lengthen the retention.
         while charters.newest().id() == self.charters.now().newest().id() {
-            let (store, charters) = (self.store.clone(), charters.clone());
+            let store = self.store.clone();
+            let charters = charters.clone();
             let look = move || {
                 let found = round.scan(&store, &charters, STATEMENTS_AT_ONCE);
                 found.map(|found| (round, found))

@@ -124,9 +124,11 @@ impl<N: Network> Transport<N> {
     /// A channel to a nearby node of `member`, which connects whenever it has to. A call that fails
     /// with a [`DialError`] as its cause has not been sent.
     pub(crate) fn channel(&self, address: &str, member: MemberId) -> Channel {
-        let (transport, address) = (self.clone(), address.to_owned());
+        let transport = self.clone();
+        let address = address.to_owned();
         let connector = tower::service_fn(move |_: Uri| {
-            let (transport, address) = (transport.clone(), address.clone());
+            let transport = transport.clone();
+            let address = address.clone();
             async move {
                 let connected = timeout(NEARBY_TIMEOUT, transport.connect(&address, member, ALPN));
                 let (stream, _) = connected.await.map_err(|_| HandshakeError::TimedOut)??;

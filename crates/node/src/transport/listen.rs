@@ -132,7 +132,8 @@ impl<L: Listener> OpenListener<L> {
         match ready!(self.listener.poll_accept(cx)) {
             Ok((stream, remote)) => {
                 self.failures.accepted();
-                let (acceptor, verifier) = (self.acceptor.clone(), self.verifier.clone());
+                let acceptor = self.acceptor.clone();
+                let verifier = self.verifier.clone();
                 self.handshakes.spawn(async move {
                     let handshake = accept_tls(stream, acceptor, verifier);
                     match timeout(HANDSHAKE_TIMEOUT, handshake).await {

@@ -160,7 +160,8 @@ impl ServerCertVerifier for OneMember {
     ) -> Result<ServerCertVerified, Error> {
         let peer = self.verifier.verify(certificate).map_err(into_tls_error)?;
         if peer.member() != self.member {
-            let (dialled, answered) = (self.member, peer.feed());
+            let dialled = self.member;
+            let answered = peer.feed();
             return Err(into_tls_error(PeerRefused::WrongMember {
                 dialled,
                 answered,

@@ -318,8 +318,8 @@ impl Writer {
                 batch.inputs.push(Input::Write { ticket, request });
             }
             Command::Divided(mut divided) => {
-                let (ticket, quota) =
-                    (self.next_ticket(), self.replica.quota_use(self.clock.now()));
+                let ticket = self.next_ticket();
+                let quota = self.replica.quota_use(self.clock.now());
                 let request = Box::new(divided.write.next_part(quota));
                 statements = request.write.items();
                 self.divided = Some((ticket, divided));

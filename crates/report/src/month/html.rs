@@ -129,10 +129,8 @@ impl MonthReport {
     }
 
     fn mistakes_section(&self) -> Section {
-        let (total, listed) = (
-            self.mistakes.len(),
-            self.mistakes.len().min(MAX_LISTED_MISTAKES),
-        );
+        let total = self.mistakes.len();
+        let listed = self.mistakes.len().min(MAX_LISTED_MISTAKES);
         let case = |it: &Mistake| match it.case_ref.as_str() {
             "" => Cell::words(msg!(report_tag, tag = short(&it.subject))),
             case => Cell::text(case),

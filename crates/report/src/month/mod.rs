@@ -130,7 +130,9 @@ impl MonthReport {
     /// When the node cannot be reached or refuses, or its response breaks off.
     pub async fn fetch(client: &Client, request: &v1::ReportMonthRequest) -> Result<Self, Error> {
         let mut parts = Parts::open(client, request).await?;
-        let (mut totals, mut mistakes, mut disputes) = (None, Vec::new(), Vec::new());
+        let mut totals = None;
+        let mut mistakes = Vec::new();
+        let mut disputes = Vec::new();
         while let Some(part) = parts.next().await? {
             totals = totals.or(part.totals);
             for mistake in part.mistakes {

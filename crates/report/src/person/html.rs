@@ -79,7 +79,8 @@ impl PersonReport {
     }
 
     fn status(&self) -> Section {
-        let (part, consortium) = (&self.borrower, &self.decision.consortium);
+        let part = &self.borrower;
+        let consortium = &self.decision.consortium;
         let is_restricted = part.measure != Measure::None;
         let how = msg!(report_because, because = part.because);
         let is_automatic = part.because == AppliedBecause::Decided;

@@ -43,10 +43,8 @@ impl ResultsReport {
     }
 
     pub(super) fn report(&self) -> Report {
-        let (window, bad) = (
-            msg!(days, count = self.window_days),
-            msg!(days, count = self.bad_days),
-        );
+        let window = msg!(days, count = self.window_days);
+        let bad = msg!(days, count = self.bad_days);
         let report = Report {
             facts: vec![
                 (msg!(results_loans_granted), self.period(self.from)),

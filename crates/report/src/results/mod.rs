@@ -101,14 +101,13 @@ impl ResultsReport {
     }
 
     fn new(source: Source, results: v1::LenderResults) -> Result<Self, Error> {
-        let (mut applications_warned, mut gain) = (ComparedCounts::default(), LoanGain::default());
+        let mut applications_warned = ComparedCounts::default();
+        let mut gain = LoanGain::default();
         let mut rows = Vec::new();
         for row in results.measures {
             let [alone, sharing] = [row.alone, row.sharing].map(Term::from_wire);
-            let (measures, loans) = (
-                ComparedMeasures { alone, sharing },
-                Performance::read(row.loans)?,
-            );
+            let measures = ComparedMeasures { alone, sharing };
+            let loans = Performance::read(row.loans)?;
             measures.count(&mut applications_warned, row.applications, is_warning);
             gain.add(measures, loans.bad.count, loans.good.count);
             rows.push(MeasureResults {

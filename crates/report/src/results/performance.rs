@@ -73,7 +73,9 @@ impl Performance {
 
     /// Whether over a tenth of the mature loans have no outcome, or only bad ones seem to be reported.
     pub(super) const fn may_be_biased(&self) -> bool {
-        let (good, bad, unknown) = (self.good.count, self.bad.count, self.unknown.count);
+        let good = self.good.count;
+        let bad = self.bad.count;
+        let unknown = self.unknown.count;
         10 * unknown > good + bad + unknown || (bad > 0 && good == 0)
     }
 

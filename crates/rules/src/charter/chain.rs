@@ -68,7 +68,8 @@ impl Charters {
         let policies = Schedule::constant(charter.policy.clone());
         let charter = Arc::new(charter);
         let known = BTreeMap::from([(charter.id(), charter.clone())]);
-        let (members, counter) = (charter.member_ids(), charter.counter);
+        let members = charter.member_ids();
+        let counter = charter.counter;
         let chain = vec![charter];
         let scheduled = chain.clone();
         Self {
@@ -312,7 +313,8 @@ impl Charters {
             }
         };
         let members = chain[chain.len() - 1].member_ids();
-        let (digest, discarded) = (digest(known.keys()), Vec::new());
+        let digest = digest(known.keys());
+        let discarded = Vec::new();
         let chosen = Self {
             known,
             digest,

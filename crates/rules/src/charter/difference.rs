@@ -38,10 +38,12 @@ impl KeyChange {
 impl Charter {
     /// What `new` changes, in order of key.
     pub fn changes_to(&self, new: &Self) -> Vec<KeyChange> {
-        let (old, new) = (keys(self), keys(new));
+        let old = keys(self);
+        let new = keys(new);
         let all: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
         let change = |key: &String| {
-            let (before, after) = (old.get(key).cloned(), new.get(key).cloned());
+            let before = old.get(key).cloned();
+            let after = new.get(key).cloned();
             (before != after).then(|| KeyChange {
                 key: key.clone(),
                 before,

@@ -62,7 +62,8 @@ impl Charters {
             .chain(own.all())
             .any(|it| it.peer_receipts == PeerReceipts::Count);
         self.chain()[start..].windows(2).all(|pair| {
-            let (old, new) = (&*pair[0], &*pair[1]);
+            let old = &*pair[0];
+            let new = &*pair[1];
             has_same_terms(old, new)
                 // An earlier date brings pending terms forward.
                 && old.effective_from <= new.effective_from

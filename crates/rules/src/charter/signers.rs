@@ -80,7 +80,9 @@ impl fmt::Display for Signers {
             1 => "1 group needed has signed".to_owned(),
             more => format!("{more} groups needed have signed"),
         };
-        let (count, signed, missing) = (signed.len(), names(signed), names(missing));
+        let count = signed.len();
+        let signed = names(signed);
+        let missing = names(missing);
         write!(
             f,
             "of version {of_version}: {count} of {needed} ({signed}), not yet: {missing}"

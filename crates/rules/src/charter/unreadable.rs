@@ -39,7 +39,8 @@ impl Outline {
     fn read(text: &str) -> Option<Self> {
         let outline = parse_toml("charter", text, |table| {
             let mut number = |key| table.require(key)?.whole(1..=u64::from(u32::MAX));
-            let (version, rules) = (number("version")?, number("rules")?);
+            let version = number("version")?;
+            let rules = number("rules")?;
             let narrow = |number| u32::try_from(number).unwrap_or(u32::MAX);
             let outline = Self {
                 version: narrow(version),

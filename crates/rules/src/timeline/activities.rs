@@ -41,7 +41,8 @@ impl<'a> LenderCount<'a> {
     }
 
     fn get(&self, policy: &Policy) -> u64 {
-        let (lenders, groups) = (self.lenders.len() as u64, self.groups.len() as u64);
+        let lenders = self.lenders.len() as u64;
+        let groups = self.groups.len() as u64;
         if policy.counts_lender_once() {
             lenders.min(groups)
         } else {
@@ -275,7 +276,8 @@ impl<'a> Activities<'a> {
     /// The lenders with an activity observed `within` this time, including ones that have ended since.
     pub(super) fn lenders_within(&self, kind: ActivityKind, within: Span, at: Time) -> u64 {
         let policies = self.setting.policies;
-        let (policy, mut lenders) = (policies.at(at), LenderCount::default());
+        let policy = policies.at(at);
+        let mut lenders = LenderCount::default();
         for activity in self.known.iter().filter(|it| it.kind == kind) {
             let untrue_from = [disproved_at(policies, activity), activity.retracted_at];
             if activity.position.time <= at

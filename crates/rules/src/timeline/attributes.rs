@@ -219,7 +219,8 @@ struct Arrears {
 
 impl Findings {
     fn add_tag(&mut self, scales: &Scales<'_>, at: Time) {
-        let (policy, flags) = (scales.setting.policies.at(at), &scales.evidence.flags);
+        let policy = scales.setting.policies.at(at);
+        let flags = &scales.evidence.flags;
         let mut tally = Tally::default();
         for (index, flag) in flags
             .iter()
@@ -307,7 +308,8 @@ pub fn moot_dispute(
 }
 
 fn moot_until(scales: &Scales<'_>, flag: usize, at: Time) -> Option<Time> {
-    let (evidence, disputes) = (scales.evidence, &scales.fates.disputes);
+    let evidence = scales.evidence;
+    let disputes = &scales.fates.disputes;
     let dispute = disputes.open_for(&evidence.flags[flag], at)?;
     let matters = |(index, flag): (usize, &Flag)| {
         let is_arrears = flag.reason == Reason::Overdue && flag.id_type.is_document();
@@ -329,8 +331,10 @@ fn is_history(scales: &Scales<'_>, index: usize, at: Time) -> bool {
 
 /// As [`is_history`], leaving aside an open dispute.
 fn was_true(scales: &Scales<'_>, index: usize, at: Time) -> bool {
-    let (flag, fate): (&Flag, _) = (&scales.evidence.flags[index], &scales.fates.flags[index]);
-    let (policy, disputes) = (scales.setting.policies.at(at), &scales.fates.disputes);
+    let flag: &Flag = &scales.evidence.flags[index];
+    let fate = &scales.fates.flags[index];
+    let policy = scales.setting.policies.at(at);
+    let disputes = &scales.fates.disputes;
     let mut untrue_from = disputes
         .covering(flag)
         .filter_map(|it| it.ends(flag))

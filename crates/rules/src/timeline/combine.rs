@@ -66,7 +66,8 @@ fn combine(
     let mut by_flags = by_flags;
     let mut transitions = Vec::new();
     for at in instants {
-        let (flags_before, activities_before) = (by_flags, by_activities);
+        let flags_before = by_flags;
+        let activities_before = by_activities;
         let step = flags.remove(&at);
         by_flags = step.as_ref().map_or(by_flags, |step| step.to);
         by_activities = steps.get(&at).copied().unwrap_or(by_activities);

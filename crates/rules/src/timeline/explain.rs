@@ -110,7 +110,8 @@ pub fn explain(setting: &EvaluationContext<'_>, evidence: &Evidence, at: Time) -
         .filter(|m| !policy.rules_of(*m).is_empty());
     let measures = ruled.map(account).collect();
     let activities = Activities::new(setting, evidence);
-    let (counts, activities) = (activities.counts(at), activities.accounts(at));
+    let counts = activities.counts(at);
+    let activities = activities.accounts(at);
     Explanation {
         flags,
         measures,

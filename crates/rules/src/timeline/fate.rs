@@ -108,7 +108,8 @@ fn replace(policies: &Schedule, flags: &[Flag], fates: &mut [Fate]) {
     let mut of_all: BTreeMap<Identity, Time> = BTreeMap::new();
     let mut of_case: BTreeMap<(Identity, Option<&str>), Time> = BTreeMap::new();
     for (flag, fate) in flags.iter().zip(fates).rev() {
-        let (identity, case) = (identity(flag), flag.case.as_deref());
+        let identity = identity(flag);
+        let case = flag.case.as_deref();
         let places = [of_all.get(&identity), of_case.get(&(identity, case))];
         let place = places.into_iter().flatten().min().copied();
         fate.replaced_at = place;

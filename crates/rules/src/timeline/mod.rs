@@ -60,7 +60,8 @@ pub struct EvaluationContext<'a> {
 impl<'a> EvaluationContext<'a> {
     /// The consortium's view of evidence under these charters.
     pub const fn consortium(charters: &'a Charters) -> Self {
-        let (policies, members) = (charters.policies(), charters.member_ids());
+        let policies = charters.policies();
+        let members = charters.member_ids();
         Self {
             policies,
             members,

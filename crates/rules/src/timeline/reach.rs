@@ -9,7 +9,8 @@ use crate::policy::{PeerReceipts, Policy, Schedule};
 pub(super) fn can_announce(policies: &Schedule, evidence: &Evidence) -> bool {
     policies.all().any(|policy| {
         // No group is a witness without a flag that has points.
-        let (mut points, mut issuers) = (0_u64, 0);
+        let mut points = 0_u64;
+        let mut issuers = 0;
         for most in evidence.flags.iter().map(|flag| most_points(policy, flag)) {
             points = points.saturating_add(most);
             issuers += u64::from(most > 0);

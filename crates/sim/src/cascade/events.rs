@@ -48,7 +48,8 @@ impl Log {
         for (first, count, changes) in &stories.decisions {
             let first = world.members[*first as usize];
             for change in changes {
-                let (at, measure) = (change.at, change.measure);
+                let at = change.at;
+                let measure = change.measure;
                 lines.push((at, format!(
                     r#"{{"time":"{at}","borrower":{borrower},"what":"decided","first":"{first}","platforms":{count},"measure":"{measure}"}}"#
                 )));
@@ -57,7 +58,8 @@ impl Log {
         for story in &stories.platforms {
             let platform = world.members[story.platform as usize];
             for change in &story.done {
-                let (at, measure) = (change.at, change.measure);
+                let at = change.at;
+                let measure = change.measure;
                 let deserves = plan.deserves(at);
                 let begun = story.begun_at(at).map(|begun| begun_as(world, begun));
                 let begun = begun.unwrap_or_default();
@@ -67,7 +69,8 @@ impl Log {
             }
         }
         for draw in &plan.draws {
-            let (at, amount) = (draw.at, draw.amount);
+            let at = draw.at;
+            let amount = draw.amount;
             let platform = world.members[draw.platform as usize];
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"draws","platform":"{platform}","amount":{amount}}}"#
@@ -78,14 +81,14 @@ impl Log {
 
     /// Adds what came of somebody's applications.
     pub(super) fn applicant(&mut self, world: &World<'_>, applicant: &Applicant, course: &Course) {
-        let (borrower, group) = (
-            applicant.borrower,
-            &world.scenario.applicants[applicant.group].name,
-        );
+        let borrower = applicant.borrower;
+        let group = &world.scenario.applicants[applicant.group].name;
         let mut lines = Vec::new();
         for (asked, answer) in applicant.applications.iter().zip(&course.answers) {
             let platform = world.members[asked.platform as usize];
-            let (at, amount, measure) = (asked.at, asked.amount, answer.measure);
+            let at = asked.at;
+            let amount = asked.amount;
+            let measure = answer.measure;
             let what = match asked.kind {
                 RequestKind::NewLoan => "applies",
                 RequestKind::Drawdown => "requests_drawdown",
@@ -93,14 +96,16 @@ impl Log {
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"{what}","group":"{group}","platform":"{platform}","amount":{amount},"measure":"{measure}"}}"#
             )));
-            let (at, offer) = (answer.at, answer.offer);
+            let at = answer.at;
+            let offer = answer.offer;
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"answered","platform":"{platform}","offer":{offer}}}"#
             )));
         }
         for loan in &course.loans {
             let platform = world.members[loan.platform as usize];
-            let (at, amount) = (loan.at, loan.amount);
+            let at = loan.at;
+            let amount = loan.amount;
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"borrows","platform":"{platform}","amount":{amount}}}"#
             )));

@@ -134,7 +134,8 @@ pub(super) fn stories(
     viewers: &[Viewer],
     alone: &[Vec<Change>],
 ) -> Result<Stories, NoConvergence> {
-    let (alone, taken) = (alone_of(world, viewers, alone), said_by(plan));
+    let alone = alone_of(world, viewers, alone);
+    let taken = said_by(plan);
     let mut table = Table::new(
         Evaluation::WhereItMatters,
         world,
@@ -161,7 +162,8 @@ pub(super) fn decisions(
 ) -> Result<(Vec<Vec<Change>>, Vec<ReceiptSent>), NoConvergence> {
     let viewers = viewers(world, plan);
     let alone = in_force(world, plan, &viewers);
-    let (own, alone) = (own(world, plan), alone_of(world, &viewers, &alone));
+    let own = own(world, plan);
+    let alone = alone_of(world, &viewers, &alone);
     let mut table = Table::new(
         Evaluation::WhereItMatters,
         world,

@@ -70,7 +70,9 @@ impl Harm {
         if plan.acts.is_empty() {
             return harm;
         }
-        let (mut elsewhere, mut platforms, mut is_lifted) = (stories.shared, 0, true);
+        let mut elsewhere = stories.shared;
+        let mut platforms = 0;
+        let mut is_lifted = true;
         let mut wrongful = None::<(Time, Time)>;
         let is_deserved = |at| plan.deserves(at) >= scenario.watch;
         for story in &stories.platforms {

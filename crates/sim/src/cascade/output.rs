@@ -229,7 +229,8 @@ fn value(text: &str) -> Option<Value> {
 /// Where they cannot be written.
 pub fn write_daily(scenario: &Scenario, run: &Run, mut to: impl Write) -> io::Result<()> {
     let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0);
-    let (mut deserved, mut undeserved) = (0_i64, 0_i64);
+    let mut deserved = 0_i64;
+    let mut undeserved = 0_i64;
     let step = |daily: &[i64], day: usize| daily.get(day).copied().unwrap_or(0);
     for day in 0..days.max(1) {
         deserved += step(&run.tally.daily_true, day);

@@ -69,7 +69,8 @@ fn quantile_estimate(sorted: &[f64], q: f64) -> Option<Estimate> {
     // The greatest rank with P(count < rank) <= tail, and the least with P(count >= rank) <= tail,
     // both counted from 0 as indices.
     let mut cumulative = 0.0;
-    let (mut low, mut high) = (0, n - 1);
+    let mut low = 0;
+    let mut high = n - 1;
     let mut found_high = false;
     for (count, chance) in binomial(n, q).into_iter().enumerate() {
         cumulative += chance;

@@ -101,7 +101,9 @@ impl Axis {
 
 /// The parts between commas, those in brackets and quotes left alone.
 fn split(text: &str) -> Vec<&str> {
-    let (mut depth, mut quote, mut start) = (0_u32, None, 0);
+    let mut depth = 0_u32;
+    let mut quote = None;
+    let mut start = 0;
     let mut parts = Vec::new();
     for (index, letter) in text.char_indices() {
         match (quote, letter) {
@@ -123,7 +125,9 @@ fn split(text: &str) -> Vec<&str> {
 /// The numbers of a range, each with its unit.
 fn range(text: &str) -> Option<Vec<String>> {
     let mut ends = text.split(':').map(number);
-    let (from, to, step) = (ends.next()??, ends.next()??, ends.next()??);
+    let from = ends.next()??;
+    let to = ends.next()??;
+    let step = ends.next()??;
     if step.0 == 0 || from.1 != to.1 || from.1 != step.1 || from.0 > to.0 {
         return None;
     }

@@ -242,7 +242,9 @@ impl Tally {
             .collect();
         // At one instant what ends goes first.
         steps.sort_unstable();
-        let (mut now, mut peak, mut since) = (0_i64, 0_i64, Time::MIN);
+        let mut now = 0_i64;
+        let mut peak = 0_i64;
+        let mut since = Time::MIN;
         for (at, step) in steps {
             if now > 0 {
                 self.wrongful_person_micros += micros(since, at);
@@ -318,7 +320,8 @@ impl Tally {
     }
 
     fn money(&mut self, world: &World<'_>, plan: &Plan, stories: &Stories) {
-        let (alone, together) = (self.loans.alone.lent, self.loans.together.lent);
+        let alone = self.loans.alone.lent;
+        let together = self.loans.together.lent;
         self.amount_tried += alone;
         self.amount_contained += alone.saturating_sub(together);
         let own = if world.scenario.effects.is_some() {
@@ -351,7 +354,8 @@ impl Tally {
             let day = at.since(scenario.start).micros() / DAY_MICROS;
             usize::try_from(day).unwrap_or(0).min(days - 1)
         };
-        let (from, until) = (day(piece.from), day(piece.until));
+        let from = day(piece.from);
+        let until = day(piece.until);
         daily[from] += 1;
         daily[until] -= 1;
     }

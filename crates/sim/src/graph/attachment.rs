@@ -13,7 +13,8 @@ pub fn barabasi_albert(nodes: u32, links: u32, dice: &mut Dice) -> Result<Graph,
     if links == 0 || links >= nodes {
         return Err(GraphError::Links { links, nodes });
     }
-    let (all, each) = (u64::from(nodes), u64::from(links));
+    let all = u64::from(nodes);
+    let each = u64::from(links);
     check_size(all, each * (each + 1) / 2 + (all - each - 1) * each)?;
     let mut edges: Vec<(u32, u32)> = Vec::new();
     for node in 1..=links {

@@ -61,7 +61,8 @@ impl Gaps {
         let roll = dice.next();
         // The longest run whose chance is still greater than the roll, put together bit by bit. It
         // begins with a chance of one, less the smallest step; both ways of a bit take the same time.
-        let (mut run, mut chance) = (0, u64::MAX);
+        let mut run = 0;
+        let mut chance = u64::MAX;
         for (bit, not) in not_in_a_row.iter().enumerate().rev() {
             let longer = upper(u128::from(chance) * u128::from(*not));
             let goes_on = longer > roll;

@@ -144,7 +144,8 @@ impl Walk {
     }
 
     fn edge(&mut self, element: &BytesStart<'_>) -> Result<Place, String> {
-        let (from, to) = (required(element, "source")?, required(element, "target")?);
+        let from = required(element, "source")?;
+        let to = required(element, "target")?;
         if from == to {
             return Err(format!("expected two different nodes, got {from:?} twice"));
         }
@@ -175,7 +176,8 @@ impl Walk {
 
     fn finish(mut self, direction: Direction) -> Result<NamedGraph, GraphError> {
         for (from, to, _) in std::mem::take(&mut self.edges) {
-            let (from, to) = (self.draft.node(&from)?, self.draft.node(&to)?);
+            let from = self.draft.node(&from)?;
+            let to = self.draft.node(&to)?;
             self.draft.edge(from, to)?;
         }
         self.draft.finish(direction)

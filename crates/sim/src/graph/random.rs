@@ -18,7 +18,8 @@ pub fn erdos_renyi(nodes: u32, joined: Chance, dice: &mut Dice) -> Result<Graph,
     let gaps = Gaps::new(joined);
     let mut edges = Vec::new();
     // Pairs in the order (1, 0), (2, 0), (2, 1), (3, 0) ...: `below` is the place in the row of `node`.
-    let (mut node, mut below) = (1_u64, 0_u64);
+    let mut node = 1_u64;
+    let mut below = 0_u64;
     loop {
         below = below.saturating_add(gaps.next(dice));
         while below >= node && node < u64::from(nodes) {

@@ -162,7 +162,8 @@ fn shuffle(occasions: &BTreeMap<i64, Vec<First>>, source: &Source, sum: &mut Com
         let Some(start) = flags.first().map(|flag| flag.at) else {
             continue;
         };
-        let (mut led, mut led_places) = (0, 0);
+        let mut led = 0;
+        let mut led_places = 0;
         for flag in flags {
             let Some((before, Dated::Yes)) = source.first(flag.subject) else {
                 continue;

@@ -60,7 +60,8 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
         line.sort_unstable_by(|one, other| one.0.total_cmp(&other.0));
         chart.draw_series(DashedLineSeries::new(line, 6, 4, BLACK.stroke_width(1)))?;
         for (index, x, y) in &places {
-            let (low, high) = (x.low.max(0.0), x.high);
+            let low = x.low.max(0.0);
+            let high = x.high;
             let bars = [
                 vec![(low, y.value), (high, y.value)],
                 vec![(x.value, y.low.max(0.0)), (x.value, y.high)],

@@ -25,7 +25,8 @@ pub fn growth(curves: &[Growing]) -> Result<String, PlotError> {
         return Err(PlotError::Nothing("expected at least one cost".to_owned()));
     }
     let most = |which: fn(&(f64, f64)) -> f64| all.iter().map(which).fold(1.0, f64::max).log10();
-    let (x, y) = (most(|at| at.0), most(|at| at.1));
+    let x = most(|at| at.0);
+    let y = most(|at| at.1);
     let powers = (0..=12_u8)
         .map(f64::from)
         .filter(|power| *power <= x.ceil());

@@ -60,7 +60,8 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
     };
     let [alone, together] = *ends;
     let top = alone.max(together).max(1.0) * 1.14;
-    let (first, last) = (*first as f64, *last as f64);
+    let first = *first as f64;
+    let last = *last as f64;
     let step = STEPS
         .into_iter()
         .find(|step| (last - first) / step <= MOST_TIMES);
@@ -116,7 +117,8 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         curve_on(&mut chart, &curves[1], Look::DashedCross)?;
         labels(&upper, &chart, until, (alone, together))?;
         let honest = whole(column("honest_persons"));
-        let (asked, refused) = (column("honest_asked"), column("honest_refused"));
+        let asked = column("honest_asked");
+        let refused = column("honest_refused");
         let runs = match point.runs {
             1 => String::new(),
             runs => format!(" (all figures: means of {runs} runs)"),

@@ -134,8 +134,12 @@ fn field(
         .iter()
         .map(|(.., value)| value.abs())
         .fold(1e-9, f64::max);
-    let (left, top, right, bottom) = (170, 60, pixels(SIZE.0) - 30, pixels(SIZE.1) - 80);
-    let (rows, columns) = (down.1.len(), across.1.len());
+    let left = 170;
+    let top = 60;
+    let right = pixels(SIZE.0) - 30;
+    let bottom = pixels(SIZE.1) - 80;
+    let rows = down.1.len();
+    let columns = across.1.len();
     let edge = |from: i32, to: i32, index: usize, count: usize| {
         let share = index as f64 / count as f64;
         #[allow(clippy::cast_possible_truncation)]

@@ -47,7 +47,8 @@ impl Thresholds {
             if !locks(peers, peers) {
                 return NEVER;
             }
-            let (mut from, mut to) = (0, peers);
+            let mut from = 0;
+            let mut to = peers;
             while from < to {
                 let middle = from + (to - from) / 2;
                 if locks(middle, peers) {

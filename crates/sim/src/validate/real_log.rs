@@ -38,7 +38,8 @@ pub(super) fn rows(log: Option<(&LogEvidence, &LogEvidence)>) -> Vec<Row> {
     };
     let counted = |told: &LogEvidence| {
         let counts = told.counts();
-        let (issuers, subjects) = (told.members().len() as u64, told.subjects() as u64);
+        let issuers = told.members().len() as u64;
+        let subjects = told.subjects() as u64;
         [counts.flags, counts.withdrawals, issuers, subjects]
     };
     let counted = log.map(|(apart, _)| counted(apart));

@@ -66,7 +66,8 @@ impl Store {
 
     /// The ids of the content keys of the loans' summaries of checks.
     pub(crate) fn live_summaries(&self) -> Result<Vec<StatementId>, StoreError> {
-        let (mut ids, mut from) = (Vec::new(), Some(LOAN_CHECKS.to_vec()));
+        let mut ids = Vec::new();
+        let mut from = Some(LOAN_CHECKS.to_vec());
         while let Some(key) = from {
             let (rows, next) = LoanCheckRow::page(self, &key).map_err(StoreError::Unreadable)?;
             ids.extend(rows.iter().filter_map(LoanCheckRow::content_key));
@@ -76,7 +77,8 @@ impl Store {
     }
 
     fn live_loans(&self) -> Result<Vec<StatementId>, StoreError> {
-        let (mut ids, mut failed) = (self.live_summaries()?, None);
+        let mut ids = self.live_summaries()?;
+        let mut failed = None;
         let scanned = self.scan(Column::Retention, |key, value| {
             match key.starts_with(LOANS).then(|| PackedLoanRow::decode(value)) {
                 Some(Ok(PackedLoanRow(row))) => {
@@ -107,7 +109,8 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
         } else {
             <LoanCheckRow as StoredRow>::decode(&row.value)?.content_key()
         };
-        let (column, what) = (Column::Retention.name(), "a loan without a content id");
+        let column = Column::Retention.name();
+        let what = "a loan without a content id";
         id.ok_or_else(|| LedgerError::Corrupt {
             column,
             what: what.to_owned(),

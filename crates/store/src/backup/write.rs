@@ -131,7 +131,8 @@ type Taken = (Vec<u8>, LogRow, VerifiedRecord);
 impl Backup<'_> {
     fn records(&mut self, snapshot: &Snapshot<'_>) -> Result<(), BackupError> {
         let mut taken: Vec<Taken> = Vec::new();
-        let (mut statements, mut bytes) = (0, 0);
+        let mut statements = 0;
+        let mut bytes = 0;
         for row in rows(self.store, snapshot, Column::Log) {
             let (key, value) = row.map_err(crate::fault)?;
             let mut row = <LogRow as StoredRow>::decode(&value)?;
@@ -196,7 +197,8 @@ impl Backup<'_> {
     }
 
     fn rows(&mut self, snapshot: &Snapshot<'_>, column: Column) -> Result<(), BackupError> {
-        let (mut frame, mut bytes) = (Vec::new(), 0);
+        let mut frame = Vec::new();
+        let mut bytes = 0;
         for row in rows(self.store, snapshot, column) {
             let (key, value) = row.map_err(crate::fault)?;
             if (column == Column::Meta && !travels(&key))

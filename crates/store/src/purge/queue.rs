@@ -86,7 +86,8 @@ impl Store {
     /// # Errors
     /// [`StoreError`]; the caller must try again.
     pub fn destroy_everything(&self, keys: &ContentKeys) -> Result<Purged, StoreError> {
-        let (mut erased, mut failed) = (Vec::new(), None);
+        let mut erased = Vec::new();
+        let mut failed = None;
         let scanned = self.scan(Column::Log, |_, value| {
             match <LogRow as StoredRow>::decode(value).and_then(|row| row.verified()) {
                 Ok(record) => erased.extend(
@@ -123,7 +124,9 @@ impl Store {
     }
 
     fn next_batch(&self) -> Result<Batch, LedgerError> {
-        let (mut batch, mut from, end) = (Batch::default(), PURGES.to_vec(), end_of_prefix(PURGES));
+        let mut batch = Batch::default();
+        let mut from = PURGES.to_vec();
+        let end = end_of_prefix(PURGES);
         while !batch.is_full() {
             let page = self.range(Column::Retention, &from, &end, PAGE_ROWS)?;
             let Some((last, _)) = page.last() else { break };

@@ -34,7 +34,8 @@ impl<'a> Compound<'a> {
             table: Vec::new(),
         };
         // The list of the table's own sectors begins in the header.
-        let (mut list, mut next) = (header[HEADER_DIFAT].to_vec(), number(header, 68)?);
+        let mut list = header[HEADER_DIFAT].to_vec();
+        let mut next = number(header, 68)?;
         while next < FIRST_MARKER && list.len() < bytes.len() {
             let (more, link) = sectors.get(next)?.split_at_checked(size - 4)?;
             list.extend(more);

@@ -60,7 +60,8 @@ fn with_format(digits: &str, format: &str) -> Option<String> {
     }
     let digits = format!("{digits:0>places$}");
     // The first place takes the digits that have none.
-    let (mut rest, mut width) = (digits.as_str(), digits.len() - places + 1);
+    let mut rest = digits.as_str();
+    let mut width = digits.len() - places + 1;
     let mut shown = String::new();
     for piece in pieces {
         if let Some(literal) = piece {

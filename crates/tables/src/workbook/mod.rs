@@ -103,7 +103,8 @@ impl Grid {
         if is_blank(&text) {
             return Ok(());
         }
-        let (line, column) = (u64::from(row) + 1, column as usize);
+        let line = u64::from(row) + 1;
+        let column = column as usize;
         if column >= MAX_COLUMNS {
             self.stray
                 .get_or_insert_with(|| (line, format!("{}{line}", column_letters(column))));

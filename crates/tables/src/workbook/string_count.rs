@@ -46,7 +46,8 @@ pub(super) fn without_large_count(
 /// Reads through the root's tag, and returns that tag without attributes if any has a large number.
 /// Damaged XML is left to calamine, which may not need this part.
 fn replacement_root(xml: impl BufRead) -> Option<String> {
-    let (mut reader, mut buffer) = (quick_xml::Reader::from_reader(xml), Vec::new());
+    let mut reader = quick_xml::Reader::from_reader(xml);
+    let mut buffer = Vec::new();
     reader.config_mut().check_end_names = false;
     loop {
         buffer.clear();

@@ -71,13 +71,11 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let mut options = XlsOptions::default();
     options.force_codepage = Some(UTF_16_CODE_PAGE);
     let mut workbook = Xls::new_with_options(Cursor::new(bytes), options)?;
-    let (mut grid, mut sheets) = (
-        Grid {
-            limits,
-            ..Grid::default()
-        },
-        Vec::new(),
-    );
+    let mut grid = Grid {
+        limits,
+        ..Grid::default()
+    };
+    let mut sheets = Vec::new();
     for (sheet, view) in workbook.sheets_metadata().to_vec().into_iter().zip(views) {
         if sheet.typ != SheetType::WorkSheet {
             continue;
@@ -167,7 +165,8 @@ impl Globals {
 
 /// The text of a Format record, in Latin-1 or UTF-16.
 fn format_code(data: &[u8]) -> Option<String> {
-    let (is_wide, text) = (data.get(4)? & 1 == 1, data.get(5..)?);
+    let is_wide = data.get(4)? & 1 == 1;
+    let text = data.get(5..)?;
     Some(if is_wide {
         encoding_rs::UTF_16LE
             .decode_without_bom_handling(text)
@@ -232,9 +231,11 @@ impl View {
 
 /// The type and data of each record up to the end of a sheet, without those of its charts.
 fn records(mut stream: &[u8]) -> Option<Vec<(u16, &[u8])>> {
-    let (mut records, mut depth) = (Vec::new(), 0_u32);
+    let mut records = Vec::new();
+    let mut depth = 0_u32;
     loop {
-        let (kind, length) = (word(stream, 0)?, word(stream, 2)?);
+        let kind = word(stream, 0)?;
+        let length = word(stream, 2)?;
         let (data, rest) = stream[4..].split_at_checked(length.into())?;
         stream = rest;
         depth += u32::from(kind == BOF);

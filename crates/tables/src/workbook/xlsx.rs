@@ -30,13 +30,11 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
     let index = Index::read(&mut zip)?;
     let repaired = without_large_count(&mut zip)?;
     let mut workbook = Xlsx::new(Cursor::new(repaired.as_deref().unwrap_or(bytes)))?;
-    let (mut grid, mut sheets) = (
-        Grid {
-            limits,
-            ..Grid::default()
-        },
-        Vec::new(),
-    );
+    let mut grid = Grid {
+        limits,
+        ..Grid::default()
+    };
+    let mut sheets = Vec::new();
     for sheet in workbook.sheets_metadata().to_vec() {
         if sheet.typ != SheetType::WorkSheet {
             continue;
@@ -147,9 +145,11 @@ struct Cell {
 
 impl View {
     fn read(zip: &mut Archive<'_>, path: &str) -> Fallible<Self> {
-        let (mut view, mut cell) = (Self::default(), Cell::default());
+        let mut view = Self::default();
+        let mut cell = Cell::default();
         // Rows and cells without a reference follow the one before.
-        let (mut row, mut column) = (0_u32, 0_u32);
+        let mut row = 0_u32;
+        let mut column = 0_u32;
         walk(zip, path, |event| match event {
             Event::Start(element) => match element.local_name().as_ref() {
                 "row" => {

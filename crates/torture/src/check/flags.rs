@@ -45,7 +45,8 @@ pub(super) async fn check(
         }
         for (node, answer) in consortium.nodes.iter().zip(&answers) {
             if !decide_alike(answer, &answers[0]) {
-                let (first, second) = (&consortium.nodes[0].name, &node.name);
+                let first = &consortium.nodes[0].name;
+                let second = &node.name;
                 history.wrong(format!(
                     "{first} and {second} decide differently on {number}"
                 ));

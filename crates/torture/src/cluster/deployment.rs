@@ -136,7 +136,9 @@ impl Deployment {
         let mut others = Consortium::found(&founder, 1 + layout.other_members, &[])?.nodes;
         let member = others.remove(0);
         let database = Database::start(dir, layout.network)?;
-        let (mut nodes, mut sites, mut backends) = (Vec::new(), Vec::new(), Vec::new());
+        let mut nodes = Vec::new();
+        let mut sites = Vec::new();
+        let mut backends = Vec::new();
         for (name, reads) in NAMES.into_iter().zip(layout.reads) {
             let node = member.sibling(name, program.clone())?;
             let (site, backend) = configure(&node, reads, layout.network, &database).await?;
@@ -200,8 +202,10 @@ impl Deployment {
         let check = async || {
             let mut leaders = Vec::new();
             for node in self.nodes() {
-                let (status, name) = (node.status().await?, &node.name);
-                let (cluster, readiness) = (status.cluster.unwrap_or_default(), status.readiness);
+                let status = node.status().await?;
+                let name = &node.name;
+                let cluster = status.cluster.unwrap_or_default();
+                let readiness = status.readiness;
                 // On a busy machine, some read has nearly always just timed out.
                 let keeps_up = cluster.lag.is_some_and(|lag| lag.seconds == 0);
                 let is_harmless = |reason| keeps_up && reason == DegradedReason::ReplicationLag;
@@ -248,7 +252,9 @@ impl Deployment {
     /// When writes do not resume under another leader.
     pub async fn pause_of_writes(&self, leader: usize) -> anyhow::Result<(Duration, usize)> {
         let node = &self.nodes()[(leader + 1) % NODES];
-        let (begun, mut last, mut longest) = (Instant::now(), Instant::now(), Duration::ZERO);
+        let begun = Instant::now();
+        let mut last = Instant::now();
+        let mut longest = Duration::ZERO;
         while begun.elapsed() < SETTLING {
             let name = node.status().await?.cluster.unwrap_or_default().leader;
             let successor = NAMES
@@ -338,8 +344,13 @@ async fn configure(
         relays.push(Relay::start(address, &[target]).await?);
         Ok(address)
     };
-    let (api, members, metrics, siblings) = (reserve()?, reserve()?, reserve()?, reserve()?);
-    let (mut to_database, mut from_siblings, mut from_proxy) = (Vec::new(), Vec::new(), Vec::new());
+    let api = reserve()?;
+    let members = reserve()?;
+    let metrics = reserve()?;
+    let siblings = reserve()?;
+    let mut to_database = Vec::new();
+    let mut from_siblings = Vec::new();
+    let mut from_proxy = Vec::new();
     let mut servers = Vec::new();
     for server in database.addresses() {
         servers.push(route(server, &mut to_database).await?);

@@ -86,7 +86,8 @@ impl Round {
         };
         let deployment = Arc::new(Deployment::start(&layout).await?);
         let history = Arc::new(History::default());
-        let (mut figures, begun) = (Figures::default(), Instant::now());
+        let mut figures = Figures::default();
+        let begun = Instant::now();
         if let Err(error) = self.run_with(&deployment, &history, &mut figures).await {
             history.wrong(timestamped(format!("{error:#}")));
         }
@@ -130,7 +131,8 @@ impl Round {
         history: &Arc<History>,
         figures: &mut Figures,
     ) -> anyhow::Result<()> {
-        let (begun, first_key) = (Instant::now(), check::oldest_key(deployment)?);
+        let begun = Instant::now();
+        let first_key = check::oldest_key(deployment)?;
         let mut dice = Dice::new(self.seed);
         let mut load = Load::start(&deployment.consortium, history, 1, &mut dice);
         let writers = start_writers(deployment, history, &mut dice, &load.stopped());
@@ -178,10 +180,8 @@ impl Round {
         check::facts_hold(deployment, history, &facts).await?;
         check::stores_are_equal(deployment, history).await?;
         let counted = history.figures();
-        let (reads, degraded) = (
-            counted.of(Figure::ReadsAfterWrites),
-            counted.of(Figure::ReadsDegraded),
-        );
+        let reads = counted.of(Figure::ReadsAfterWrites);
+        let degraded = counted.of(Figure::ReadsDegraded);
         // Otherwise a cluster could pass by marking every answer.
         ensure!(
             degraded * 10 < reads * 9,

@@ -26,14 +26,16 @@ pub async fn probe(
     index: usize,
     stopped: watch::Receiver<bool>,
 ) {
-    let (node, site) = (&deployment.nodes()[index], &deployment.sites[index]);
+    let node = &deployment.nodes()[index];
+    let site = &deployment.sites[index];
     // The run of the process in which it last answered. Until then it may still be starting.
     let mut answering = site.current_run();
     for is_lookup in [true, false].into_iter().cycle() {
         if *stopped.borrow() {
             return;
         }
-        let (run, begun) = (site.current_run(), Instant::now());
+        let run = site.current_run();
+        let begun = Instant::now();
         let (result, count, longest) = if is_lookup {
             (
                 look_up(node).await.map(drop),

@@ -139,7 +139,8 @@ impl Operator<'_> {
         let text = |value: &Value| value.as_str().map(str::to_owned).context("expected a path");
         self.apply(first, &text(&reach("ADD_FEED").await?["file"])?)?;
         let switch = &reach("RESTART").await?["cluster"];
-        let (key, charter) = (text(&switch["key_file"])?, text(&switch["charter_file"])?);
+        let key = text(&switch["key_file"])?;
+        let charter = text(&switch["charter_file"])?;
         for index in order {
             let node = &self.deployment.nodes()[index];
             if index != order[0] {
@@ -198,7 +199,8 @@ impl Operator<'_> {
     }
 
     async fn restore(&self) -> anyhow::Result<()> {
-        let (deployment, nodes) = (self.deployment, self.deployment.nodes());
+        let deployment = self.deployment;
+        let nodes = self.deployment.nodes();
         let stale = (deployment.recovered().await? + 1) % NODES;
         let others = || (0..NODES).filter(|index| *index != stale);
         deployment.stop(stale).await?;
@@ -270,7 +272,8 @@ impl Operator<'_> {
 
     /// Writes at any node that runs.
     async fn write_override(&self) -> anyhow::Result<Fact> {
-        let (subject, mut nodes) = (Fresh::next(), self.deployment.nodes().iter().cycle());
+        let subject = Fresh::next();
+        let mut nodes = self.deployment.nodes().iter().cycle();
         let request = subject.overriding();
         settled("an override is written", async || {
             let channel = nodes.next().context("there are nodes")?.connect().await?;
@@ -293,7 +296,8 @@ impl Operator<'_> {
     }
 
     fn amend(&self, node: usize, name: &str, change: &str) -> anyhow::Result<()> {
-        let (node, file) = (&self.deployment.nodes()[node], format!("{name}.toml"));
+        let node = &self.deployment.nodes()[node];
+        let file = format!("{name}.toml");
         self.interlock(&format!(
             "charter propose {change} --out {file} --node {}",
             node.url()
@@ -305,10 +309,8 @@ impl Operator<'_> {
     fn apply(&self, node: &Node, file: &str) -> anyhow::Result<()> {
         let mut apply = format!("charter apply {file} --late --node {}", node.url());
         for Node { member, .. } in &self.deployment.consortium.nodes[NODES - 1..] {
-            let (key, out) = (
-                format!("governance/{member}/governance.key"),
-                format!("{file}.{member}"),
-            );
+            let key = format!("governance/{member}/governance.key");
+            let out = format!("{file}.{member}");
             self.interlock(&format!(
                 "charter sign {file} --late --member {member} --key {key} --out {out}"
             ))?;

@@ -57,10 +57,8 @@ pub(super) async fn without_failed_calls(
         .iter()
         .map(|site| format!("http://{}", site.api))
         .collect();
-    let (direct, proxied) = (
-        connect(all.join(","))?,
-        connect(format!("http://{}", deployment.api))?,
-    );
+    let direct = connect(all.join(","))?;
+    let proxied = connect(format!("http://{}", deployment.api))?;
 
     let (stop, stopped) = watch::channel(false);
     let restart = async {

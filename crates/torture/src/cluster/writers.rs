@@ -156,7 +156,8 @@ impl Writer {
     async fn write_at_peer(&mut self, subject: Fresh) -> anyhow::Result<Fact> {
         let peer = &self.deployment.consortium.nodes[NODES];
         peer.platform().await?.raise_flags(subject.flag()).await?;
-        let (fact, begun) = (Fact::PeerFlag(subject), Instant::now());
+        let fact = Fact::PeerFlag(subject);
+        let begun = Instant::now();
         while begun.elapsed() < PATIENCE {
             let node = self.any_node();
             let answer = timeout(IMPATIENCE, fact.ask(&self.deployment, node)).await;
@@ -197,7 +198,8 @@ impl Writer {
 
     fn established(&mut self, fact: Fact) {
         for node in 0..NODES {
-            let (deployment, history) = (self.deployment.clone(), self.history.clone());
+            let deployment = self.deployment.clone();
+            let history = self.history.clone();
             let fact = fact.clone();
             self.reads.spawn(async move {
                 let Ok(answer) = fact.ask(&deployment, node).await else {

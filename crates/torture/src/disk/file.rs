@@ -40,7 +40,8 @@ impl File {
         let mut bytes = Vec::with_capacity(end.saturating_sub(offset));
         let mut at = offset;
         while at < end {
-            let (block, from) = (at / BLOCK, at % BLOCK);
+            let block = at / BLOCK;
+            let from = at % BLOCK;
             let to = BLOCK.min(from + end - at);
             bytes.extend_from_slice(&self.now.blocks[block][from..to]);
             at += to - from;
@@ -55,7 +56,8 @@ impl File {
         let mut written = 0;
         while written < data.len() {
             let at = offset + written;
-            let (block, from) = (at / BLOCK, at % BLOCK);
+            let block = at / BLOCK;
+            let from = at % BLOCK;
             let length = (BLOCK - from).min(data.len() - written);
             let bytes = Arc::make_mut(&mut self.now.blocks[block]);
             bytes[from..from + length].copy_from_slice(&data[written..written + length]);
@@ -149,7 +151,8 @@ impl Content {
     fn differing_sectors(&self, other: &Self, block: usize) -> u64 {
         let zeros = Arc::new([0; BLOCK]);
         let of = |content: &Self| content.blocks.get(block).unwrap_or(&zeros).clone();
-        let (ours, theirs) = (of(self), of(other));
+        let ours = of(self);
+        let theirs = of(other);
         let sectors = ours.chunks(SECTOR).zip(theirs.chunks(SECTOR));
         sectors
             .map(|(ours, theirs)| u64::from(ours != theirs))

@@ -55,7 +55,8 @@ impl Injector<'_> {
         self.bytes_changed += 1;
         let path = found.context("a node has files")?;
         let size = std::fs::metadata(&path)?.len();
-        let (place, flip) = (self.dice.below(size), 1u8 << self.dice.below(8));
+        let place = self.dice.below(size);
+        let flip = 1u8 << self.dice.below(8);
         flip_byte(&path, place, flip)?;
         let what = format!(
             "{}: bits {flip:#x} of byte {place} of {size}",

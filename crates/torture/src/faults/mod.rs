@@ -71,7 +71,8 @@ impl Fault {
 
 /// So many of each, in an order that a seed decides.
 pub fn shuffled(seed: u64, counts: &[(Fault, u64)]) -> Vec<Fault> {
-    let (mut dice, mut left) = (Dice::new(seed), counts.to_vec());
+    let mut dice = Dice::new(seed);
+    let mut left = counts.to_vec();
     let mut faults = Vec::new();
     while left.iter().any(|(_, count)| *count > 0) {
         let fault = dice.weighted(&left);

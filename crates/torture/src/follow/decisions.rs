@@ -50,7 +50,9 @@ pub struct Decisions {
 impl Decisions {
     fn keep_event(&mut self, event: DecisionEvent) {
         self.numbers.push(event.number);
-        let (change, scope, to) = (event.change(), event.scope(), event.to);
+        let change = event.change();
+        let scope = event.scope();
+        let to = event.to;
         let told = self.told.entry(event.subject).or_default();
         match (change, scope) {
             (DecisionChange::Announced | DecisionChange::Revised, Scope::Consortium) => {

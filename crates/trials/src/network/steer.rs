@@ -156,7 +156,8 @@ impl Network {
             }
             Delivery::Heads(heads) => {
                 let charters = CharterClaim::of(self.replica(from).charters());
-                let (extent, signed) = (FrontierCompleteness::Changes, BTreeMap::new());
+                let extent = FrontierCompleteness::Changes;
+                let signed = BTreeMap::new();
                 Frame::Frontier {
                     heads,
                     charters,
@@ -173,7 +174,8 @@ impl Network {
     /// # Panics
     /// When the consortium has no such members.
     pub fn deliver_out_of_band(&mut self, from: MemberId, to: MemberId, records: Vec<Vec<u8>>) {
-        let (from, to) = (self.seat(from), self.seat(to));
+        let from = self.seat(from);
+        let to = self.seat(to);
         let records = records
             .into_iter()
             .map(|bytes| RecordInFlight::Bytes(Arc::new(bytes)))
@@ -298,7 +300,8 @@ impl Network {
         }
         let was_up = std::mem::replace(&mut link.up, up);
         link.lost = false;
-        let (dialler, dialled) = (self.hosts[from].member, self.hosts[to].member);
+        let dialler = self.hosts[from].member;
+        let dialled = self.hosts[to].member;
         if was_up {
             self.step(from, [Input::DialLost(dialled)]);
             self.step(to, [Input::Unheard(dialler)]);

@@ -236,7 +236,8 @@ impl Network {
     }
 
     pub(super) fn reaches(&self, seat: usize, peer: usize) -> bool {
-        let (host, peer) = (&self.hosts[seat], &self.hosts[peer]);
+        let host = &self.hosts[seat];
+        let peer = &self.hosts[peer];
         host.side == peer.side && host.power == Power::On && peer.power == Power::On
     }
 

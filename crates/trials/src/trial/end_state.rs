@@ -40,7 +40,8 @@ impl EndState<'_> {
     ) -> Result<(), String> {
         let forked = self.forked()?;
         for member in self.honest {
-            let (replica, ledger) = (self.network.replica(*member), self.network.ledger(*member));
+            let replica = self.network.replica(*member);
+            let ledger = self.network.ledger(*member);
             let events = journal(ledger);
             events_are_true(&events, replica, ledger)
                 .map_err(|wrong| format!("{member}: {wrong}"))?;
@@ -52,7 +53,8 @@ impl EndState<'_> {
         }
         self.same(&forked)?;
         let first = self.honest[0];
-        let (replica, ledger) = (self.network.replica(first), self.network.ledger(first));
+        let replica = self.network.replica(first);
+        let ledger = self.network.ledger(first);
         let case = locks::Case {
             charters: replica.charters(),
             witnesses: self.witnesses,

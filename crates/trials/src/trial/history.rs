@@ -20,8 +20,10 @@ const AGE: Span = Span::from_days(200);
 /// Signs applications, without their content. Each is followed by a record that has all of its content,
 /// so that each is a range of its own.
 pub(super) fn sign(signer: &mut RawSigner, applications: u64, now: Time) -> Vec<VerifiedRecord> {
-    let (subject, observed_at) = (SubjectTag([0xa9; 32]), now.minus(AGE));
-    let (id_type, kind) = (IdType::IdNumber, ActivityKind::Applied);
+    let subject = SubjectTag([0xa9; 32]);
+    let observed_at = now.minus(AGE);
+    let id_type = IdType::IdNumber;
+    let kind = ActivityKind::Applied;
     let applied = Activity {
         subject,
         id_type,
@@ -66,10 +68,8 @@ pub(super) fn all_are_complete(network: &Network, honest: &[MemberId]) -> Result
         row.map(|row| row.verified().expect("a record that was accepted"))
     };
     for &member in honest {
-        let (holes, counted) = (
-            holes(network.ledger(member)),
-            network.replica(member).missing_statements(),
-        );
+        let holes = holes(network.ledger(member));
+        let counted = network.replica(member).missing_statements();
         if holes.len() as u64 != counted {
             return Err(format!(
                 "{member} counts {counted} missing statements, and has {}",

@@ -324,7 +324,8 @@ impl fmt::Display for Plan {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let clock = |ms: u64| {
-            let (secs, ms) = (ms / 1_000, ms % 1_000);
+            let secs = ms / 1_000;
+            let ms = ms % 1_000;
             format!(
                 "{:02}:{:02}:{:02}.{ms:03}",
                 secs / 3_600,

@@ -149,10 +149,8 @@ impl Generator {
 
     /// The member of an earlier operation publishes something about it.
     fn follow_up(&mut self, operation: usize, within_ms: u64, action: Action) -> usize {
-        let (at, member) = (
-            self.operations[operation].at_ms,
-            self.operations[operation].member,
-        );
+        let at = self.operations[operation].at_ms;
+        let member = self.operations[operation].member;
         let at = at + 1 + self.dice.below(within_ms);
         self.push(at, member, action)
     }
@@ -237,7 +235,8 @@ impl Generator {
         let subjects: Vec<u32> = (0..flagged).map(|_| self.subject()).collect();
         let member = self.any_member();
         let rule = Some(self.operations.len());
-        let (reason, severity) = (Reason::Overdue, Severity::High);
+        let reason = Reason::Overdue;
+        let severity = Severity::High;
         let also = subjects[0];
         let flag = self.push(
             start,
@@ -280,7 +279,8 @@ impl Generator {
         let lenders = 2 + self.dice.below(4);
         let mut applied = Vec::new();
         for _ in 0..lenders {
-            let (at, member) = (start + self.dice.below(200_000), self.any_member());
+            let at = start + self.dice.below(200_000);
+            let member = self.any_member();
             let kind = ActivityKind::Applied;
             applied.push(self.push(at, member, Action::Activity { subject, kind }));
             if self.dice.permille(400) {
@@ -305,7 +305,8 @@ impl Generator {
         let first = u32::try_from(self.dice.below(groups)).unwrap_or(0) * self.kind.group;
         for number in first..first + self.kind.group {
             let at = start + self.dice.below(60_000);
-            let (reason, severity) = (Reason::Overdue, Severity::Critical);
+            let reason = Reason::Overdue;
+            let severity = Severity::Critical;
             let action = Action::Flag {
                 subjects: subjects.clone(),
                 reason,

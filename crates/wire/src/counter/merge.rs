@@ -148,7 +148,8 @@ impl Entry {
                 |it: &EntryDispute| it.member == dispute.member && it.since == dispute.since;
             // Under a stepped clock, a member can open several at one instant.
             let repeats = earlier[..index].iter().filter(|it| is_same(it)).count();
-            let (is_earlier, count) = (index < earlier.len(), self.earlier_disputes.len());
+            let is_earlier = index < earlier.len();
+            let count = self.earlier_disputes.len();
             let is_forgotten =
                 count >= MAX_EARLIER_DISPUTES && dispute.since <= self.earlier_disputes[0].since;
             let all = self.earlier_disputes.iter_mut().chain(&mut self.dispute);

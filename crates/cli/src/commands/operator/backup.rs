@@ -94,7 +94,8 @@ impl Backup {
             .stream(&v1::MakeBackupRequest {})
             .await
             .map_err(failure)?;
-        let (mut hash, mut bytes) = (Sha256::new(), 0);
+        let mut hash = Sha256::new();
+        let mut bytes = 0;
         loop {
             match pieces
                 .next()

@@ -226,7 +226,8 @@ impl ClusterCommand {
 fn configuration(args: &ConfigArgs) -> anyhow::Result<Config> {
     let config = Config::load(args.path()).map_err(|error| bad_input(&error))?;
     if config.cluster.is_none() {
-        let (path, section) = (quoted(args.path()), manual::CLUSTER_SETUP);
+        let path = quoted(args.path());
+        let section = manual::CLUSTER_SETUP;
         return Err(Failure::bad_input(format!("{path} has no [cluster]: see {section}")).into());
     }
     Ok(config)
@@ -410,10 +411,8 @@ impl fmt::Display for Joined {
         let since = since
             .map(|at| format!(" since {}", LocalTime(at)))
             .unwrap_or_default();
-        let (journal, audited) = (
-            counted(*journal_entries, "journal entry"),
-            counted(audit.len(), "audit entry"),
-        );
+        let journal = counted(*journal_entries, "journal entry");
+        let audited = counted(audit.len(), "audit entry");
         writeln!(
             f,
             "LOST     {journal} and {audited} that only this node had{since}"

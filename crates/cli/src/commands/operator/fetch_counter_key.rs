@@ -86,7 +86,8 @@ impl FetchCounterKey {
                 )?;
             }
             note_waiting(&config, &charters);
-            let (is_saved, configured) = (file.exists(), config.counter.is_some());
+            let is_saved = file.exists();
+            let configured = config.counter.is_some();
             output.result(&FetchedCounterKey {
                 key_file: is_saved.then_some(file),
                 key_check,

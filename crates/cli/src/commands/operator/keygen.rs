@@ -137,10 +137,8 @@ pub(super) fn new_key(
 ) -> anyhow::Result<PublicKey> {
     std::fs::create_dir_all(directory)
         .with_context(|| format!("cannot make the directory {}", directory.display()))?;
-    let (key_file, public_key_file) = (
-        directory.join(format!("{name}.key")),
-        directory.join(format!("{name}.pub")),
-    );
+    let key_file = directory.join(format!("{name}.key"));
+    let public_key_file = directory.join(format!("{name}.pub"));
     let seed = new_secret()?;
     let public_key = SigningKey::from_seed(*seed).public();
     match protection {

@@ -104,7 +104,8 @@ impl Run {
         if self.check {
             return check_files(self.config.path(), output);
         }
-        let (is_forced, consent) = (self.force_sign.is_some(), self.consent);
+        let is_forced = self.force_sign.is_some();
+        let consent = self.consent;
         let first = self
             .force_sign
             .map_or(FirstSignature::Careful, FirstSignature::Forced);

@@ -245,7 +245,8 @@ fn event_line(view: &EventView, colour: Colour) -> String {
         format!(", ended by {}{}", ended.because, flag.unwrap_or_default())
     });
     let ended = ended.unwrap_or_default();
-    let (subject, to) = (short(subject), painted(*to, colour));
+    let subject = short(subject);
+    let to = painted(*to, colour);
     format!(
         "{at:<width$}  {change:<9}  {subject}  {from} -> {to}{own}{ground}{because}{ended}{corrects}{simulated}{}",
         customers(&view.customers, colour),

@@ -183,7 +183,8 @@ impl Sso {
                 .map(str::to_owned)
                 .collect()
         };
-        let (scopes, prompt) = (list(&self.scopes), list(&self.prompt));
+        let scopes = list(&self.scopes);
+        let prompt = list(&self.prompt);
         let parameters = self.parameters;
         let party = RelyingParty {
             provider,

@@ -33,10 +33,8 @@ pub(crate) struct Exempt {
 
 impl Exempt {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (greatest, until) = (
-            wire(self.greatest),
-            Some(timestamp(self.until.told("--until"))),
-        );
+        let greatest = wire(self.greatest);
+        let until = Some(timestamp(self.until.told("--until")));
         let request = |fields| {
             let ActFields {
                 subject,

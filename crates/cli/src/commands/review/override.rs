@@ -34,10 +34,8 @@ pub(crate) struct Override {
 
 impl Override {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (measure, until) = (
-            wire(self.measure),
-            Some(timestamp(self.until.told("--until"))),
-        );
+        let measure = wire(self.measure);
+        let until = Some(timestamp(self.until.told("--until")));
         let request = |fields| {
             let ActFields {
                 subject,

@@ -136,7 +136,8 @@ impl ReportCommand {
                 ..
             } => {
                 let (from, to) = period.bounds()?;
-                let (window_days, bad_days) = (*window_days, *bad_days);
+                let window_days = *window_days;
+                let bad_days = *bad_days;
                 let request = v1::ReportResultsRequest {
                     from,
                     to,

@@ -110,12 +110,11 @@ async fn form(
     let Some(approval) = staff.client.find_approval(*id).await? else {
         return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
     };
-    let (facts, effect) = (
-        item::approval(staff, &approval),
-        RequestEffect::of(&approval),
-    );
+    let facts = item::approval(staff, &approval);
+    let effect = RequestEffect::of(&approval);
     let change = approval.change.unwrap_or_default();
-    let (admits_import, mut import) = (change.act == "IMPORT", None);
+    let admits_import = change.act == "IMPORT";
+    let mut import = None;
     if let Some(imported) = change.imported {
         let details = ImportDetails::read(staff, imported.into(), !admits_import).await?;
         import = Some(if effect.is_some() {
@@ -129,7 +128,8 @@ async fn form(
     } else {
         StatusCode::OK
     };
-    let (task, is_own) = (Task::Approval(*id), approval.own);
+    let task = Task::Approval(*id);
+    let is_own = approval.own;
     let claimed_by = if is_own {
         None
     } else {
@@ -155,7 +155,8 @@ async fn form(
 }
 
 pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<Answer>) -> Page {
-    let (id, Query(position)) = (*address.0, &address.1);
+    let id = *address.0;
+    let Query(position) = &address.1;
     let here = format!("{}?{}", path(id), position.query());
     let done = match reason(&staff, &answer.why) {
         Err(problem) => return Ok(staff.redirect(&here, Tone::Warning, problem)),

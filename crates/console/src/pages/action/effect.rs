@@ -77,7 +77,8 @@ impl Request {
         let Some((before, after)) = preview.before.zip(preview.after) else {
             return Ok(effect.summarised(summary, caveat));
         };
-        let (before, after) = (SubjectView::from(before), SubjectView::from(after));
+        let before = SubjectView::from(before);
+        let after = SubjectView::from(after);
         let later = preview
             .after_notice
             .map(SubjectView::from)

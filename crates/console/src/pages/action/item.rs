@@ -222,7 +222,8 @@ fn flag(staff: &Staff, case: &Case, history: &FlagHistory) -> Facts {
         let issuer = case.issuers.get(&history.flag.issuer);
         facts.extend(issuer.map(|it| (msg!(report_contact), words::contact(&it.contact))));
         let is_similar = |it: &&FlagHistory| {
-            let (one, other) = (&history.flag, &it.flag);
+            let one = &history.flag;
+            let other = &it.flag;
             (&one.issuer, one.reason, &one.subject) == (&other.issuer, other.reason, &other.subject)
         };
         if case.open_flags().into_iter().filter(is_similar).count() > 1 {

@@ -56,8 +56,10 @@ impl Request {
                 }
             };
         }
-        let (borrower, number) = (Some(terms.borrower.clone()), choice.number);
-        let (until, if_unchanged_since) = (terms.until.map(timestamp), terms.seen);
+        let borrower = Some(terms.borrower.clone());
+        let number = choice.number;
+        let until = terms.until.map(timestamp);
+        let if_unchanged_since = terms.seen;
         let v1::QueueItem {
             subject,
             measure,
@@ -67,7 +69,8 @@ impl Request {
         let flag = unhex(&task.item()).unwrap_or_default();
         let is_yes = choice.value == YES;
         let lift = |kind: v1::ActKind| {
-            let (borrower, kind) = (borrower.clone(), kind.into());
+            let borrower = borrower.clone();
+            let kind = kind.into();
             Action::Lift(request!(LiftRequest {
                 borrower,
                 kind,

@@ -156,7 +156,8 @@ fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
 }
 
 fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
-    let (decision, part) = (&case.account.decision, &case.account.borrower);
+    let decision = &case.account.decision;
+    let part = &case.account.borrower;
     let name = |measure: Term<Measure>| msg!(ui_measure, measure);
     let mut notes = Vec::new();
     let own = part.reported_measure.as_ref();
@@ -214,7 +215,8 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
         .effective_until
         .filter(|_| decision.own.announced > decision.own.effective)
     {
-        let (measure, time) = (name(decision.own.announced), staff.locale.time(at));
+        let measure = name(decision.own.announced);
+        let time = staff.locale.time(at);
         notes.push(msg!(ui_answer_announced, measure, time));
     }
     let is_disputed = part

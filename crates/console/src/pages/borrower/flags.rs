@@ -105,10 +105,8 @@ fn actions(
     page: &str,
 ) -> Vec<(Message, String)> {
     let flag = &history.flag;
-    let (id, is_own) = (
-        || flag.statement.clone(),
-        flag.issuer == staff.source.member,
-    );
+    let id = || flag.statement.clone();
+    let is_own = flag.issuer == staff.source.member;
     let may_dispute = staff.may(&[Role::Dispute]);
     let tasks = [
         (may_dispute && case.disputable_flags.contains(&flag.statement))

@@ -108,7 +108,8 @@ fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
     for period in group_periods(&reports, &case.details.cures, |copies| &copies[0].flag) {
         let histories: Vec<_> = period.iter().map(|copies| copies[0]).collect();
         let history = histories[0];
-        let (flag, name) = (&history.flag, lender(&history.issuer_name));
+        let flag = &history.flag;
+        let name = lender(&history.issuer_name);
         let reason = msg!(report_reason, reason = flag.reason);
         let own = own_case(staff, flag).as_deref().and_then(reference);
         let title = match flag.observed_at.filter(|_| flag.is_history()) {
@@ -154,7 +155,8 @@ fn disputes(case: &Case) -> impl Iterator<Item = Event> {
                 "" if case.account.counter.is_some() => msg!(report_lenders_concerned),
                 name => lender(name),
             };
-            let (name, about) = (Some(name), Some(dispute.about()));
+            let name = Some(name);
+            let about = Some(dispute.about());
             let ground = dispute.ground.map(|ground| msg!(report_ground, ground));
             let details = [
                 name.clone(),

@@ -134,7 +134,8 @@ pub(super) async fn form(staff: Staff) -> Page {
 
 pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     staff.require(Section::Borrower.roles())?;
-    let (text, consent) = (query.q.trim(), query.consent.trim());
+    let text = query.q.trim();
+    let consent = query.consent.trim();
     let chosen = SearchForm::TYPES
         .into_iter()
         .find(|it| it.name() == query.id_type);
@@ -163,7 +164,8 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     lock(&staff.session.state::<LastPurpose>().0).clone_from(&query.purpose);
     let purpose = msg!(ui_purpose, purpose = query.purpose).text(staff.locale.language);
     let link = |(label, borrower): (Message, v1::Borrower)| {
-        let (purpose, consent) = (purpose.clone(), consent.to_owned());
+        let purpose = purpose.clone();
+        let consent = consent.to_owned();
         (
             label.clone(),
             Subject {
@@ -319,10 +321,8 @@ pub(super) fn choose_customer(
     path: &str,
 ) -> Response {
     let customers = case.account.decision.customers.iter().map(|it| {
-        let (whole, measure) = (
-            subject.customer(&it.reference),
-            msg!(ui_measure, measure = it.apply),
-        );
+        let whole = subject.customer(&it.reference);
+        let measure = msg!(ui_measure, measure = it.apply);
         (
             msg!(ui_search_customer, customer = whole.label, measure),
             whole.remember(staff),

@@ -162,7 +162,8 @@ impl Axis {
 
     /// The past and the planned part of a period, as far as they are in the picture.
     fn bars(&self, from: Time, to: Time, measure: Term<Measure>) -> Vec<Bar> {
-        let (from, to) = (from.max(self.from), to.min(self.to));
+        let from = from.max(self.from);
+        let to = to.min(self.to);
         let parts = [
             (from, to.min(self.now), false),
             (from.max(self.now), to, true),

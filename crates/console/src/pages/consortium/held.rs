@@ -111,7 +111,8 @@ impl Row {
             .released_by
             .iter()
             .map(|it| Message::verbatim(staff.member_name(it)));
-        let (member, accepted_by) = (staff.member_name(issuer).to_owned(), words::items(names));
+        let member = staff.member_name(issuer).to_owned();
+        let accepted_by = words::items(names);
         Self {
             record,
             member,

@@ -145,7 +145,8 @@ impl StepView {
                     announced,
                     effective,
                 } = *decision;
-                let (is_eased, measure) = (effective.is_some() && to < from, words::measure(to));
+                let is_eased = effective.is_some() && to < from;
+                let measure = words::measure(to);
                 let announced = announced.filter(|_| !is_eased);
                 let mut lines = Vec::from_iter(
                     announced.map(|at| msg!(ui_cascade_announced, time = clock(at))),

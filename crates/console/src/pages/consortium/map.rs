@@ -117,7 +117,8 @@ impl Map {
             NAME_COLUMNS.0
         };
         let place = |(index, (peer, link, said)): (usize, (&PeerView, Link, Option<Said>))| {
-            let ((x, y), name) = (position(index, count), staff.member_name(&peer.member));
+            let (x, y) = position(index, count);
+            let name = staff.member_name(&peer.member);
             let above = if said.is_some() || link != Link::Connected {
                 -52
             } else {

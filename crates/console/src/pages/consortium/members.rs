@@ -231,7 +231,8 @@ fn lag(staff: &Staff, peer: &PeerView) -> Vec<Message> {
             time = peer.heard_at.map(|at| staff.locale.time(at))
         )];
     }
-    let (count, seconds) = (peer.lag_records, peer.lag_seconds);
+    let count = peer.lag_records;
+    let seconds = peer.lag_seconds;
     let lines = [
         (seconds >= MIN_LAG_SECONDS).then(|| msg!(ui_members_behind, count, seconds)),
         (peer.behind_records > 0).then(|| msg!(ui_members_ahead, count = peer.behind_records)),
@@ -245,6 +246,7 @@ fn lag(staff: &Staff, peer: &PeerView) -> Vec<Message> {
 }
 
 fn quota_use(quota: &QuotaView) -> Message {
-    let (used, flags) = (words::number(quota.used), words::number(quota.flags));
+    let used = words::number(quota.used);
+    let flags = words::number(quota.flags);
     msg!(ui_quota_used, used, flags, period = duration(quota.window))
 }

@@ -77,7 +77,8 @@ pub(super) fn correct(draft: &mut Draft, kind: Kind, fields: &Fields) -> Result<
     let sheets = || draft.sheets.iter().enumerate();
     let is_ticked = |index: usize| fields.has(&format!("sheet{index}"));
     let is_changed = sheets().any(|(index, (_, is_read))| is_ticked(index) != *is_read);
-    let (mut edit, mut answers) = (Edit::Entries, entries::answers(fields, draft, kind));
+    let mut edit = Edit::Entries;
+    let mut answers = entries::answers(fields, draft, kind);
     let has_form = draft.form.is_some();
     let mut qualifiers = if has_form {
         Vec::new()

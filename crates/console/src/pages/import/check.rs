@@ -68,7 +68,8 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
         (true, true) if state.map_status == MapStatus::Edited => "EDITED",
         (true, _) => "DRAFT",
     };
-    let (mut groups, mut settled) = (entries::groups(draft, upload.kind), Vec::new());
+    let mut groups = entries::groups(draft, upload.kind);
+    let mut settled = Vec::new();
     if draft.form.is_some() {
         groups.clear();
     } else if !matches!(situation, "DRAFT" | "EDITED") {

@@ -118,9 +118,11 @@ pub(super) fn groups(draft: &Draft, kind: Kind) -> Vec<MapSection> {
 
 /// The choices that settle an open entry, or differ from what was shown.
 pub(super) fn answers(fields: &Fields, draft: &Draft, kind: Kind) -> Vec<Answer> {
-    let (mut answers, names) = (Vec::new(), kind.column_names());
+    let mut answers = Vec::new();
+    let names = kind.column_names();
     for (index, column) in draft.columns.iter().enumerate() {
-        let (title, before) = (|| column.title.clone(), column.read_as.unwrap_or(IGNORE));
+        let title = || column.title.clone();
+        let before = column.read_as.unwrap_or(IGNORE);
         let choice = fields.get(&format!("column{index}"));
         let chosen = names
             .iter()
@@ -345,10 +347,8 @@ fn codes(index: usize, column: &DraftColumn) -> impl Iterator<Item = (String, &D
 }
 
 fn code(name: String, code: &DraftCode, column: &DraftColumn) -> MapEntry {
-    let (chosen, days) = (
-        code.meaning.map(|it| it.code),
-        code.meaning.and_then(|it| it.days),
-    );
+    let chosen = code.meaning.map(|it| it.code);
+    let days = code.meaning.and_then(|it| it.days);
     let lacks_days = code.is_open && code.takes_days && chosen == Some("OVERDUE");
     let chosen = chosen.filter(|_| !code.is_open || lacks_days);
     let label = if code.value == BLANK {

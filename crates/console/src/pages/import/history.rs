@@ -172,7 +172,8 @@ impl ImportDetails {
         import: ImportView,
         previews_undo: bool,
     ) -> Result<Self, Problem> {
-        let (mut undo, mut undo_effect) = (None, None);
+        let mut undo = None;
+        let mut undo_effect = None;
         if previews_undo && import.can_undo {
             let mut preview = staff
                 .client
@@ -211,7 +212,8 @@ impl ImportDetails {
     }
 
     fn options(&self) -> Option<Message> {
-        let (file, term) = (&self.import.file, |term: &str| msg!(ui_change_term, term));
+        let file = &self.import.file;
+        let term = |term: &str| msg!(ui_change_term, term);
         let parts = [
             self.as_of
                 .as_deref()

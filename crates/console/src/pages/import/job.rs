@@ -117,7 +117,8 @@ impl Upload {
             answers: Arc::default(),
             why: String::new(),
         });
-        let (id, plan) = (secret(), Mutex::default());
+        let id = secret();
+        let plan = Mutex::default();
         Arc::new(Self {
             id,
             kind,
@@ -146,7 +147,8 @@ impl Upload {
         version: u64,
         task: Task,
     ) -> Result<(), Outdated> {
-        let (mut started, mut result) = (None, Ok(()));
+        let mut started = None;
+        let mut result = Ok(());
         self.state
             .send_modify(|state| (started, result) = state.begin(self.kind, version, task));
         let Some(task) = started else { return result };
@@ -154,7 +156,8 @@ impl Upload {
             client: staff.client.clone(),
             began: (staff.source.as_of, Instant::now()),
         };
-        let (upload, worker) = (self.clone(), self.clone());
+        let upload = self.clone();
+        let worker = self.clone();
         tokio::spawn(async move {
             let stage = tokio::task::spawn_blocking(move || worker.run(&task, &caller)).await;
             let stage = stage.ok().flatten().unwrap_or_else(|| {

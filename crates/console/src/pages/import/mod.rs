@@ -212,7 +212,8 @@ async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<Stri
         )
     };
     let parser = shared.parsers.acquire_owned().await;
-    let (language, path) = (staff.locale.language, upload.path());
+    let language = staff.locale.language;
+    let path = upload.path();
     let mut file = Download::new(&shared.memory, MAX_MEMORY_BYTES);
     let written = tokio::task::spawn_blocking(move || {
         let _parser = parser;

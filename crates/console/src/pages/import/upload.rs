@@ -163,7 +163,9 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
 
 async fn read(mut parts: Multipart, length: usize) -> Result<Received, Refusal> {
     let mut map = Map::default();
-    let (mut kind, mut name, mut bytes) = (None, None, Vec::with_capacity(length));
+    let mut kind = None;
+    let mut name = None;
+    let mut bytes = Vec::with_capacity(length);
     while let Some(mut part) = parts.next_field().await? {
         match part.name() {
             Some("kind") => {

@@ -143,10 +143,8 @@ impl Exception {
 
 impl Example {
     fn new(staff: &Staff, reference: &str) -> Self {
-        let (borrower, purpose) = (
-            Borrower::customer(reference).into(),
-            msg!(ui_purpose, purpose = "COMPLIANCE"),
-        );
+        let borrower = Borrower::customer(reference).into();
+        let purpose = msg!(ui_purpose, purpose = "COMPLIANCE");
         let subject = Subject::listed(staff, borrower, &[reference.to_owned()], &purpose);
         let path = staff
             .may(Section::Borrower.roles())

@@ -121,7 +121,8 @@ pub(super) async fn evaluate(staff: Staff, uri: Uri, form: Multipart) -> Page {
 
 /// The text, and the file if one was chosen.
 async fn fields(mut form: Multipart) -> Result<(String, Option<Vec<u8>>), MultipartError> {
-    let (mut text, mut file) = (String::new(), None);
+    let mut text = String::new();
+    let mut file = None;
     while let Some(field) = form.next_field().await? {
         match field.name() {
             Some("text") => text = field.text().await?,

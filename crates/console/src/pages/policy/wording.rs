@@ -401,7 +401,8 @@ fn activity_rows(policy: &Policy, rules: &[ActivityRule]) -> Vec<Row> {
                         lenders,
                         measure,
                     }| {
-            let (period, measure) = (duration(within), words::measure(measure));
+            let period = duration(within);
+            let measure = words::measure(measure);
             (kind == wanted).then(|| match kind {
                 ActivityKind::Applied => msg!(ui_policy_applied, lenders, period, measure),
                 ActivityKind::Granted => msg!(ui_policy_granted, lenders, period, measure),

@@ -40,7 +40,8 @@ pub(super) struct ResultsForm {
 pub(super) async fn index(staff: Staff) -> Page {
     staff.require(&[Role::Audit])?;
     let criteria = BadLoanCriteria::DEFAULT;
-    let (window_days, bad_days) = (criteria.window_days.into(), criteria.bad_days.into());
+    let window_days = criteria.window_days.into();
+    let bad_days = criteria.bad_days.into();
     let form = ResultsForm {
         window_days,
         bad_days,

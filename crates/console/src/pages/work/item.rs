@@ -172,7 +172,8 @@ impl WorkItem {
 
     /// `lapse` is the deadline of the dispute that the request answers.
     pub(super) fn pending(staff: &Staff, approval: &v1::Approval, lapse: Option<Time>) -> Self {
-        let (id, change) = (approval.id, approval.change.as_ref());
+        let id = approval.id;
+        let change = approval.change.as_ref();
         let expiry = if change.is_some_and(|it| it.takes_effect) {
             Expiry::TakesEffect
         } else {
@@ -243,7 +244,8 @@ impl WorkItem {
 
     pub(super) fn remedy(staff: &Staff, measure: &v1::WrongfulMeasure) -> Self {
         // By tag, since the customer may have been removed.
-        let (borrower, customers) = (by_tag(&measure.subject), &measure.customers);
+        let borrower = by_tag(&measure.subject);
+        let customers = &measure.customers;
         let subject = Subject::listed(staff, borrower, customers, &msg!(ui_purpose_remedy));
         let ending = EndingView::from(measure.ending.clone().unwrap_or_default());
         let date = ending
@@ -314,7 +316,8 @@ impl WorkItem {
     }
 
     fn of_request(staff: &Staff, approval: &v1::Approval) -> Self {
-        let (customers, purpose) = (&approval.customers, msg!(ui_purpose_approval));
+        let customers = &approval.customers;
+        let purpose = msg!(ui_purpose_approval);
         let subject = approval
             .borrower
             .clone()
@@ -398,10 +401,8 @@ impl WorkItem {
 
     /// The task's form, or else the Borrower page.
     pub(super) fn path(&self, staff: &Staff, position: &Position) -> Option<String> {
-        let (page, query) = (
-            self.subject.clone().map(|it| it.remember(staff)),
-            position.query(),
-        );
+        let page = self.subject.clone().map(|it| it.remember(staff));
+        let query = position.query();
         match (&self.task, page) {
             _ if matches!(self.state, ItemState::ToImport) => {
                 Some(Section::Import.path().to_owned())

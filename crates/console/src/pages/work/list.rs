@@ -54,7 +54,8 @@ impl WorkList {
         wanted: usize,
         keep: &(dyn Fn(&WorkItem) -> bool + Sync),
     ) -> Result<Self, Problem> {
-        let (measure, reason) = (position.only.parse().ok(), position.only.parse().ok());
+        let measure = position.only.parse().ok();
+        let reason = position.only.parse().ok();
         let reader = ListReader {
             staff,
             position,
@@ -80,7 +81,8 @@ impl WorkList {
                 .filter(|it| it.rank(now).0 <= Urgency::Review)
                 .count()
         };
-        let (mut reads, mut pages) = (0, staff.client.pages(reader.queue_request(wanted)));
+        let mut reads = 0;
+        let mut pages = staff.client.pages(reader.queue_request(wanted));
         while reader.needs_reviews() && ahead(&list.items) < wanted {
             let Some(page) = pages.next().await? else {
                 break;
@@ -102,7 +104,8 @@ impl WorkList {
 impl ListReader<'_> {
     /// The unfiltered items.
     async fn without_reviews(&self) -> Result<WorkList, Error> {
-        let (staff, has_cases) = (self.staff, self.staff.may(CASE_ROLES));
+        let staff = self.staff;
+        let has_cases = self.staff.may(CASE_ROLES);
         let (overview, untold, own, all, disputes) = tokio::try_join!(
             self.optional(has_cases.then_some(v1::GetOverviewRequest {})),
             self.optional(
@@ -292,7 +295,8 @@ pub(super) async fn pending_requests(
         limit: LIST_PAGE,
         ..request
     };
-    let (mut all, mut pages) = (Vec::new(), staff.client.pages(request));
+    let mut all = Vec::new();
+    let mut pages = staff.client.pages(request);
     while let Some(page) = pages.next().await? {
         all.extend(page.approvals);
     }

@@ -65,7 +65,8 @@ struct Row {
 
 impl Row {
     fn new(staff: &Staff, subject: Subject, what: Message, at: Option<Time>) -> Self {
-        let (label, path) = (subject.label.clone(), subject.remember(staff));
+        let label = subject.label.clone();
+        let path = subject.remember(staff);
         Self {
             label,
             path,
@@ -100,7 +101,8 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
         ),
     };
     let next = next.map(|token| {
-        let (handle, mut tokens) = (secret(), lock(&tokens.0));
+        let handle = secret();
+        let mut tokens = lock(&tokens.0);
         tokens.push_front((handle.clone(), token));
         tokens.truncate(MAX_PAGES);
         handle
@@ -124,7 +126,8 @@ pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selecti
 /// The node lists an action under each tag that it covers, in the order of the tags. To show it once,
 /// this reads them all, and pages by audit number.
 async fn manual(staff: &Staff, page: &str) -> Result<(Vec<Row>, Option<String>), Problem> {
-    let (first, mut found) = (page.parse().unwrap_or(0), BTreeMap::new());
+    let first = page.parse().unwrap_or(0);
+    let mut found = BTreeMap::new();
     let is_listed = |act: &v1::LocalAct| {
         matches!(act.kind(), v1::ActKind::Exemption | v1::ActKind::Override)
             && time(act.until) > Some(staff.source.as_of)

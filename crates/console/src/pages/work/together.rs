@@ -38,7 +38,8 @@ pub(super) async fn decide(
         Err(error) => return back(Tone::Warning, error),
     };
     let list = WorkList::read(&staff, &position, 0, &|_| true).await?;
-    let (mut count, mut notes) = (0_u32, Vec::new());
+    let mut count = 0_u32;
+    let mut notes = Vec::new();
     for item in &list.items {
         let Some(shown) = item.open_task().and_then(|it| selected.remove(&it.key())) else {
             continue;
@@ -83,7 +84,9 @@ async fn request(
     let effect = current
         .filter(|it| it.to_string() == shown)
         .ok_or_else(|| msg!(ui_together_changed))?;
-    let (by, why, idempotency_key) = (String::new(), why.to_owned(), secret());
+    let by = String::new();
+    let why = why.to_owned();
+    let idempotency_key = secret();
     match (&item.task, choice) {
         (&Some(Task::Approval(id)), "YES") => {
             let approved_effect = Some(effect.into());

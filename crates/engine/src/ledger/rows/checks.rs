@@ -206,7 +206,8 @@ impl CheckRow {
 
 /// All checks of an application expire with its first check, or with the first that has links.
 fn align_expiry(rows: &mut [CheckRow]) {
-    let (mut latest, mut ends) = (BTreeMap::<&[u8], usize>::new(), Vec::<(i64, bool)>::new());
+    let mut latest = BTreeMap::<&[u8], usize>::new();
+    let mut ends = Vec::<(i64, bool)>::new();
     let mut places = Vec::with_capacity(rows.len());
     for row in &*rows {
         // An expired application that is recorded again has the same id.
@@ -233,7 +234,8 @@ impl CheckPage {
     /// # Errors
     /// [`LedgerError`].
     pub fn read(ledger: &dyn Ledger, from: &[u8]) -> Result<Self, LedgerError> {
-        let (start, end) = ([CHECKS, from].concat(), end_of_prefix(CHECKS));
+        let start = [CHECKS, from].concat();
+        let end = end_of_prefix(CHECKS);
         let rows = ledger.range(Column::Retention, &start, &end, ROWS_PER_PAGE)?;
         let mut page = Self::default();
         for (_, value) in &rows {

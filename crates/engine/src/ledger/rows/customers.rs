@@ -116,7 +116,8 @@ impl CustomerCountsRow {
         if let Some(cohort) = self.cohort_of(customer) {
             cohort.count += 1;
         } else if !customer.peppers.is_empty() {
-            let (epoch, peppers) = (customer.epoch, customer.peppers.clone());
+            let epoch = customer.epoch;
+            let peppers = customer.peppers.clone();
             self.cohorts.push(CohortRow {
                 epoch,
                 peppers,

@@ -98,7 +98,8 @@ impl AuditLinkRow {
         names: impl Iterator<Item = [u8; 32]>,
     ) -> Result<BTreeSet<u64>, LedgerError> {
         let wanted: Vec<_> = names.map(Self::prefix).collect();
-        let (mut from, end) = (Self::PREFIX.to_vec(), end_of_prefix(Self::PREFIX));
+        let mut from = Self::PREFIX.to_vec();
+        let end = end_of_prefix(Self::PREFIX);
         let mut ids = BTreeSet::new();
         loop {
             let rows = ledger.range(Column::Meta, &from, &end, LINKS_PER_PAGE)?;

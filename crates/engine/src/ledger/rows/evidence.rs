@@ -156,7 +156,8 @@ impl StatementRow {
                 [before, &subject?.0, behind].concat()
             }
         };
-        let (held, erased) = (first & HELD != 0, first & ERASED != 0);
+        let held = first & HELD != 0;
+        let erased = first & ERASED != 0;
         Some(Self {
             position,
             id,

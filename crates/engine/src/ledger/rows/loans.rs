@@ -328,7 +328,8 @@ impl LoanRow {
 
     /// Drops the states that are past the retention, except the one to show. Returns whether there were any.
     pub(crate) fn drop_expired_states(&mut self, retention: Span, now: Time) -> bool {
-        let (shown, count) = (self.shown().as_of, self.state_count());
+        let shown = self.shown().as_of;
+        let count = self.state_count();
         let is_recent = |as_of| Time::from_micros(as_of).is_some_and(|at| now < at.plus(retention));
         self.drop_states(|as_of| as_of != shown && !is_recent(as_of));
         self.state_count() < count

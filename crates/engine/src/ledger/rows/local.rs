@@ -135,10 +135,8 @@ impl LocalRow {
     /// The state without anything that was granted to a particular person.
     pub(crate) fn for_stranger(&self) -> Self {
         let general = |act: Option<&ActRow>| act.filter(|act| act.holder.is_empty()).cloned();
-        let (exemption, overriding) = (
-            general(self.exemption.as_ref()),
-            general(self.overriding.as_ref()),
-        );
+        let exemption = general(self.exemption.as_ref());
+        let overriding = general(self.overriding.as_ref());
         Self {
             exemption,
             overriding,

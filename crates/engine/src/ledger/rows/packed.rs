@@ -31,7 +31,8 @@ pub(super) fn unpack(packed: &[u8]) -> Option<Vec<u8>> {
     let mut bytes = Vec::with_capacity(2 * packed.len());
     while !from.is_empty() {
         bytes.extend_from_slice(from.bytes()?);
-        let (run, start) = (from.bytes()?, bytes.len());
+        let run = from.bytes()?;
+        let start = bytes.len();
         bytes.resize(start + 2 * run.len(), 0);
         for (digits, byte) in bytes[start..].as_chunks_mut().0.iter_mut().zip(run) {
             *digits = [digit(byte >> 4), digit(byte & 15)];

@@ -63,7 +63,10 @@ impl EncodedLogRow {
     /// A statement's entry, and its element of [`LogRow::cases`], which is empty if there is none.
     pub(crate) fn entry(&self, index: u32) -> Result<Option<(StoredEntry, Vec<u8>)>, LedgerError> {
         let damaged = |error| corrupt(Column::Log, &error);
-        let (mut rest, mut record, mut case, mut cases) = (&self.0[..], &[][..], &[][..], 0..);
+        let mut rest = &self.0[..];
+        let mut record = &[][..];
+        let mut case = &[][..];
+        let mut cases = 0..;
         while !rest.is_empty() {
             let (number, wire_type) = decode_key(&mut rest).map_err(damaged)?;
             let mut value = rest;

@@ -30,7 +30,8 @@ impl Planner<'_> {
         source: SubjectTag,
         act: &ActRow,
     ) -> Result<(), LedgerError> {
-        let (measure, audit) = (act.measure(), act.audit);
+        let measure = act.measure();
+        let audit = act.audit;
         let gives_way = self.settings.four_eyes || act.yields_on(&[]);
         let fate = if gives_way {
             ActionFate::GivesWay

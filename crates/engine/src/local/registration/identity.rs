@@ -20,7 +20,8 @@ impl Planner<'_> {
 
     /// Whether a document is kept, or the first is added. Without any, another identifier must be kept.
     pub(super) fn is_same_person(&self) -> bool {
-        let (old, new) = (self.old, self.new.row);
+        let old = self.old;
+        let new = self.new.row;
         if old.documents().any(|tag| new.has(tag)) || new.documents().any(|tag| old.has(tag)) {
             return true;
         }

@@ -18,10 +18,8 @@ impl Planner<'_> {
         source: SubjectTag,
         act: &ActRow,
     ) -> Result<(), LedgerError> {
-        let (holder, covered) = (
-            tags(&act.holder),
-            &tags(&act.covers) | &Tags::from([source]),
-        );
+        let holder = tags(&act.holder);
+        let covered = &tags(&act.covers) | &Tags::from([source]);
         let is_correction = self.new.kind == RegistrationKind::Correction;
         let note = |fate, subject| ActionMove {
             fate,

@@ -33,7 +33,8 @@ impl Planner<'_> {
 
     /// This customer's action, marked as not taken for those who already have an added document.
     pub(super) fn marked_as_own(&self, kind: ActKind, act: &ActRow) -> Result<ActRow, LedgerError> {
-        let (mut marked, mut reached) = (act.clone(), Vec::new());
+        let mut marked = act.clone();
+        let mut reached = Vec::new();
         for tag in tags(&act.holder) {
             reached.extend(self.local(tag)?.customers);
         }
@@ -62,7 +63,8 @@ impl Planner<'_> {
         act: &ActRow,
         under: &Tags,
     ) -> Result<Vec<CustomerRow>, LedgerError> {
-        let (holder, mut owners) = (tags(&act.holder), Vec::new());
+        let holder = tags(&act.holder);
+        let mut owners = Vec::new();
         for tag in under
             .iter()
             .filter(|tag| holder.is_empty() || holder.contains(tag))

@@ -30,7 +30,8 @@ impl Decisions {
         if charters.with_rival_peppers().is_empty() {
             return Ok(());
         }
-        let (mut counts, mut from) = (CustomerCountsRow::default(), CUSTOMERS.to_vec());
+        let mut counts = CustomerCountsRow::default();
+        let mut from = CUSTOMERS.to_vec();
         loop {
             let rows = ledger.range(
                 Column::Local,
@@ -58,7 +59,9 @@ impl Decisions {
         if touched.is_empty() {
             return Ok(());
         }
-        let (now, policies, mode) = (work.now, self.own_policies(charters), self.settings.mode);
+        let now = work.now;
+        let policies = self.own_policies(charters);
+        let mode = self.settings.mode;
         let apply = |rows: &TagRows, local: &LocalRow| match mode {
             Mode::Real => {
                 ApplyInputs {

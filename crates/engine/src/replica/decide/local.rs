@@ -479,7 +479,8 @@ fn same_scope(one: &DisputeRow, other: &DisputeRow) -> bool {
 
 fn dispute_opened(subject: SubjectTag, row: &DisputeRow) -> Option<JournalEvent> {
     let (issuer, reason, at) = parties(row)?;
-    let (flag, deadline) = (StatementId::from_slice(&row.flag), deadline(row)?);
+    let flag = StatementId::from_slice(&row.flag);
+    let deadline = deadline(row)?;
     let opened = LocalEvent::DisputeOpened {
         subject,
         issuer,
@@ -498,7 +499,8 @@ fn dispute_closed(
     now: Time,
 ) -> Option<JournalEvent> {
     let (issuer, reason, _) = parties(row)?;
-    let (flag, deadline) = (StatementId::from_slice(&row.flag), deadline(row)?);
+    let flag = StatementId::from_slice(&row.flag);
+    let deadline = deadline(row)?;
     let (at, end) = if deadline <= as_of {
         (deadline, DisputeEnd::Lapsed)
     } else {

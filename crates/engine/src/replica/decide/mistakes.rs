@@ -67,7 +67,8 @@ impl Mistakes {
         policies: &Schedule,
         work: &mut Work<'_>,
     ) {
-        let (scope, now) = (&self.scope, work.now);
+        let scope = &self.scope;
+        let now = work.now;
         let judge = Judge {
             known: &self.known,
             scope,

@@ -210,7 +210,8 @@ impl Decisions {
                 .known(subject, added, &mut eligibility, &work.draft)?;
             voids = eligibility.voids;
             let stored = Stored::read(subject, &work.draft)?;
-            let (decided, blank) = (stored.decision.as_ref(), ScopeRow::default());
+            let decided = stored.decision.as_ref();
+            let blank = ScopeRow::default();
             let earlier = decided
                 .and_then(|it| it.consortium.as_ref())
                 .unwrap_or(&blank);

@@ -52,7 +52,8 @@ impl Decisions {
         &mut self,
         work: &mut Work<'_>,
     ) -> Result<Vec<(Time, SubjectTag)>, LedgerError> {
-        let (limit, to) = (work.limits.step_timers, timers_through(work.now));
+        let limit = work.limits.step_timers;
+        let to = timers_through(work.now);
         // Start after the fired timers: a range from the start would read their tombstones.
         let mut from = timer_key(self.fired_through, SubjectTag([0; 32]));
         // Few rows at first if each may be a batch.
@@ -61,7 +62,8 @@ impl Decisions {
         } else {
             1
         };
-        let (mut due, mut wanted) = (Vec::new(), limit.div_ceil(per_row));
+        let mut due = Vec::new();
+        let mut wanted = limit.div_ceil(per_row);
         loop {
             let rows = work.draft.range(Column::Timers, &from, &to, wanted)?;
             let is_last_page = rows.len() < wanted;

@@ -140,7 +140,8 @@ impl SubjectEvidence {
 
     /// The first withdrawal or recall of a flag, given as an index into the evidence.
     fn withdrawal(&self, index: usize) -> Option<(Time, EndCause)> {
-        let (flag, id) = (&self.evidence.flags[index], self.ids.flags[index]);
+        let flag = &self.evidence.flags[index];
+        let id = self.ids.flags[index];
         let at = flag.withdrawn_at?;
         let placed = self
             .statements

@@ -31,7 +31,8 @@ pub fn voided_records(
     feed: FeedId,
     last: u64,
 ) -> Result<Vec<VoidedRecord>, LedgerError> {
-    let (mut records, mut sequence) = (Vec::new(), last.saturating_add(1));
+    let mut records = Vec::new();
+    let mut sequence = last.saturating_add(1);
     while records.len() < MAX_VOIDED_RECORDS
         && let Some(row) = record_at(ledger, feed, sequence)?
     {

@@ -64,7 +64,8 @@ pub fn voided_effect(
         let Some(rows) = evidence_of(reader.ledger, tag)? else {
             continue;
         };
-        let (mut with, mut without) = (Vec::new(), Vec::new());
+        let mut with = Vec::new();
+        let mut without = Vec::new();
         for (placed, why) in check_eligibility(reader.ledger, reader.charters, &rows.statements)? {
             match why {
                 None | Some(Ineligible::FeedEnded) if is_voided(placed.position) => {
@@ -77,7 +78,8 @@ pub fn voided_effect(
                 Some(_) => {}
             }
         }
-        let (with, without) = (history(reader, tag, with), history(reader, tag, without));
+        let with = history(reader, tag, with);
+        let without = history(reader, tag, without);
         effect.add_repayments(&with, &without);
         let announced = |history: &History<'_>| {
             timeline(&reader.setting(), &history.tags[0].known.evidence).announced(with.tags[0].at)
@@ -101,7 +103,8 @@ fn rises(
         now,
         ..
     } = reader;
-    let (mut rises, mut references) = (MeasureMoves::default(), BTreeSet::new());
+    let mut rises = MeasureMoves::default();
+    let mut references = BTreeSet::new();
     for (tag, &rise) in measures.iter().filter(|(_, (from, to))| to > from) {
         let customers = row::<LocalRow>(ledger, &tag.0)?
             .unwrap_or_default()
@@ -113,7 +116,8 @@ fn rises(
     }
     for reference in &references {
         let account = Account::read(ledger, reference, charters.at(now).pepper_epoch)?;
-        let (mut from, mut to) = (Measure::None, Measure::None);
+        let mut from = Measure::None;
+        let mut to = Measure::None;
         for rows in &account.profile.tags {
             let scope = rows.decision.as_ref().and_then(|it| it.consortium.as_ref());
             let stored = scope.map_or(Measure::None, |it| it.announced(now));
@@ -148,7 +152,8 @@ impl VoidedEffect {
 
 /// Whether a flag's case was reported as repaid, and has not been flagged again since.
 fn is_repaid(flag: &KnownFlag<'_>, history: &History<'_>) -> bool {
-    let (reason, case) = (flag.flag.reason, flag.flag.case_ref.as_deref());
+    let reason = flag.flag.reason;
+    let case = flag.flag.case_ref.as_deref();
     history.repayment(reason, case).is_some_and(|repayment| {
         let later = history.own_flags(|it| it.placed.position > repayment.position);
         flag.placed.position < repayment.position
@@ -184,8 +189,11 @@ fn subjects_after(
     let EvidenceReader {
         ledger, charters, ..
     } = reader;
-    let (mut subjects, mut flagged) = (BTreeSet::new(), BTreeSet::new());
-    let (mut limits, mut sequence, mut is_partial) = (LIMITS, last.saturating_add(1), false);
+    let mut subjects = BTreeSet::new();
+    let mut flagged = BTreeSet::new();
+    let mut limits = LIMITS;
+    let mut sequence = last.saturating_add(1);
+    let mut is_partial = false;
     while let Some(row) = record_at(ledger, feed, sequence)? {
         if limits.are_reached() || subjects.len() >= LIMITS.subjects {
             is_partial = true;

@@ -48,7 +48,8 @@ pub(crate) fn change_customers(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<CustomersChanged, LedgerError> {
-    let (had_some, counts) = (decisions.has_customers(), decisions.customers.clone());
+    let had_some = decisions.has_customers();
+    let counts = decisions.customers.clone();
     let mut changed = CustomersChanged::default();
     match change {
         CustomersChange::Add {
@@ -118,7 +119,8 @@ fn omits_flagged_document(
         .draft
         .row::<CustomerRow>(&customer_key(new.reference))?
         .unwrap_or_default();
-    let (charters, member) = (&feeds.charters, feeds.own.member);
+    let charters = &feeds.charters;
+    let member = feeds.own.member;
     let reader = EvidenceReader {
         ledger: &work.draft,
         charters,
@@ -293,7 +295,8 @@ fn remove(
     };
     // Removing a customer also ends the limit of their group.
     if person.is_always_audited() || decisions.settings.groups.contains_key(&known.group) {
-        let (subject, detail) = (known.preferred(), AuditDetail::default());
+        let subject = known.preferred();
+        let detail = AuditDetail::default();
         let entry = AuditEntry {
             person,
             act: "CUSTOMER_REMOVED",
@@ -383,7 +386,8 @@ fn set_membership(
     } else if was && member.is_none() && old.applied_since.is_some() {
         // The entry that ended the measure names only the tag. A follower that has yet to read it
         // would no longer find the customer there, and would keep the measure.
-        let (reference, measure) = (reference.to_owned(), Measure::None);
+        let reference = reference.to_owned();
+        let measure = Measure::None;
         let event = LocalEvent::Customer {
             subject,
             reference,

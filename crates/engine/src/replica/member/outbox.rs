@@ -111,7 +111,8 @@ pub fn outbox_barrier(
     number: &str,
     ids: &[Vec<u8>],
 ) -> Result<Option<u64>, LedgerError> {
-    let (outbox, mut last) = (OutboxRow::read(ledger)?, None);
+    let outbox = OutboxRow::read(ledger)?;
+    let mut last = None;
     if outbox.sent < outbox.last {
         for key in ids
             .iter()
@@ -148,7 +149,8 @@ pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(),
 
 /// Removes the items up to `sent`, and returns the imports that they have undone.
 pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, LedgerError> {
-    let (mut outbox, mut undone) = (OutboxRow::read(&work.draft)?, Vec::new());
+    let mut outbox = OutboxRow::read(&work.draft)?;
+    let mut undone = Vec::new();
     while outbox.sent < sent.min(outbox.last) {
         outbox.sent += 1;
         let Some(item) = take(&OutboxItem::key(outbox.sent), work)? else {

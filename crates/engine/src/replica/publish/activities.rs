@@ -81,7 +81,8 @@ impl History<'_> {
         let Statement::Activity(activity) = &placed.statement else {
             return Ok(false);
         };
-        let (at, claims) = (placed.position, scope.claims(placed.position)?);
+        let at = placed.position;
+        let claims = scope.claims(placed.position)?;
         // A record whose signature was lost and recovered has no claim.
         let is_written =
             scope.import.records.iter().any(|it| {

@@ -220,7 +220,8 @@ pub fn numbered_activities(
     ledger: &dyn Ledger,
     record: &VerifiedRecord,
 ) -> Result<Vec<(Activity, String)>, LedgerError> {
-    let (feed, mut found) = (record.header().feed, Vec::new());
+    let feed = record.header().feed;
+    let mut found = Vec::new();
     let index = row::<IndexRow>(ledger, &index_key(feed, record.header().sequence))?;
     let Some(IndexRow { arrival, .. }) = index else {
         return Ok(found);

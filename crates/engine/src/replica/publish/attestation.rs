@@ -51,7 +51,8 @@ impl Publisher {
             let is_restored =
                 subject.is_some() && matches!(statements[0].statement, Statement::Recall(_));
             if subjects.insert(subject) || is_restored {
-                let (act, detail) = (audit_name(statement), detail(statement));
+                let act = audit_name(statement);
+                let detail = detail(statement);
                 let person = person.clone();
                 self.attestations.push(Attestation {
                     number,
@@ -68,7 +69,8 @@ impl Publisher {
 
     /// Writes an audit entry for every person's request that was published in this step.
     pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
-        let (mut recall, mut restored) = (None, BTreeSet::new());
+        let mut recall = None;
+        let mut restored = BTreeSet::new();
         for attestation in std::mem::take(&mut self.attestations) {
             let Attestation {
                 number,

@@ -236,7 +236,8 @@ pub fn notice_ref(
 
 /// Removes the case number and the notice that were sealed under a flag's salt.
 pub(crate) fn remove_sealed_under(salt: &[u8; SALT_BYTES], local: &mut LocalRow) {
-    let (key, flag) = (case_key(salt), digest_of(salt));
+    let key = case_key(salt);
+    let flag = digest_of(salt);
     local
         .cases
         .retain(|case| open_under(&key, &case.sealed).is_none());

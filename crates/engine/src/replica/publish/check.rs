@@ -131,7 +131,8 @@ fn check_meaning(
             "a trustee only withdraws, recalls and resolves"
         });
     }
-    let (needs, has) = (statement.since_rules(), feeds.charters.rules_at(work.now));
+    let needs = statement.since_rules();
+    let has = feeds.charters.rules_at(work.now);
     if needs > has {
         return Ok(Err(PublishRefused::NeedsRules { index, needs, has }));
     }

@@ -45,7 +45,8 @@ impl<'r> EvidenceReader<'r> {
         tags: impl IntoIterator<Item = SubjectTag>,
         at: Option<Time>,
     ) -> Result<BTreeMap<Position, DisputeRole>, LedgerError> {
-        let (history, mut roles) = (self.history(tags)?, BTreeMap::new());
+        let history = self.history(tags)?;
+        let mut roles = BTreeMap::new();
         for group in groups(&history)? {
             let is_moot = self.is_moot(&group, at);
             for (index, part) in group.iter().enumerate() {
@@ -128,7 +129,8 @@ impl<'r> EvidenceReader<'r> {
     fn is_moot(self, group: &[Part<'_>], at: Option<Time>) -> bool {
         group.iter().all(|Part { dispute, named }| {
             let at = at.unwrap_or(named.on.at).max(dispute.since());
-            let (evidence, flag) = (&named.on.known.evidence, dispute.opened_by.flag);
+            let evidence = &named.on.known.evidence;
+            let flag = dispute.opened_by.flag;
             dispute
                 .answer
                 .is_none_or(|answer| at < answer.position.time)

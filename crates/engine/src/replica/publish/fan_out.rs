@@ -188,7 +188,8 @@ impl FanOut {
             .iter()
             .flat_map(|[one, other]| [(one, other), (other, one)]);
         for ((tag, case), (other, other_case)) in pairs {
-            let (case, other_case) = (case.clone(), other_case.clone());
+            let case = case.clone();
+            let other_case = other_case.clone();
             let link = CaseLinkRow {
                 case,
                 other: other.0.to_vec(),

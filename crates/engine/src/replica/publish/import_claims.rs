@@ -61,7 +61,8 @@ impl<'a> UndoScope<'a> {
     /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
     /// so such a repeat is undone with the earlier import.
     fn keeps(&mut self, sender: u64, claim: Claim) -> Result<bool, LedgerError> {
-        let (import, ledger) = (self.import, self.ledger);
+        let import = self.import;
+        let ledger = self.ledger;
         Ok(match self.others.entry((sender, claim)) {
             Entry::Occupied(known) => *known.get(),
             Entry::Vacant(new) => *new.insert(match ImportRow::find(ledger, sender)? {
@@ -99,7 +100,8 @@ impl<'a> UndoScope<'a> {
 
     /// The `as_of` times of a loan's states that the undo removes.
     pub(crate) fn states(&mut self, row: &LoanRow) -> Result<Vec<i64>, LedgerError> {
-        let (mut removed, own) = (Vec::new(), self.own_imports()?);
+        let mut removed = Vec::new();
+        let own = self.own_imports()?;
         let is_own = |import| own.contains(&import);
         for dated in row.history.iter().filter(|it| it.imports().any(is_own)) {
             let mut is_kept = false;
@@ -121,7 +123,8 @@ impl<'a> UndoScope<'a> {
     }
 
     pub(crate) fn claims(&mut self, at: Position) -> Result<ActivitySenders, LedgerError> {
-        let (prefix, (byte, bit)) = (record_prefix(at.feed.0, at.sequence), bit_of(at));
+        let prefix = record_prefix(at.feed.0, at.sequence);
+        let (byte, bit) = bit_of(at);
         let mut claims = ActivitySenders::default();
         for (key, bitmap) in self.ledger.prefix(Column::Meta, &prefix)? {
             if bitmap.get(byte).is_none_or(|it| it & bit != 0) {
@@ -174,7 +177,9 @@ pub(crate) fn note_written(record: &ImportedRecord, import: u64, work: &mut Work
 
 /// Notes that the current write repeats an activity.
 pub(crate) fn note_repeated(at: Position, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let (feed, sequence, (byte, bit)) = (at.feed.0, at.sequence, bit_of(at));
+    let feed = at.feed.0;
+    let sequence = at.sequence;
+    let (byte, bit) = bit_of(at);
     let key = key(
         feed,
         sequence,

@@ -265,7 +265,8 @@ pub(super) fn spare_real_borrower(
     let Some(RemovedDocument { at, borrower }) = removal else {
         return Ok(copies);
     };
-    let (history, mut kept) = (reader.history(borrower)?, Vec::new());
+    let history = reader.history(borrower)?;
+    let mut kept = Vec::new();
     for copy in copies {
         let Some(id) = copy
             .target()
@@ -302,14 +303,13 @@ impl LoanFlags<'_> {
 
     /// The tags that may have the loan's activity: its own, and those of the customer with this tag.
     pub(super) fn activity_tags(&self, tag: SubjectTag) -> Result<Vec<SubjectTag>, LedgerError> {
-        let (ledger, mut tags) = (
-            self.history.reader.ledger,
-            self.history
-                .tags
-                .iter()
-                .map(|on| on.tag)
-                .collect::<Vec<_>>(),
-        );
+        let ledger = self.history.reader.ledger;
+        let mut tags = self
+            .history
+            .tags
+            .iter()
+            .map(|on| on.tag)
+            .collect::<Vec<_>>();
         for customer in row::<LocalRow>(ledger, tag.as_bytes())?
             .unwrap_or_default()
             .customers

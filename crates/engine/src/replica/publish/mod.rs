@@ -292,7 +292,8 @@ pub(crate) fn with_copies(
     drafts: &[SaltedDraft],
     reader: EvidenceReader<'_>,
 ) -> Result<Vec<Statement>, LedgerError> {
-    let (mut drafts, mut statements) = (drafts.to_vec(), Vec::new());
+    let mut drafts = drafts.to_vec();
+    let mut statements = Vec::new();
     routing::route(&mut drafts, reader)?;
     for draft in drafts {
         // A recall stays the same request while the node signs more of the flags that it matches.
@@ -314,7 +315,8 @@ fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<(), Ledg
 
 /// Reads evidence as of this step.
 pub(crate) fn reader<'a>(feeds: &'a Feeds, work: &'a Work<'_>) -> EvidenceReader<'a> {
-    let (charters, member) = (&feeds.charters, feeds.own.member);
+    let charters = &feeds.charters;
+    let member = feeds.own.member;
     EvidenceReader {
         ledger: &work.draft,
         charters,

@@ -137,7 +137,8 @@ fn flag_in_vain(
     if flag.observed_at == OBSERVED_WHEN_SIGNED && !has_expired {
         return Ok(None);
     }
-    let (mut history, is_new) = (reader.history(draft.tags())?, draft.terms.is_new);
+    let mut history = reader.history(draft.tags())?;
+    let is_new = draft.terms.is_new;
     let case = flag.case_ref.as_deref();
     let replaced = history.own_flags(|it| it.is_replaced_by(flag) && it.is_live());
     if let Some(live) = replaced

@@ -150,12 +150,14 @@ pub(crate) fn split_into_bodies(
 ) -> Vec<Vec<SaltedStatement>> {
     let sizes: Vec<_> = statements.iter().map(size).collect();
     let mut bodies: Vec<Vec<SaltedStatement>> = Vec::new();
-    let (mut bytes, mut atomic) = (0, atomic.iter().peekable());
+    let mut bytes = 0;
+    let mut atomic = atomic.iter().peekable();
     for (index, statement) in statements.into_iter().enumerate() {
         let end = atomic
             .next_if(|it| it.start == index)
             .map_or(index + 1, |it| it.end);
-        let (more, together) = (sizes[index], &sizes[index..end]);
+        let more = sizes[index];
+        let together = &sizes[index..end];
         match bodies.last_mut() {
             Some(body)
                 if body.len() + together.len() <= MAX_STATEMENTS

@@ -118,7 +118,8 @@ pub fn recall_statements(
             ..recall.clone()
         };
         // Records can be dated slightly ahead of the clock.
-        let (end, mut limits) = (Position::last(member, Time::MAX), MARKER_SEARCH);
+        let end = Position::last(member, Time::MAX);
+        let mut limits = MARKER_SEARCH;
         let found = recalled_subjects((&markers, end), &[], &mut limits, charters, ledger)?;
         if !found.subjects.is_empty() || found.next.is_some() {
             return Ok(by_reason(recall).map(Statement::Recall).collect());
@@ -206,7 +207,8 @@ impl RecallPreview {
             if placed.position.member != at.member {
                 continue;
             }
-            let (time, version) = (placed.position.time, flag.rule_version.as_deref());
+            let time = placed.position.time;
+            let version = flag.rule_version.as_deref();
             let is_late = recall.to.is_some_and(|to| to <= time)
                 && reader
                     .delay(placed.id)?
@@ -265,7 +267,8 @@ impl RecallPreview {
         let Some(place) = flags.iter().rposition(|it| !it.1) else {
             return Ok(true);
         };
-        let (id, later) = (flags[place].0, &flags[place + 1..]);
+        let id = flags[place].0;
+        let later = &flags[place + 1..];
         let easings = reader.easings(id)?;
         if later.is_empty() {
             let Some(waiting) = easings.last().filter(|it| it.matches(recall)) else {

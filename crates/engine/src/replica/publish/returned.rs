@@ -56,7 +56,8 @@ impl Returned {
                 same_case && known == *drafted
             }
             (Statement::Cure(known), Statement::Cure(drafted)) => {
-                let (signed, case) = (known.case_ref.as_deref(), drafted.case_ref.as_deref());
+                let signed = known.case_ref.as_deref();
+                let case = drafted.case_ref.as_deref();
                 known.kind == drafted.kind
                     && draft.tags().any(|tag| tag == known.subject)
                     && is_signed_case(signed, (member, known.subject), case)
@@ -76,7 +77,8 @@ impl ReturnedRecords {
 
     /// Notes that other members have sent this node's own records after `before`.
     pub(crate) fn note(&mut self, before: u64, feeds: &Feeds, work: &mut Work<'_>) {
-        let (now, feed) = (feeds.heads.sequence(feeds.own), Some(feeds.own.number.0));
+        let now = feeds.heads.sequence(feeds.own);
+        let feed = Some(feeds.own.number.0);
         if now <= before {
             return;
         }
@@ -162,7 +164,8 @@ fn read_statements(
     feeds: &Feeds,
     work: &Work<'_>,
 ) -> Result<BTreeMap<Mark, Vec<Returned>>, LedgerError> {
-    let (mut statements, mut count) = (BTreeMap::<Mark, Vec<Returned>>::new(), 0);
+    let mut statements = BTreeMap::<Mark, Vec<Returned>>::new();
+    let mut count = 0;
     for sequence in (range.first..=range.last).rev() {
         let Some(row) = record_at(&work.draft, feeds.own, sequence)? else {
             continue;

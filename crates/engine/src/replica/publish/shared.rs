@@ -63,7 +63,8 @@ impl EvidenceReader<'_> {
             it.is_covered_by(cure) && first.is_some_and(|it| it.position.time == at)
         };
         let on_documents = history.own_flags(|it| it.flag.id_type.is_document());
-        let (mut cases, mut is_found) = (BTreeSet::new(), false);
+        let mut cases = BTreeSet::new();
+        let mut is_found = false;
         let flags = history.tags.iter().flat_map(TagHistory::flags);
         for it in flags.filter(|it| !it.flag.id_type.is_document() && is_lowered_now(it)) {
             let case = if it.is_own() {

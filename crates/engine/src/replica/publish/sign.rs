@@ -180,7 +180,8 @@ impl Publisher {
                     may_be_signed |= why.may_have_signed();
                     if may_be_signed && !matches!(why, SigningFailed::Refused(_)) {
                         let attestations = self.take_attestations_of(&batch.callers);
-                        let (record, context) = (*record, work.draft.audit_context.clone());
+                        let record = *record;
+                        let context = work.draft.audit_context.clone();
                         self.pending = Some(PendingSignature {
                             record,
                             why,
@@ -290,7 +291,8 @@ fn accept_signed(
         let Some((_, last)) = own.last() else {
             continue;
         };
-        let (time, sequence) = (last.time, last.sequence);
+        let time = last.time;
+        let sequence = last.sequence;
         let written = own.into_iter().map(|(written, _)| written).collect();
         let (statements, outcomes) = merged(written, &caller.skipped);
         let unknown = IdempotencyKey::unknown(caller.request.as_ref());

@@ -162,7 +162,8 @@ impl Publisher {
                 Place::Missing => {
                     if self.gate.await_shown(head, from) {
                         let SignedHead { sequence, id } = head;
-                        let (id, member) = (id.0.to_vec(), from.to_string());
+                        let id = id.0.to_vec();
+                        let member = from.to_string();
                         let row = ShownHeadRow {
                             sequence,
                             id,

@@ -129,7 +129,8 @@ pub(crate) fn answer(
     work: &mut Work<'_>,
 ) -> Result<Published, LedgerError> {
     let (statements, outcomes) = merged(Vec::new(), skipped);
-    let (mut time, mut sequence) = (work.now, 0);
+    let mut time = work.now;
+    let mut sequence = 0;
     for (id, outcome) in statements.iter().zip(&outcomes) {
         let id = match outcome {
             StatementOutcome::NoEffect {

@@ -133,7 +133,8 @@ impl AnnouncedComparison {
             .chain(next_checked)
             .min();
         keys.retain(|key| self.next.as_ref().is_none_or(|next| key < next));
-        let ([without, with], mut page) = (&self.evaluators, Vec::new());
+        let [without, with] = &self.evaluators;
+        let mut page = Vec::new();
         let backdated = [without, with].map(|side| {
             side.policies
                 .map(|_| Policy::clone(side.policies.at(self.at)))
@@ -223,7 +224,8 @@ fn recent_checks(ledger: &dyn Ledger, tag: SubjectTag, at: Time) -> Result<Vec<T
 impl AnnouncedMoves {
     /// A note on the past checks that the change would have affected, if there are any.
     pub fn changed_checks(&self) -> Option<ReviewCaveat> {
-        let (stricter, milder) = (self.stricter_checks, self.milder_checks);
+        let stricter = self.stricter_checks;
+        let milder = self.milder_checks;
         (stricter + milder > 0).then_some(ReviewCaveat::ChangedChecks { stricter, milder })
     }
 

@@ -53,7 +53,8 @@ impl<'a> CustomerComparison<'a> {
         mut forecasts: [ForecastReplica<'a>; 2],
         budget: &mut ReviewBudget<'_>,
     ) -> Result<Self, ReviewError> {
-        let (mut from, end) = (CUSTOMERS.to_vec(), end_of_prefix(CUSTOMERS));
+        let mut from = CUSTOMERS.to_vec();
+        let end = end_of_prefix(CUSTOMERS);
         let mut references = Vec::new();
         loop {
             let rows = forecasts[0]
@@ -147,7 +148,9 @@ fn read_account<'r>(
     let ForecastReplica {
         ledger, evaluator, ..
     } = forecast;
-    let (at, settings, policies) = (forecast.now, forecast.settings(), &evaluator.policies);
+    let at = forecast.now;
+    let settings = forecast.settings();
+    let policies = &evaluator.policies;
     let account = Account::read(ledger, reference, evaluator.charters.at(at).pepper_epoch)?;
     let [mut applied, mut released, mut proposed, mut entered] = [Measure::None; 4];
     for rows in account
@@ -156,7 +159,8 @@ fn read_account<'r>(
         .iter()
         .filter(|_| settings.mode == Mode::Real)
     {
-        let (scope, mut local) = (rows.scope(), account.profile.local(rows, settings));
+        let scope = rows.scope();
+        let mut local = account.profile.local(rows, settings);
         let of_tag = ApplyInputs {
             scope,
             policies,

@@ -126,7 +126,8 @@ impl ReviewedNode<'_> {
         let if_effective_today = self.policy_today(&changed, effective_at, budget)?;
         let without = ForecastReplica::start(self, None, budget)?;
         let with = ForecastReplica::start(self, Some(changed), budget)?;
-        let (accounts, mut caveats) = (with.replica.customers().total(), self.caveats(&with)?);
+        let accounts = with.replica.customers().total();
+        let mut caveats = self.caveats(&with)?;
         let borrowers = compare_borrowers([&without, &with], effective_at, budget)?;
         let today = if_effective_today
             .as_ref()
@@ -211,7 +212,8 @@ impl ReviewedNode<'_> {
     }
 
     fn caveats(&self, with: &ForecastReplica<'_>) -> Result<Vec<ReviewCaveat>, LedgerError> {
-        let (previous, draft) = (self.charters.newest(), with.replica.charters().newest());
+        let previous = self.charters.newest();
+        let draft = with.replica.charters().newest();
         // Records that were signed under a conflicting version wait outside the ledger.
         let mut lacks_records = !draft.resolves.is_empty();
         for (feed, last) in draft.retired_since(previous) {

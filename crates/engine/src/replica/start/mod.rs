@@ -157,7 +157,8 @@ impl Replica {
         let gate = SigningGate::new(feeds.charters.newest(), &feeds, start, ledger)?;
         let mut decisions = Decisions::read(ledger, feed.member)?;
         decisions.recount_cohorts(ledger, &feeds.charters)?;
-        let (publisher, loss) = (Publisher::new(signer, gate), Loss::read(ledger)?);
+        let publisher = Publisher::new(signer, gate);
+        let loss = Loss::read(ledger)?;
         let returned = ReturnedRecords::read(ledger)?;
         let checked_charter = feeds.charters.newest().clone();
         Ok(Self {

@@ -30,7 +30,8 @@ impl Heads {
             column: Column::Heads.name(),
             what,
         };
-        let (mut feeds, mut voids) = (BTreeMap::new(), Voids::new());
+        let mut feeds = BTreeMap::new();
+        let mut voids = Voids::new();
         for (key, value) in ledger.all(Column::Heads)? {
             let feed =
                 feed_of_key(&key).ok_or_else(|| corrupt("a key is not a valid feed id".into()))?;

@@ -187,7 +187,8 @@ impl<'a> Work<'a> {
     /// Numbers the events gathered so far, and writes them into the journal.
     pub(crate) fn write_events(&mut self) {
         let simulated = self.mode == Mode::Simulated;
-        let (events, last) = (self.events.drain(..), &mut self.counters.journal);
+        let events = self.events.drain(..);
+        let last = &mut self.counters.journal;
         journal::append(
             &mut self.draft,
             (events, &mut self.wrongful),
@@ -199,7 +200,8 @@ impl<'a> Work<'a> {
     /// Writes the journal entries and timers of the subjects that were just decided, which may share rows.
     pub(crate) fn write_decided(&mut self) {
         self.write_events();
-        let (timers, now) = (std::mem::take(&mut self.timers), self.horizon());
+        let timers = std::mem::take(&mut self.timers);
+        let now = self.horizon();
         self.draft.put_timers(timers, now);
     }
 }

@@ -180,7 +180,8 @@ impl Column {
         let guess = self.guess(field, text);
         // A draft's entry only records the guess.
         let answer = stated.filter(|_| self.is_confirmed || stated != guess.in_map(field));
-        let (mut reading, is_in_map) = (answer.map_or(guess, CellReading::of), stated.is_some());
+        let mut reading = answer.map_or(guess, CellReading::of);
+        let is_in_map = stated.is_some();
         // A buyer's cell that means yes is a name, not a mark.
         reading
             .mark

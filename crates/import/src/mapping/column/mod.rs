@@ -101,7 +101,8 @@ impl Column {
             index,
             ..
         } = *context;
-        let (is_confirmed, hints) = (map.is_confirmed(), Hints::new(titles, index));
+        let is_confirmed = map.is_confirmed();
+        let hints = Hints::new(titles, index);
         // With a confirmed map, the vocabulary gets no title.
         let title = if is_confirmed { "" } else { titles[index] };
         let unit = context.unit.or_else(|| hints::unit(title));
@@ -124,7 +125,8 @@ impl Column {
             None
         };
         let field = field.map(|it| hints::in_context(it, title, titles));
-        let (mut implied, mut possible) = (Vec::new(), Vec::new());
+        let mut implied = Vec::new();
+        let mut possible = Vec::new();
         // A column that is merely titled "application" may hold anything, such as the applicant's role.
         let is_guess = field == Some(Field::LoanApplication) && place.named_by.is_none();
         if (place.usage == ColumnUsage::Unread || is_guess) && kind != Kind::Customers {

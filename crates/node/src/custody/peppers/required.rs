@@ -53,7 +53,8 @@ impl RequiredPeppers {
     /// The number of customers that are [outdated](Self::is_outdated).
     pub(crate) fn count_outdated(&self, counts: &CustomerCountsRow) -> u64 {
         let of_epoch = |(&epoch, &total): (&u32, &u64)| {
-            let (mut others, mut outdated) = (total, 0);
+            let mut others = total;
+            let mut outdated = 0;
             for cohort in counts.cohorts.iter().filter(|it| it.epoch == epoch) {
                 if self.has_all(epoch, &cohort.peppers) {
                     others = others.saturating_sub(cohort.count);

@@ -169,10 +169,8 @@ impl ActivitiesService {
             .await?;
         let mut application =
             Application::read(&resolver, &mut request, kind, self.latest_observation())?;
-        let (borrower, observed_at) = (
-            &application.applicant.borrower,
-            application.activity.observed_at,
-        );
+        let borrower = &application.applicant.borrower;
+        let observed_at = application.activity.observed_at;
         if let Some(tag) = backdated_tag(self, &resolver, borrower, observed_at) {
             (
                 application.activity.subject,
@@ -214,10 +212,8 @@ pub(super) async fn read_applicant(
     + Send
     + 'static,
 ) -> Result<(ApplicantRows, FeedFindings), Status> {
-    let (borrower, wants_attributes) = (
-        application.applicant.borrower.clone(),
-        application.wants_attributes,
-    );
+    let borrower = application.applicant.borrower.clone();
+    let wants_attributes = application.wants_attributes;
     node.read_memory_first(1, move |node, source| {
         let freshness = v1::Freshness {
             as_of: Some(timestamp(at)),
@@ -269,7 +265,8 @@ pub(super) fn decide_application(
         (Timing::Announced, Detail::Full),
         at,
     );
-    let (freshness, recorded) = (Some(rows.freshness), Some(false));
+    let freshness = Some(rows.freshness);
+    let recorded = Some(false);
     v1::CheckApplicationResponse {
         apply,
         decided_by,

@@ -42,7 +42,8 @@ pub(super) fn statements(
         );
         return violations.finish(None);
     }
-    let (mut statements, mut malformed) = (Vec::with_capacity(count), Vec::new());
+    let mut statements = Vec::with_capacity(count);
+    let mut malformed = Vec::new();
     let mut first = None;
     for (index, draft) in request.activities.iter_mut().enumerate() {
         let mut of_draft = Violations::default();
@@ -116,7 +117,9 @@ pub(super) fn activity(
     let mut identifiers = borrower?.identifiers;
     identifiers[0].id_type = id_type;
     let subject = identifiers[0].current;
-    let (kind, observed_at, id_type) = (kind?, given?, id_type?);
+    let kind = kind?;
+    let observed_at = given?;
+    let id_type = id_type?;
     let activity = Activity {
         subject,
         id_type,

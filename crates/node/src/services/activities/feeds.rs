@@ -37,8 +37,11 @@ impl Sharing for FeedSharing<'_> {
         origin: &Origin,
         application: Application,
     ) -> Result<v1::CheckApplicationResponse, Status> {
-        let (node, subject) = (self.0, application.activity.subject);
-        let (mut at, mut written, mut not_recorded_reason) = (node.now(), None, String::new());
+        let node = self.0;
+        let subject = application.activity.subject;
+        let mut at = node.now();
+        let mut written = None;
+        let mut not_recorded_reason = String::new();
         let is_simulated = node.settings.mode == Mode::Simulated;
         let is_drawdown = application.is_drawdown();
         if !is_simulated && is_drawdown {
@@ -125,7 +128,9 @@ impl Sharing for FeedSharing<'_> {
             node.checks.flush(&node.writer).await;
         }
         let (withdrawn, mistaken, unknown) = read_store(move || {
-            let (mut withdrawn, mut mistaken, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
+            let mut withdrawn = Vec::new();
+            let mut mistaken = Vec::new();
+            let mut unknown = Vec::new();
             for (index, case) in (0..).zip(cases) {
                 if is_mistake(cause) && case.kind != Some(ActivityKind::Applied) {
                     mistaken.extend(kept_drawdowns(&node, &case)?);

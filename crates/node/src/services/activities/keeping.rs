@@ -29,7 +29,8 @@ pub(super) fn feed_findings(
     profile: &Profile,
     at: Time,
 ) -> Result<FeedFindings, LedgerError> {
-    let (charters, own_view) = (node.charters.now(), node.own_view());
+    let charters = node.charters.now();
+    let own_view = node.own_view();
     let setting = EvaluationContext::member(node.me, &own_view.policies, &charters);
     let mut found = FeedFindings {
         own_measure: Some(Measure::None),
@@ -81,7 +82,8 @@ pub(super) fn keep_check(
     found: &FeedFindings,
     response: &v1::CheckApplicationResponse,
 ) {
-    let (activity, now) = (&application.activity, node.now());
+    let activity = &application.activity;
+    let now = node.now();
     row.case_ref = activity.case_ref.clone().unwrap_or_default();
     let id = StatementId::from_slice(&response.activity)
         .unwrap_or_else(|| CheckRow::unrecorded_id(&row.case_ref));

@@ -25,7 +25,8 @@ pub(super) async fn list_own_activity(
     let after = violations.finish(after)?;
     let node = node.clone();
     read_store(move || {
-        let (mut page, mut read) = (v1::ListActivityResponse::default(), 0);
+        let mut page = v1::ListActivityResponse::default();
+        let mut read = 0;
         for sequence in after.saturating_add(1)..u64::MAX {
             let Some(row) = record_at(&node.store, node.feed, sequence)? else {
                 break;

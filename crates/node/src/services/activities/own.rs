@@ -124,7 +124,8 @@ pub(super) fn kept_applications(
     case: &OwnCase,
 ) -> Result<Vec<(SubjectTag, StatementId, Time)>, LedgerError> {
     let tags: Vec<_> = node.expand(case.borrower.clone())?.tags().collect();
-    let (unrecorded, mut found) = (CheckRow::unrecorded_id(&case.case_ref), Vec::new());
+    let unrecorded = CheckRow::unrecorded_id(&case.case_ref);
+    let mut found = Vec::new();
     for tag in &tags {
         let kept = LoanCheckRow::under(&node.store, &tag.0)?;
         let same = kept.iter().filter(|it| it.check.case_ref == case.case_ref);

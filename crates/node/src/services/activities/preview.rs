@@ -61,7 +61,8 @@ impl ActivitiesService {
             .borrowers(record.iter().filter_map(|it| it.borrower.as_ref()))
             .borrowers(close.iter().filter_map(|it| it.borrower.as_ref()));
         let resolver = self.resolver(names).await?;
-        let (latest, mut changes) = (self.latest_observation(), Vec::with_capacity(count));
+        let latest = self.latest_observation();
+        let mut changes = Vec::with_capacity(count);
         for (index, draft) in record.iter_mut().enumerate() {
             let mut violations = Violations::default();
             let change =
@@ -159,7 +160,8 @@ impl WriteContext {
         changes: Vec<(Borrower, ActivityChange)>,
         undo: Option<ImportRow>,
     ) -> Result<v1::PreviewActivityResponse, Status> {
-        let (node, hidden) = (self.clone(), !Caller::require()?.may_look_up());
+        let node = self.clone();
+        let hidden = !Caller::require()?.may_look_up();
         let (items, drafts) =
             read_store(move || activity_drafts(&node, changes, undo.as_ref())).await?;
         let WritePreview {
@@ -179,11 +181,9 @@ impl WriteContext {
                 count: 1,
             });
         }
-        let (before, after, at) = (
-            self.clone(),
-            self.with_store(self.store.with_changes(state.changes)),
-            state.at.unwrap_or(self.now()),
-        );
+        let before = self.clone();
+        let after = self.with_store(self.store.with_changes(state.changes));
+        let at = state.at.unwrap_or(self.now());
         let previews = read_store(move || {
             let mut changed = BTreeSet::new();
             let preview = |PreviewedActivity {
@@ -191,10 +191,8 @@ impl WriteContext {
                                tags,
                                is_change,
                            }| {
-                let (old, new) = (
-                    announced(&before, &tags, at)?,
-                    announced(&after, &tags, at)?,
-                );
+                let old = announced(&before, &tags, at)?;
+                let new = announced(&after, &tags, at)?;
                 let measures = if is_change {
                     changed.extend(tags);
                     (old, new)
@@ -220,11 +218,11 @@ fn activity_drafts(
     changes: Vec<(Borrower, ActivityChange)>,
     undo: Option<&ImportRow>,
 ) -> Result<(Vec<PreviewedActivity>, Vec<Draft>), LedgerError> {
-    let (charters, mut undo) = (
-        node.charters.now(),
-        undo.map(|it| UndoScope::new(&node.store, it)),
-    );
-    let (reader, mut items, mut drafts) = (node.evidence_reader(&charters), Vec::new(), Vec::new());
+    let charters = node.charters.now();
+    let mut undo = undo.map(|it| UndoScope::new(&node.store, it));
+    let reader = node.evidence_reader(&charters);
+    let mut items = Vec::new();
+    let mut drafts = Vec::new();
     for (borrower, change) in changes {
         let tags: Vec<_> = node.expand(borrower.clone())?.tags().collect();
         let stored = reader.stored_activity(tags.iter().copied(), &change, undo.as_mut())?;

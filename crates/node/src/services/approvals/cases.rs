@@ -49,7 +49,8 @@ pub(in crate::services) fn approvals_of(
     evidence: &PersonEvidence,
     caller: &Caller,
 ) -> Result<Vec<v1::Approval>, LedgerError> {
-    let (mut rows, mut approvals) = (requests(context)?, Vec::new());
+    let mut rows = requests(context)?;
+    let mut approvals = Vec::new();
     // A refusal of everything that the brake holds names nobody.
     let mut of_brake: Vec<_> = rows
         .extract_if(
@@ -106,7 +107,8 @@ fn copy_of_flag(
     index: usize,
     other: &SubjectEvidence,
 ) -> Result<Option<usize>, LedgerError> {
-    let (named, mut copies) = (&known.evidence.flags[index], Vec::new());
+    let named = &known.evidence.flags[index];
+    let mut copies = Vec::new();
     for (place, flag) in other.evidence.flags.iter().enumerate() {
         let both = [named, flag];
         let [one, another] = both.map(|it| (it.position.member, it.observed_at, it.severity));

@@ -37,7 +37,8 @@ pub(super) fn pending_change(
     row: &PendingChangeRow,
     limit: usize,
 ) -> Result<v1::Approval, LedgerError> {
-    let (stored, write) = (&row.change, change_of(row));
+    let stored = &row.change;
+    let write = change_of(row);
     let count = write.as_ref().map_or(0, Write::items)
         + stored.counter.as_ref().map_or(0, |it| it.items.len())
         + usize::from(stored.answer.is_some() || stored.confirmation.is_some());
@@ -146,7 +147,8 @@ fn pending_items(
         }
         Some(Write::Counter(write)) => {
             let items = write.items.into_iter().take(limit).map(|it| {
-                let (term, reference) = (Outcome::Upheld.to_string(), it.loan.unwrap_or_default());
+                let term = Outcome::Upheld.to_string();
+                let reference = it.loan.unwrap_or_default();
                 let tag = SubjectTag::from_slice(&it.subject)
                     .map(|tag| IdentifierTags::of_tag(tag, None));
                 (
@@ -189,7 +191,8 @@ fn pending_statement(
     }: SaltedDraft,
 ) -> Result<Item, LedgerError> {
     let mut item = v1::PendingItem::default();
-    let (mut subject, mut id_type) = (statement.subject(), None);
+    let mut subject = statement.subject();
+    let mut id_type = None;
     if let Some(id) = statement.target()
         && let Some(tag) = subject_of(&context.store, id)?
     {

@@ -40,7 +40,8 @@ pub(super) struct ArrearsReader {
 impl ArrearsReader {
     /// `None` if the policy in force does not support loan reports.
     pub(super) fn new(context: &ReadContext) -> Option<Self> {
-        let (charters, now) = (context.charters.now(), context.now());
+        let charters = context.charters.now();
+        let now = context.now();
         let thresholds = FlagAgeThresholds::of(charters.policy_at(now))?;
         Some(Self {
             context: context.clone(),
@@ -95,10 +96,8 @@ impl ArrearsReader {
             return Vec::new();
         }
         let setting = EvaluationContext::consortium(&self.charters);
-        let (scores, mut latest) = (
-            explain(&setting, &known.evidence, self.now).flags,
-            BTreeMap::new(),
-        );
+        let scores = explain(&setting, &known.evidence, self.now).flags;
+        let mut latest = BTreeMap::new();
         // A held flag does not replace the one that counts.
         for standing in [FlagStatus::Held, FlagStatus::Counts] {
             for (index, flag) in arrears_flags(known) {

@@ -155,7 +155,8 @@ impl Summary {
 
     /// `None` unless the flag has recently counted against this node's quota.
     fn bucket_of(&mut self, flag: &Flag) -> Option<&mut Bucket> {
-        let (own, at) = (self.reader.context.feed, flag.position);
+        let own = self.reader.context.feed;
+        let at = flag.position;
         let width = (self.quota?.window.micros() / BUCKETS_PER_WINDOW).max(1);
         let is_counted = (at.member, at.feed) == (own.member, own.number)
             && at.time > self.reader.now.minus(QUOTA_HISTORY);

@@ -28,7 +28,8 @@ impl FlagAgeThresholds {
             .reasons
             .get(&Reason::Overdue)
             .filter(|_| policy.has_cases())?;
-        let (decay, max_life) = (overdue.first_decay(), overdue.max_life);
+        let decay = overdue.first_decay();
+        let max_life = overdue.max_life;
         Some(Self {
             decay,
             max_life,

@@ -102,7 +102,8 @@ impl Resolver {
             return Err(IdentifierError::Date { id_type }.into());
         }
         let former = self.former_spellings(raw, &value);
-        let (mut all, mut current) = (Vec::new(), None);
+        let mut all = Vec::new();
+        let mut current = None;
         for (epoch, pepper) in self.peppers.all() {
             all.extend(
                 former

@@ -29,7 +29,8 @@ pub(in crate::services) fn add_hashed_placeholders(
                 days: it.into(),
                 counts: None,
             });
-            let (id_type, windows) = (v1::IdType::Device.into(), windows.into());
+            let id_type = v1::IdType::Device.into();
+            let windows = windows.into();
             shared.push(v1::SharedIdentifier {
                 index,
                 id_type,

@@ -183,7 +183,8 @@ impl Resolver {
         let pairs = self.names.raw.iter().filter_map(|(id_type, raw)| {
             let id_type = IdType::try_from(*id_type).ok()?;
             let under = |rules| normalise_in(self.country, id_type, raw, rules).ok();
-            let (now, then) = (under(self.rules)?, under(rules)?);
+            let now = under(self.rules)?;
+            let then = under(rules)?;
             (!is_current || now != then).then(|| (tag(current, &now), tag(other, &then)))
         });
         pairs.collect()

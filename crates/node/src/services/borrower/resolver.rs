@@ -65,7 +65,8 @@ impl ReadContext {
         let now = self.now();
         let charters = self.charters.now();
         let in_force = charters.at(now);
-        let (epoch, rules) = (in_force.pepper_epoch, in_force.rules);
+        let epoch = in_force.pepper_epoch;
+        let rules = in_force.rules;
         if !self.peppers.has(in_force) && !names.raw.is_empty() {
             let message = format!(
                 "the pepper of epoch {epoch}, in force now, is not on this node: {FETCH_ADVICE}"
@@ -87,7 +88,8 @@ impl ReadContext {
             warning::note_input(Tolerated::MisreadLabel);
         }
         let references = std::mem::take(&mut names.customers);
-        let (mut customers, mut required) = (BTreeMap::new(), RequiredPeppers::default());
+        let mut customers = BTreeMap::new();
+        let mut required = RequiredPeppers::default();
         if !references.is_empty() {
             required = self.peppers.required(&charters, now);
             let this = self.clone();

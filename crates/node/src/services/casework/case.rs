@@ -42,7 +42,8 @@ impl CaseworkService {
             violations.add("reference", "required, but not given");
         }
         violations.finish(Some(()))?;
-        let (this, entries) = (self.clone(), self.counted_records(&reference).await);
+        let this = self.clone();
+        let entries = self.counted_records(&reference).await;
         read_store(move || {
             Ok(v1::FindBorrowerResponse {
                 customer: this.customer(&reference)?.map(|_| by_customer(&reference)),
@@ -119,7 +120,8 @@ impl CaseworkService {
         let logged =
             self.lookup_log
                 .begin(&caller, texts, once(Some(borrower.preferred().current)))?;
-        let ((at, freshness), this) = (self.freshness(), self.clone());
+        let (at, freshness) = self.freshness();
+        let this = self.clone();
         let may_review = caller.has_any(&[Role::Review]);
         let counted = self.counted_person(&borrower).await;
         let read = read_store(move || {
@@ -269,7 +271,8 @@ impl CaseworkService {
         tags: &BTreeSet<SubjectTag>,
         at: Time,
     ) -> Result<Vec<v1::AuditEntry>, Status> {
-        let (this, caller) = (self.clone(), Caller::require()?);
+        let this = self.clone();
+        let caller = Caller::require()?;
         let (index, _) = self.summaries.audit.read(self).await?;
         let numbers = index.decisions.of(&caller, at);
         drop(index);

@@ -106,7 +106,8 @@ impl Summaries {
 impl Wrongful {
     /// Whether this measure, on another identifier, kept all customers of `other` restricted when that ended.
     fn outlasts(&self, other: &Self) -> bool {
-        let (own, ended) = (self.lifted, other.lifted);
+        let own = self.lifted;
+        let ended = other.lifted;
         own.subject != ended.subject
             && own.measure >= ended.measure
             && self

@@ -88,7 +88,8 @@ async fn advance<S: Summary>(
     context: &ReadContext,
     steps: usize,
 ) -> Result<(OwnedMutexGuard<S>, Progress), Status> {
-    let (mut guard, context) = (summary.clone().lock_owned().await, context.clone());
+    let mut guard = summary.clone().lock_owned().await;
+    let context = context.clone();
     read_store_in(turn(&CALLS).await, move || {
         for _ in 0..steps {
             // A step that failed halfway would count its entries twice.

@@ -113,7 +113,8 @@ impl Cause {
             }
         };
         let placed = known.statements.iter().find(|it| it.id == id)?;
-        let (flag, position) = (index(placed.statement.target()?)?, placed.position);
+        let flag = index(placed.statement.target()?)?;
+        let position = placed.position;
         if matches!(placed.statement, Statement::Withdraw(_)) {
             return is_mistake(flag, position.time).then_some((flag, mistake, None));
         }
@@ -199,7 +200,8 @@ impl MemberTally {
                     return Ok(());
                 };
                 let before = last_recorded_before(&context.store, from, entry.number)?;
-                let (cursor, end) = (JournalCursor::after(before), entry.number);
+                let cursor = JournalCursor::after(before);
+                let end = entry.number;
                 self.recalls.push_back(RecallScan {
                     cursor,
                     end,
@@ -224,10 +226,8 @@ impl MemberTally {
         let Some((flag, mut counts, dispute)) = cause.effect(context, known) else {
             return Ok(());
         };
-        let (id, member) = (
-            known.ids.flags[flag],
-            known.evidence.flags[flag].position.member,
-        );
+        let id = known.ids.flags[flag];
+        let member = known.evidence.flags[flag].position.member;
         let placed = known.statements.iter().find(|it| it.id == id);
         let subject = placed.and_then(|it| it.statement.subject());
         if let Some((subject, opened_by)) = subject.zip(dispute)
@@ -339,11 +339,13 @@ impl CaseworkService {
                 .complete_after
                 .or(first.map(|it| it.recorded_at)))
         });
-        let (start, now) = (start.await?, self.now());
+        let start = start.await?;
+        let now = self.now();
         let since = start.unwrap_or(now).max(now.minus(WINDOW));
         let charters = self.charters.now();
         let records = charters.newest().members.iter().map(|(id, member)| {
-            let (name, group) = (member.name.clone(), member.group.clone());
+            let name = member.name.clone();
+            let group = member.group.clone();
             (
                 *id,
                 v1::MemberRecord {

@@ -60,7 +60,8 @@ deref_to_read_context!(CaseworkService);
 #[tonic::async_trait]
 impl Casework for CaseworkService {
     async fn get_caller(&self, _: Call<v1::GetCallerRequest>) -> Reply<v1::GetCallerResponse> {
-        let (caller, charters) = (Caller::require()?, self.charters.now());
+        let caller = Caller::require()?;
+        let charters = self.charters.now();
         let members = charters.newest().members.iter();
         Ok(Response::new(v1::GetCallerResponse {
             token: caller.token().map(|token| token.shown.clone()),

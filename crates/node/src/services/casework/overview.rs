@@ -86,7 +86,8 @@ impl CaseworkService {
         let mut violations = Violations::default();
         let person = person::required(&request.by, &request.why, &origin, &mut violations);
         let person = violations.finish(person)?;
-        let (this, id) = (self.clone(), request.id);
+        let this = self.clone();
+        let id = request.id;
         // On its own task, so that the lock outlives a caller who disconnects.
         let mark =
             Caller::require()?.scope(async move { this.mark_once(id, &origin, person).await });

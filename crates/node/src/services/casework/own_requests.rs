@@ -87,7 +87,8 @@ impl DecidedRequests {
 
 impl CaseworkService {
     pub(super) async fn own_requests(&self) -> Result<v1::ListOwnRequestsResponse, Status> {
-        let (this, caller) = (self.clone(), Caller::require()?);
+        let this = self.clone();
+        let caller = Caller::require()?;
         let (audit, progress) = self.summaries.audit.read(self).await?;
         let numbers = audit.decisions.of(&caller, self.now());
         drop(audit);

@@ -57,7 +57,8 @@ impl CaseworkService {
         let Some(subject) = subject_of(&self.store, id)? else {
             return Ok(None);
         };
-        let (known, customers) = (self.evidence_with(id)?, self.references(subject)?);
+        let known = self.evidence_with(id)?;
+        let customers = self.references(subject)?;
         let flag = known.ids.flags.iter().position(|it| *it == id);
         let concerns_me = known.statements.iter().any(|placed| {
             let is_own = placed.position.member == self.me;

@@ -40,7 +40,8 @@ impl CaseworkService {
         let texts = (purpose, String::new());
         self.check_lookup_texts(&self.resolver(Names::default()).await?, &texts, &[])?;
 
-        let (this, at) = (self.clone(), self.now());
+        let this = self.clone();
+        let at = self.now();
         let read = read_store(move || {
             filtered_page(
                 &this.store,

@@ -112,7 +112,9 @@ impl Untold {
         opened: Option<&Opened>,
         enough: impl Fn(&[Described]) -> bool,
     ) -> Result<Vec<Described>, LedgerError> {
-        let (mut found, mut seen, mut finished) = (Vec::new(), BTreeSet::new(), Vec::new());
+        let mut found = Vec::new();
+        let mut seen = BTreeSet::new();
+        let mut finished = Vec::new();
         let start = context.now().minus(WINDOW);
         for (&number, &(subject, kind)) in &self.cases {
             let results = match kind {
@@ -135,7 +137,8 @@ impl Untold {
                 }
                 is_finished = false;
                 if closed_at.is_some() && seen.insert(id) {
-                    let (customers, subject) = (context.references(subject)?, subject.0.to_vec());
+                    let customers = context.references(subject)?;
+                    let subject = subject.0.to_vec();
                     found.push((
                         v1::UntoldResult {
                             id,
@@ -185,10 +188,8 @@ fn disputes(
         .as_ref()
         .and_then(|it| opened?.get(&it.key.pseudonym(subject)));
     // Describing a dispute reads its flag's record, and an open one has no result yet.
-    let (of_flags, now) = (
-        Disputes::new(charters.policies(), &known.evidence),
-        context.now(),
-    );
+    let of_flags = Disputes::new(charters.policies(), &known.evidence);
+    let now = context.now();
     if counted.is_none()
         && known
             .evidence
@@ -284,11 +285,9 @@ impl CaseworkService {
                 more: true,
             });
         }
-        let (this, caller, opened) = (
-            self.clone(),
-            Caller::require()?,
-            opened_disputes(self).await.ok(),
-        );
+        let this = self.clone();
+        let caller = Caller::require()?;
+        let opened = opened_disputes(self).await.ok();
         read_store(move || {
             let found = untold.collect(&this, &caller, opened.as_ref(), |found| {
                 found.len() > MAX_LISTED
@@ -312,7 +311,8 @@ impl CaseworkService {
     ) -> Result<(), Status> {
         let mut violations = Violations::default();
         let person = person::required(&request.by, &request.why, &origin, &mut violations);
-        let (person, id) = (violations.finish(person)?, request.id);
+        let person = violations.finish(person)?;
+        let id = request.id;
         let _marking = self.summaries.marking.lock().await;
         let (mut untold, progress) = self.summaries.untold.read(self).await?;
         if progress == Progress::Behind {
@@ -326,11 +326,9 @@ impl CaseworkService {
         if untold.told.contains_key(&id) {
             return Ok(());
         }
-        let (this, caller, opened) = (
-            self.clone(),
-            Caller::require()?,
-            opened_disputes(self).await.ok(),
-        );
+        let this = self.clone();
+        let caller = Caller::require()?;
+        let opened = opened_disputes(self).await.ok();
         // Newer results may have pushed it out of the list since the caller read that.
         let listed = move || {
             untold.collect(&this, &caller, opened.as_ref(), |found| {

@@ -66,17 +66,13 @@ impl CustomersPreview {
         };
         self.effect.warnings.extend(effect.warnings);
         named.retain(|it| state.customers.remove(it));
-        let (before, after, now) = (
-            node.read.clone(),
-            node.with_store(node.store.with_changes(state.changes)),
-            node.now(),
-        );
+        let before = node.read.clone();
+        let after = node.with_store(node.store.with_changes(state.changes));
+        let now = node.now();
         let accounts = read_store(move || {
             let moved = |it: &String| {
-                let (from, to) = (
-                    before.customer_decision(it, now)?.0.apply,
-                    after.customer_decision(it, now)?.0.apply,
-                );
+                let from = before.customer_decision(it, now)?.0.apply;
+                let to = after.customer_decision(it, now)?.0.apply;
                 Ok(MeasureChangeRow {
                     from,
                     to,

@@ -37,7 +37,8 @@ impl GovernanceService {
 
     pub(super) fn drafts(&self) -> Result<v1::ListDraftsResponse, Status> {
         let caller = Caller::require()?;
-        let (mailbox, charters) = (self.links.mailbox(), self.charters.now());
+        let mailbox = self.links.mailbox();
+        let charters = self.charters.now();
         let open = mailbox.open_drafts(self.me, &charters, self.now());
         let gaps = mailbox.gaps(self.me, &charters, |node| self.links.exchanges_drafts(node));
         let ids = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();

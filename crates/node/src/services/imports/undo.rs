@@ -23,16 +23,17 @@ pub(super) async fn preview(
     import: ImportRow,
     measures_hidden: bool,
 ) -> Result<v1::PreviewUndoResponse, Status> {
-    let (undo, import, deadline) = (
-        Some(import.id),
-        Arc::new(import),
-        Instant::now() + MAX_COLLECTING,
-    );
-    let (mut place, mut restored_flags, mut items) = (Some(Vec::new()), 0, 0);
+    let undo = Some(import.id);
+    let import = Arc::new(import);
+    let deadline = Instant::now() + MAX_COLLECTING;
+    let mut place = Some(Vec::new());
+    let mut restored_flags = 0;
+    let mut items = 0;
     // History flags have an expiry, and change no measure.
     let is_current = |it: &&Statement| matches!(it, Statement::Flag(flag) if flag.expires_at != Some(flag.observed_at));
     while let Some(from) = place.take_if(|_| Instant::now() < deadline) {
-        let (this, import) = (node.clone(), import.clone());
+        let this = node.clone();
+        let import = import.clone();
         let page = read_store(move || {
             this.evidence_reader(&this.charters.now())
                 .undo_page(&import, &from)
@@ -67,7 +68,8 @@ pub(super) async fn preview(
         return Err(act_refused(refused, node.now()));
     }
     let mut effect = node.effect(&preview.effect, measures_hidden);
-    let (items, partial) = (items + at_counter, place.is_some() || !is_complete);
+    let items = items + at_counter;
+    let partial = place.is_some() || !is_complete;
     if import.is_at_counter {
         // The engine only queues such an undo.
         (effect.partial, effect.no_effect) = (partial, items == 0 && !partial);

@@ -124,7 +124,9 @@ fn part_lengths(reports: &[LoanReport]) -> Vec<usize> {
             last_of_borrower.entry(tag).and_modify(|last| *last = index);
         }
     }
-    let (mut lengths, mut length, mut last_related) = (Vec::new(), 0, 0);
+    let mut lengths = Vec::new();
+    let mut length = 0;
+    let mut last_related = 0;
     for (index, report) in indexed() {
         let related = report
             .borrower

@@ -134,15 +134,11 @@ impl LoansService {
             let amount = non_empty(text).map(|it| it.parse::<Amount>()).transpose();
             violations.check(at(name), amount).flatten()
         };
-        let (balance, overdue) = (
-            amount("balance", &item.balance),
-            amount("overdue_amount", &item.overdue_amount),
-        );
+        let balance = amount("balance", &item.balance);
+        let overdue = amount("overdue_amount", &item.overdue_amount);
         let buyer = non_empty(item.buyer.trim());
-        let (days, is_in_arrears) = (
-            item.days_overdue,
-            status.is_some_and(LoanStatus::is_in_arrears),
-        );
+        let days = item.days_overdue;
+        let is_in_arrears = status.is_some_and(LoanStatus::is_in_arrears);
         let mut refuse = |is_wrong: bool, name, message: &str| {
             if is_wrong {
                 violations.add(at(name), message);
@@ -204,7 +200,8 @@ impl LoansService {
             "buyer",
             "expected someone other than this member",
         );
-        let (zero, is_overdue) = (Some(Amount(0)), status == Some(LoanStatus::Overdue));
+        let zero = Some(Amount(0));
+        let is_overdue = status == Some(LoanStatus::Overdue);
         refuse(
             is_paid && overdue > zero,
             "overdue_amount",

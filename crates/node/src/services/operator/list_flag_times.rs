@@ -49,7 +49,8 @@ async fn send_flags(
     }
     let mut scan = SubjectScan::new(&context.store, Column::Evidence, SUBJECTS_AT_ONCE);
     loop {
-        let (store, charters) = (context.store.clone(), context.charters.now());
+        let store = context.store.clone();
+        let charters = context.charters.now();
         let flags;
         (scan, flags) = read_for_stream(move || {
             let rows = scan.next()?;

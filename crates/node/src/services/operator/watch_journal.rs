@@ -65,7 +65,8 @@ pub(super) async fn watch_journal(
     let context = context.clone();
     Ok(stream(MAX_WAITING, async move |sender| {
         let messages = |page: Arc<JournalPage>| {
-            let (context, kinds) = (context.clone(), kinds.clone());
+            let context = context.clone();
+            let kinds = kinds.clone();
             read_for_stream(move || {
                 let is_wanted =
                     |entry: &&JournalEntry| kinds.is_empty() || kinds.contains(&entry.event.name());

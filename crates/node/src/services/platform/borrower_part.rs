@@ -33,7 +33,8 @@ impl ReadContext {
         decision: &v1::SubjectDecision,
         at: Time,
     ) -> Result<v1::BorrowerPart, LedgerError> {
-        let (charters, view) = (self.charters.now(), self.own_view());
+        let charters = self.charters.now();
+        let view = self.own_view();
         let setting = EvaluationContext::member(self.me, &view.policies, &charters);
         let known: Vec<_> = person.tags.iter().map(|tag| &all[&tag.rows.tag]).collect();
         let mut reports = Reports::new(&setting, self.me, at);

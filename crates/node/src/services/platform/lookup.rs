@@ -180,14 +180,16 @@ pub(super) async fn answer_lookup(
     // Released clients would read unknown activity as none.
     let attributes =
         request.attributes && (request.allow_unknown_activity || !context.uses_counter());
-    let (epoch, at) = (resolver.epoch, point.at);
+    let epoch = resolver.epoch;
+    let at = point.at;
     let detail = if request.brief {
         Detail::Brief
     } else {
         Detail::Full
     };
     // Attributes come from evidence, which the filter does not cover.
-    let (mut indexes, mut others) = (Vec::new(), Vec::new());
+    let mut indexes = Vec::new();
+    let mut others = Vec::new();
     for (index, person) in people.iter_mut().enumerate() {
         if attributes || !has_no_rows(&context.store, person) {
             indexes.push(index);

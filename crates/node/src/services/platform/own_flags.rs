@@ -299,7 +299,8 @@ impl<'a> LatestRecords<'a> {
 
 /// The number of a feed's last record that is not later than `time`. Times rise along a feed.
 fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64, LedgerError> {
-    let (mut until, mut later) = (0, head + 1);
+    let mut until = 0;
+    let mut later = head + 1;
     while later - until > 1 {
         let middle = until + (later - until) / 2;
         let row = record_at(store, feed, middle)?;

@@ -34,7 +34,8 @@ pub(in crate::services) async fn drafts(
     recall: Recall,
     restores: bool,
 ) -> Result<Vec<Draft>, Status> {
-    let (this, asked) = (context.clone(), recall.clone());
+    let this = context.clone();
+    let asked = recall.clone();
     let statements = read_store(move || {
         recall_statements(
             &this.store,
@@ -76,7 +77,9 @@ pub(super) async fn first_attempt(
     use StatementOutcome::{NoEffect, OverQuota};
     let this = context.clone();
     read_store(move || {
-        let (charters, mut drafts, mut restored) = (this.charters.now(), Vec::new(), Vec::new());
+        let charters = this.charters.now();
+        let mut drafts = Vec::new();
+        let mut restored = Vec::new();
         for (index, id) in first.statements.iter().enumerate() {
             let statement = this.evidence_reader(&charters).statement(*id)?;
             if matches!(statement, Some(Statement::Withdraw(_))) {
@@ -148,10 +151,8 @@ async fn first_replaced(
     recall: Recall,
     limit: usize,
 ) -> Result<Vec<v1::FlagDraft>, Status> {
-    let (mut parts, mut flags) = (
-        pin!(preview(context, &Caller::require()?, recall)),
-        Vec::new(),
-    );
+    let mut parts = pin!(preview(context, &Caller::require()?, recall));
+    let mut flags = Vec::new();
     while flags.len() < limit
         && let Some(part) = parts.next().await
     {
@@ -188,7 +189,8 @@ pub(in crate::services) fn preview(
     caller: &Caller,
     recall: Recall,
 ) -> impl Stream<Item = Result<Message, Status>> + Send + use<> {
-    let (context, shows_measures) = (context.clone(), caller.may_look_up());
+    let context = context.clone();
+    let shows_measures = caller.may_look_up();
     stream(MAX_WAITING, async move |sender| {
         send(&context, (recall, shows_measures), &sender)
             .await
@@ -201,10 +203,14 @@ async fn send(
     (recall, shows_measures): (Recall, bool),
     sender: &MessageSender<Message>,
 ) -> Result<(), Status> {
-    let (mut summary, mut changes) = (v1::RecallSummary::default(), BTreeMap::new());
-    let (mut from, mut seen, mut has_simulated) = (Vec::new(), BTreeSet::new(), false);
+    let mut summary = v1::RecallSummary::default();
+    let mut changes = BTreeMap::new();
+    let mut from = Vec::new();
+    let mut seen = BTreeSet::new();
+    let mut has_simulated = false;
     loop {
-        let (this, recall) = (context.clone(), recall.clone());
+        let this = context.clone();
+        let recall = recall.clone();
         let part;
         (part, seen) = read_for_stream(move || {
             let charters = this.charters.now();

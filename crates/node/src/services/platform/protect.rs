@@ -103,8 +103,9 @@ pub(in crate::services) async fn protection(
 
 /// Refuses a marker that would protect nobody.
 fn require_markers(context: &ReadContext, resolver: &Resolver) -> Result<(), Status> {
-    let (charters, rules, required) =
-        (context.charters.now(), resolver.rules, VICTIM.since_rules());
+    let charters = context.charters.now();
+    let rules = resolver.rules;
+    let required = VICTIM.since_rules();
     let problem = match charters.policies().at(resolver.now).reasons.get(&VICTIM) {
         _ if rules < required => {
             format!("rules = {required}, but the charter has rules = {rules}")

@@ -62,11 +62,9 @@ impl LookupAnswers {
     }
 
     fn answer(&self, v1::StreamLookupRequest { id, lookup }: v1::StreamLookupRequest) -> Answering {
-        let (context, caller, point) = (
-            self.context.clone(),
-            self.caller.clone(),
-            self.point.clone(),
-        );
+        let context = self.context.clone();
+        let caller = self.caller.clone();
+        let point = self.point.clone();
         Box::pin(caller.clone().scope(async move {
             let admitted = caller.token().map_or(Ok(()), |token| take_call(token));
             let _overdue = match context.cluster.as_ref().filter(|_| admitted.is_ok()) {

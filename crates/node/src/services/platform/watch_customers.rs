@@ -63,7 +63,8 @@ pub(super) fn customers_events(
                 is_added,
                 at,
             }) => {
-                let (none, measure) = (Measure::None, *measure);
+                let none = Measure::None;
+                let measure = *measure;
                 let (from, to) = if *is_added {
                     (none, measure)
                 } else {

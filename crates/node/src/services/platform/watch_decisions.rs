@@ -75,7 +75,8 @@ pub(super) async fn watch_decisions(
     let begin = violations.check("start", begin);
     let (at_least, begin) = violations.finish(at_least.zip(begin))?;
     let changes = request.changes.clone();
-    let (customers, early_warnings) = (request.customers, request.early_warnings);
+    let customers = request.customers;
+    let early_warnings = request.early_warnings;
     let (subjects, people) = if customers || subjects.iter().all(|it| it.by_tag) {
         (subjects.iter().flat_map(Borrower::tags).collect(), None)
     } else {
@@ -114,7 +115,8 @@ async fn send_decisions(
     with_state: bool,
     sender: &MessageSender<Message>,
 ) -> Option<Status> {
-    let (mut start, mut subjects) = (start, 0);
+    let mut start = start;
+    let mut subjects = 0;
     if with_state && filter.customers {
         if let Err(ended) = wait_for_records(context, sender).await {
             return ended;
@@ -164,7 +166,8 @@ async fn send_decisions(
     let changes = JournalRange::after(start, EntryFilter::Changes);
     if filter.customers || filter.people.is_some() {
         let messages = |page: Arc<JournalPage>| {
-            let (this, filter) = (context.clone(), filter.clone());
+            let this = context.clone();
+            let filter = filter.clone();
             let events = read_for_stream(move || match &filter.people {
                 Some(people) => people.events(&this, &filter, &page),
                 None => customers_events(&this, &filter, &page),
@@ -244,7 +247,8 @@ async fn send_state(
     sender: &MessageSender<Message>,
 ) -> Result<u64, Status> {
     if let Some(people) = filter.people.clone() {
-        let (this, filter) = (context.clone(), filter.clone());
+        let this = context.clone();
+        let filter = filter.clone();
         let decisions = read_for_stream(move || people.state(&this, &filter)).await?;
         return Ok(send_part(decisions, sender).await);
     }
@@ -255,7 +259,8 @@ async fn send_state(
     };
     let mut count = 0;
     loop {
-        let (this, filter) = (context.clone(), filter.clone());
+        let this = context.clone();
+        let filter = filter.clone();
         let decisions;
         (scan, decisions) = read_for_stream(move || {
             let rows = scan.next()?;
@@ -312,7 +317,8 @@ fn wanted_decisions(
         let local = context.row::<LocalRow>(subject)?;
         let decision = responses::subject_decision(&view, subject, Some(&row), local.as_ref(), at);
         let apply = measure(u32::try_from(decision.apply).unwrap_or(0));
-        let (announced, in_force) = (consortium.announced(at), consortium.in_force(at));
+        let announced = consortium.announced(at);
+        let in_force = consortium.in_force(at);
         let is_empty = consortium.transitions.is_empty() && apply == Measure::None;
         if !is_empty && filter.wants(subject, &[announced, in_force, apply]) {
             decisions.push(decision);

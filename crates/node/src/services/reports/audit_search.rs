@@ -160,7 +160,8 @@ pub(in crate::services) async fn audit_page(
         };
         while page.next_start > start.saturating_sub(MAX_SEARCHED) {
             let below = page.next_start.saturating_sub(ROWS_PER_STEP as u64);
-            let (from, to) = (number_key(below + 1), number_key(page.next_start + 1));
+            let from = number_key(below + 1);
+            let to = number_key(page.next_start + 1);
             for row in context
                 .store
                 .range(Column::Audit, &from, &to, ROWS_PER_STEP)?

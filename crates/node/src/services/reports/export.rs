@@ -181,7 +181,8 @@ fn exported_decision(
     subject: SubjectTag,
     row: &DecisionRow,
 ) -> Result<Option<v1::SubjectDecision>, LedgerError> {
-    let (at, local) = (context.now(), context.row::<LocalRow>(subject)?);
+    let at = context.now();
+    let local = context.row::<LocalRow>(subject)?;
     let mut decision =
         responses::subject_decision(&context.own_view(), subject, Some(row), local.as_ref(), at);
     let mut scopes = decision.consortium.iter().chain(&decision.own);

@@ -174,7 +174,8 @@ fn activity_dispute_histories(
     subject: SubjectTag,
     known: &SubjectEvidence,
 ) -> Result<Vec<(Course, v1::DisputeHistory)>, LedgerError> {
-    let (mut own, mut others) = (Vec::new(), BTreeMap::new());
+    let mut own = Vec::new();
+    let mut others = BTreeMap::new();
     for (activity, id) in known.evidence.activities.iter().zip(&known.ids.activities) {
         let Some(course) = activity_course(context, activity) else {
             continue;

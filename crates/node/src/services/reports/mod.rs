@@ -162,7 +162,8 @@ impl Reports for ReportsService {
     ) -> Reply<Self::ExportLookupsStream> {
         let origin = origin(&call, self.country)?;
         let v1::ExportLookupsRequest { query, by, why } = call.into_inner();
-        let (requester, query) = (or_account(&by, &why, &origin)?, query.unwrap_or_default());
+        let requester = or_account(&by, &why, &origin)?;
+        let query = query.unwrap_or_default();
         let period = Period::read(query.from.as_ref(), query.to.as_ref())?;
         let log = self.logged_lookups(query).await?;
         self.audit_disclosure(
@@ -238,7 +239,8 @@ impl Reports for ReportsService {
         &self,
         call: Call<v1::ReportResultsRequest>,
     ) -> Reply<Self::ReportResultsStream> {
-        let (request, origin) = (call.get_ref(), origin(&call, self.country)?);
+        let request = call.get_ref();
+        let origin = origin(&call, self.country)?;
         let requester = or_account(&request.by, &request.why, &origin)?;
         let period = Period::read(request.from.as_ref(), request.to.as_ref())?;
         let criteria = results::read_criteria(request)?;
@@ -250,7 +252,8 @@ impl Reports for ReportsService {
             period.describe("results"),
         )
         .await?;
-        let (caller, summaries) = (Caller::require()?, self.summaries.clone());
+        let caller = Caller::require()?;
+        let summaries = self.summaries.clone();
         Ok(self.respond(move |scanner| {
             caller.scope(results::send(scanner, summaries, period, criteria))
         }))

@@ -124,7 +124,8 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
 
 fn read_evidence(context: &ReadContext, tally: &mut Tally, rows: &[Row]) -> Found<Part> {
     let period = tally.period;
-    let (mut mistakes, mut disputes) = (Vec::new(), Vec::new());
+    let mut mistakes = Vec::new();
+    let mut disputes = Vec::new();
     let charters = context.charters.now();
     let reader = context.evidence_reader(&charters);
     for subject in involving_me(context, rows) {
@@ -220,7 +221,8 @@ fn find_mistakes(
     known: &SubjectEvidence,
     period: Period,
 ) -> Result<Vec<v1::Mistake>, LedgerError> {
-    let (charters, mut mistakes) = (context.charters.now(), Vec::new());
+    let charters = context.charters.now();
+    let mut mistakes = Vec::new();
     'cases: for (
         key,
         MistakenFlags {

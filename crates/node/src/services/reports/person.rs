@@ -96,7 +96,8 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
         .send(chunked(found.checks, |part: &mut Part| &mut part.checks))
         .await?;
 
-    let (store, writer) = (&scanner.context.store, &scanner.context.writer);
+    let store = &scanner.context.store;
+    let writer = &scanner.context.writer;
     let loans = SubjectScan::prefixed(store, Column::Retention, LOANS, ROWS_PER_STEP);
     let search = scanner.rows(loans, search, read_loans).await?;
     let end = *writer.watch_journal().borrow() + 1;
@@ -118,7 +119,8 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
 }
 
 fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found<Part> {
-    let (mut loans, mut checks) = (Vec::new(), Vec::new());
+    let mut loans = Vec::new();
+    let mut checks = Vec::new();
     for (key, value) in rows {
         let Some(loan) = search.loan(context, key, value)? else {
             continue;
@@ -335,7 +337,8 @@ impl ReportsService {
             borrower.customer = None;
         }
         let profile = self.profile(&borrower)?;
-        let (all, at) = (self.evidence(&profile)?, self.now());
+        let all = self.evidence(&profile)?;
+        let at = self.now();
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
         let (_, decision) = person.overall(&all);
         let count = |kind| {

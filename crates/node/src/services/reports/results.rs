@@ -34,7 +34,8 @@ struct WrongfulCounts {
 
 pub(super) fn read_criteria(request: &v1::ReportResultsRequest) -> Result<BadLoanCriteria, Status> {
     let mut violations = Violations::default();
-    let (defaults, longest) = (BadLoanCriteria::DEFAULT, BadLoanCriteria::MAX_WINDOW_DAYS);
+    let defaults = BadLoanCriteria::DEFAULT;
+    let longest = BadLoanCriteria::MAX_WINDOW_DAYS;
     let mut days = |field: &str, given: Option<u32>, default: u16, most: u16| {
         let given = given.unwrap_or(u32::from(default));
         let valid = u16::try_from(given)
@@ -180,7 +181,8 @@ async fn count_wrongful(
 
 fn read_wrongful(context: &ReadContext, counts: &mut WrongfulCounts) -> Option<Found<Part>> {
     let (subject, ending, lifted_at) = counts.uncounted.pop()?;
-    let (charters, own_view) = (context.charters.now(), context.own_view());
+    let charters = context.charters.now();
+    let own_view = context.own_view();
     let setting = EvaluationContext::member(context.me, &own_view.policies, &charters);
     let known = subject_evidence(&context.store, &charters, subject);
     Some(known.map(|known| {

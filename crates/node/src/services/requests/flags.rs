@@ -65,7 +65,8 @@ pub(in crate::services) fn flags(
         );
         return violations.finish(None);
     }
-    let (mut statements, mut malformed) = (Vec::with_capacity(count), Vec::new());
+    let mut statements = Vec::with_capacity(count);
+    let mut malformed = Vec::new();
     let mut first = None;
     for (index, draft) in request.flags.iter_mut().enumerate() {
         let field = format!("flags[{index}]");

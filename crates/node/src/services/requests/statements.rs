@@ -128,7 +128,8 @@ pub(in crate::services) fn cure(
     let kind = violations.check("kind", request.kind().try_into());
     resolver.check_existing_case(&request.case_ref, borrower.as_ref(), &mut violations);
     let cure = borrower.zip(kind).and_then(|(borrower, kind)| {
-        let (subject, case_ref) = (borrower.preferred().current, non_empty(&request.case_ref));
+        let subject = borrower.preferred().current;
+        let case_ref = non_empty(&request.case_ref);
         let statement = Statement::Cure(Cure {
             subject,
             kind,

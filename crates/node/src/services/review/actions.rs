@@ -88,7 +88,8 @@ impl ReadContext {
         mut borrower: Borrower,
     ) -> Result<Borrower, Status> {
         if let (&ManualAction::Lift(kind), false) = (act, borrower.by_tag) {
-            let (this, named) = (self.clone(), borrower.clone());
+            let this = self.clone();
+            let named = borrower.clone();
             let covered = read_store(move || Ok(this.profile(&named)?.also_covered(kind))).await?;
             borrower.identifiers.extend(
                 covered

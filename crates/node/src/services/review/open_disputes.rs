@@ -67,7 +67,8 @@ impl ReviewService {
         request: &v1::ListDisputesRequest,
     ) -> Result<v1::ListDisputesResponse, Status> {
         let (limit, from) = page(request.limit, &request.page, ANY_PAGE)?;
-        let (filter, this) = (Filter::read(request)?, self.clone());
+        let filter = Filter::read(request)?;
+        let this = self.clone();
         read_store(move || this.dispute_page(&filter, limit, &from, this.now())).await
     }
 
@@ -131,7 +132,8 @@ impl ReadContext {
         let Some(subject) = subject_of(&self.store, id)? else {
             return Ok(None);
         };
-        let (known, charters) = (self.evidence_with(id)?, self.charters.now());
+        let known = self.evidence_with(id)?;
+        let charters = self.charters.now();
         let disputes = Disputes::new(charters.policies(), &known.evidence);
         // Another member's clock may be slightly ahead.
         let at = known

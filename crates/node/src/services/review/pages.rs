@@ -44,7 +44,9 @@ pub(in crate::services) fn filtered_page<T>(
     limit: usize,
     select: impl Fn(&[u8], &[u8]) -> Result<Option<T>, LedgerError>,
 ) -> Result<(Vec<T>, String), LedgerError> {
-    let (mut selected, mut from, mut scanned) = (Vec::new(), from.to_vec(), 0);
+    let mut selected = Vec::new();
+    let mut from = from.to_vec();
+    let mut scanned = 0;
     // Without a filter, the first read fills the page.
     for count in [limit, MAX_SCANNED.saturating_sub(limit)] {
         let rows = ledger.range(column, &from, to, count)?;

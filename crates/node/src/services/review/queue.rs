@@ -27,7 +27,8 @@ impl ReviewService {
             .measure
             .and_then(|it| requests::measure("measure", it, &mut violations));
         violations.finish(Some(()))?;
-        let (this, customers_only) = (self.clone(), request.customers_only);
+        let this = self.clone();
+        let customers_only = request.customers_only;
         let answered_only = request.answered_only;
         read_store(move || {
             let at = this.now();
@@ -171,7 +172,8 @@ fn queue_item(
     if people.is_empty() {
         people.push(Borrower::of_tag(subject));
     }
-    let (mut customers, mut apply) = (Vec::new(), 0);
+    let mut customers = Vec::new();
+    let mut apply = 0;
     let mut waits = local.stranger_waits || local.customers.is_empty();
     for borrower in &people {
         let profile = context.profile(borrower)?;

@@ -119,7 +119,8 @@ impl Submission {
             _ => {}
         }
         let author = person.unwrap_or_else(|| node.origin.account());
-        let (oversight, mode) = (node.oversight, WriteMode::Commit);
+        let oversight = node.oversight;
+        let mode = WriteMode::Commit;
         Ok(Box::new(WriteRequest {
             write,
             author,
@@ -231,7 +232,9 @@ impl WriteContext {
         &self,
         UnfinishedEffectCount { request, job }: UnfinishedEffectCount,
     ) -> WriteRequest {
-        let (node, deadline, mut batches) = (self.clone(), Instant::now() + MAX_COUNTING, 0);
+        let node = self.clone();
+        let deadline = Instant::now() + MAX_COUNTING;
+        let mut batches = 0;
         let mut may_continue = move || {
             batches += 1;
             batches < MIN_BATCHES || Instant::now() < deadline

@@ -64,7 +64,9 @@ pub(super) fn add(
     if answers.peek().is_none() {
         return;
     }
-    let (caller, purpose, consent) = (caller.into(), purpose.into(), consent.into());
+    let caller = caller.into();
+    let purpose = purpose.into();
+    let consent = consent.into();
     let (subject, apply) = Default::default();
     let blank = LogLine {
         at: at.to_string().into(),

@@ -74,7 +74,8 @@ pub(super) fn header(input: &mut BufReader<File>) -> io::Result<Option<MemberHea
 pub(super) fn whole_bytes(file: File) -> io::Result<u64> {
     let end = file.metadata()?.len();
     let mut input = BufReader::new(file);
-    let (mut last, mut next) = (0, 0);
+    let mut last = 0;
+    let mut next = 0;
     while let Some(MemberHeader { length, .. }) = header(&mut input)?
         && length > 0
         && next + length <= end

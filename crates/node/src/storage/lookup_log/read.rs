@@ -63,7 +63,8 @@ impl LogReader {
             .iter()
             .map(|subject| hex(subject.as_bytes()))
             .collect();
-        let (place, damaged) = (Place::BetweenFiles, Vec::new());
+        let place = Place::BetweenFiles;
+        let damaged = Vec::new();
         Ok(Self {
             query,
             subjects,

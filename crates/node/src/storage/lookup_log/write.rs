@@ -59,7 +59,8 @@ async fn wait_for_batch(
     queue: &mut Receiver<Message>,
     files: &LogFiles,
 ) -> Option<oneshot::Sender<()>> {
-    let (until, mut message) = (Instant::now() + WRITE_EVERY, first);
+    let until = Instant::now() + WRITE_EVERY;
+    let mut message = first;
     loop {
         match message {
             Message::Begun => {}

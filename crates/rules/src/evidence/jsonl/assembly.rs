@@ -78,7 +78,8 @@ impl<'a> Assembly<'a> {
     fn assemble(&self, indices: &[usize]) -> SubjectEvidence {
         let mut subject = SubjectEvidence::default();
         let SubjectEvidence { evidence, ids } = &mut subject;
-        let (mut flags, mut activities) = (BTreeMap::new(), BTreeMap::new());
+        let mut flags = BTreeMap::new();
+        let mut activities = BTreeMap::new();
         let lines = || {
             indices
                 .iter()

@@ -38,8 +38,8 @@ impl Script<'_> {
 impl Plan {
     /// Lets lenders answer the borrower's applications, and adds what they record to the plan.
     pub(in crate::cascade) fn lend(&mut self, world: &World<'_>) -> LoanTally {
-        let (mut tally, mut applicants) =
-            (LoanTally::default(), std::mem::take(&mut self.applicants));
+        let mut tally = LoanTally::default();
+        let mut applicants = std::mem::take(&mut self.applicants);
         applicants.sort_by_key(|it| it.applications.first().map(|first| first.at));
         for applicant in applicants {
             let alone = Course::of(world, &applicant, EvidenceScope::Own);
@@ -65,7 +65,8 @@ impl Plan {
             end_arrives,
         }: Seen,
     ) {
-        let (position, subject) = (activity.position, tag(self.borrower));
+        let position = activity.position;
+        let subject = tag(self.borrower);
         let statement = Statement::Activity(Activity {
             subject,
             id_type: activity.id_type,

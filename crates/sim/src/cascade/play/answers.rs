@@ -53,7 +53,8 @@ pub(super) fn applied(
         u64::from(platform),
     );
     let mut local = LocalRow::default();
-    let (mut applied, mut answers) = (Vec::new(), Vec::new());
+    let mut applied = Vec::new();
+    let mut answers = Vec::new();
     let mut waits: Option<Proposal> = None;
     let mut due: Option<Answer> = None;
     let mut now = world.scenario.start;
@@ -123,7 +124,8 @@ fn note(answer: &Answer, local: &mut LocalRow) {
         announced_since: Some(answer.since.micros()),
         ..ActRow::default()
     };
-    let (measure, seen_since) = (answer.measure, Some(answer.since));
+    let measure = answer.measure;
+    let seen_since = Some(answer.since);
     let act = if answer.confirms {
         ManualAction::Confirm {
             measure,

@@ -91,7 +91,8 @@ fn loans(item: &Item<'_>, platforms: u32, files: &Files<'_>) -> Read<Lending> {
     for (lender, from) in (0u32..).zip(&numbers) {
         for to in graph.neighbours(lender) {
             let (Some(platform), (None, borrower)) = (from.0, numbers[*to as usize]) else {
-                let (first, last) = (member(platforms, 0), member(platforms, platforms - 1));
+                let first = member(platforms, 0);
+                let last = member(platforms, platforms - 1);
                 let names = (&names[lender as usize], &names[*to as usize]);
                 return Err(item.error(format!(
                     "expected loans from platforms {first} to {last} to borrowers, got one from {:?} to {:?}",

@@ -147,7 +147,8 @@ fn given(item: &Item<'_>, file: &str, text: &str, count: u32) -> Read<Vec<(u32, 
     let mut platforms = Vec::with_capacity(names.len());
     for name in &names {
         platforms.push(platform(name, count).ok_or_else(|| {
-            let (first, last) = (member(count, 0), member(count, count - 1));
+            let first = member(count, 0);
+            let last = member(count, count - 1);
             item.error(format!(
                 "expected a graph of platforms {first} to {last}, got {name:?}"
             ))
@@ -295,7 +296,8 @@ pub(super) fn numbers(item: &Item<'_>, range: std::ops::RangeInclusive<u64>) -> 
 pub(super) fn platform_of(item: &Item<'_>, count: u32) -> Read<u32> {
     let name = item.text()?;
     platform(name, count).ok_or_else(|| {
-        let (first, last) = (member(count, 0), member(count, count - 1));
+        let first = member(count, 0);
+        let last = member(count, count - 1);
         item.error(format!(
             "expected a platform from {first} to {last}, got {name:?}"
         ))

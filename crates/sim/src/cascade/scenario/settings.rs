@@ -29,7 +29,8 @@ impl FromStr for Setting {
         let (key, value) = text
             .split_once('=')
             .ok_or_else(|| BadSetting(text.to_owned()))?;
-        let (key, value) = (key.trim(), value.trim());
+        let key = key.trim();
+        let value = value.trim();
         if key.is_empty() || value.is_empty() || key.split('.').any(str::is_empty) {
             return Err(BadSetting(text.to_owned()));
         }

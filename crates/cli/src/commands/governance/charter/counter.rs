@@ -104,7 +104,8 @@ pub(super) fn note_counter(previous: &Charter, next: &Charter) {
     let Some(from) = next.counter_from() else {
         return;
     };
-    let (is_pending, from) = (Some(from) > next.issued_at, LocalTime(from));
+    let is_pending = Some(from) > next.issued_at;
+    let from = LocalTime(from);
     if has_new_key(previous, next) {
         say(&format!(
             "note: from {from} on, a node without this counter key and a [counter] table refuses application checks. Once this version is applied, members get the key with `interlock key fetch-counter-key`"

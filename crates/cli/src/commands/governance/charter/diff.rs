@@ -54,11 +54,13 @@ struct Difference {
 
 impl Diff {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let (old, new) = (CharterFile::read(&self.old)?, CharterFile::read(&self.new)?);
+        let old = CharterFile::read(&self.old)?;
+        let new = CharterFile::read(&self.new)?;
         if let CharterFile::Chain(chain) = &old {
             warn_of_discarded(&chain.charters, new.newest());
         }
-        let (old, new) = (old.newest(), new.newest());
+        let old = old.newest();
+        let new = new.newest();
         warn_of_policy(new);
         note_superseding(old, new);
         let changes = changes(old, new);

@@ -231,7 +231,8 @@ impl OpenDraft {
 
     /// What this member does next, as indented lines. `node` is empty, or ` --node ADDRESS`.
     pub(super) fn next_step(&self, node: &str) -> String {
-        let (hash, proposer) = (short(&self.hash), &self.proposer);
+        let hash = short(&self.hash);
+        let proposer = &self.proposer;
         match (self.has_quorum(), self.own) {
             (true, true) => {
                 let late = self.charter().map_or("", |draft| late_option(None, &draft));

@@ -69,7 +69,8 @@ impl Proposed {
     }
 
     fn voting_steps(&self, f: &mut fmt::Formatter<'_>, published: &Publication) -> fmt::Result {
-        let (hash, version) = (short(&self.hash), self.version);
+        let hash = short(&self.hash);
+        let version = self.version;
         let state = if published.changed {
             "is published"
         } else {

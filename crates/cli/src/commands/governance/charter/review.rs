@@ -108,7 +108,8 @@ impl Review {
             None
         };
         let open = open.unwrap_or_default();
-        let (previous, published) = (chain.charters.newest(), open.with_document(&draft.text));
+        let previous = chain.charters.newest();
+        let published = open.with_document(&draft.text);
         let ask = async || RulesSupport::ask(&node).await;
         let consortium = Some(chain.charters.consortium());
         let newer_rules = NewerRules::of(previous, &draft, consortium, ask).await;

@@ -29,10 +29,8 @@ pub(super) fn choose(
     previous: &Charter,
     issued_at: Time,
 ) -> Result<Time, Failure> {
-    let (version, pending) = (
-        previous.version,
-        previous.effective_from.unwrap_or(Time::MIN),
-    );
+    let version = previous.version;
+    let pending = previous.effective_from.unwrap_or(Time::MIN);
     let Some(asked) = asked.map(|asked| asked.from(issued_at)) else {
         let usual = issued_at.plus(NOTICE);
         if usual > pending {
@@ -154,7 +152,8 @@ fn check_displaced_peppers(known: &CharterFile, next: &Charter) -> Result<(), Fa
 
 /// Refuses an attempt to cancel a pending pepper, and says what a draft means for the pepper.
 pub(super) fn check_pepper(known: &CharterFile, next: &Charter) -> Result<(), Failure> {
-    let (previous, epoch) = (known.newest(), next.pepper_epoch);
+    let previous = known.newest();
+    let epoch = next.pepper_epoch;
     if !next.resolves.is_empty() {
         check_displaced_peppers(known, next)?;
     }

@@ -234,7 +234,8 @@ fn feeds(id: MemberId, member: &Member) -> impl Iterator<Item = FeedRow> + '_ {
             .quota
             .map(|quota| format!("{}/{}", quota.flags, quota.window)),
         allowance: feed.allowance.map(|allowance| {
-            let (from, until) = (LocalTime(allowance.from), LocalTime(allowance.until));
+            let from = LocalTime(allowance.from);
+            let until = LocalTime(allowance.until);
             format!("{} from {from} to {until}", allowance.flags)
         }),
         last: feed.last.map(last),

@@ -141,7 +141,8 @@ fn verify(
     signature: &CharterSignature,
 ) -> Result<VerifiedChanges, Failure> {
     check_draft(chain, draft)?;
-    let (previous, member) = (chain.charters.newest().as_ref(), signature.member);
+    let previous = chain.charters.newest().as_ref();
+    let member = signature.member;
     if let Some(why) = why_ignored(previous, draft, signature) {
         return Err(Failure::bad_input(format!(
             "--key: the signature would not count: {why}"
@@ -210,7 +211,8 @@ impl fmt::Display for Signed {
             )?;
         }
         writeln!(f, "\n\nnext:")?;
-        let (document, file) = (quoted(document), quoted(file));
+        let document = quoted(document);
+        let file = quoted(file);
         if self.verified.is_some() {
             writeln!(
                 f,

@@ -41,7 +41,8 @@ pub(in crate::commands) fn needed(previous: &Charter, next: &Charter) -> String 
         let groups: Vec<&str> = able(charter).into_iter().collect();
         (counted(charter.quorum, "group"), abridged(&groups))
     };
-    let (before, own) = (of(previous), of(next));
+    let before = of(previous);
+    let own = of(next);
     if before == own {
         return format!("{} of: {}", own.0, own.1);
     }

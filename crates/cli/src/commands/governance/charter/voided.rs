@@ -55,7 +55,8 @@ impl Voided {
             return list_repaid(&node, feed, last, output).await;
         }
         for (feed, last) in ends {
-            let (mut next, before) = (Some(last), count);
+            let mut next = Some(last);
+            let before = count;
             while let Some(after) = next {
                 let page = node.list_voided(feed, after).await?;
                 next = page
@@ -164,7 +165,8 @@ impl Effect {
 
 impl fmt::Display for Effect {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (feed, at_least) = (&self.feed, if self.partial { "at least " } else { "" });
+        let feed = &self.feed;
+        let at_least = if self.partial { "at least " } else { "" };
         let rising = match self.rises.iter().map(|it| it.people).sum::<u64>() {
             0 if !self.partial => "nobody".to_owned(),
             count => people(count),

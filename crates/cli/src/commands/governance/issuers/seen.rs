@@ -55,7 +55,9 @@ impl Seen {
     pub(super) async fn of_node(node: &Client) -> Result<(Self, Vec<v1::Issuer>), Failure> {
         let request = v1::ListFlagTimesRequest {};
         let mut stream = node.stream(&request).await?;
-        let (mut seen, mut issuers, mut flags) = (Self::default(), Vec::new(), 0);
+        let mut seen = Self::default();
+        let mut issuers = Vec::new();
+        let mut flags = 0;
         while let Some(message) = stream.next().await? {
             issuers.extend(message.issuers);
             flags += message.flags.len() as u64;

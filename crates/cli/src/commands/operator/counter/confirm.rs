@@ -32,7 +32,8 @@ struct ConfirmedMember {
 
 impl Confirm {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let ((_, options), member) = (self.counter.open()?, self.member);
+        let (_, options) = self.counter.open()?;
+        let member = self.member;
         if !options.confirm_member(member).await? {
             let why =
                 format!("the counter is not waiting for {member}: see `interlock counter doctor`");

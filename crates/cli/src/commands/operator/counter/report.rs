@@ -59,7 +59,8 @@ impl Render for report::Report {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Held by the counter at {}", time(self.at))?;
         let entries = self.entries.iter().map(|it| {
-            let (lender, id_type) = (it.lender.name.clone(), or_dash(it.id_type.as_ref()));
+            let lender = it.lender.name.clone();
+            let id_type = or_dash(it.id_type.as_ref());
             [
                 time(it.observed_at),
                 lender,

@@ -143,7 +143,8 @@ impl Init {
 
 /// Nodes know one public key, so a second instance must not get a key of its own.
 async fn create_key(config: &Config) -> anyhow::Result<Options> {
-    let (seed, file) = (new_secret()?, config.signing_key.display());
+    let seed = new_secret()?;
+    let file = config.signing_key.display();
     let options = config
         .options_with(&seed)
         .map_err(|error| bad_input(&error))?;

@@ -50,7 +50,8 @@ async fn search(node: &Client, since: Time) -> Result<LatestBackup, Error> {
         kinds: vec!["BACKUP_MADE".to_owned()],
         ..all.clone()
     };
-    let (mut backups, mut latest) = (node.stream(&recent).await?, None);
+    let mut backups = node.stream(&recent).await?;
+    let mut latest = None;
     while let Some(entry) = backups.next().await? {
         latest = time(entry.recorded_at);
     }

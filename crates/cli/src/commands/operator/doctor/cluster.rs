@@ -63,16 +63,15 @@ pub(super) async fn check_running(
         return false;
     }
     if !cluster.problems.is_empty() {
-        let (what, why) = (msg!(doctor_node_unfit), msg!(doctor_node_unfit_why));
+        let what = msg!(doctor_node_unfit);
+        let why = msg!(doctor_node_unfit_why);
         let finding = Finding::wrong("CLUSTER_SETTINGS", what, why, see(manual::CLUSTER_UPGRADES));
         findings.push(finding.saying(&cluster.problems.join("; ")));
         return false;
     }
     if cluster.settings_differ {
-        let (what, why) = (
-            msg!(doctor_settings_differ),
-            msg!(doctor_settings_differ_why),
-        );
+        let what = msg!(doctor_settings_differ);
+        let why = msg!(doctor_settings_differ_why);
         findings.push(Finding::warning(
             "CLUSTER_SETTINGS",
             what,
@@ -81,7 +80,8 @@ pub(super) async fn check_running(
         ));
     }
     let Some(leader) = &cluster.leader else {
-        let (what, why) = (msg!(doctor_no_leader), msg!(doctor_no_leader_why));
+        let what = msg!(doctor_no_leader);
+        let why = msg!(doctor_no_leader_why);
         findings.push(Finding::wrong("CLUSTER_LEADER", what, why, status()));
         return false;
     };
@@ -89,7 +89,8 @@ pub(super) async fn check_running(
     findings.push(Finding::good("CLUSTER_LEADER", leads));
     if cluster.lag_micros > MAX_LAG_MICROS {
         let what = msg!(doctor_lagging, seconds = seconds(cluster.lag_micros));
-        let (why, fix) = (msg!(doctor_lagging_why), msg!(doctor_lagging_fix));
+        let why = msg!(doctor_lagging_why);
+        let fix = msg!(doctor_lagging_fix);
         findings.push(Finding::warning("CLUSTER_LAG", what, why, fix));
     }
     let standbys: Vec<&str> = cluster
@@ -142,7 +143,8 @@ pub(super) fn time_zones(status: &v1::ClusterStatus) -> Option<Finding> {
         .iter()
         .map(|(name, offsets)| format!("{name}: UTC{offsets}"))
         .collect();
-    let (what, why) = (msg!(doctor_zones_differ), msg!(doctor_zones_differ_why));
+    let what = msg!(doctor_zones_differ);
+    let why = msg!(doctor_zones_differ_why);
     let finding = Finding::warning(
         "CLUSTER_TIME_ZONES",
         what,
@@ -175,7 +177,8 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
         MembershipState::NotInitialised => outside(msg!(doctor_no_cluster), command("init")),
         MembershipState::NotJoined => outside(msg!(doctor_not_joined), command("join")),
         MembershipState::OtherCluster => {
-            let (what, why) = (msg!(doctor_other_cluster), msg!(doctor_other_cluster_why));
+            let what = msg!(doctor_other_cluster);
+            let why = msg!(doctor_other_cluster_why);
             Finding::wrong("CLUSTER", what, why, command("join --replace"))
         }
         MembershipState::Diverged(why) => diverged(&why),
@@ -210,14 +213,16 @@ pub(super) fn check_discarded(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let mut files: Vec<_> = paths.map(|path| quoted(&path)).collect();
     files.sort();
     if !files.is_empty() {
-        let (what, why) = (msg!(doctor_discarded), msg!(doctor_discarded_why));
+        let what = msg!(doctor_discarded);
+        let why = msg!(doctor_discarded_why);
         let fix = msg!(doctor_discarded_fix, files = files.join(" "));
         findings.push(Finding::warning("CLUSTER_DISCARDED", what, why, fix));
     }
 }
 
 fn diverged(detail: &str) -> Finding {
-    let (what, why) = (msg!(doctor_diverged), msg!(doctor_diverged_why));
+    let what = msg!(doctor_diverged);
+    let why = msg!(doctor_diverged_why);
     Finding::wrong(
         "CLUSTER_DIVERGED",
         what,
@@ -228,7 +233,8 @@ fn diverged(detail: &str) -> Finding {
 }
 
 fn database_down(site: &Site<'_>, error: &str) -> Finding {
-    let (what, why) = (msg!(doctor_database_down), msg!(doctor_database_down_why));
+    let what = msg!(doctor_database_down);
+    let why = msg!(doctor_database_down_why);
     let fix = msg!(doctor_database_down_fix, config = quoted(site.path));
     Finding::wrong("CLUSTER_DATABASE", what, why, fix).saying(&error)
 }
@@ -246,10 +252,8 @@ fn versions(cluster: &ClusterView) -> Option<Finding> {
     let versions: Vec<_> = running()
         .map(|node| format!("{}: {}", node.name, node.version))
         .collect();
-    let (what, why) = (
-        msg!(doctor_versions_differ),
-        msg!(doctor_versions_differ_why),
-    );
+    let what = msg!(doctor_versions_differ);
+    let why = msg!(doctor_versions_differ_why);
     let finding = Finding::warning("CLUSTER_VERSIONS", what, why, see(manual::CLUSTER_UPGRADES));
     Some(finding.saying(&versions.join(", ")))
 }

@@ -12,7 +12,8 @@ pub(super) fn check(chain: &Chain, site: &Site<'_>, findings: &mut Vec<Finding>)
     if site.config.borrower_contact.is_some() {
         return;
     }
-    let (charter, member) = (chain.charters.newest(), site.config.member);
+    let charter = chain.charters.newest();
+    let member = site.config.member;
     if charter
         .members
         .get(&member)

@@ -23,7 +23,8 @@ pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
         .iter()
         .all(|it| *it == counter.addresses[0])
     {
-        let (what, why) = (msg!(doctor_counter_single), msg!(doctor_counter_single_why));
+        let what = msg!(doctor_counter_single);
+        let why = msg!(doctor_counter_single_why);
         findings.push(Finding::warning(
             "COUNTER_ADDRESSES",
             what,
@@ -32,10 +33,8 @@ pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
         ));
     }
     if site.config.local.simulated {
-        let (what, why) = (
-            msg!(doctor_counter_simulated),
-            msg!(doctor_counter_down_why),
-        );
+        let what = msg!(doctor_counter_simulated);
+        let why = msg!(doctor_counter_down_why);
         findings.push(Finding::warning(
             "COUNTER_SIMULATED",
             what,
@@ -52,7 +51,8 @@ pub(super) fn check_running(
     findings: &mut Vec<Finding>,
 ) {
     let Some(counter) = &status.counter else {
-        let (what, why) = (msg!(doctor_feeds), msg!(doctor_feeds_why));
+        let what = msg!(doctor_feeds);
+        let why = msg!(doctor_feeds_why);
         findings.push(
             if site.config.counter.is_some() && status.configured_counter.is_none() {
                 Finding::wrong("COUNTER", what, why, msg!(doctor_counter_restart_fix))
@@ -67,10 +67,8 @@ pub(super) fn check_running(
         );
         return;
     };
-    let (what, why) = (
-        msg!(doctor_counter_private),
-        msg!(doctor_counter_private_why),
-    );
+    let what = msg!(doctor_counter_private);
+    let why = msg!(doctor_counter_private_why);
     findings.push(Finding::note(
         "ACTIVITY",
         what,
@@ -99,10 +97,8 @@ pub(super) fn check_running(
     } else if !chain.charters.policy_at(now()).has_case_disputes() {
         findings.push(old_policy());
     } else if !site.config.local.simulated {
-        let (what, why) = (
-            msg!(doctor_counter_down, unsent = counter.unsent),
-            msg!(doctor_counter_down_why),
-        );
+        let what = msg!(doctor_counter_down, unsent = counter.unsent);
+        let why = msg!(doctor_counter_down_why);
         let finding = Finding::wrong("COUNTER", what, why, see(manual::COUNTER_UNUSABLE));
         findings.push(finding.saying(&counter.problem));
     }
@@ -110,7 +106,8 @@ pub(super) fn check_running(
 
 /// A warning, while the counter recovers from a loss.
 fn recovery(counter: &v1::CounterStatus) -> Option<Finding> {
-    let (what, why) = (msg!(doctor_copies_resent), msg!(doctor_copies_resent_why));
+    let what = msg!(doctor_copies_resent);
+    let why = msg!(doctor_copies_resent_why);
     (counter.resending || counter.recovering_until.is_some())
         .then(|| Finding::warning("COUNTER_COPIES", what, why, msg!(doctor_copies_resent_fix)))
 }
@@ -122,13 +119,15 @@ fn gaps(counter: &v1::CounterStatus) -> Option<Finding> {
     } else {
         msg!(doctor_entries_missing)
     };
-    let (why, fix) = (msg!(doctor_entries_missing_why), see(manual::COUNTER_GAPS));
+    let why = msg!(doctor_entries_missing_why);
+    let fix = see(manual::COUNTER_GAPS);
     (counter.own_entries_missing || counter.entries_missing)
         .then(|| Finding::warning("COUNTER_GAPS", what, why, fix))
 }
 
 pub(super) fn old_policy() -> Finding {
-    let (what, why) = (msg!(doctor_counter_policy), msg!(doctor_counter_down_why));
+    let what = msg!(doctor_counter_policy);
+    let why = msg!(doctor_counter_down_why);
     let fix = msg!(doctor_counter_policy_fix, see = see(manual::COMMON_CHANGES));
     Finding::wrong("COUNTER_POLICY", what, why, fix)
 }
@@ -138,19 +137,15 @@ pub(super) fn groups(groups: u32) -> Finding {
     if groups >= MIN_GROUPS {
         return Finding::good("COUNTER_GROUPS", what);
     }
-    let (why, fix) = (
-        msg!(doctor_counter_groups_why),
-        msg!(doctor_counter_groups_fix),
-    );
+    let why = msg!(doctor_counter_groups_why);
+    let fix = msg!(doctor_counter_groups_fix);
     Finding::warning("COUNTER_GROUPS", what, why, fix)
 }
 
 /// A warning, if the budget is nearly used.
 pub(super) fn budget(member: &str, used: u64, budget: u64) -> Option<Finding> {
-    let (what, why) = (
-        msg!(doctor_counter_budget, member, used, budget),
-        msg!(doctor_counter_budget_why),
-    );
+    let what = msg!(doctor_counter_budget, member, used, budget);
+    let why = msg!(doctor_counter_budget_why);
     (used.saturating_mul(100) >= budget.saturating_mul(BUDGET_WARNING_PERCENT))
         .then(|| Finding::warning("COUNTER_BUDGET", what, why, see(manual::COUNTER_BUDGETS)))
 }

@@ -85,7 +85,8 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
     findings.extend(recovery(health));
     if !health.gaps.is_empty() {
         let what = msg!(doctor_instance_gaps, members = health.gaps.join(", "));
-        let (why, fix) = (msg!(doctor_entries_missing_why), see(manual::COUNTER_GAPS));
+        let why = msg!(doctor_entries_missing_why);
+        let fix = see(manual::COUNTER_GAPS);
         findings.push(Finding::warning("COUNTER_GAPS", what, why, fix));
     }
     findings.extend((!health.has_supported_policy).then(old_policy));
@@ -98,10 +99,8 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
         .keys()
         .filter(|it| !health.used.contains_key(it))
     {
-        let (what, why) = (
-            msg!(doctor_instance_stranger, member = member.as_str()),
-            msg!(doctor_instance_stranger_why),
-        );
+        let what = msg!(doctor_instance_stranger, member = member.as_str());
+        let why = msg!(doctor_instance_stranger_why);
         findings.push(Finding::warning(
             "COUNTER_MEMBER",
             what,
@@ -114,10 +113,8 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
 /// Says if the counter could not recover from a loss, or has not yet.
 fn recovery(health: &Health) -> Option<Finding> {
     if health.schema == 1 {
-        let (what, why) = (
-            msg!(doctor_instance_no_history),
-            msg!(doctor_instance_no_history_why),
-        );
+        let what = msg!(doctor_instance_no_history);
+        let why = msg!(doctor_instance_no_history_why);
         return Some(Finding::note(
             "COUNTER_HISTORY",
             what,
@@ -126,10 +123,8 @@ fn recovery(health: &Health) -> Option<Finding> {
         ));
     }
     let what = msg!(doctor_instance_awaited, members = health.awaited.join(", "));
-    let (why, fix) = (
-        msg!(doctor_entries_missing_why),
-        msg!(doctor_instance_awaited_fix),
-    );
+    let why = msg!(doctor_entries_missing_why);
+    let fix = msg!(doctor_instance_awaited_fix);
     (!health.awaited.is_empty()).then(|| Finding::warning("COUNTER_RECOVERY", what, why, fix))
 }
 

@@ -19,14 +19,13 @@ pub(super) fn check(
 ) {
     findings.extend(compare_with_charter(chain.charters.counter(), status));
     if status.awaits_activity_move {
-        let (what, why) = (
-            msg!(doctor_activity_unmoved),
-            msg!(doctor_counts_partial_why),
-        );
+        let what = msg!(doctor_activity_unmoved);
+        let why = msg!(doctor_counts_partial_why);
         let fix = Message::verbatim(site.ask("activity switch"));
         findings.push(Finding::warning("ACTIVITY_MOVE", what, why, fix));
     } else if status.counts_partial {
-        let (what, why) = (msg!(doctor_counts_partial), msg!(doctor_counts_partial_why));
+        let what = msg!(doctor_counts_partial);
+        let why = msg!(doctor_counts_partial_why);
         findings.push(Finding::warning(
             "COUNTS_PARTIAL",
             what,
@@ -37,10 +36,8 @@ pub(super) fn check(
     // A node of release 0.3.0 reports neither its configured counter nor the history.
     let usable = status.counter.as_ref().filter(|it| it.problem.is_empty());
     if usable.is_some() && status.configured_counter.is_none() {
-        let (what, why) = (
-            msg!(doctor_counter_old_node),
-            msg!(doctor_counter_old_node_why),
-        );
+        let what = msg!(doctor_counter_old_node);
+        let why = msg!(doctor_counter_old_node_why);
         findings.push(Finding::note(
             "COUNTER_OLD_NODE",
             what,
@@ -48,10 +45,8 @@ pub(super) fn check(
             msg!(doctor_counter_old_node_fix),
         ));
     } else if usable.is_some_and(|it| !it.keeps_history) {
-        let (what, why) = (
-            msg!(doctor_counter_cannot_recover),
-            msg!(doctor_counter_cannot_recover_why),
-        );
+        let what = msg!(doctor_counter_cannot_recover);
+        let why = msg!(doctor_counter_cannot_recover_why);
         findings.push(Finding::note(
             "COUNTER_HISTORY",
             what,
@@ -76,18 +71,14 @@ fn compare_with_charter(
     status: &v1::GetStatusResponse,
 ) -> Option<Finding> {
     const CHECK: &str = "COUNTER_CHARTER";
-    let (configured, fix) = (
-        status.configured_counter.as_ref(),
-        see(manual::COUNTER_IN_CHARTER),
-    );
+    let configured = status.configured_counter.as_ref();
+    let fix = see(manual::COUNTER_IN_CHARTER);
     let Some(terms) = terms else {
         if status.counter.is_none() {
             return configured.map(|_| Finding::good(CHECK, msg!(doctor_counter_waits)));
         }
-        let (what, why) = (
-            msg!(doctor_counter_unnamed),
-            msg!(doctor_counter_unnamed_why),
-        );
+        let what = msg!(doctor_counter_unnamed);
+        let why = msg!(doctor_counter_unnamed_why);
         return Some(Finding::note(CHECK, what, why, fix));
     };
     let from = LocalTime(terms.from).to_string();
@@ -112,9 +103,7 @@ fn instance(instance: &v1::CounterInstance) -> Finding {
     if instance.problem.is_empty() {
         return Finding::good(CHECK, msg!(doctor_counter_instance_up, address));
     }
-    let (what, why) = (
-        msg!(doctor_counter_instance_down, address),
-        msg!(doctor_instance_why),
-    );
+    let what = msg!(doctor_counter_instance_down, address);
+    let why = msg!(doctor_instance_why);
     Finding::warning(CHECK, what, why, see(manual::COUNTER_UNUSABLE)).saying(&instance.problem)
 }

@@ -12,7 +12,8 @@ pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
         .marked_country()
         .ok()?
         .filter(|stored| *stored != config.country())?;
-    let (stored, country) = (stored.code(), config.country().code());
+    let stored = stored.code();
+    let country = config.country().code();
     let command = format!("echo {country} > {}", quoted(&config.country_marker()));
     Some(Finding::warning(
         "COUNTRY_CHANGED",
@@ -24,10 +25,8 @@ pub(super) fn changed(site: &Site<'_>) -> Option<Finding> {
 
 pub(super) fn unset(site: &Site<'_>) -> Option<Finding> {
     site.config.may_lack_country().then(|| {
-        let (why, fix) = (
-            msg!(doctor_country_unset_why),
-            msg!(doctor_country_unset_fix),
-        );
+        let why = msg!(doctor_country_unset_why);
+        let fix = msg!(doctor_country_unset_fix);
         Finding::note("COUNTRY_UNSET", msg!(doctor_country_unset), why, fix)
     })
 }

@@ -48,10 +48,8 @@ impl Database {
             Self::Cluster => "CLUSTER_SNAPSHOT",
             Self::Counter => "COUNTER_SNAPSHOT",
         };
-        let (what, why) = (
-            msg!(doctor_old_snapshot, transactions = age),
-            msg!(doctor_old_snapshot_why),
-        );
+        let what = msg!(doctor_old_snapshot, transactions = age);
+        let why = msg!(doctor_old_snapshot_why);
         (age > MAX_SNAPSHOT_AGE)
             .then(|| Finding::warning(check, what, why, see(manual::CLUSTER_SNAPSHOTS)))
     }
@@ -60,7 +58,8 @@ impl Database {
 /// Warns of a server without `fsync`, and of a transaction pooler.
 pub(super) fn check_settings(checks: &DatabaseChecks, findings: &mut Vec<Finding>) {
     if !checks.has_fsync {
-        let (what, why) = (msg!(doctor_no_fsync), msg!(doctor_no_fsync_why));
+        let what = msg!(doctor_no_fsync);
+        let why = msg!(doctor_no_fsync_why);
         findings.push(Finding::warning(
             "DATABASE_FSYNC",
             what,
@@ -69,7 +68,8 @@ pub(super) fn check_settings(checks: &DatabaseChecks, findings: &mut Vec<Finding
         ));
     }
     if !checks.keeps_session {
-        let (what, why) = (msg!(doctor_pooler), msg!(doctor_pooler_why));
+        let what = msg!(doctor_pooler);
+        let why = msg!(doctor_pooler_why);
         findings.push(Finding::warning(
             "DATABASE_POOLER",
             what,

@@ -321,7 +321,8 @@ fn other_charter(site: &Site<'_>) -> Message {
     if let Some(join) = site.join().filter(|_| request.exists()) {
         return msg!(doctor_join_unfinished_fix, command = join);
     }
-    let (name, charter) = (quoted(site.path), quoted(&site.config.charter));
+    let name = quoted(site.path);
+    let charter = quoted(&site.config.charter);
     let fix = msg!(doctor_charter_mismatch_fix, config = name, charter);
     let named = match CharterFile::read(&site.config.charter) {
         Ok(CharterFile::Chain(chain)) => members(chain.charters.newest()),
@@ -374,7 +375,8 @@ fn lost_pepper(site: &Site<'_>, is_missing: bool) -> Message {
     if is_missing {
         return Message::verbatim(join);
     }
-    let (old, file) = (quoted(&file.with_extension("wrong")), quoted(file));
+    let old = quoted(&file.with_extension("wrong"));
+    let file = quoted(file);
     Message::verbatim(format!(
         "{}\n{join}",
         site.users.as_node(&format!("mv {file} {old}"))

@@ -72,17 +72,16 @@ async fn fetch(node: &Client) -> Result<Option<v1::ReportingStatus>, interlock_c
 }
 
 fn unfinished_scan() -> Finding {
-    let (what, why) = (
-        msg!(doctor_arrears_unchecked),
-        msg!(doctor_arrears_unchecked_why),
-    );
+    let what = msg!(doctor_arrears_unchecked);
+    let why = msg!(doctor_arrears_unchecked_why);
     let mut finding = Finding::note("STALE_LOANS", what, why, msg!(doctor_arrears_unchecked_fix));
     finding.is_skipped = true;
     finding
 }
 
 fn stale_loans(site: &Site<'_>, status: &v1::ReportingStatus) -> Option<Finding> {
-    let (decay, checked) = (time(status.first_decay_at)?, time(status.checked_at)?);
+    let decay = time(status.first_decay_at)?;
+    let checked = time(status.checked_at)?;
     Some(Finding::warning(
         "STALE_LOANS",
         msg!(doctor_stale_loans, count = status.stale_loans, checked),

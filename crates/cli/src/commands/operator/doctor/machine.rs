@@ -30,10 +30,8 @@ pub(super) fn check_disk(site: &Site<'_>, findings: &mut Vec<Finding>) {
             .unwrap_or(Path::new("."))
             .to_owned()
     };
-    let (data, last_signed) = (
-        existing(&site.config.data),
-        existing(&site.config.last_signed),
-    );
+    let data = existing(&site.config.data);
+    let last_signed = existing(&site.config.last_signed);
     let is_full = check_room(site, &data, findings);
     check_speed(site, &last_signed, is_full, findings);
     if mount_point(&data) != mount_point(&last_signed) {
@@ -71,7 +69,9 @@ fn check_room(site: &Site<'_>, directory: &Path, findings: &mut Vec<Finding>) ->
         findings.push(Finding::skipped("DISK_ROOM", what));
         return false;
     };
-    let (free, total, name) = (size(space.free), size(space.total), quoted(directory));
+    let free = size(space.free);
+    let total = size(space.total);
+    let name = quoted(directory);
     let what = msg!(doctor_disk_space, free, total, directory = name);
     if space.state == DiskState::Enough {
         findings.push(Finding::good("DISK_ROOM", what));

@@ -142,7 +142,8 @@ fn is_silent(peer: &v1::Peer) -> bool {
 }
 
 fn not_connected(peer: &v1::Peer) -> Finding {
-    let (member, address) = (&peer.member, &peer.address);
+    let member = &peer.member;
+    let address = &peer.address;
     let host_and_port = address.rsplit_once(':').map(|(host, port)| {
         format!(
             "nc -vz {} {}",

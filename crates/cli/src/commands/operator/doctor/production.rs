@@ -53,14 +53,16 @@ pub(super) async fn check(path: &Path, findings: &mut Vec<Finding>) -> anyhow::R
 }
 
 fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let (config, settings) = (quoted(site.path), missing(site.config));
+    let config = quoted(site.path);
+    let settings = missing(site.config);
     if settings.is_empty() {
         findings.push(Finding::good(
             "PRODUCTION_SETTING",
             msg!(production_complete, config),
         ));
     } else {
-        let (what, why) = (msg!(production_prepare), msg!(production_prepare_why));
+        let what = msg!(production_prepare);
+        let why = msg!(production_prepare_why);
         findings.push(Finding::note(
             "PRODUCTION_ADVICE",
             what,

@@ -20,7 +20,8 @@ pub(super) fn check_stopped(site: &Site<'_>) -> Option<Finding> {
     Some(match site.config.probe_signer()? {
         Ok(()) => Finding::good("SIGNER", msg!(doctor_signer_answers)),
         Err(error) => {
-            let (what, why) = (msg!(doctor_signer_unusable), msg!(doctor_not_signing_why));
+            let what = msg!(doctor_signer_unusable);
+            let why = msg!(doctor_not_signing_why);
             Finding::wrong("SIGNER", what, why, fix(site)).saying(&error)
         }
     })

@@ -95,7 +95,8 @@ impl Line {
     }
 
     fn head(&self, about: &str) -> String {
-        let (at, width) = (or_dash(self.recorded_at.as_ref()), LocalTime::columns());
+        let at = or_dash(self.recorded_at.as_ref());
+        let width = LocalTime::columns();
         let text = format!("{at:<width$}  {:<KIND_WIDTH$}  {about}", self.kind);
         text.trim_end().to_owned()
     }
@@ -166,7 +167,8 @@ fn phrases(detail: &Map<String, Value>) -> Vec<String> {
 }
 
 fn phrase(key: &str, value: &Value) -> Option<String> {
-    let (text, number) = (word(value), value.as_u64().unwrap_or_default());
+    let text = word(value);
+    let number = value.as_u64().unwrap_or_default();
     let several = value.as_array().map(Vec::len);
     Some(match (key, several) {
         ("because", Some(flags)) => counted(flags, "flag"),

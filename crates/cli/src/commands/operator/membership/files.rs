@@ -25,7 +25,8 @@ impl NodeFiles {
         if directory == Path::new(service::DIRECTORY) {
             return Self::service();
         }
-        let (state, socket) = (directory.join("state"), directory.join("interlock.sock"));
+        let state = directory.join("state");
+        let socket = directory.join("interlock.sock");
         Self {
             directory,
             state,

@@ -196,7 +196,8 @@ impl fmt::Display for Made {
             files,
             country,
         } = self;
-        let (directory, config) = (directory.display(), config.display());
+        let directory = directory.display();
+        let config = config.display();
         if let Some(consortium) = consortium {
             writeln!(f, "founded the consortium {consortium}")?;
         }

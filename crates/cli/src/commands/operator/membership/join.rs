@@ -114,7 +114,8 @@ impl Join {
         let chain = match (&self.charter, self.member.files()) {
             (Some(file), _) => charters(file)?,
             (None, Some(files)) => {
-                let (config, directory) = (files.config(), quoted(&files.directory));
+                let config = files.config();
+                let directory = quoted(&files.directory);
                 return Err(Failure::usage(format!(
                     "there is no {}. To begin, add the file of the consortium's charter, which any member can give you: interlock join charter.json --dir {directory}",
                     config.display()
@@ -135,7 +136,8 @@ impl Join {
             consortium: chain.charters.consortium(),
             member: new.line.clone(),
         };
-        let (path, text) = (new.files.request(member.as_str()), request.text()?);
+        let path = new.files.request(member.as_str());
+        let text = request.text()?;
         new.write(|files| {
             files.file(&new.files.charters(), |path| {
                 write_charters(path, &chain.signed)
@@ -185,7 +187,8 @@ async fn go_on(
 ) -> anyhow::Result<(Step, bool)> {
     let until = wait.map(|wait| Instant::now() + duration(wait));
     let mut told = String::new();
-    let (mut runs_since, mut progress_at) = (None, Instant::now());
+    let mut runs_since = None;
+    let mut progress_at = Instant::now();
     loop {
         let newcomer = Newcomer::read(files)?;
         let (waits_for, every) = match newcomer.next(signer.clone()).await? {

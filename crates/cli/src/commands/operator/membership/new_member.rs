@@ -198,7 +198,8 @@ impl MemberArgs {
             flags,
             ..self.quota
         });
-        let (country, metrics) = (self.country, self.metrics_listen.unwrap_or(METRICS));
+        let country = self.country;
+        let metrics = self.metrics_listen.unwrap_or(METRICS);
         let state = files.relative(&files.state);
         let chosen = country.zip(self.time_zone).filter(|_| self.production);
         let production = chosen.map(|(country, time_zone)| SettingInputs {
@@ -284,7 +285,8 @@ impl MemberArgs {
 
     /// Reads the governance key and the recovery key.
     fn public_keys(&self) -> anyhow::Result<(Option<PublicKey>, Option<PublicKey>)> {
-        let (governance, recovery) = (self.governance_key.as_deref(), self.recovery_key.as_deref());
+        let governance = self.governance_key.as_deref();
+        let recovery = self.recovery_key.as_deref();
         // Half of all private keys also parse as public ones, and the charter would publish them.
         let mut named = recovery.into_iter().chain(governance);
         if let Some(file) = named.find(|file| file.extension().is_some_and(|it| it == "key")) {

@@ -116,7 +116,8 @@ impl<'a> Newcomer<'a> {
         let Some(welcome) = responses.pop() else {
             return Ok(Err(self.not_yet(&member, &failed)));
         };
-        let (from, chain) = (welcome.from, self.chain_in(&welcome)?);
+        let from = welcome.from;
+        let chain = self.chain_in(&welcome)?;
         if chain
             .charters
             .feed(self.feed)
@@ -233,7 +234,8 @@ impl<'a> Newcomer<'a> {
         let Some(path) = &self.config.feed_key else {
             return Ok(());
         };
-        let (name, feed) = (path.display(), self.feed);
+        let name = path.display();
+        let feed = self.feed;
         let named = self.known.charters.feed(feed);
         if path.exists() {
             let has = match KeyFile::read(path, self.config.secret_access())

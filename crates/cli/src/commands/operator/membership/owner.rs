@@ -29,7 +29,8 @@ impl Owner {
         }
         let user = User::from_name(service::USER).context("cannot look for the service's user")?;
         let user = user.ok_or_else(|| {
-            let (name, home) = (service::USER, service::STATE);
+            let name = service::USER;
+let home = service::STATE;
             Failure::bad_input(format!(
                 "the service runs as the user {name}, which is not there: install the package, or make the user with: useradd --system --home-dir {home} --shell /usr/sbin/nologin {name}. See {}",
                 manual::INSTALL

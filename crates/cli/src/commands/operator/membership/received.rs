@@ -25,7 +25,8 @@ pub(super) fn secrets(
     let needed = PepperKey::needed(charters, &[]);
     let mut secrets: BTreeMap<PepperKey, Secret> = BTreeMap::new();
     for (epoch, pepper) in peppers {
-        let (check, secret) = (pepper.check(), Zeroizing::new(*pepper.reveal()));
+        let check = pepper.check();
+        let secret = Zeroizing::new(*pepper.reveal());
         if charters.known().any(|it| it.pepper_check == check) {
             // The sender may still have a displaced pepper in the place of its epoch's own.
             let keys = needed.iter().filter(|(_, it)| **it == check);

@@ -55,7 +55,8 @@ impl fmt::Display for Step {
                 files,
             } => {
                 let request_file = files.to_give(request);
-                let (request, directory) = (request.display(), directory.display());
+                let request = request.display();
+                let directory = directory.display();
                 writeln!(
                     f,
                     "made {directory} with the keys of {member}, and the request {request}"

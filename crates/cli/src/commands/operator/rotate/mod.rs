@@ -75,7 +75,8 @@ impl Rotate {
         if status.member != files.config.member.as_str()
             || consortium != Some(chain.charters.consortium())
         {
-            let (address, path) = (node.address(), files.path.display());
+            let address = node.address();
+            let path = files.path.display();
             return Err(Failure::bad_input(format!("{address} is not the node of {path}")).into());
         }
         if status

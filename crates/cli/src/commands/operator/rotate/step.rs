@@ -161,7 +161,8 @@ impl fmt::Display for Draft {
             signers,
             ..
         } = self;
-        let (file, node) = (quoted(&self.file), quoted(Path::new(&self.node)));
+        let file = quoted(&self.file);
+        let node = quoted(Path::new(&self.node));
         writeln!(f, "version {version} is in {file}, hash {hash}")?;
         if let Some(from) = &self.effective_from {
             writeln!(

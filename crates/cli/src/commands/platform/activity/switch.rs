@@ -42,8 +42,8 @@ impl Switch {
                 "warning: this member has already switched; entries that it erased before the counter kept history may return",
             );
         }
-        let (mut request, mut moved) =
-            (v1::MoveActivityRequest::default(), MovedActivity::default());
+        let mut request = v1::MoveActivityRequest::default();
+        let mut moved = MovedActivity::default();
         loop {
             let page = node.call(&request).await?;
             moved.applications += u64::from(page.applications);

@@ -35,8 +35,10 @@ pub(super) async fn play(
     output.line(msg!(demo_replay_pace).text(language))?;
     output.flush()?;
     let path = |name: &str| members.path(name).display().to_string();
-    let (events, map) = (path("events.csv"), path("nodes.toml"));
-    let (borrowers, seed) = (borrowers.to_string(), seed.to_string());
+    let events = path("events.csv");
+    let map = path("nodes.toml");
+    let borrowers = borrowers.to_string();
+    let seed = seed.to_string();
     let lenders = LENDERS.map(|lender| format!("--lender={lender}"));
     let mut words = vec![
         "events",

@@ -196,7 +196,8 @@ impl<'a> Story<'a> {
             let flag = account.flags.iter().find(|flag| flag.reason == reason);
             flag.map_or(0, |flag| flag.points)
         };
-        let (fraud, overdue) = (points(Reason::FraudSuspected), points(Reason::Overdue));
+        let fraud = points(Reason::FraudSuspected);
+        let overdue = points(Reason::Overdue);
         let why = msg!(demo_points, fraud, overdue, sum = fraud + overdue);
         self.line(&format!("{INDENT}{}", why.text(self.language)))
     }

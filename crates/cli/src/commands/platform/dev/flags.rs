@@ -143,7 +143,8 @@ pub(super) fn warn<T>(what: &str, done: anyhow::Result<T>) -> Option<T> {
 fn drafts(row: &Identifiers, lender: usize, flags: &[StandingFlag]) -> Vec<v1::FlagDraft> {
     let flags = flags.iter().filter(|flag| flag.lender == lender);
     let on = |flag: &StandingFlag| {
-        let (reason, severity) = (flag.reason.into(), flag.severity.into());
+        let reason = flag.reason.into();
+        let severity = flag.severity.into();
         row.each().map(move |(id_type, text)| v1::FlagDraft {
             subject: Some(identifier(id_type, text)),
             reason,

@@ -19,7 +19,8 @@ impl Lenders {
                 continue;
             };
             for person in 0..people {
-                let (lender, number) = (person % self.nodes.len(), group * 100 + person);
+                let lender = person % self.nodes.len();
+                let number = group * 100 + person;
                 let document = identifier(IdType::Passport, format!("UTO 2{number:08}"));
                 let identifiers = vec![
                     document.clone(),

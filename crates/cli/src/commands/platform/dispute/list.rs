@@ -82,7 +82,9 @@ impl List {
 
 /// Days, hours and minutes, as many as matter.
 fn left(seconds: i64) -> String {
-    let (days, hours, minutes) = (seconds / 86_400, seconds / 3_600 % 24, seconds / 60 % 60);
+    let days = seconds / 86_400;
+    let hours = seconds / 3_600 % 24;
+    let minutes = seconds / 60 % 60;
     match (days, hours) {
         (0, 0) => format!("{minutes}m {}s", seconds % 60),
         (0, _) => format!("{hours}h {minutes}m"),

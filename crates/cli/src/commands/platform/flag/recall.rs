@@ -190,11 +190,9 @@ async fn recall_and_restore(
     output: &mut Output,
 ) -> anyhow::Result<Exit> {
     let (preview, plan) = node.prepare_restore(&mut request).await?;
-    let (summary, key, is_one_write) = (
-        &preview.summary,
-        request.idempotency_key.clone(),
-        request.restore,
-    );
+    let summary = &preview.summary;
+    let key = request.idempotency_key.clone();
+    let is_one_write = request.restore;
     if is_one_write && plan.needs_approval {
         say(&format!(
             "the request also restores {}",
@@ -212,10 +210,8 @@ async fn recall_and_restore(
         } else {
             sent.context("nothing is restored until you repeat the command")?
         };
-        let (flags, borrowers) = (
-            counted(summary.flags, "flag"),
-            counted(summary.subjects, "borrower"),
-        );
+        let flags = counted(summary.flags, "flag");
+        let borrowers = counted(summary.subjects, "borrower");
         let counts = format!("{flags} on {borrowers}");
         // Scripts may match the released words in piped output.
         say(&if is_for_people() {

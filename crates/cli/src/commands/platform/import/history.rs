@@ -124,7 +124,8 @@ impl List {
 
 impl Undo {
     async fn run(self) -> anyhow::Result<Undone> {
-        let (node, id) = (self.reason.attach(&self.node.connect().await?), self.id);
+        let node = self.reason.attach(&self.node.connect().await?);
+        let id = self.id;
         let mut preview = node.call(&v1::PreviewUndoRequest { id }).await?;
         let warnings = EffectView::from(preview.effect.take().unwrap_or_default()).warnings;
         let planned = Undone {
@@ -149,10 +150,8 @@ pub(in crate::commands::platform) async fn undo(
     node: &Client,
     id: u64,
 ) -> Result<ImportView, Failure> {
-    let (mut import, mut polls) = (
-        ImportView::from(node.call(&v1::UndoImportRequest { id }).await?),
-        0,
-    );
+    let mut import = ImportView::from(node.call(&v1::UndoImportRequest { id }).await?);
+    let mut polls = 0;
     while import.state == ImportState::Undoing {
         polls += 1;
         if polls == QUIET_POLLS {

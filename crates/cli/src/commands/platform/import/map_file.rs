@@ -54,7 +54,8 @@ pub(in crate::commands) fn write_draft(
     kind: Kind,
     map: &Map,
 ) -> anyhow::Result<()> {
-    let (name, before) = (path.display().to_string(), check_target(path)?);
+    let name = path.display().to_string();
+    let before = check_target(path)?;
     let old = before.as_deref().unwrap_or_default();
     let saved = if is_first_version(old) && !map.is_confirmed() {
         // A program that reads only this version may share the file. It knows no codes but statuses.
@@ -104,7 +105,8 @@ impl Destination<'_> {
             };
             match self.save_as(&path, map).await {
                 Ok(()) => {
-                    let (name, prefix) = (quoted(&path), self.prefix);
+                    let name = quoted(&path);
+                    let prefix = self.prefix;
                     say(&format!(
                         "Saved the confirmed map. Next time, add --map {prefix}{name}"
                     ));
@@ -130,7 +132,8 @@ impl Destination<'_> {
     }
 
     async fn save_as(&self, path: &Path, map: &Map) -> anyhow::Result<()> {
-        let (name, before) = (path.display().to_string(), check_target(path)?);
+        let name = path.display().to_string();
+        let before = check_target(path)?;
         if before.as_deref().is_some_and(is_first_version) {
             let question = format!(
                 "{name} has a map of version 1, and 0.3.0 cannot read the new one. Replace it?"

@@ -138,7 +138,8 @@ impl ImportArgs {
         output: &mut Output,
         summary: &Summary<'_, impl Display + Serialize>,
     ) -> anyhow::Result<Exit> {
-        let (input, counts) = (summary.input, summary.input.rows.counts());
+        let input = summary.input;
+        let counts = summary.input.rows.counts();
         if output.is_json() {
             output.json(&Outcome::of(summary, self.dry_run))?;
         } else if self.dry_run {

@@ -53,9 +53,8 @@ impl ImportArgs {
             }
             Err(error) => (source, Err(error)),
         };
-        let (kind, read) = (reading.kind, |map: &Map| {
-            (reading.read)(source.clone(), map)
-        });
+        let kind = reading.kind;
+        let read = |map: &Map| (reading.read)(source.clone(), map);
         let result = read(&map);
         let input = result.as_ref().map(reading.input);
         let is_clear = input.is_ok_and(|it| !it.has_questions());
@@ -76,7 +75,8 @@ impl ImportArgs {
             && (self.confirm_map || !draft.is_settled())
         {
             drop(result);
-            let (node, name) = (node?, self.file.display().to_string());
+            let node = node?;
+            let name = self.file.display().to_string();
             // This is only a warning, because a list that changes nothing needs no reason.
             if !self.dry_run && !reading.is_undo && self.reason.is_missing(&node).await {
                 say("warning: you can confirm the map, but importing needs a reason: add --why");

@@ -297,10 +297,8 @@ impl fmt::Display for Reported {
             let detail = severity
                 .map(|it| it.to_string())
                 .or(cause.map(|it| it.to_string()));
-            let (detail, id) = (
-                detail.unwrap_or_default(),
-                statement.as_deref().unwrap_or_default(),
-            );
+            let detail = detail.unwrap_or_default();
+            let id = statement.as_deref().unwrap_or_default();
             write!(
                 f,
                 "\n  {}",

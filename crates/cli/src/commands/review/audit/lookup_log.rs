@@ -63,7 +63,8 @@ impl LookupLog {
             Some(borrower) => node.for_borrower(borrower, list).await?,
             None => list(Vec::new(), None).await?,
         };
-        let (mut is_empty, mut missing) = (true, BTreeSet::new());
+        let mut is_empty = true;
+        let mut missing = BTreeSet::new();
         while let Some(part) = parts.next().await? {
             missing.extend(part.missing_nodes);
             is_empty &= part.lookups.is_empty();

@@ -55,7 +55,8 @@ impl Confirm {
             since,
             act,
         } = self.answer;
-        let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
+        let measure = wire(measure);
+        let since = since.map(|since| timestamp(since.time()));
         let request = |fields| {
             let ActFields {
                 subject,
@@ -86,7 +87,8 @@ impl Refuse {
             since,
             act,
         } = self.answer;
-        let (measure, since) = (wire(measure), since.map(|since| timestamp(since.time())));
+        let measure = wire(measure);
+        let since = since.map(|since| timestamp(since.time()));
         let request = |fields| {
             let ActFields {
                 subject,

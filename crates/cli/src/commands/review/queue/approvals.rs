@@ -327,10 +327,8 @@ impl fmt::Display for Listed {
 fn write_change(f: &mut fmt::Formatter<'_>, id: u64, change: &PendingChangeView) -> fmt::Result {
     match (&change.import, &change.undo) {
         (Some(import), Some(undo)) => {
-            let (name, at_least) = (
-                printable(&import.file.name),
-                if undo.partial { "at least " } else { "" },
-            );
+            let name = printable(&import.file.name);
+            let at_least = if undo.partial { "at least " } else { "" };
             write!(
                 f,
                 "\n{id}: undoes import {} ({name}) by removing ",

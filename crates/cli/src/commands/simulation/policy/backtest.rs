@@ -235,7 +235,8 @@ impl BacktestCommand {
     fn lists(&self) -> anyhow::Result<MonthlyLists> {
         let offset = self.offset()?;
         let mut reader = self.maps.reader(offset, self.applied_measure)?;
-        let (mut lists, minimums) = (ListsBuilder::default(), self.minimums()?);
+        let mut lists = ListsBuilder::default();
+        let minimums = self.minimums()?;
         let files = self.evidence.iter().map(|it| ListFile::parse(it, offset));
         let mut files = files.collect::<Result<Vec<_>, _>>()?;
         files.sort_by_key(|it| (it.lender, it.at));
@@ -381,7 +382,8 @@ impl fmt::Display for Report {
             loans_with_evidence,
             ..
         } = summary;
-        let (loans, rate) = (counted(summary.loans, "loan"), summary.bad_rate * 100.0);
+        let loans = counted(summary.loans, "loan");
+        let rate = summary.bad_rate * 100.0;
         writeln!(
             f,
             "{loans}, {bad} bad ({rate:.1}%), {loans_with_evidence} with evidence"

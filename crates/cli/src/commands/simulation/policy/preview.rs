@@ -36,7 +36,8 @@ impl Preview {
         let text = read_policy_text(&self.file)?;
         // Errors then name the file.
         Policy::from_toml(&self.file.display().to_string(), &text)?;
-        let (node, spinner) = (self.node.connect().await?, ProgressBar::new_spinner());
+        let node = self.node.connect().await?;
+        let spinner = ProgressBar::new_spinner();
         let progress = |subjects| spinner.set_message(counted(subjects, "subject"));
         let effect = node.policy_effect(text, progress).await;
         spinner.finish_and_clear();

@@ -110,10 +110,8 @@ impl Replay {
             .flatten()
             .map(|event| event.subject.clone())
             .collect();
-        let (issuers, count) = (
-            events.len(),
-            events.values().map(Vec::len).sum::<usize>() as u64,
-        );
+        let issuers = events.len();
+        let count = events.values().map(Vec::len).sum::<usize>() as u64;
         let observers = self.observe(&map).await?;
 
         let started = Instant::now();
@@ -127,10 +125,8 @@ impl Replay {
             limit: duration(self.settle_limit),
         };
         let outcome = settling.outcome().await.map_err(|failure| {
-            let (flags, withdrawals) = (
-                counted(sent.flags, "flag"),
-                counted(sent.withdrawals, "withdrawal"),
-            );
+            let flags = counted(sent.flags, "flag");
+            let withdrawals = counted(sent.withdrawals, "withdrawal");
             let sent = format!("{flags} and {withdrawals} were sent");
             anyhow::Error::from(failure).context(sent)
         })?;
@@ -169,7 +165,8 @@ impl Replay {
         let addresses: BTreeSet<&NodeAddress> = map.values().collect();
         let mut starts = JoinSet::new();
         for address in addresses {
-            let (address, timeout) = (address.clone(), duration(self.timeout));
+            let address = address.clone();
+            let timeout = duration(self.timeout);
             starts.spawn(async move { Observer::start(connect(&address, timeout).await?).await });
         }
         let observers: Result<Vec<_>, Failure> = starts.join_all().await.into_iter().collect();

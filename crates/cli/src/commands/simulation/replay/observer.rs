@@ -169,7 +169,8 @@ fn lock_of(event: DecisionEvent) -> Option<(LockKey, i64)> {
         && event.scope() == v1::Scope::Consortium
         && event.to >= wire(LOCKED)
         && event.to > event.from;
-    let (at, recorded_at) = (view::time(event.at)?, view::time(event.recorded_at)?);
+    let at = view::time(event.at)?;
+    let recorded_at = view::time(event.recorded_at)?;
     puts_in_force.then(|| ((event.subject, at.0.micros()), recorded_at.0.micros()))
 }
 

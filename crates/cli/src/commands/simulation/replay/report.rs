@@ -77,7 +77,8 @@ impl LockReport {
     /// Compares the locks of all nodes.
     fn of(nodes: &[Locks]) -> Self {
         let mut report = Self::default();
-        let (mut spreads, mut latenesses) = (Vec::new(), Vec::new());
+        let mut spreads = Vec::new();
+        let mut latenesses = Vec::new();
         let keys: std::collections::BTreeSet<&LockKey> =
             nodes.iter().flat_map(Locks::keys).collect();
         for key in keys {

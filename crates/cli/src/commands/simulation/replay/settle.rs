@@ -158,7 +158,8 @@ impl Settling<'_> {
     ) -> Result<Vec<(String, Vec<SubjectDecision>)>, Failure> {
         let mut calls = JoinSet::new();
         for observer in self.observers {
-            let (node, member) = (observer.node.clone(), observer.member.clone());
+            let node = observer.node.clone();
+            let member = observer.member.clone();
             let request = self.request(chunk);
             calls.spawn(async move { Ok((member, lookup(&node, request).await?.decisions)) });
         }

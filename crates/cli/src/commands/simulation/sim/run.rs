@@ -98,7 +98,8 @@ impl SimRun {
         }
         let page = self.html.as_deref().map(PrivateFile::create).transpose()?;
         let scenario = &variants[0].scenario;
-        let (reps, scope) = (self.args.reps(scenario), self.scope(scenario));
+        let reps = self.args.reps(scenario);
+        let scope = self.scope(scenario);
         let has_effects = scenario.effects.is_some();
         let per_seed: u64 = variants
             .iter()
@@ -237,7 +238,8 @@ impl SimRun {
             .as_deref()
             .map(|path| Directory::create(path, &scenario, &keys))
             .transpose()?;
-        let (seed, reps) = (self.args.seed, self.args.reps(&scenario));
+        let seed = self.args.seed;
+        let reps = self.args.reps(&scenario);
         let logged = if directory.is_some() {
             Logged::First
         } else {
@@ -291,13 +293,11 @@ impl SimRun {
             .iter()
             .map(|it| option("set", &it.to_string()));
         let sensitivity = self.sensitivity.then(|| " --sensitivity".to_owned());
-        let (RunArgs { scenario, seed, .. }, options) = (
-            &self.args,
-            policies
-                .chain(settings)
-                .chain(sensitivity)
-                .collect::<String>(),
-        );
+        let RunArgs { scenario, seed, .. } = &self.args;
+        let options = policies
+            .chain(settings)
+            .chain(sensitivity)
+            .collect::<String>();
         format!(
             "interlock sim run {}{options} --seed {seed} --reps {reps}",
             quoted(Path::new(scenario))

@@ -86,7 +86,8 @@ impl Sweep {
             }
         }
         let keys: Vec<&str> = self.settings.iter().map(|it| it.key.as_str()).collect();
-        let (seed, reps) = (self.args.seed, self.args.reps(&first));
+        let seed = self.args.seed;
+        let reps = self.args.reps(&first);
         let mut manifest = Manifest::here(Make::of(&plain, &self.settings, seed, reps));
         self.check_modelled(first.topic(), &modelled)?;
         let weighed = TradeOff::of(&first, &modelled)
@@ -94,7 +95,8 @@ impl Sweep {
         let is_basic = first.effects.is_none() && weighed.check(&row_columns(&first)).is_ok();
         manifest.trade_off = (!is_basic).then(|| weighed.clone());
         let mut files = SweepFiles::open(&self.out, &manifest, &first, &keys)?;
-        let (total, done) = (grid.len() * reps as usize, files.done());
+        let total = grid.len() * reps as usize;
+        let done = files.done();
         let bar = progress(total as u64, done as u64, "runs");
         let runs = Runs {
             seed,

@@ -72,7 +72,8 @@ impl Rows {
             from,
         };
         fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
-        let (manifest, path) = (out.join(MANIFEST), out.join(ROWS));
+        let manifest = out.join(MANIFEST);
+        let path = out.join(ROWS);
         let names: Vec<String> = State::ALL.iter().map(|state| column(*state)).collect();
         let header = format!("{},{}\n", COLUMNS.join(","), names.join(","));
         if manifest.exists() {
@@ -122,7 +123,8 @@ impl Rows {
     /// # Errors
     /// Where it cannot be written.
     pub(super) fn write(&mut self, trial: &Trial, outcome: &Outcome) -> anyhow::Result<()> {
-        let (trace, tally) = (&outcome.trace, &outcome.tally);
+        let trace = &outcome.trace;
+        let tally = &outcome.tally;
         let counts: Vec<String> = tally.counts().map(|count| count.to_string()).collect();
         let row = format!(
             "{},{},{:032x},{},{}\n",

@@ -44,7 +44,8 @@ pub(super) async fn show(
     Path(handle): Path<String>,
     Query(start): Query<Start>,
 ) -> Page {
-    let (person, mut values) = (Person::open(&staff, &handle).await?, Values::default());
+    let person = Person::open(&staff, &handle).await?;
+    let mut values = Values::default();
     values.set("as_of", today(&staff).to_string());
     let loan = person
         .case
@@ -154,7 +155,8 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         ..Default::default()
     };
     let mut preview = staff.client.call(&PreviewLoans(request.clone())).await?;
-    let (needs_approval, summary) = (preview.needs_approval(), preview.effect.take());
+    let needs_approval = preview.needs_approval();
+    let summary = preview.effect.take();
     let outcome = LoanOutcomeView::all(preview)
         .pop()
         .ok_or_else(|| invalid("loan"))?;

@@ -87,7 +87,8 @@ async fn plan(staff: &Staff, values: &Values) -> Result<Plan, Refusal> {
             .map(|(preview, plan)| (preview, Some(plan)))?,
         Replaced::Leave => (client.preview_recall(&request).await?, None),
     };
-    let (restore, summary) = (plan.is_some_and(|it| it.fits), preview.summary);
+    let restore = plan.is_some_and(|it| it.fits);
+    let summary = preview.summary;
     if summary.flags == 0 && (summary.replaced == 0 || replaced == Replaced::Leave) {
         return Err(msg!(ui_recall_nothing).into());
     }

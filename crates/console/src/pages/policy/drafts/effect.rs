@@ -36,7 +36,8 @@ impl DraftEffect {
             )
         };
         let lead = msg!(ui_draft_evaluated, count = words::number(review.accounts));
-        let (notices, has_customers) = (notices(&review), review.accounts > 0);
+        let notices = notices(&review);
+        let has_customers = review.accounts > 0;
         let time = review
             .after_notice
             .at

@@ -95,7 +95,8 @@ fn feed(feed: &Feed, locale: &Locale) -> Vec<Message> {
         },
     );
     let allowance = allowance.map(|it| {
-        let (from, until) = (locale.time(it.from), locale.time(it.until));
+        let from = locale.time(it.from);
+        let until = locale.time(it.until);
         msg!(
             ui_charter_allowance,
             flags = words::number(it.flags),

@@ -63,7 +63,8 @@ impl Drafts {
 
 impl DraftSummary {
     fn new(staff: &Staff, draft: &v1::CharterDraft) -> Self {
-        let (hash, proposer) = (hex(&draft.hash), staff.member_name(&draft.proposer));
+        let hash = hex(&draft.hash);
+        let proposer = staff.member_name(&draft.proposer);
         Self {
             title: msg!(ui_draft_title, version = draft.version, proposer),
             stage: Stage::of(draft),

@@ -62,7 +62,8 @@ pub(super) fn commands(
     member: &str,
     late: &str,
 ) -> Vec<(Message, String)> {
-    let (hash, version) = (hex(&draft.hash), draft.version);
+    let hash = hex(&draft.hash);
+    let version = draft.version;
     // These commands overwrite no file, and rival drafts have the same version.
     let name = format!("v{version}-{}", words::record_reference(&hash));
     let mut commands = match Stage::of(draft) {

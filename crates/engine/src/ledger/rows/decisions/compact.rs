@@ -222,7 +222,8 @@ impl Decoder<'_> {
     }
 
     fn time(&mut self) -> Option<i64> {
-        let (place, distance) = (self.from.byte()?, self.from.number()?);
+        let place = self.from.byte()?;
+        let distance = self.from.number()?;
         let other = self.times.times.get(usize::from(place / 2))?;
         let time = match place % 2 {
             0 => other.checked_add_unsigned(distance)?,

@@ -104,9 +104,11 @@ impl LoanRow {
         let current = [Some(self.latest.as_of), self.payment().map(|it| it.as_of)];
         let is_past =
             |it: &DatedState| it.waiting.is_none() && !current.contains(&Some(it.state.as_of));
-        let (history, mut kept) = (&mut self.history, 0);
+        let history = &mut self.history;
+        let mut kept = 0;
         for index in 1..history.len() {
-            let (first, state) = (&history[kept], &history[index]);
+            let first = &history[kept];
+            let state = &history[index];
             if state.repeats.is_none()
                 && first
                     .repeats

@@ -66,7 +66,8 @@ pub(crate) fn recalled_subjects(
             }
             let record = record_of_index(ledger, &value)?.verified()?;
             let header = record.header();
-            let (feed, time) = (header.feed, header.time);
+            let feed = header.feed;
+            let time = header.time;
             // Times rise along a feed.
             if record.position(0) > at || recall.to.is_some_and(|to| to <= time) {
                 next = end_of_prefix(&feed_key(feed));
@@ -106,7 +107,8 @@ fn first_since(
         let row = record_at(ledger, feed, sequence)?;
         row.map_or(Ok(false), |row| Ok(row.verified()?.header().time < time))
     };
-    let (mut earlier, mut step) = (earlier, 1);
+    let mut earlier = earlier;
+    let mut step = 1;
     while is_earlier(earlier + step)? {
         earlier += step;
         step *= 2;

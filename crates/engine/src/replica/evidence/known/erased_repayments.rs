@@ -50,7 +50,8 @@ pub(crate) fn keep_repayment(
             .draft
             .row::<RequestRow>(&key)?
             .and_then(|row| row.repaid_at);
-        let (time, repaid_at) = (work.now.micros(), earlier.max(Some(at.micros())));
+        let time = work.now.micros();
+        let repaid_at = earlier.max(Some(at.micros()));
         work.draft.put(
             key,
             &RequestRow {

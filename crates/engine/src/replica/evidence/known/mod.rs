@@ -322,7 +322,8 @@ impl<'a> TagHistory<'a> {
             {
                 *case = self.signed_case(case);
             }
-            let (member, feed) = (self.reader.member, FeedNumber(u32::MAX));
+            let member = self.reader.member;
+            let feed = FeedNumber(u32::MAX);
             let position = Position {
                 time,
                 member,
@@ -366,7 +367,8 @@ impl<'a> TagHistory<'a> {
         if self.known.evidence.disputes.is_empty() {
             return (DisputeState::Quiet, Vec::new());
         }
-        let (setting, index) = (self.reader.setting(), self.known.evidence.flags.len());
+        let setting = self.reader.setting();
+        let index = self.known.evidence.flags.len();
         let evidence = self.with([Statement::Flag(flag.clone())]).known.evidence;
         (
             dispute_state(&setting, &evidence, index, self.at),
@@ -442,10 +444,8 @@ impl<'a> KnownFlag<'a> {
 
     /// Whether this member's flag has this case number.
     pub(crate) fn has_case(&self, case: Option<&str>) -> bool {
-        let (signed, on) = (
-            self.flag.case_ref.as_deref(),
-            (self.on.reader.member, self.on.tag),
-        );
+        let signed = self.flag.case_ref.as_deref();
+        let on = (self.on.reader.member, self.on.tag);
         signed == case
             || signed
                 .zip(case)

@@ -33,7 +33,8 @@ impl ApprovalExpiry {
         if self.next.is_some_and(|next| horizon.micros() < next) {
             return Ok(());
         }
-        let (mut next, node) = (i64::MAX, Actor::node());
+        let mut next = i64::MAX;
+        let node = Actor::node();
         for row in ApprovalRow::stored(&work.draft)? {
             if row.is_expired(horizon) {
                 close(&row, "APPROVAL_EXPIRED", &node, work)?;
@@ -162,7 +163,8 @@ pub(super) fn request(
             .map(|request| request.stored_key().to_owned()),
         superseded_by: None,
     };
-    let (subject, mut detail) = (Some(checked.subject()), detail(act, *terms));
+    let subject = Some(checked.subject());
+    let mut detail = detail(act, *terms);
     detail.text = format!("{} {}", act.name(), detail.text);
     (detail.facts.approval, detail.facts.requested) = (Some(row.id()), act.name().to_owned());
     let entry = AuditEntry {
@@ -245,7 +247,8 @@ pub(super) fn approve(
     if let Err(refused) = check_approver(id, &requester, (approver, token), decisions) {
         return Ok(Err(refused));
     }
-    let (target, act) = (row.target(), row.act());
+    let target = row.target();
+    let act = row.act();
     let coverage = Coverage::read(&target, &act, &feeds.charters, work)?;
     let stored = conflict::latest_stored(&coverage.profile).filter(|audit| *audit > id);
     if let Some(audit) = row.superseded_by.max(stored) {

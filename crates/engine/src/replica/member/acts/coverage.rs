@@ -80,7 +80,8 @@ impl Coverage {
         mut act: ActRow,
         work: &Work<'_>,
     ) -> Result<LocalUpdates, LedgerError> {
-        let (mut covers, mut holder) = (self.profile.subjects(), self.holder());
+        let mut covers = self.profile.subjects();
+        let mut holder = self.holder();
         for (source, earlier) in self.live(kind, work.now) {
             let may_identify = holder.contains(&source.tag)
                 || self.profile.identifiers[source.identifier]

@@ -191,7 +191,8 @@ impl Checked {
         feeds: &Feeds,
         work: &mut Work<'_>,
     ) -> Result<ActionOutcome, LedgerError> {
-        let (act, subject) = (self.act.name(), self.subject());
+        let act = self.act.name();
+        let subject = self.subject();
         let detail = detail(&self.act, self.terms);
         let entry = AuditEntry {
             person: &self.person,

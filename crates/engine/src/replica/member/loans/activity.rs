@@ -72,7 +72,9 @@ fn was_already_too_old(row: &LoanRow) -> bool {
 
 impl<'a> Derivation<'a> {
     pub(super) fn follow_activity(&mut self) {
-        let (history, row, mut known) = (self.history, &self.loan.row, self.grants());
+        let history = self.history;
+        let row = &self.loan.row;
+        let mut known = self.grants();
         let is_disproved = known.iter().any(|(_, it)| is_disproved(history, it));
         let requested = row.grant.map(|grant| time(grant.granted_at));
         let previous = self.loan.stored.grant.map(|grant| time(grant.granted_at));
@@ -142,7 +144,8 @@ impl<'a> Derivation<'a> {
     /// For a loan that an undo leaves without a current state: withdraws the activity that the import
     /// recorded, or records again the one from another call that it ended.
     pub(super) fn undo_activity(&mut self) {
-        let (loan, known) = (self.loan, self.grants());
+        let loan = self.loan;
+        let known = self.grants();
         let Some(&(id, last)) = known.iter().max_by_key(|(_, it)| it.position) else {
             return;
         };
@@ -196,7 +199,8 @@ impl<'a> Derivation<'a> {
                 granted_at = granted_at.or(Some(activity.observed_at));
             }
         }
-        let (kind, now) = (ActivityKind::Granted, self.history.reader.now);
+        let kind = ActivityKind::Granted;
+        let now = self.history.reader.now;
         let identifier = self.loan.borrower.first()?;
         Some(Activity {
             observed_at: granted_at

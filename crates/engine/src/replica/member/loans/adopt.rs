@@ -22,7 +22,8 @@ pub(super) fn adopt<'a>(
         history.add_siblings(number, |id| !loan.stored.has_derived(id))?;
         Ok::<_, LedgerError>(history)
     };
-    let (mut history, former) = (related(&loan.borrower)?, related(&loan.former)?);
+    let mut history = related(&loan.borrower)?;
+    let former = related(&loan.former)?;
     loan.retracted = former.tags.iter().map(|on| on.tag).collect();
     let removed: Vec<_> = loan
         .removed

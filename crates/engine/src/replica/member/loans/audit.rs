@@ -15,14 +15,16 @@ pub(super) fn audit(
     outcomes: &[LoanOutcome],
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let (person, loan) = (&batch.author, &write.loan);
+    let person = &batch.author;
+    let loan = &write.loan;
     let has_reports = batch.undo.is_none() && !batch.signs_waiting;
     for index in write
         .reports
         .iter()
         .filter(|it| has_reports && outcomes[**it].is_change)
     {
-        let (report, outcome) = (&batch.reports[*index], &outcomes[*index]);
+        let report = &batch.reports[*index];
+        let outcome = &outcomes[*index];
         let act = match report.state.status() {
             LoanStatus::ReportedInError => "LOAN_REPORTED_IN_ERROR",
             // An import marks all of its rows as corrections, or none.

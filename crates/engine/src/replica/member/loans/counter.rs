@@ -164,7 +164,8 @@ impl MergedLoan {
 
     /// The start or the end of the loan's activity, in the form in which an outcome lists it.
     pub(super) fn activity_change(&self) -> Option<Statement> {
-        let (loan, was_running) = (self.row.counted(), self.was_running());
+        let loan = self.row.counted();
+        let was_running = self.was_running();
         if !loan.is_running() {
             return was_running.then(|| {
                 withdrawal(
@@ -310,7 +311,8 @@ impl History<'_> {
     }
 
     fn latest_marker(&self, domain: &str, number: &str) -> Result<Option<Time>, LedgerError> {
-        let (ledger, mut latest) = (self.reader.ledger, None);
+        let ledger = self.reader.ledger;
+        let mut latest = None;
         if Feature::Counter.is_used_by(ledger)? {
             for on in &self.tags {
                 let kept = row::<RequestRow>(ledger, &marker_key(domain, number, on.tag))?;
@@ -379,13 +381,11 @@ fn follow_flag(
         return Ok(());
     };
     let reader = reader(feeds, work);
-    let (row, is_disowned) = (
-        reader.loan_row(&number)?,
-        reader
-            .tag(tag)?
-            .flags()
-            .any(|it| it.placed.id == flag && it.is_disowned()),
-    );
+    let row = reader.loan_row(&number)?;
+    let is_disowned = reader
+        .tag(tag)?
+        .flags()
+        .any(|it| it.placed.id == flag && it.is_disowned());
     if is_disowned {
         // A stranger's document that a correction has removed says nothing about the real borrower.
         let is_stranger = row
@@ -413,10 +413,8 @@ pub(super) fn reassess(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let (key, counted) = (
-        loan_key(row.number()),
-        Some(reader(feeds, work).assess(row.number(), &row)?),
-    );
+    let key = loan_key(row.number());
+    let counted = Some(reader(feeds, work).assess(row.number(), &row)?);
     if counted == row.counted {
         return Ok(());
     }

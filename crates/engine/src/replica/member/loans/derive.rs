@@ -123,7 +123,9 @@ pub(super) struct Derivation<'a> {
 impl<'a> Derivation<'a> {
     /// Withdraws what was reported in error, or about the wrong person.
     fn retract(&mut self) {
-        let (history, loan, case) = (self.history, self.loan, Some(self.number));
+        let history = self.history;
+        let loan = self.loan;
+        let case = Some(self.number);
         for on in history
             .tags
             .iter()
@@ -351,7 +353,8 @@ impl<'a> Derivation<'a> {
 
     /// Refuses a flag that is too old, or older than what other calls said about the loan.
     pub(super) fn check_age(&self, flag: &Flag) -> Result<(), LoanCaveat> {
-        let (reader, as_of) = (self.history.reader, flag.observed_at);
+        let reader = self.history.reader;
+        let as_of = flag.observed_at;
         // Past the retention, the row that superseded this report may have expired.
         if reader.policy().outlived(flag.reason, as_of, reader.now)
             || as_of.plus(reader.charters.limits_at(reader.now).retention) <= reader.now

@@ -21,7 +21,8 @@ pub(super) enum FlagTrend {
 
 impl Derivation<'_> {
     pub(super) fn trend(&self, new: &Flag, identifiers: &[&IdentifierTags]) -> FlagTrend {
-        let (loan, paid_at) = (self.loan, self.caught_up_at());
+        let loan = self.loan;
+        let paid_at = self.caught_up_at();
         let compare = |old: &Flag| match (overstates(new, old), overstates(old, new)) {
             _ if Some(old.observed_at.micros()) < paid_at => FlagTrend::New,
             (true, _) => FlagTrend::New,
@@ -50,8 +51,8 @@ impl Derivation<'_> {
                 && (Some(it.state.as_of) > paid_at || loan.row.latest == loan.stored.latest)
         });
         let waiting = waiting.and_then(|it| {
-            let (severity, applied_measure) =
-                (self.severity(&it.state)?, measure(it.state.applied_measure));
+            let severity = self.severity(&it.state)?;
+            let applied_measure = measure(it.state.applied_measure);
             Some(
                 match compare(&Flag {
                     severity,
@@ -73,7 +74,9 @@ impl Derivation<'_> {
 
     /// Finds the open flags that overstate the current arrears, or date from before the loan last caught up.
     pub(super) fn note_outdated_flags(&mut self) {
-        let (loan, paid_at, mut flags) = (self.loan, self.caught_up_at(), self.flags());
+        let loan = self.loan;
+        let paid_at = self.caught_up_at();
+        let mut flags = self.flags();
         flags.retain(|it| self.is_open(it));
         let current = loan.row.payment().filter(|_| !flags.is_empty());
         let current =

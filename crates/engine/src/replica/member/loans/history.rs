@@ -63,7 +63,8 @@ impl<'a> Derivation<'a> {
     }
 
     pub(super) fn complete_history(&mut self) {
-        let (loan, mut flags) = (self.loan, self.all_flags());
+        let loan = self.loan;
+        let mut flags = self.all_flags();
         flags.retain(|it| !self.is_retracted(it.placed.id));
         let cleared = self.cleared(&flags);
         self.derived.cleared_until = cleared.until.map(Time::micros);
@@ -92,7 +93,8 @@ impl<'a> Derivation<'a> {
         cleared: &Cleared,
         is_reported: bool,
     ) -> Result<(), LoanCaveat> {
-        let (state, reader) = (&dated.state, self.history.reader);
+        let state = &dated.state;
+        let reader = self.history.reader;
         let Some(severity) = self.severity(state) else {
             return if state.is_trivial {
                 Err(LoanCaveat::BelowMinimum)
@@ -186,7 +188,8 @@ impl<'a> Derivation<'a> {
     /// The warning that a new document lacks past arrears, because the row does not have their reports.
     /// They were voided by what seemed to be another borrower, or precede the loan's stored history.
     pub(super) fn missing_history(&self) -> Option<LoanCaveat> {
-        let (loan, row) = (self.loan, &self.loan.row);
+        let loan = self.loan;
+        let row = &self.loan.row;
         if loan.borrower_corrected
             || !loan.stored.has_latest()
             || row.documents.len() <= loan.stored.documents.len().max(1)

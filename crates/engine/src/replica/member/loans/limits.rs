@@ -132,7 +132,8 @@ impl<'a> Budget<'a> {
 
     /// Keeps the history flags that fit. They are never held, because a held flag is no history.
     pub(super) fn admit_history(&mut self, derived: &mut Derived, history: &History<'_>) {
-        let (now, mut waiting) = (self.reader.now, Vec::new());
+        let now = self.reader.now;
+        let mut waiting = Vec::new();
         let reserve = WaitingQueue::History.reserve(self.whole_quota);
         let daily = self.reader.charters.limits_at(now).activities_a_day();
         let Derived {

@@ -210,7 +210,8 @@ impl MergedLoan {
     }
 
     fn merge_latest(&mut self, report: &LoanReport) -> Result<LoanResult, LoanCaveat> {
-        let (state, latest) = (&report.state, &self.row.latest);
+        let state = &report.state;
+        let latest = &self.row.latest;
         let is_error = state.status() == LoanStatus::ReportedInError;
         let is_new_correction = report.correction && !self.has_seen(report);
         let removes_preferred = is_new_correction
@@ -224,7 +225,8 @@ impl MergedLoan {
         if is_other && !self.is_comparable(report) && !report.correction {
             return Err(LoanCaveat::EpochUnknown(self.stored.epoch));
         }
-        let (is_later, previous_as_of) = (state.as_of > latest.as_of, self.newest_as_of());
+        let is_later = state.as_of > latest.as_of;
+        let previous_as_of = self.newest_as_of();
         let known = self.row.state_at(state.as_of).map(|it| &it.state);
         let is_conflict = (changes_borrower && state.as_of == previous_as_of)
             || known.is_some_and(|known| contradicts(known, state))
@@ -320,7 +322,8 @@ impl MergedLoan {
 
     /// Merges what remains true of a report after later ones.
     fn merge_history(&mut self, report: &LoanReport) {
-        let (state, as_of) = (&report.state, report.state.as_of);
+        let state = &report.state;
+        let as_of = report.state.as_of;
         self.keep_state(report);
         if state.status() == LoanStatus::ReportedInError {
             return self.void_before(as_of);

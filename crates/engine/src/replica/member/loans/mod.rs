@@ -172,7 +172,8 @@ pub(crate) fn report_loans(
     // The breaker holds whole records, so flags over the quota get their own.
     let held = writes.extract_if(.., |write| write.is_held).collect();
     for mut writes in [writes, held] {
-        let (mut drafts, mut atomic) = (Vec::new(), Vec::new());
+        let mut drafts = Vec::new();
+        let mut atomic = Vec::new();
         for write in &writes {
             // A measure would end between a withdrawal and the flag that corrects it.
             if write

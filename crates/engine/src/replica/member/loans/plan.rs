@@ -261,7 +261,8 @@ impl Planner<'_> {
             if is_change || may_confirm {
                 loan.mark_states(number, import);
             }
-            let (is_held, is_refused) = (admitted == Ok(true), admitted.is_err());
+            let is_held = admitted == Ok(true);
+            let is_refused = admitted.is_err();
             let write = LoanWrite {
                 key: key.to_vec(),
                 report,
@@ -373,7 +374,8 @@ impl Planner<'_> {
 
     fn finish_row(&self, loan: &mut MergedLoan, derived: &Derived, history: &History<'_>) {
         let has_current_tags = loan.has_current_tags();
-        let (now, row) = (self.reader.now, &mut loan.row);
+        let now = self.reader.now;
+        let row = &mut loan.row;
         if !self.batch.signs_waiting {
             row.reported_at = now.micros();
         }

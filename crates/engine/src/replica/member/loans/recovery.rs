@@ -161,7 +161,8 @@ impl MergedLoan {
         if !self.is_resent {
             return false;
         }
-        let (number, status) = (report.loan.as_str(), report.state.status());
+        let number = report.loan.as_str();
+        let status = report.state.status();
         let Some(dated) = self.row.state_at(report.state.as_of) else {
             return false;
         };
@@ -269,14 +270,13 @@ impl EvidenceReader<'_> {
         else {
             return Ok([None; 2]);
         };
-        let (feed, mut searched) = (
-            FeedId {
-                member: self.member,
-                number: FeedNumber(number),
-            },
-            0,
-        );
-        let (mut has_flags, mut cleared_at) = (false, None);
+        let feed = FeedId {
+            member: self.member,
+            number: FeedNumber(number),
+        };
+        let mut searched = 0;
+        let mut has_flags = false;
+        let mut cleared_at = None;
         for sequence in (latest_from..=last).rev() {
             let Some(stored) = record_at(self.ledger, feed, sequence)? else {
                 continue;

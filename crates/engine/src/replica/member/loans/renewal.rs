@@ -60,9 +60,12 @@ impl Derivation<'_> {
     }
 
     fn covering_flag(&self, dated: &DatedState, interval: Span) -> Option<Time> {
-        let (state, row) = (&dated.state, &self.loan.row);
-        let (severity, preferred) = (self.severity(state)?, self.identifier_for_flag()?);
-        let (new, current) = (self.flag_for(state, severity, preferred)?, self.flags());
+        let state = &dated.state;
+        let row = &self.loan.row;
+        let severity = self.severity(state)?;
+        let preferred = self.identifier_for_flag()?;
+        let new = self.flag_for(state, severity, preferred)?;
+        let current = self.flags();
         let is_current = self.loan.is_current()
             && row.payment().is_some_and(|it| it.as_of == state.as_of)
             && current

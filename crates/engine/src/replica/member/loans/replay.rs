@@ -140,13 +140,11 @@ impl Lender {
         charters: &Charters,
         key: &Arc<SigningKey>,
     ) -> Result<Self, LedgerError> {
-        let (ledger, feed) = (
-            MemoryLedger::default(),
-            FeedId {
-                member,
-                number: FeedNumber(1),
-            },
-        );
+        let ledger = MemoryLedger::default();
+        let feed = FeedId {
+            member,
+            number: FeedNumber(1),
+        };
         let mut feeds = Feeds::read(&ledger, feed, charters.clone(), Vec::new())?;
         feeds.clock.switch_off();
         feeds.clock.is_start_forced = true;

@@ -11,7 +11,8 @@ use crate::replica::step::interface::LoanCaveat;
 
 impl Derivation<'_> {
     pub(super) fn follow_sale(&mut self) {
-        let (row, reader) = (&self.loan.row, self.history.reader);
+        let row = &self.loan.row;
+        let reader = self.history.reader;
         self.withdraw_corrected();
         // A list may repeat the sale in later months without its buyer.
         let sales = row
@@ -56,7 +57,8 @@ impl Derivation<'_> {
 
     /// A sale, corrected or not, reports no arrears. So it revives none whose flag was taken back.
     pub(super) fn check_sold_arrears(&self, state: &LoanState) -> Result<(), LoanCaveat> {
-        let (row, mut known) = (&self.loan.row, self.all_flags());
+        let row = &self.loan.row;
+        let mut known = self.all_flags();
         known.retain(|it| self.is_flag_of(it, state));
         let was_flagged = !known.is_empty()
             || row
@@ -75,7 +77,8 @@ impl Derivation<'_> {
 
     /// Ends the open flags, which stay as history.
     fn end_flags(&mut self) -> Result<(), LoanCaveat> {
-        let (row, mut open) = (&self.loan.row, self.flags());
+        let row = &self.loan.row;
+        let mut open = self.flags();
         open.retain(|it| self.is_open(it));
         if let Some(later) = open
             .iter()

@@ -31,10 +31,8 @@ pub(super) fn respect_claims(
         .iter()
         .flat_map(|on| grants(history, on, number))
     {
-        let (claims, end) = (
-            scope.claims(activity.position)?,
-            withdrawal(id, WithdrawCause::Error),
-        );
+        let claims = scope.claims(activity.position)?;
+        let end = withdrawal(id, WithdrawCause::Error);
         if claims.is_kept {
             derived.statements.retain(|it| *it != end);
         } else if claims.is_imported && activity.retracted_at.is_none() {
@@ -62,7 +60,8 @@ impl Derivation<'_> {
                     || it.placed.position.time.micros() >= loan.imported_at)
         };
         for it in self.history.own_flags(is_imported) {
-            let (id, observed_at) = (it.placed.id, it.flag.observed_at.micros());
+            let id = it.placed.id;
+            let observed_at = it.flag.observed_at.micros();
             // A document that the import added also loses its copies of earlier flags.
             if loan.retracted.contains(&it.on.tag)
                 || loan.undone.iter().any(|it| it.observed_at() == observed_at)
@@ -84,7 +83,8 @@ impl Derivation<'_> {
 
     /// The warning about a statement that keeps the loan flagged or cleared after an undo, although no stored report calls for it.
     pub(super) fn left_by_undo(&self) -> Option<LoanCaveat> {
-        let (since, row) = (self.loan.undone.first()?.observed_at(), &self.loan.row);
+        let since = self.loan.undone.first()?.observed_at();
+        let row = &self.loan.row;
         let open = self.flags().into_iter().filter(|it| self.is_open(it));
         open.map(|it| it.flag.observed_at)
             .find(|at| at.micros() >= since && row.history.iter().all(|it| !it.is_flagged_by(*at)))
@@ -94,7 +94,8 @@ impl Derivation<'_> {
 
     /// The warning about an undone repayment or sale whose cure or withdrawal is not known to be its own.
     fn repayment_left(&self) -> Option<LoanCaveat> {
-        let (loan, last) = (self.loan, self.flags().pop()?);
+        let loan = self.loan;
+        let last = self.flags().pop()?;
         let clears = |it: &DatedState| {
             it.state.as_of >= last.flag.observed_at.micros()
                 && (it.state.is_caught_up() || it.state.buyer.is_some())

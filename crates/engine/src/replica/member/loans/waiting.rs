@@ -61,7 +61,8 @@ impl WaitingQueue {
         from: &[u8],
         work: &mut Work<'_>,
     ) -> Result<(Vec<LoanReport>, Option<Vec<u8>>), LedgerError> {
-        let (prefix, mut loans) = (self.key(&[]), Vec::new());
+        let prefix = self.key(&[]);
+        let mut loans = Vec::new();
         let mut entries = work.draft.range(
             Column::Meta,
             from.max(&prefix[..]),
@@ -210,7 +211,8 @@ impl MergedLoan {
             flags.iter().map(|it| it.placed.id.0.to_vec()).collect()
         };
         for flag in eased {
-            let (eased_as_of, rule_version) = (Some(state.as_of), state.rule_version.clone());
+            let eased_as_of = Some(state.as_of);
+            let rule_version = state.rule_version.clone();
             DelayedReport {
                 since: waiting.since,
                 flag,
@@ -287,7 +289,8 @@ impl MergedLoan {
         let later_recalls = history.reader.recalls_since(time(first))?;
         let mut cancelled = Vec::new();
         for (state, flag) in waiting() {
-            let (since, version) = (time(flag.since), state.rule_version.as_deref());
+            let since = time(flag.since);
+            let version = state.rule_version.as_deref();
             let is_recalled = later_recalls
                 .iter()
                 .any(|(at, it)| *at >= since && recalls(it, since, Reason::Overdue, version));

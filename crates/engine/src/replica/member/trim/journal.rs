@@ -54,7 +54,8 @@ impl JournalTrim {
             .draft
             .row::<JournalFloorRow>(key)?
             .unwrap_or_else(whole);
-        let (mut floor, cutoff) = (before.clone(), horizon.minus(keep));
+        let mut floor = before.clone();
+        let cutoff = horizon.minus(keep);
         let run = self.run.get_or_insert_with(|| Run {
             scanned: floor.through,
             ..Run::default()
@@ -110,7 +111,8 @@ fn rows_between(
     last: u64,
     work: &Work<'_>,
 ) -> Result<Vec<(u64, JournalRow)>, LedgerError> {
-    let (from, to) = (number_key(after + 1), number_key(last + 1));
+    let from = number_key(after + 1);
+    let to = number_key(last + 1);
     let rows = work
         .draft
         .range(Column::Journal, &from, &to, MAX_TRIMMED_PER_STEP)?;
@@ -125,7 +127,9 @@ fn rows_between(
 
 /// The longest prefixes, at most [`MAX_PREFIXES`], that cover the keys of the numbers `first..=last`.
 fn covering_prefixes(first: u64, last: u64) -> impl Iterator<Item = Vec<u8>> {
-    let (mut from, mut to, mut len) = (first, last, size_of::<u64>());
+    let mut from = first;
+    let mut to = last;
+    let mut len = size_of::<u64>();
     while to.saturating_sub(from) >= MAX_PREFIXES {
         (from, to, len) = (from >> u8::BITS, to >> u8::BITS, len - 1);
     }

@@ -137,7 +137,8 @@ impl Leftovers<'_> {
         if has_none || self.expects_own_statements(work)? {
             return Ok(());
         }
-        let (mut cases, mut has_cure) = (Vec::new(), false);
+        let mut cases = Vec::new();
+        let mut has_cure = false;
         for placed in statements_on(subject, work)? {
             match placed.statement {
                 _ if placed.position.member != self.feeds.own.member => {}

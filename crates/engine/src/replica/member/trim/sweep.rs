@@ -42,7 +42,8 @@ impl Sweep {
         work: &mut Work<'_>,
         visit: impl FnOnce(&Page, &mut SweepRow, &mut Work<'_>) -> Result<(), LedgerError>,
     ) -> Result<bool, LedgerError> {
-        let (key, horizon) = (self.key.bytes().to_vec(), work.horizon());
+        let key = self.key.bytes().to_vec();
+        let horizon = work.horizon();
         let stored = work.draft.row::<SweepRow>(&key)?;
         if stored.is_none() && work.counters.arrivals == 0 && work.counters.journal == 0 {
             // A new ledger has nothing to sweep yet.

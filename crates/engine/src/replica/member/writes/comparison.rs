@@ -37,7 +37,9 @@ impl TrialComparison<'_> {
         let subjects: Vec<_> = self.subjects.iter().copied().collect();
         self.before.prefetch(Column::Decisions, &subjects)?;
         self.before.prefetch(Column::Local, &subjects)?;
-        let (mut moves, mut seen, mut counted) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+        let mut moves = Vec::new();
+        let mut seen = BTreeSet::new();
+        let mut counted = BTreeSet::new();
         let mut interrupted = BTreeSet::new();
         // A person with several accounts or loans counts once, unless they move differently.
         let mut count = |profiles: [Profile; 2]| {

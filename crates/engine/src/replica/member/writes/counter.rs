@@ -33,7 +33,9 @@ impl WriteExecutor<'_, '_> {
         if let Err(refused) = self.withdraw_from_feed(write)? {
             return Ok(Err(refused));
         }
-        let (mut statements, mut outcomes, mut audited) = (Vec::new(), Vec::new(), BTreeSet::new());
+        let mut statements = Vec::new();
+        let mut outcomes = Vec::new();
+        let mut audited = BTreeSet::new();
         for item in &write.items {
             if !defer(write, item, self.work)? {
                 if let Some(update) = item.update.clone() {
@@ -126,10 +128,8 @@ impl WriteExecutor<'_, '_> {
         write: &CounterWrite,
         item: &CounterWriteItem,
     ) -> Result<(), LedgerError> {
-        let (tag, now) = (
-            SubjectTag::from_slice(&item.subject),
-            self.work.now.micros(),
-        );
+        let tag = SubjectTag::from_slice(&item.subject);
+        let now = self.work.now.micros();
         if let Some(case_ref) = item.deleted_application.as_deref()
             && let Some(application) = tag.zip(StatementId::from_slice(&item.id))
         {
@@ -175,10 +175,8 @@ impl WriteExecutor<'_, '_> {
             let ground = write.upheld_ground.and_then(DisputeGround::from_number);
             keep_upheld(number, tag, ground, self.work);
         }
-        let (row, now) = (
-            reader(self.feeds, self.work).loan_row(number)?,
-            Some(self.work.now.micros()),
-        );
+        let row = reader(self.feeds, self.work).loan_row(number)?;
+        let now = Some(self.work.now.micros());
         if let Some(mut row) = row.filter(|row| {
             row.identifiers
                 .iter()

@@ -160,7 +160,8 @@ impl EffectNotes {
         mut is_partial: bool,
     ) -> Result<EffectSummary, LedgerError> {
         use WriteWarning::{NoCureRule, NothingMatched, StillFlagged};
-        let (after, mut futile) = (comparison.after, 0);
+        let after = comparison.after;
+        let mut futile = 0;
         for (
             _,
             SaltedDraft {

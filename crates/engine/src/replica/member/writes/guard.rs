@@ -41,10 +41,8 @@ impl WriteExecutor<'_, '_> {
         write: &Write,
         trial: &TrialWrite,
     ) -> Result<bool, LedgerError> {
-        let (own, now) = (
-            self.decisions.own_policies(&self.feeds.charters),
-            self.work.now,
-        );
+        let own = self.decisions.own_policies(&self.feeds.charters);
+        let now = self.work.now;
         let policies = self
             .feeds
             .charters
@@ -52,7 +50,8 @@ impl WriteExecutor<'_, '_> {
             .from(now)
             .chain(own.as_ref().from(now))
             .collect();
-        let (work, settings) = (&*self.work, &self.decisions.settings);
+        let work = &*self.work;
+        let settings = &self.decisions.settings;
         let guard = Guard {
             reader: reader(self.feeds, work),
             policies,
@@ -329,7 +328,8 @@ impl Guard<'_> {
             member,
             ..
         } = self.reader;
-        let (end, mut limits) = (Position::last(member, Time::MAX), RECALL_SEARCH);
+        let end = Position::last(member, Time::MAX);
+        let mut limits = RECALL_SEARCH;
         let found = recalled_subjects((recall, end), &[], &mut limits, charters, ledger)?;
         let is_recalled =
             |it: &KnownFlag<'_>| it.is_own() && it.is_live() && it.is_recalled_by(recall);

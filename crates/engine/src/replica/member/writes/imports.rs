@@ -109,10 +109,8 @@ impl WriteExecutor<'_, '_> {
         plan: &ImportFile,
         author: &Actor,
     ) -> Outcome {
-        let (outcome, total) = (
-            WriteOutcome::Import(import.id),
-            import.effect_with(&plan.measures),
-        );
+        let outcome = WriteOutcome::Import(import.id);
+        let total = import.effect_with(&plan.measures);
         import.file.measures_unknown = plan.measures_unknown;
         import.file.warnings.clone_from(&plan.warnings);
         match (
@@ -204,10 +202,8 @@ impl WriteExecutor<'_, '_> {
             approved_by: answer.map(|it| it.person.unwrap_or(it.by)),
             ..self.work.draft.audit_context.clone()
         };
-        let (sequence, salts) = (
-            self.feeds.heads.sequence(self.feeds.own),
-            activity_salts(&write),
-        );
+        let sequence = self.feeds.heads.sequence(self.feeds.own);
+        let salts = activity_salts(&write);
         let records = !salts.is_empty() || matches!(&write, Write::Counter(it) if !it.closes);
         let was_unsigned = self.publisher.has_pending_record();
         self.work.affected = Some(BTreeSet::new());
@@ -338,10 +334,8 @@ impl WriteExecutor<'_, '_> {
         import.applied += applied as u64;
         import.irreversible += irreversible as u64;
         if let Some(after) = after {
-            let (feed, last) = (
-                self.feeds.own.number.0,
-                self.feeds.heads.sequence(self.feeds.own),
-            );
+            let feed = self.feeds.own.number.0;
+            let last = self.feeds.heads.sequence(self.feeds.own);
             for sequence in after + 1..=last {
                 let record = ImportedRecord {
                     feed,
@@ -356,10 +350,8 @@ impl WriteExecutor<'_, '_> {
 
     /// Notes activities whose signature was lost. They may still become the feed's next records.
     fn note_unsigned(&self, import: &mut ImportRow, salts: &[u64]) {
-        let (feed, head) = (
-            self.feeds.own.number.0,
-            self.feeds.heads.sequence(self.feeds.own),
-        );
+        let feed = self.feeds.own.number.0;
+        let head = self.feeds.heads.sequence(self.feeds.own);
         // Only the first attempt has reached the signer.
         if import
             .records

@@ -96,7 +96,8 @@ impl WriteExecutor<'_, '_> {
     /// A digest of what a change would overwrite regardless of its date. If that differs at the time of
     /// the approval, the change would undo a later write that its requester never saw.
     pub(super) fn basis(&self, change: &Write) -> Result<Vec<u8>, LedgerError> {
-        let (reader, mut hash) = (reader(self.feeds, self.work), Sha256::new());
+        let reader = reader(self.feeds, self.work);
+        let mut hash = Sha256::new();
         let mut references = Vec::new();
         match change {
             // Restored flags are checked when they are signed. Older nodes cannot do that, so their digest must differ.
@@ -186,7 +187,8 @@ impl WriteExecutor<'_, '_> {
 
     /// The tags that a change names, each once, beginning with the first borrower's preferred one.
     pub(super) fn subjects(&self, change: &Write) -> Result<Vec<SubjectTag>, LedgerError> {
-        let (draft, mut tags) = (&self.work.draft, Vec::new());
+        let draft = &self.work.draft;
+        let mut tags = Vec::new();
         let registered = |reference: &str| {
             let row = draft.row::<CustomerRow>(&customer_key(reference))?;
             Ok::<_, LedgerError>(row.and_then(|it| it.preferred()))

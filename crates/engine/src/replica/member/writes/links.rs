@@ -37,7 +37,8 @@ impl WriteExecutor<'_, '_> {
         let now = self.work.horizon();
         let is_recent = |at: Time| (at..at.plus(SWEEP_INTERVAL)).contains(&now);
         if !self.timers.links_swept_at.is_some_and(is_recent) {
-            let (from, to) = (AuditLinkRow::PREFIX, AuditLinkRow::key(now, 0));
+            let from = AuditLinkRow::PREFIX;
+            let to = AuditLinkRow::key(now, 0);
             let expired = self
                 .work
                 .draft

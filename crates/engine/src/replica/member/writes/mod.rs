@@ -120,10 +120,8 @@ impl WriteExecutor<'_, '_> {
         if request.mode != WriteMode::Commit {
             return self.preview(&request, trial);
         }
-        let (effect, groups) = (
-            &mut trial.count.effect,
-            self.feeds.charters.newest().release_k,
-        );
+        let effect = &mut trial.count.effect;
+        let groups = self.feeds.charters.newest().release_k;
         effect
             .people
             .warnings
@@ -182,7 +180,8 @@ impl WriteExecutor<'_, '_> {
 
     /// Whether a retry gets its earlier answer. Statements that a charter has voided are signed again.
     fn is_repeat(&self, write: &Write, done: &RequestRow) -> Result<bool, LedgerError> {
-        let (member, charter) = (self.feeds.own.member, self.feeds.charters.newest());
+        let member = self.feeds.own.member;
+        let charter = self.feeds.charters.newest();
         Ok(!matches!(write, Write::Statements { .. })
             || !is_request_voided(done, member, charter, &self.work.draft)?)
     }

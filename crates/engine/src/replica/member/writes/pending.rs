@@ -103,10 +103,8 @@ impl WriteExecutor<'_, '_> {
             Ok(stored) => stored,
             Err(refused) => return Ok(refused.into()),
         };
-        let (pending, basis) = (
-            PendingChangeRow::pending(&self.work.draft, now)?,
-            self.basis(change)?,
-        );
+        let pending = PendingChangeRow::pending(&self.work.draft, now)?;
+        let basis = self.basis(change)?;
         // Loan reports and customers are retried without an idempotency key.
         for row in pending
             .iter()
@@ -119,8 +117,8 @@ impl WriteExecutor<'_, '_> {
         if pending.len() >= MAX_PENDING_APPROVALS {
             return Ok(ActionError::TooManyPending);
         }
-        let (id, (subject, mut detail)) =
-            (acts::audit_after(&self.work.draft)?, self.describe(change)?);
+        let id = acts::audit_after(&self.work.draft)?;
+        let (subject, mut detail) = self.describe(change)?;
         (detail.facts.approval, detail.facts.effect) = (Some(id), Some(effect));
         let entry = AuditEntry {
             person: author,
@@ -241,7 +239,8 @@ impl WriteExecutor<'_, '_> {
         if self.timers.pending.is_some_and(|next| horizon < next) {
             return Ok(());
         }
-        let (mut next, node) = (Time::MAX, Actor::node());
+        let mut next = Time::MAX;
+        let node = Actor::node();
         let mut may_sign = true;
         for row in PendingChangeRow::pending(&self.work.draft, Time::MIN)? {
             if horizon.micros() < row.due_at {
@@ -281,7 +280,8 @@ impl WriteExecutor<'_, '_> {
 
     /// Applies a pending change in its requester's name.
     fn apply_pending(&mut self, row: &PendingChangeRow) -> Outcome<()> {
-        let (requester, request) = (self.requester(row)?, request_of(row));
+        let requester = self.requester(row)?;
+        let request = request_of(row);
         let stored = self
             .work
             .draft

@@ -73,7 +73,8 @@ impl WriteExecutor<'_, '_> {
         phase: WritePhase,
         writes: &mut StepWrites,
     ) -> Result<(), LedgerError> {
-        let (mut tickets, mut packed) = (Vec::new(), Vec::new());
+        let mut tickets = Vec::new();
+        let mut packed = Vec::new();
         for (ticket, request) in writes.queued.remove(&phase).unwrap_or_default() {
             match request.write {
                 Write::Statements { drafts, is_audited } if phase == WritePhase::Packed => {

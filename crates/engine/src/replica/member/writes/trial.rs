@@ -187,7 +187,8 @@ impl WriteExecutor<'_, '_> {
         mode: WriteMode,
         may_continue: Option<&mut dyn FnMut() -> bool>,
     ) -> Result<TrialWrite, LedgerError> {
-        let (mut work, mut notes) = (self.work.fork(), EffectNotes::default());
+        let mut work = self.work.fork();
+        let mut notes = EffectNotes::default();
         notes.max_queued = may_continue.is_none().then_some(FOLLOW_UP.subjects + 1);
         work.affected = Some(BTreeSet::new());
         let mut feeds = self.feeds.for_preview(&work.draft, mode)?;
@@ -201,7 +202,8 @@ impl WriteExecutor<'_, '_> {
             work: &mut work,
             notes: Some(&mut notes),
         };
-        let (is_action, mut needs_approval) = (matches!(write, Write::Action { .. }), false);
+        let is_action = matches!(write, Write::Action { .. });
+        let mut needs_approval = false;
         let mut result = copy.apply(write, author, None)?;
         // An override or an exemption stores its own request.
         if let (true, Err(ActionError::Pending(id))) = (is_action, &result) {

@@ -60,7 +60,8 @@ impl WriteExecutor<'_, '_> {
 
     /// Continues the oldest recall that has late flags left, or else removes expired delays.
     pub(super) fn continue_late_recalls(&mut self) -> Result<(), LedgerError> {
-        let (now, end) = (self.work.now, end_of_prefix(LATE_RECALLS));
+        let now = self.work.now;
+        let end = end_of_prefix(LATE_RECALLS);
         if self
             .timers
             .recall_failed_at

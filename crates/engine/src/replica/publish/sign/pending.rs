@@ -250,7 +250,8 @@ impl Publisher {
             cases,
             context,
         } = StoredBatch::decode(kept).ok()?;
-        let (consortium, key) = (feeds.charters.consortium(), self.signer.public());
+        let consortium = feeds.charters.consortium();
+        let key = self.signer.public();
         let mut records: Vec<VerifiedRecord> = Vec::with_capacity(sealed.len());
         for bytes in sealed {
             let record = verify(SignedRecord::decode(&bytes).ok()?, &consortium, &key).ok()?;
@@ -265,7 +266,8 @@ impl Publisher {
             return None;
         }
         let rest = rest.into_iter().map(read_body).collect::<Option<_>>()?;
-        let (mut callers_of_batch, mut attestations) = (Vec::new(), Vec::new());
+        let mut callers_of_batch = Vec::new();
+        let mut attestations = Vec::new();
         // These callers are gone: use numbers that no new request gets.
         for (number, caller) in (0..u64::MAX).rev().zip(callers) {
             attestations.extend(

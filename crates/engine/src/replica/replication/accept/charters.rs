@@ -145,7 +145,8 @@ impl Feeds {
                     continue;
                 }
                 self.gossip.count_refusal(from);
-                let (code, detail) = (error.code(), error.to_string());
+                let code = error.code();
+                let detail = error.to_string();
                 // The peer itself is to blame: it should have checked the document.
                 let feed = FeedId {
                     member: from,

@@ -17,7 +17,8 @@ impl EarlyRecords {
     /// Keeps a record; of two with one sequence number, the first.
     pub(super) fn keep(&mut self, from: MemberId, record: VerifiedRecord) {
         let header = record.header();
-        let (feed, sequence) = (header.feed, header.sequence);
+        let feed = header.feed;
+        let sequence = header.sequence;
         self.0
             .entry(feed)
             .or_default()

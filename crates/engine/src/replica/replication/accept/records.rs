@@ -43,7 +43,8 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         self.gossip.note_alive(from, work.now);
-        let (mut new, mut stale) = (0, 0);
+        let mut new = 0;
+        let mut stale = 0;
         for record in records {
             let feed = record.header().feed;
             match self.receive_record(from, record, work)? {
@@ -180,7 +181,8 @@ impl Feeds {
         record: VerifiedRecord,
         work: &mut Work<'_>,
     ) -> Result<RecordOutcome, LedgerError> {
-        let (feed, sequence) = (record.header().feed, record.header().sequence);
+        let feed = record.header().feed;
+        let sequence = record.header().sequence;
         let newer_charter = record.header().charter_version > self.charters.newest().version;
         let waiting = self.deferred.entry(feed).or_default();
         if let Some((_, other)) = waiting.get(&sequence) {
@@ -325,7 +327,8 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         let header = record.header();
-        let (feed, sequence) = (header.feed, header.sequence);
+        let feed = header.feed;
+        let sequence = header.sequence;
         let Some(known) = work.draft.row::<IndexRow>(&index_key(feed, sequence))? else {
             return Ok(());
         };
@@ -356,7 +359,8 @@ impl Feeds {
         header: &VerifiedHeader,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let (feed, sequence) = (header.header().feed, header.header().sequence);
+        let feed = header.header().feed;
+        let sequence = header.header().sequence;
         let Some(row) = record_at(&work.draft, feed, sequence)? else {
             return Ok(());
         };
@@ -393,7 +397,8 @@ impl Feeds {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         let header = record.header();
-        let (feed, sequence) = (header.feed, header.sequence);
+        let feed = header.feed;
+        let sequence = header.sequence;
         let holes = holes_of(feed, sequence, &work.draft)?;
         if holes.is_empty() {
             return Ok(());

@@ -59,7 +59,8 @@ impl Feeds {
                     work.draft.remove(Column::Recalls, recall_key(position));
                     // All at once: the records of another branch come next.
                     let limits = &mut { SearchLimits::NONE };
-                    let (recall, charters) = ((recall, position), &self.charters);
+                    let recall = (recall, position);
+                    let charters = &self.charters;
                     let found = recalled_subjects(recall, &[], limits, charters, &work.draft)?;
                     for subject in found.subjects {
                         remove_evidence(subject, position, id, work)?;

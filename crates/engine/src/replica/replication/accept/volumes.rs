@@ -173,7 +173,8 @@ fn read_window(
     let mut window = Window::new();
     while last > 0 {
         let before = last.saturating_sub(INDEX_PAGE_ROWS);
-        let (from, to) = (index_key(feed, before + 1), index_key(feed, last + 1));
+        let from = index_key(feed, before + 1);
+        let to = index_key(feed, last + 1);
         for (_, value) in ledger
             .range(Column::Index, &from, &to, usize::MAX)?
             .iter()

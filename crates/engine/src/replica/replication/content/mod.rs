@@ -71,7 +71,8 @@ pub(crate) struct ContentSearch {
 
 impl ContentSearch {
     pub(crate) fn open(ledger: &dyn Ledger, own: MemberId) -> Result<Self, LedgerError> {
-        let (mut count, mut next) = (0, Vec::new());
+        let mut count = 0;
+        let mut next = Vec::new();
         loop {
             let mut page = ledger.range(Column::Holes, &next, EXPIRIES, COUNTED_AT_ONCE)?;
             count += page.len() as u64;

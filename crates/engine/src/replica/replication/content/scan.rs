@@ -92,7 +92,9 @@ impl PeerScan {
         }
         let is_full = is_over(self.full_pass);
         if self.pass.is_none() && (is_full || self.answered < generation) {
-            let (next, unconfirmed, head) = (Vec::new(), None, None);
+            let next = Vec::new();
+            let unconfirmed = None;
+            let head = None;
             self.pass = Some(Pass {
                 generation,
                 began_at: now,

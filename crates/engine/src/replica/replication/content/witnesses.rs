@@ -53,11 +53,10 @@ impl ContentSearch {
         work: &mut Work<'_>,
     ) -> Result<bool, LedgerError> {
         let confirmations = self.confirmations(feed, charters);
-        let (from, to) = (
-            index_key(feed, *sequences.start()),
-            index_key(feed, sequences.end() + 1),
-        );
-        let (mut has_closed, mut current) = (false, None);
+        let from = index_key(feed, *sequences.start());
+        let to = index_key(feed, sequences.end() + 1);
+        let mut has_closed = false;
+        let mut current = None;
         for (key, value) in work.draft.range(Column::Holes, &from, &to, usize::MAX)? {
             let Some((_, sequence, index)) = hole_of_key(&key) else {
                 continue;
@@ -90,7 +89,9 @@ impl ContentSearch {
         work: &mut Work<'_>,
     ) -> Result<bool, LedgerError> {
         let header = record.header();
-        let (feed, sequence, record) = (header.feed, header.sequence, (record.id(), header.time));
+        let feed = header.feed;
+        let sequence = header.sequence;
+        let record = (record.id(), header.time);
         let confirmations = self.confirmations(feed, charters);
         let group = charters
             .newest()
@@ -99,15 +100,13 @@ impl ContentSearch {
         let Some(group) = group else { return Ok(false) };
         let mut has_closed = false;
         for &index in indexes {
-            let (hole, key) = (
-                Hole {
-                    feed,
-                    sequence,
-                    index,
-                    record,
-                },
-                hole_key(feed, sequence, index),
-            );
+            let hole = Hole {
+                feed,
+                sequence,
+                index,
+                record,
+            };
+            let key = hole_key(feed, sequence, index);
             let Some(mut row) = work.draft.row::<MissingContentRow>(&key)? else {
                 continue;
             };

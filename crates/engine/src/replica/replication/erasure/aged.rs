@@ -85,7 +85,8 @@ fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<us
         return Ok(0);
     };
     let mut record = row.verified()?;
-    let (id, time) = (record.id(), record.header().time);
+    let id = record.id();
+    let time = record.header().time;
     let statements = record.signed().body.len();
     let body = (0..).zip(&record.signed().body);
     let aged = body.filter_map(|(index, entry)| match decode(entry, time)? {

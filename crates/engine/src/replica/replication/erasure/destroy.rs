@@ -28,7 +28,8 @@ pub(super) fn destroy(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     destroy_key(id, work);
-    let (feed, position) = (target.feed(), target.position);
+    let feed = target.feed();
+    let position = target.position;
     let sequence = position.sequence;
     let index = work.draft.row::<IndexRow>(&index_key(feed, sequence))?;
     // The record's log row, and any earlier rows of it, from before this node switched branches.
@@ -104,9 +105,11 @@ fn remove_journaled_subject(
         return Ok(None);
     }
     let stops_early = is_hole && from > 0;
-    let (mut from, mut wanted) = (from, *ROWS_AT_ONCE.start());
+    let mut from = from;
+    let mut wanted = *ROWS_AT_ONCE.start();
     loop {
-        let (first, end) = (number_key(from), number_key(u64::MAX));
+        let first = number_key(from);
+        let end = number_key(u64::MAX);
         let rows = work.draft.range(Column::Journal, &first, &end, wanted)?;
         for (key, value) in &rows {
             let mut entry = JournalRow::decode(value)?;

@@ -148,7 +148,8 @@ fn witnesses_needed(
         .row::<AwaitedRow>(id.as_bytes())?
         .unwrap_or_default()
         .by;
-    let (mut is_erased, mut is_withdrawn) = (false, false);
+    let mut is_erased = false;
+    let mut is_withdrawn = false;
     let mut eligibility = Eligibility::new(&work.draft, charters);
     let rows = erasure.erases.iter().chain(&references);
     for row in rows.filter(|row| row.position.member == issuer) {

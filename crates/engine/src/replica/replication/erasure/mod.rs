@@ -227,7 +227,8 @@ fn entitled_erases(
             continue;
         }
         let place = (row.feed_id(), row.position.sequence);
-        let (at, by) = (placed.position.time, placed.position.member);
+        let at = placed.position.time;
+        let by = placed.position.member;
         let keep = charters.limits_at(at).min_keep;
         let is_kept = at < target.position.time.plus(keep);
         if by == target.position.member

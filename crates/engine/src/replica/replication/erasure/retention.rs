@@ -135,7 +135,8 @@ impl RetentionRound {
         let Some(mut scan) = self.feeds.pop() else {
             return Ok(ExpiredStatements::default());
         };
-        let (from, checked_under) = (scan.scanned(), scan.charter);
+        let from = scan.scanned();
+        let checked_under = scan.charter;
         let mut part = Part {
             check: RetentionCheck {
                 ledger,
@@ -328,7 +329,8 @@ fn room(limits: &Limits, used: u64, now: Time) -> u64 {
 
 /// Stores the result of a part of a retention round.
 pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let (key, (indexed, id)) = (feed_key(mark.feed), mark.through);
+    let key = feed_key(mark.feed);
+    let (indexed, id) = mark.through;
     let stored = work.draft.row::<RetentionRow>(&key)?.unwrap_or_default();
     if stored.scanned() != mark.from || !on_line(&work.draft, mark.feed, indexed, id)? {
         return Ok(());

@@ -94,7 +94,8 @@ impl Links {
         feed: FeedId,
         head: RecordRef,
     ) -> Result<Lineage, LedgerError> {
-        let (mut steps, mut at) = (Vec::new(), head);
+        let mut steps = Vec::new();
+        let mut at = head;
         while !self.is_on_line(ledger, feed, at)? {
             let Some(parent) = self.parent(feed, at) else {
                 return Ok(Lineage::Missing(at));

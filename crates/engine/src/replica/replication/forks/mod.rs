@@ -137,7 +137,8 @@ impl Forks {
             None => self.voids.remove(&feed),
         };
         // Only records between the old and the new limit change their meaning.
-        let (before, from) = (before.unwrap_or(u64::MAX), from.unwrap_or(u64::MAX));
+        let before = before.unwrap_or(u64::MAX);
+        let from = from.unwrap_or(u64::MAX);
         (before != from).then(|| (before.min(from), before.max(from) - 1))
     }
 

@@ -46,7 +46,9 @@ impl Gossip {
                 .last
                 .as_ref()
                 .map_or(u64::MAX, |last| last.sequence);
-            let (mut highest, mut verified, mut claimed) = (0, 0, 0);
+            let mut highest = 0;
+            let mut verified = 0;
+            let mut claimed = 0;
             for peer in self.peers.values() {
                 let sequence = peer.claims.get(&feed).map_or(0, |claim| claim.0.min(last));
                 verified = sequence.min(highest).max(verified);

@@ -42,7 +42,8 @@ pub struct WriteRequest {
 impl WriteRequest {
     /// A write to commit unconditionally.
     pub const fn new(write: Write, author: Actor) -> Self {
-        let (oversight, mode) = (Oversight::None, WriteMode::Commit);
+        let oversight = Oversight::None;
+        let mode = WriteMode::Commit;
         Self {
             write,
             author,

@@ -26,7 +26,8 @@ impl JournalRow {
     /// A batch that has only this entry so far.
     pub(super) fn into_batch(self) -> Self {
         const USUAL_BYTES: usize = 4_096;
-        let (recorded_at, batch) = (self.recorded_at, Vec::with_capacity(USUAL_BYTES));
+        let recorded_at = self.recorded_at;
+        let batch = Vec::with_capacity(USUAL_BYTES);
         let mut batch = Self {
             kind: BATCH,
             recorded_at,

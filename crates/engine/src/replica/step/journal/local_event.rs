@@ -318,7 +318,8 @@ impl LocalEvent {
     pub(crate) fn of(row: &JournalRow) -> Option<Self> {
         let subject = SubjectTag::from_slice(&row.subject)?;
         let at = || Time::from_micros(row.at);
-        let (from, to) = (measure(row.from), measure(row.to));
+        let from = measure(row.from);
+        let to = measure(row.to);
         let reason = || Reason::from_number(row.reason);
         Some(match row.kind {
             APPLIED => {

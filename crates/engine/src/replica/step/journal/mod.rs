@@ -187,7 +187,8 @@ impl StatementReader<'_> {
         let index = u32::try_from(index).map_err(|_| corrupt())?;
         let record = self.record(row.arrivals)?.ok_or_else(corrupt)?;
         let id: StatementId = statement_id(&record.id(), index);
-        let (feed, sequence) = (record.header().feed, record.header().sequence);
+        let feed = record.header().feed;
+        let sequence = record.header().sequence;
         let place = LogPlace {
             arrival: row.arrivals,
             index,
@@ -214,7 +215,8 @@ impl StatementReader<'_> {
             }
         };
         let recorded_at = Time::from_micros(row.recorded_at).ok_or_else(corrupt)?;
-        let (simulated, wrongful) = (row.simulated, Vec::new());
+        let simulated = row.simulated;
+        let wrongful = Vec::new();
         Ok(JournalEntry {
             number,
             recorded_at,

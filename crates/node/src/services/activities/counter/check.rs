@@ -26,7 +26,8 @@ impl CounterSharing<'_> {
         origin: &Origin,
         application: Application,
     ) -> Result<v1::CheckApplicationResponse, Status> {
-        let (node, at) = (self.node, self.node.now());
+        let node = self.node;
+        let at = self.node.now();
         let activity = &application.activity;
         let (mut read, mut found) = read_applicant(node, &application, at, |_, _, _| None).await?;
         let most = self.most_for_person(&read.profile, at);
@@ -243,12 +244,10 @@ impl CounterSharing<'_> {
         profile: &Profile,
         most_for_person: Measure,
     ) -> Result<(CallResponse, Answer), Status> {
-        let (
-            Self { node, counter },
-            Application {
-                activity, recorded, ..
-            },
-        ) = (self, application);
+        let Self { node, counter } = self;
+        let Application {
+            activity, recorded, ..
+        } = application;
         node.sandbox
             .disturb_counter(application.applicant.borrower.tags())?;
         if origin.is_always_audited() && !application.is_drawdown() {
@@ -259,14 +258,16 @@ impl CounterSharing<'_> {
             );
             Box::pin(node.commit::<Published>(origin, Write::Counter(write))).await?;
         }
-        let (mut person, mut shared) = (counter.key.person(&profile.identifiers), Vec::new());
+        let mut person = counter.key.person(&profile.identifiers);
+        let mut shared = Vec::new();
         for ((index, sent), known) in (0..).zip(&mut person.identifiers).zip(&profile.identifiers) {
             sent.is_counted = is_counted(profile, known, activity.subject);
             if (index as usize) < profile.given && node.is_linkable(known) {
                 shared.push(index);
             }
         }
-        let (at, mut exempt) = (node.now(), shared.clone());
+        let at = node.now();
+        let mut exempt = shared.clone();
         exempt.retain(|index| {
             let own = self.manual_limit(profile, at, |it| it == *index as usize);
             own.min(most_for_person) < Measure::Review

@@ -85,7 +85,8 @@ impl WriteContext {
         let is_answered = self
             .has_answer_from_feeds(counter, &entry, statement)
             .await?;
-        let (now, is_loan) = (self.now(), entry.kind() == v1::ActivityKind::Granted);
+        let now = self.now();
+        let is_loan = entry.kind() == v1::ActivityKind::Granted;
         let (action, detail) = match statement {
             Statement::Withdraw(it) => {
                 write.items = planner.close(&case, &found, it.cause);
@@ -124,7 +125,8 @@ impl WriteContext {
         };
         let mut item = planner.change(&entry, action, &detail);
         if matches!(statement, Statement::Erase(_)) {
-            let (node, key) = (self.clone(), counter.key.clone());
+            let node = self.clone();
+            let key = counter.key.clone();
             item.feed_copies = read_store(move || feed_copies(&node, &key, &entry)).await?;
         }
         if !item.feed_copies.is_empty() {

@@ -41,7 +41,8 @@ impl CounterSharing<'_> {
         &self,
         drafts: &[Draft],
     ) -> Result<Vec<Option<CounterWriteItem>>, Status> {
-        let (mut named, mut loans) = (Vec::new(), Vec::new());
+        let mut named = Vec::new();
+        let mut loans = Vec::new();
         for draft in drafts {
             if let Statement::Activity(activity) = &draft.statement {
                 loans.push(named_loan(activity, draft.named_tags()));
@@ -49,9 +50,11 @@ impl CounterSharing<'_> {
             }
         }
         let erased = self.are_erased(loans).await?;
-        let (node, key) = (self.node.clone(), self.counter.key.clone());
+        let node = self.node.clone();
+        let key = self.counter.key.clone();
         read_store(move || {
-            let (charters, mut items) = (node.charters.now(), Vec::new());
+            let charters = node.charters.now();
+            let mut items = Vec::new();
             for ((activity, tags), is_erased) in named.into_iter().zip(erased) {
                 let id = if let Some(number) = activity.case_ref.as_ref().filter(|_| is_erased) {
                     key.ids(

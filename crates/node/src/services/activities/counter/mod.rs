@@ -66,8 +66,9 @@ impl Sharing for CounterSharing<'_> {
         request: Option<IdempotencyKey>,
         drafts: Vec<Draft>,
     ) -> Reply<v1::PublishResponse> {
-        let (Self { node, counter }, store, import) =
-            (self, self.node.store.clone(), origin.account().import);
+        let Self { node, counter } = self;
+        let store = self.node.store.clone();
+        let import = origin.account().import;
         if node.charters.now().is_trustee_feed(node.feed) {
             return Err(refusal(
                 ErrorReason::NotEntitled,
@@ -76,10 +77,8 @@ impl Sharing for CounterSharing<'_> {
         }
         let import =
             read_store(move || import.map_or(Ok(None), |id| ImportRow::find(&store, id))).await?;
-        let (sender, token) = (
-            import.as_ref().map_or(0, sender_of),
-            hex(&token(request.as_ref())?),
-        );
+        let sender = import.as_ref().map_or(0, sender_of);
+        let token = hex(&token(request.as_ref())?);
         let mut entries = Vec::new();
         for Draft {
             index,
@@ -200,7 +199,8 @@ impl Sharing for CounterSharing<'_> {
         dispute: ActivityDispute,
         person: Actor,
     ) -> Result<v1::DisputeActivityResponse, Status> {
-        let (Self { node, counter }, subject) = (self, dispute.borrower.preferred().current);
+        let Self { node, counter } = self;
+        let subject = dispute.borrower.preferred().current;
         // The audit entry comes first, so an outage has to show before it.
         counter
             .call(
@@ -209,7 +209,8 @@ impl Sharing for CounterSharing<'_> {
             )
             .await?;
         counter.flush_briefly(&node.counter_context).await;
-        let (token, is_shared) = (token(request.as_ref())?, !dispute.shared.is_empty());
+        let token = token(request.as_ref())?;
+        let is_shared = !dispute.shared.is_empty();
         let detail = if is_shared {
             "of a phone, card or device"
         } else {
@@ -316,10 +317,8 @@ impl Sharing for CounterSharing<'_> {
             .previews;
         let previews = changes.iter().zip(found).zip(public).map(
             |(((_, change), (same, is_erased)), public)| {
-                let (open, closed) = (
-                    same.iter().find(|it| it.closed_at.is_none()),
-                    same.iter().find(|it| it.closed_at.is_some()),
-                );
+                let open = same.iter().find(|it| it.closed_at.is_none());
+                let closed = same.iter().find(|it| it.closed_at.is_some());
                 match change {
                     _ if is_erased => erased::preview(),
                     ActivityChange::Record(it) => {
@@ -342,7 +341,8 @@ impl Sharing for CounterSharing<'_> {
     }
 
     async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {
-        let (Self { node, counter }, mut violations) = (self, Violations::default());
+        let Self { node, counter } = self;
+        let mut violations = Violations::default();
         let from = unhex(page_token).filter(|it| [0, 33].contains(&it.len()));
         let from = violations.check(
             "page_token",
@@ -389,7 +389,8 @@ impl Sharing for CounterSharing<'_> {
 
 impl CounterSharing<'_> {
     async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>, Status> {
-        let (node, key) = (self.node.clone(), self.counter.key.clone());
+        let node = self.node.clone();
+        let key = self.counter.key.clone();
         let ids = move |OwnCase {
                             borrower,
                             kind,

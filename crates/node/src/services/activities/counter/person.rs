@@ -39,7 +39,9 @@ pub(in crate::services) struct CountedPerson {
 
 impl ReadContext {
     pub(in crate::services) async fn counted_person(&self, borrower: &Borrower) -> CountedPerson {
-        let (node, borrower, mut checks) = (self.clone(), borrower.clone(), Vec::new());
+        let node = self.clone();
+        let borrower = borrower.clone();
+        let mut checks = Vec::new();
         let read = async {
             let stored = read_store(move || {
                 let mut borrower = node.expand(borrower)?;
@@ -195,7 +197,8 @@ fn own_view_of(
         ..history(total, at)
     };
     let mut disputes: Vec<_> = disputes.into_iter().map(about).collect();
-    let (mut activities, mut running) = (Vec::new(), Vec::new());
+    let mut activities = Vec::new();
+    let mut running = Vec::new();
     for entry in entries.iter().filter(|it| !it.is_link()) {
         let Some(UnsealedEntry { subject, case_ref }) = counter.key.open(node.me, entry) else {
             continue;
@@ -213,7 +216,8 @@ fn own_view_of(
             closed_at: entry.closed_at.map(|at| timestamp(time(at))),
         });
     }
-    let (last_answer, running) = (answer.map(|it| counter.findings(it)), Some(running));
+    let last_answer = answer.map(|it| counter.findings(it));
+    let running = Some(running);
     CountedPerson {
         last_answer,
         activities,

@@ -81,7 +81,8 @@ impl WriteContext {
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
         let node = self.clone();
         let erased = read_store(move || erased_among(&node.store, ids)).await?;
-        let (mut moved, mut withdrawals) = (Vec::new(), Vec::new());
+        let mut moved = Vec::new();
+        let mut withdrawals = Vec::new();
         for ((named, state), draft) in activities.into_iter().zip(drafts) {
             let entries: Vec<_> = draft
                 .ids
@@ -154,8 +155,11 @@ fn feed_activities(
     ),
     LedgerError,
 > {
-    let (charters, mut page) = (node.charters.now(), v1::MoveActivityResponse::default());
-    let (reader, mut found, mut read) = (node.evidence_reader(&charters), Vec::new(), 0);
+    let charters = node.charters.now();
+    let mut page = v1::MoveActivityResponse::default();
+    let reader = node.evidence_reader(&charters);
+    let mut found = Vec::new();
+    let mut read = 0;
     let is_kept = |it: &FeedActivity| {
         reader.now
             < it.activity

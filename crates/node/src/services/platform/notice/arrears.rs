@@ -113,7 +113,8 @@ fn arrears_of_tag(
             .policy_at(it.position.time)
             .overdue_range(it.severity)
     };
-    let (mut loans, mut own_loans) = (Loans::new(), BTreeMap::<String, LoanRow>::new());
+    let mut loans = Loans::new();
+    let mut own_loans = BTreeMap::<String, LoanRow>::new();
     for index in flags_on_file(&setting, &known.evidence, at, counts) {
         let flag = &known.evidence.flags[index];
         // A loan under a phone, card or device may be another person's.

@@ -163,7 +163,8 @@ impl Notice<'_> {
         };
         let lender = arrears.reporter.clone().unwrap_or_default().name;
         let date = self.day(&arrears.observed_at.unwrap_or_default());
-        let (from, to) = (arrears.min_days, arrears.max_days);
+        let from = arrears.min_days;
+        let to = arrears.max_days;
         let item = if let Some(count) = arrears.days {
             msg!(
                 notice_arrears_exact,

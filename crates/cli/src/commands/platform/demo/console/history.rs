@@ -232,7 +232,8 @@ impl History {
                 .cloned()
                 .context("no such flag")
         };
-        let (borrower, why) = (Some(person.borrower()), self.reason(event));
+        let borrower = Some(person.borrower());
+        let why = self.reason(event);
         // At the first lender, the token names the person.
         let by = if lender == 0 {
             String::new()
@@ -266,7 +267,8 @@ impl History {
                 return Ok(0);
             }
             Event::Dispute(party, ground) => {
-                let (flag, ground) = (flag_of(person.lender(party))?, ground.into());
+                let flag = flag_of(person.lender(party))?;
+                let ground = ground.into();
                 let request = v1::OpenDisputeRequest {
                     flag,
                     by,
@@ -278,7 +280,8 @@ impl History {
                 client.call(&request).await?
             }
             Event::Resolve(outcome) => {
-                let (flag, outcome) = (flag_of(lender)?, outcome.into());
+                let flag = flag_of(lender)?;
+                let outcome = outcome.into();
                 let request = v1::ResolveDisputeRequest {
                     flag,
                     outcome,
@@ -312,7 +315,8 @@ impl History {
         event: Event,
     ) -> anyhow::Result<()> {
         let person = &self.people[index];
-        let (borrower, why) = (Some(person.borrower()), self.reason(event));
+        let borrower = Some(person.borrower());
+        let why = self.reason(event);
         let until = Some(timestamp(at.plus(ACTION_TERM)));
         let done = match event {
             Event::Confirm => {
@@ -389,7 +393,8 @@ async fn step(members: &Members, to: Time, written: Option<v1::KnownRecord>) -> 
     };
     let mut steps = JoinSet::new();
     for client in &members.clients {
-        let (client, request) = (client.clone(), request.clone());
+        let client = client.clone();
+        let request = request.clone();
         steps.spawn(async move { client.call(&request).await });
     }
     while let Some(stepped) = steps.join_next().await {

@@ -50,10 +50,8 @@ pub(super) async fn run(
         output.line(msg!(demo_console_preparing).text(language))?;
         output.flush()?;
     }
-    let (policy, terms) = (
-        Sample::Automatic.text().to_owned() + MANUAL_MEASURES,
-        terms(language),
-    );
+    let policy = Sample::Automatic.text().to_owned() + MANUAL_MEASURES;
+    let terms = terms(language);
     let consortium = tokio::select! {
         biased;
         () = &mut stop => return Ok(()),
@@ -124,7 +122,8 @@ fn lender_name(lender: usize, language: Language) -> String {
 
 fn terms(language: Language) -> PerLender {
     std::array::from_fn(|lender| {
-        let (name, quota) = (lender_name(lender, language), QUOTAS[lender]);
+        let name = lender_name(lender, language);
+        let quota = QUOTAS[lender];
         let english = lender_name(lender, Language::English).to_lowercase();
         let domain = format!("{}.example", english.replace(' ', "-"));
         format!(

@@ -28,7 +28,9 @@ pub(super) fn generate(dice: &mut Dice) -> Vec<Person> {
         .iter()
         .flat_map(|cohort| (0..cohort.people).map(move |place| (cohort, place)));
     let person = |(number, (cohort, place)): (usize, (&'static Cohort, usize))| {
-        let (year, month, day) = (70 + dice.below(30), 1 + dice.below(12), 1 + dice.below(28));
+        let year = 70 + dice.below(30);
+        let month = 1 + dice.below(12);
+        let day = 1 + dice.below(28);
         // Normalising the old form adds the check digit.
         let digits = format!("999999{year}{month:02}{day:02}{number:03}");
         let id = normalise(IdType::IdNumber, &digits, 1).expect("each part is in its range");

@@ -36,7 +36,8 @@ async fn cascade(
     person: &Person,
     (first, second): (usize, usize),
 ) -> anyhow::Result<()> {
-    let (first, second) = (&members.clients[first], &members.clients[second]);
+    let first = &members.clients[first];
+    let second = &members.clients[second];
     let arrears = raise(first, person, Severity::High).await?;
     sleep(PAUSE).await;
     let corroboration = raise(second, person, Severity::Critical).await?;

@@ -194,7 +194,8 @@ async fn unit() -> Reply<String> {
 async fn meaning(column: &DraftColumn, index: usize) -> Reply<Answer> {
     let entry = &column.codes[index];
     let choice = |&code: &&'static str| {
-        let (title, value) = (column.title.clone(), entry.value.clone());
+        let title = column.title.clone();
+        let value = entry.value.clone();
         (
             explained(code),
             Answer::Code {

@@ -64,7 +64,8 @@ pub(in crate::commands) async fn confirm(
     } else {
         Scope::All
     };
-    let (mut previewed, mut examples) = (None, Ok(Vec::new()));
+    let mut previewed = None;
+    let mut examples = Ok(Vec::new());
     loop {
         while draft.form.is_some() {
             let before = draft.map.clone();
@@ -104,7 +105,8 @@ pub(in crate::commands) async fn confirm(
 }
 
 async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
-    let (entries, mut map) = (screen.entries(), screen.draft.confirm());
+    let entries = screen.entries();
+    let mut map = screen.draft.confirm();
     let has_questions = !screen.draft.questions().is_empty();
     let has_form = screen.draft.has_fields() && screen.scope == Scope::All;
     let keys = [

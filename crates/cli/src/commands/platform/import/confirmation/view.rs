@@ -161,7 +161,8 @@ impl Screen<'_> {
                 format(setting_name(it.setting), samples(&it.samples), value)
             }
             Entry::Unit { column } => {
-                let (it, name) = (&columns[column], format!("unit of {}", title(column)));
+                let it = &columns[column];
+                let name = format!("unit of {}", title(column));
                 let value = it
                     .unit
                     .as_deref()
@@ -241,7 +242,8 @@ impl Screen<'_> {
 
 impl fmt::Display for Screen<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (name, draft) = (printable(self.name), self.draft);
+        let name = printable(self.name);
+        let draft = self.draft;
         match self.scope {
             Scope::All => {
                 writeln!(

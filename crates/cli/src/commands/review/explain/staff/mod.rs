@@ -66,7 +66,8 @@ fn table(columns: &[Column], rows: &[Vec<String>]) -> Table {
             .map(|it| it.title.as_str())
             .collect()
     };
-    let (numbers, prose) = (of_kind(ColumnKind::Number), of_kind(ColumnKind::Prose));
+    let numbers = of_kind(ColumnKind::Number);
+    let prose = of_kind(ColumnKind::Prose);
     let mut table = Table::new(&titles)
         .right(&numbers)
         .prose(&prose)

@@ -74,7 +74,8 @@ impl MapArgs {
         if self.confirm_map {
             confirmation::require_terminal()?;
         }
-        let (mut maps, mut targets) = (BTreeMap::new(), BTreeMap::new());
+        let mut maps = BTreeMap::new();
+        let mut targets = BTreeMap::new();
         let parse = |argument: &str| {
             let (name, file) = argument.split_once('=')?;
             let (lender, since) = match name.split_once('@') {
@@ -236,10 +237,8 @@ impl ListReader {
                 .examples())
         };
         // The map that this list differs from is still needed for other lists.
-        let (is_first, is_revision) = (
-            !self.lenders.contains_key(&lender),
-            draft.map.is_confirmed(),
-        );
+        let is_first = !self.lenders.contains_key(&lender);
+        let is_revision = draft.map.is_confirmed();
         let shown = confirmation::List {
             name: file,
             source,

@@ -69,7 +69,8 @@ pub(super) async fn read(node: Client, cursor: String) -> Result<Journal, Failur
 impl Account {
     /// Takes an event in; nothing where it is not understood.
     fn take(&mut self, event: &DecisionEvent) -> Option<()> {
-        let (at, recorded_at) = (time(event.at)?.0, time(event.recorded_at)?.0);
+        let at = time(event.at)?.0;
+        let recorded_at = time(event.recorded_at)?.0;
         let mut step = Step {
             at,
             measure: from_wire(event.to)?,

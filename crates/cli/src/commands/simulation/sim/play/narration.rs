@@ -42,7 +42,8 @@ impl<'a> Narration<'a> {
             .flat_map(|it| it.applied.iter().flatten())
             .map(|it| it.at)
             .collect();
-        let (borrower, language) = (example.map(|it| it.borrower), language::of_reader());
+        let borrower = example.map(|it| it.borrower);
+        let language = language::of_reader();
         let mut narration = Self {
             scenario,
             play,

@@ -97,7 +97,8 @@ impl Nodes {
     pub(super) async fn journals(&self) -> Result<Vec<Journal>, Failure> {
         let mut reads = JoinSet::new();
         for (platform, running) in self.0.iter().enumerate() {
-            let (node, cursor) = (running.node.clone(), running.cursor.clone());
+            let node = running.node.clone();
+            let cursor = running.cursor.clone();
             reads.spawn(async move { Ok::<_, Failure>((platform, read(node, cursor).await?)) });
         }
         let all: Result<Vec<_>, Failure> = reads.join_all().await.into_iter().collect();

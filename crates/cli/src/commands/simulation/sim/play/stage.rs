@@ -93,7 +93,8 @@ impl<'a> Stage<'a> {
         };
         let mut steps = JoinSet::new();
         for node in self.nodes.all() {
-            let (node, request) = (node.clone(), request.clone());
+            let node = node.clone();
+            let request = request.clone();
             steps.spawn(async move { node.call(&request).await });
         }
         while let Some(stepped) = steps.join_next().await {
@@ -189,8 +190,10 @@ async fn answered(node: &Client, answer: &Answer) -> Result<(), Error> {
         confirms,
     } = *answer;
     let subject = tag(borrower).0.to_vec();
-    let (measure, since) = (wire(measure), Some(timestamp(since)));
-    let (by, why) = ("a reviewer".to_owned(), "as the scenario has it".to_owned());
+    let measure = wire(measure);
+    let since = Some(timestamp(since));
+    let by = "a reviewer".to_owned();
+    let why = "as the scenario has it".to_owned();
     let idempotency_key = format!("{platform}/{borrower}/{at}");
     if confirms {
         let request = v1::ConfirmRequest {

@@ -126,7 +126,8 @@ impl RowFile {
 
 /// The position after a file's last line break, or 0 if it has none.
 fn end_of_last_line(file: &File) -> io::Result<u64> {
-    let (mut end, mut buffer) = (file.metadata()?.len(), [0_u8; 4_096]);
+    let mut end = file.metadata()?.len();
+    let mut buffer = [0_u8; 4_096];
     while end > 0 {
         let length = usize::try_from(end).unwrap_or(usize::MAX).min(buffer.len());
         end -= length as u64;

@@ -57,7 +57,8 @@ impl<'a> SweepReport<'a> {
             &files.alone_events,
         ]
         .map(|file| points(&file.rows));
-        let (contained, wrongful) = (weighed.contained.as_str(), weighed.wrongful.as_str());
+        let contained = weighed.contained.as_str();
+        let wrongful = weighed.wrongful.as_str();
         let report = |(index, point): (usize, &Point)| {
             let figure = |name: &str| FigureReport {
                 alone: estimate(alone.get(index), alone_events.get(index), name),
@@ -174,7 +175,8 @@ fn mean(point: &Point, name: &str) -> Option<f64> {
     reason = "there are at most a million runs"
 )]
 fn estimate(values: Option<&Point>, events: Option<&Point>, name: &str) -> Option<MeanReport> {
-    let (values, events) = (values?.summary(name)?, events?.summary(name)?);
+    let values = values?.summary(name)?;
+    let events = events?.summary(name)?;
     let (low, high) = (values.runs > 1)
         .then_some((values.mean.low, values.mean.high))
         .unzip();

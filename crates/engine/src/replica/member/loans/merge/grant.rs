@@ -25,14 +25,16 @@ impl MergedLoan {
     /// Notes the grant date and the application of a merged report, if its `as_of` is new or it corrects them.
     /// Returns whether either has changed.
     pub(super) fn note_grant(&mut self, report: &LoanReport, is_new: bool) -> bool {
-        let (row, as_of) = (&mut self.row, report.state.as_of);
+        let row = &mut self.row;
+        let as_of = report.state.as_of;
         if row
             .state_at(as_of)
             .is_none_or(|it| it.state.status() == LoanStatus::ReportedInError)
         {
             return false;
         }
-        let (date, application) = (row.granted_at(), row.application());
+        let date = row.granted_at();
+        let application = row.application();
         let counts = |differs: bool| is_new || (report.correction && differs);
         if let Some(granted_at) = report.granted_at.filter(|it| counts(Some(*it) != date)) {
             let entry = GrantRow { as_of, granted_at };

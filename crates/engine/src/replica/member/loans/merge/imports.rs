@@ -37,7 +37,8 @@ impl MergedLoan {
         number: &str,
         import: Option<u64>,
     ) {
-        let (row, stored) = (&mut self.row, &self.stored);
+        let row = &mut self.row;
+        let stored = &self.stored;
         for dated in row
             .history
             .iter_mut()
@@ -122,10 +123,8 @@ impl MergedLoan {
             .collect();
         // Without any state, the row is emptied instead, which spares the flags from other calls.
         if !self.row.history.is_empty() {
-            let (added, kept) = (
-                imported_documents(&undone),
-                imported_documents(&self.row.history),
-            );
+            let added = imported_documents(&undone);
+            let kept = imported_documents(&self.row.history);
             self.remove_documents(|it, _| is_listed(&added, it) && !is_listed(&kept, it));
         }
         for DatedState {

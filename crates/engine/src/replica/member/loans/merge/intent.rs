@@ -66,7 +66,8 @@ impl MergedLoan {
         report: &mut Cow<'_, LoanReport>,
         settings: &LoanSettings,
     ) -> Option<LoanCaveat> {
-        let (row, as_of) = (&self.row, report.state.as_of);
+        let row = &self.row;
+        let as_of = report.state.as_of;
         // A report that was voided is no longer stored, and its correction must not hit another.
         if !report.correction
             || row.state_at(as_of).is_some()
@@ -137,7 +138,8 @@ impl MergedLoan {
         report: &LoanReport,
         reader: EvidenceReader<'_>,
     ) -> Result<(), LoanCaveat> {
-        let (row, state) = (&self.row, &report.state);
+        let row = &self.row;
+        let state = &report.state;
         if self.is_other(report) && self.is_comparable(report) {
             return Err(LoanCaveat::UnconfirmedBorrower);
         }

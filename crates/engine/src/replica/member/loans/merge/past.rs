@@ -6,7 +6,8 @@ use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 impl MergedLoan {
     pub(super) fn merge_past(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
-        let (state, as_of) = (&report.state, report.state.as_of);
+        let state = &report.state;
+        let as_of = report.state.as_of;
         let is_error = state.status() == LoanStatus::ReportedInError;
         // A retry of the report that a correction has replaced.
         let is_overruled = |it: &DatedState| {
@@ -104,7 +105,8 @@ impl MergedLoan {
 
     /// Removes what the row had taken from the state that this report replaces.
     fn forget_state(&mut self, report: &LoanReport) {
-        let (row, as_of) = (&mut self.row, report.state.as_of);
+        let row = &mut self.row;
+        let as_of = report.state.as_of;
         row.past_corrections.push(fingerprint(report));
         row.previous.take_if(|it| it.as_of == as_of);
         row.grant
@@ -113,7 +115,8 @@ impl MergedLoan {
     }
 
     fn merge_other_borrower(&mut self, report: &LoanReport) -> Result<Merged, LoanCaveat> {
-        let (as_of, is_comparable) = (report.state.as_of, self.is_comparable(report));
+        let as_of = report.state.as_of;
+        let is_comparable = self.is_comparable(report);
         let is_known = self.row.state_at(as_of).is_some();
         let is_new_correction = report.correction && !self.has_seen(report);
         if is_new_correction
@@ -147,7 +150,8 @@ impl MergedLoan {
     /// A loan has one borrower, so the later reports were wrong too. The new borrower is flagged only
     /// for the report that names them, and currently only if the loan has been unpaid ever since.
     fn correct_borrower(&mut self, report: &LoanReport) -> Merged {
-        let (state, until) = (&report.state, self.newest_as_of());
+        let state = &report.state;
+        let until = self.newest_as_of();
         let mut later = self
             .row
             .history

@@ -10,7 +10,8 @@ impl MergedLoan {
     /// Adds a report's state to the history. An existing state yields only to a correction, or to a
     /// report that makes it the current one.
     pub(super) fn keep_state(&mut self, report: &LoanReport) {
-        let (state, row) = (&report.state, &mut self.row);
+        let state = &report.state;
+        let row = &mut self.row;
         let place = row
             .history
             .binary_search_by_key(&state.as_of, |it| it.state.as_of);
@@ -69,10 +70,8 @@ impl MergedLoan {
     pub(in crate::replica::member::loans) fn trim(&mut self, retention: Span) {
         let row = &mut self.row;
         row.drop_expired_states(retention, self.now);
-        let (mut excess, latest) = (
-            row.state_count().saturating_sub(LoanRow::MAX_STATES),
-            row.latest.as_of,
-        );
+        let mut excess = row.state_count().saturating_sub(LoanRow::MAX_STATES);
+        let latest = row.latest.as_of;
         row.drop_states(|as_of| {
             let is_dropped = excess > 0 && as_of != latest;
             excess = excess.saturating_sub(1);

@@ -117,7 +117,8 @@ impl RetentionCheck<'_> {
         if let Some(end) = end {
             return Ok(Verdict::Retained(end.min(self.cutoffs.recheck)));
         }
-        let (member, now) = (header.feed.member, self.cutoffs.now);
+        let member = header.feed.member;
+        let now = self.cutoffs.now;
         let erase = Erase {
             statement: id,
             ground: EraseGround::Retention,
@@ -183,7 +184,8 @@ impl RetentionCheck<'_> {
             // The flag does not count, and never will again. If it is inert, it cannot be erased.
             return Ok(subject_of(self.ledger, id)?.is_none().then_some(Time::MAX));
         };
-        let (setting, at) = (self.setting(), self.cutoffs.ended_by);
+        let setting = self.setting();
+        let at = self.cutoffs.ended_by;
         let standing = explain(&setting, &known.evidence, at).flags[index].standing;
         let end = || planned_end(&setting, &known.evidence, index, at).unwrap_or(Time::MAX);
         Ok((!standing.has_ended()).then(end))

@@ -259,7 +259,8 @@ impl JournalEntry {
                 let wrongful = row.wrongful.iter().map(|it| {
                     SubjectTag::from_slice(&row.subject).zip(WrongfulMeasure::from_row(it))
                 });
-                let (simulated, wrongful) = (row.simulated, wrongful.collect::<Option<_>>()?);
+                let simulated = row.simulated;
+                let wrongful = wrongful.collect::<Option<_>>()?;
                 Some(Self {
                     number,
                     recorded_at,

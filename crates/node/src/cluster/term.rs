@@ -19,8 +19,8 @@ use super::Leader;
 use super::commit::{LogDisk, States, TermLease};
 use super::election::Candidate;
 use super::{fitness, state};
-use crate::counter::keep_in_step;
 use crate::counter::monitor::compare_members;
+use crate::counter::sync_with_counter;
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::listeners;
 use crate::readiness::Readiness;
@@ -240,7 +240,7 @@ impl<N: Network> Candidate<N> {
             handles.read.counter_context.clone(),
             handles.links.clone(),
         ));
-        tasks.spawn(keep_in_step(
+        tasks.spawn(sync_with_counter(
             handles.read.counter_context.clone(),
             handles.writer.clone(),
         ));

@@ -48,7 +48,7 @@ pub(crate) use self::erasures::{NamedLoan, erased_at};
 pub use self::keys::CounterKey;
 pub(crate) use self::keys::{UnsealedEntry, sender_of, undo_of};
 use self::offers::CharterOffer;
-pub(crate) use self::outbox::{keep_connected, keep_in_step};
+pub(crate) use self::outbox::{keep_connected, sync_with_counter};
 pub(crate) use self::progress::ReconcileStage;
 use self::reconcile::StandbyMarksTimer;
 pub(crate) use self::updates::decode_update;

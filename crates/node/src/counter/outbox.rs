@@ -58,7 +58,7 @@ pub(crate) async fn keep_connected(node: CounterContext) {
 }
 
 /// Runs beside the writer.
-pub(crate) async fn keep_in_step(node: CounterContext, writer: WriterHandle) {
+pub(crate) async fn sync_with_counter(node: CounterContext, writer: WriterHandle) {
     let Some(counter) = &node.configured else {
         return;
     };

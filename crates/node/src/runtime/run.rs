@@ -9,8 +9,8 @@ use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
 use crate::config::LoadedConfig;
-use crate::counter::keep_in_step;
 use crate::counter::monitor::compare_members;
+use crate::counter::sync_with_counter;
 use crate::custody::monitor_signer;
 use crate::metrics::{self, WriterMeters};
 use crate::runtime::handles::NodeHandles;
@@ -101,7 +101,7 @@ pub async fn run(
         handles.read.counter_context.clone(),
         handles.links.clone(),
     ));
-    peers.spawn(keep_in_step(
+    peers.spawn(sync_with_counter(
         handles.read.counter_context.clone(),
         handles.writer.clone(),
     ));

@@ -148,7 +148,7 @@ fn withdrawals(history: &History<'_>, number: &str, answered: Option<Reason>) ->
             Reason::FraudSuspected => !it.flag.id_type.is_document(),
             _ => false,
         };
-        !is_kept && Some(it.flag.reason) != answered && it.is_of_loan(number) && it.stands()
+        !is_kept && Some(it.flag.reason) != answered && it.is_of_loan(number) && it.is_valid()
     });
     flags
         .iter()

@@ -175,7 +175,7 @@ pub(super) fn on_loan_copies(
             let is_mistake = retracts(withdraw.cause);
             let copies = copies.filter(|it| {
                 if is_mistake {
-                    it.stands()
+                    it.is_valid()
                 } else {
                     it.is_live()
                 }
@@ -184,7 +184,7 @@ pub(super) fn on_loan_copies(
         }
         Statement::Erase(erase) => {
             // A correction may have replaced the flag with a true one of the same date and severity.
-            for copy in copies.filter(|it| it.stands() == named.stands()) {
+            for copy in copies.filter(|it| it.is_valid() == named.is_valid()) {
                 let erase = Erase {
                     statement: copy.placed.id,
                     ..*erase
@@ -206,7 +206,7 @@ pub(super) fn on_loan_copies(
         }
         Statement::Dispute(dispute) => {
             for mut scope in other_scopes(named, &others, reader) {
-                scope.retain(KnownFlag::stands);
+                scope.retain(KnownFlag::is_valid);
                 let latest = scope.iter().max_by_key(|it| {
                     (
                         it.is_of_loan(&loan.number),
@@ -231,7 +231,7 @@ pub(super) fn on_loan_copies(
                         outcome: *outcome,
                     }));
                 } else if *outcome == Outcome::Upheld {
-                    let standing = scope.iter().filter(|it| it.stands());
+                    let standing = scope.iter().filter(|it| it.is_valid());
                     statements.extend(
                         standing.map(|it| withdrawal(it.placed.id, WithdrawCause::DisputeUpheld)),
                     );

@@ -312,7 +312,7 @@ fn still_true(
         )
     });
     let is_only_eased = history.withdrawals(id).count() == 1 && !reader.easings(id)?.is_empty();
-    let is_intact = old.stands() && (old.closed_at().is_none() || is_only_eased);
+    let is_intact = old.is_valid() && (old.closed_at().is_none() || is_only_eased);
 
     // The withdrawals for a recalled easing, and for the recall itself, do not close the case.
     let last = later.last().map_or(id, |it| it.0);

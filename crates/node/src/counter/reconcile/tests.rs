@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use super::*;
 use crate::config::CounterConfig;
 use crate::counter::erasures::erased_at;
-use crate::counter::{Counter, CounterKey, CounterState, keep_in_step};
+use crate::counter::{Counter, CounterKey, CounterState, sync_with_counter};
 use crate::services::tests::StoppedNode;
 
 fn unconnected_counter() -> Counter {
@@ -145,7 +145,7 @@ async fn the_audit_log_is_searched_again_when_a_node_regains_the_lead() {
         };
         assert!(handles.writer.commit(audit).await.is_ok());
         // A term begins with the task's first poll.
-        let task = Box::pin(keep_in_step(node.clone(), handles.writer.clone()));
+        let task = Box::pin(sync_with_counter(node.clone(), handles.writer.clone()));
         let _ = timeout(Duration::ZERO, task).await;
         Box::pin(copies.bar_erased_loans(Vec::new()))
             .await

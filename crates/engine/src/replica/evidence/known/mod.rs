@@ -467,8 +467,8 @@ impl<'a> KnownFlag<'a> {
         self.on.known.evidence.flags[self.index].retracted_at
     }
 
-    /// Whether the flag still stands as a true report, although it may have ended.
-    pub(crate) fn stands(&self) -> bool {
+    /// Whether the flag is still a true report, although it may have ended.
+    pub(crate) fn is_valid(&self) -> bool {
         let flag = &self.on.known.evidence.flags[self.index];
         let has_ended = |it: &FlagDispute<'_>| it.ends(flag).is_some_and(|at| at <= self.on.at);
         flag.retracted_at.is_none()

@@ -66,13 +66,13 @@ impl<'a> Derivation<'a> {
             document.all.contains(&it.on.tag)
                 && !it.has_case(Some(self.number))
                 && self.is_as_of(it, state)
-                && it.stands()
+                && it.is_valid()
         };
         let was_flagged = !is_new
             && dated.is_some_and(|it| is_listed(&it.flagged, document))
             && !self.all_flags().iter().any(is_backfilled);
         if earlier.iter().any(|it| {
-            self.states(it, flag, state) && (self.is_open(it) || (!is_new && it.stands()))
+            self.states(it, flag, state) && (self.is_open(it) || (!is_new && it.is_valid()))
         }) || was_flagged
         {
             return;

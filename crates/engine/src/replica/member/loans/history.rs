@@ -108,9 +108,11 @@ impl<'a> Derivation<'a> {
         let is_restated = dated.is_corrected || self.loan.row.voided_at == Some(state.as_of);
         let known: Vec<_> = flags
             .iter()
-            .filter(|it| dated.is_flagged_by(it.flag.observed_at) && (!is_restated || it.stands()))
+            .filter(|it| {
+                dated.is_flagged_by(it.flag.observed_at) && (!is_restated || it.is_valid())
+            })
             .collect();
-        let standing = known.iter().filter(|it| it.stands());
+        let standing = known.iter().filter(|it| it.is_valid());
         self.derived
             .standing
             .extend(standing.map(|it| (state.as_of, it.on.tag)));
@@ -120,7 +122,7 @@ impl<'a> Derivation<'a> {
             return Ok(());
         }
         let lacks_flag = |document: &&IdentifierTags| {
-            let mut tags = known.iter().filter(|it| it.stands()).map(|it| it.on.tag);
+            let mut tags = known.iter().filter(|it| it.is_valid()).map(|it| it.on.tag);
             !is_listed(&dated.flagged, document) && !tags.any(|tag| document.all.contains(&tag))
         };
         let missing: Vec<_> = self.loan.documents().filter(lacks_flag).collect();
@@ -143,7 +145,7 @@ impl<'a> Derivation<'a> {
         if is_current && known.iter().any(|it| self.is_open(it)) && self.stays_flagged() {
             return Ok(());
         }
-        let source = known.iter().find(|it| it.stands());
+        let source = known.iter().find(|it| it.is_valid());
         if source.is_none() {
             if let Some(at) = cleared.upheld_at {
                 return Err(LoanCaveat::Upheld(at));
@@ -206,7 +208,7 @@ impl<'a> Derivation<'a> {
         let mut flags = self.all_flags();
         flags.retain(|it| {
             let observed_at = it.flag.observed_at.micros();
-            (it.stands() || Some(observed_at) <= voided_at)
+            (it.is_valid() || Some(observed_at) <= voided_at)
                 && !self.is_retracted(it.placed.id)
                 && !stored.contains(&observed_at)
         });

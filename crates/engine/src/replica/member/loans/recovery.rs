@@ -167,7 +167,7 @@ impl MergedLoan {
             return false;
         };
         let flags = history.own_flags(|it| {
-            it.flag.reason == Reason::Overdue && it.is_of_loan(number) && it.stands()
+            it.flag.reason == Reason::Overdue && it.is_of_loan(number) && it.is_valid()
         });
         if status.is_in_arrears() {
             return !dated.is_withheld
@@ -299,7 +299,7 @@ impl EvidenceReader<'_> {
                                 && self
                                     .tag(flag.subject)?
                                     .flags()
-                                    .any(|it| it.placed.id == id && it.stands()));
+                                    .any(|it| it.placed.id == id && it.is_valid()));
                     }
                     Some(other) if cleared_at.is_none() && self.clears_arrears(id, &other)? => {
                         cleared_at = Some(record.header().time);

@@ -169,6 +169,6 @@ fn says_the_same(it: &KnownFlag<'_>, new: &Flag) -> bool {
     let facts = |it: &Flag| (it.severity, it.confidence, it.applied_measure);
     facts(it.flag) == facts(new)
         && it.flag.rule_version == new.rule_version
-        && it.stands()
+        && it.is_valid()
         && it.open_dispute().is_none()
 }

@@ -67,7 +67,7 @@ impl Derivation<'_> {
         let is_taken_back = state.as_of != row.latest.as_of
             && !self.loan.corrected.contains(&state.as_of)
             && was_flagged
-            && !known.iter().any(KnownFlag::stands);
+            && !known.iter().any(KnownFlag::is_valid);
         if is_taken_back {
             Err(LoanCaveat::FlagEnded)
         } else {

@@ -171,7 +171,7 @@ impl Derivation<'_> {
     pub(super) fn is_intact(&self, it: &KnownFlag<'_>) -> bool {
         let ends: Vec<_> = self.history.withdrawals(it.placed.id).collect();
         let is_recalled = ends.is_empty() && it.closed_at().is_some();
-        it.stands()
+        it.is_valid()
             && !is_recalled
             && ends
                 .iter()

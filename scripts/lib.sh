@@ -221,10 +221,10 @@ need_program() {
 # The variable in which cargo looks for this machine's linker.
 linker_variable() { rustc -vV | sed -n 's/^host: \(.*\)/CARGO_TARGET_\1_LINKER/p' | tr a-z- A-Z_; }
 
-# Has cargo compile and link with scripts/toolchain, and drops the caller's flags, which may be for this processor only.
+# Has cargo compile and link with scripts/build/toolchain, and drops the caller's flags, which may be for this processor only.
 use_portable_toolchain() {
     local toolchain
-    toolchain=$("$ROOT/scripts/toolchain") || exit 1
+    toolchain=$("$ROOT/scripts/build/toolchain") || exit 1
     local tool=$toolchain/bin/$HOSTTYPE-conda-linux-gnu
     export CC=$tool-gcc CXX=$tool-g++ AR=$tool-ar "$(linker_variable)=$tool-g++"
     export CARGO_ENCODED_RUSTFLAGS=-Lnative=$toolchain/static
@@ -247,10 +247,10 @@ use_rocksdb() {
     [ -z "${ROCKSDB_LIB_DIR:-}" ] && [ "$(uname -sm)" = 'Linux x86_64' ] || return 0
     export INTERLOCK_PROFILE=$profile
     # Its first words are where the library will be. Ctrl-C ends it too.
-    read -r ROCKSDB_LIB_DIR < <(trap - INT && exec "$ROOT/scripts/rocksdb") || exit 1
-    export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1 CARGO_BUILD_RUSTC_WRAPPER=$ROOT/scripts/rustc
+    read -r ROCKSDB_LIB_DIR < <(trap - INT && exec "$ROOT/scripts/build/rocksdb") || exit 1
+    export ROCKSDB_LIB_DIR ROCKSDB_STATIC=1 CARGO_BUILD_RUSTC_WRAPPER=$ROOT/scripts/build/rustc
     # Where the user has a wrapper of their own, cargo does not take ours.
-    [ -z "${RUSTC_WRAPPER:-}" ] || "$ROOT/scripts/rocksdb" >/dev/null || exit 1
+    [ -z "${RUSTC_WRAPPER:-}" ] || "$ROOT/scripts/build/rocksdb" >/dev/null || exit 1
 }
 
 # Removes our own crates from what was built for another checkout or with another RocksDB. Cargo takes packages
@@ -265,7 +265,7 @@ own_target() (
         say "built last for another checkout: our own crates are built again"
         (cd "$ROOT" && cargo clean --profile $profile --locked --quiet -p librocksdb-sys \
             $(sed -n 's/^name = "\(interlock-.*\)"/-p \1/p' crates/*/Cargo.toml)) >&2
-        # With its markers left, scripts/rustc would take this for a rebuild, and choose the slower incremental mode.
+        # With its markers left, scripts/build/rustc would take this for a rebuild, and choose the slower incremental mode.
         rm -f "$BUILD_DIR"/incremental/compiled-*
     fi
     printf '%s\n' "$built_for" >"$marker"

@@ -32,7 +32,7 @@ jobs:
           path: |
             ~/.cargo/registry
             ~/.cache/interlock/target
-          key: readme-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/rocksdb') }}
+          key: readme-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/build/rocksdb') }}
       - run: scripts/demo
       - run: scripts/test
 
@@ -52,7 +52,7 @@ jobs:
           path: |
             ~/.cargo/registry
             ~/.cache/interlock/target
-          key: macos-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/rocksdb') }}
+          key: macos-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/build/rocksdb') }}
       # Apple's own bash, which is version 3.2.
       - run: /bin/bash scripts/demo
 
@@ -96,6 +96,6 @@ jobs:
           path: |
             /usr/local/cargo/registry
             ~/.cache/interlock/target
-          key: ci-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/rocksdb') }}
+          key: ci-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'scripts/build/rocksdb') }}
       - run: scripts/test install
       - run: scripts/test ci

@@ -246,6 +246,7 @@ impl Connection {
                 }
             }
         });
+
         let task = task.abort_handle();
         let statements = std::sync::Mutex::default();
         let mut this = Self {
@@ -255,6 +256,7 @@ impl Connection {
             received_bytes,
             statements,
         };
+
         for message in this.client.simple_query(SESSION).await? {
             if let SimpleQueryMessage::Row(row) = message
                 && row.get(0) == Some("f")

@@ -99,6 +99,7 @@ impl Database {
         if keys.cluster() != position.cluster {
             return Err(Error::OtherCluster);
         }
+
         let token: [u8; 16] = random();
         let parameters: Parameters<'_> = &[
             &&position.cluster[..],
@@ -114,6 +115,7 @@ impl Database {
         let Some(row) = rows.first() else {
             return Ok(None);
         };
+
         Ok(Some(Lease {
             session: Arc::clone(&self.lease),
             keys: keys.clone(),

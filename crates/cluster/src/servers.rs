@@ -111,7 +111,8 @@ impl Servers {
         let previous = state.position.replace(position);
         // The primary was chosen without regard to this cluster.
         if previous.is_none_or(|it| it.cluster != position.cluster) && state.list.len() > 1 {
-            (state.primary, state.generation) = (None, state.generation + 1);
+            state.primary = None;
+            state.generation += 1;
         }
     }
 
@@ -151,9 +152,13 @@ impl Servers {
     /// Switches to another server if its log is better than the primary's. Returns whether it has.
     pub(crate) async fn compare(&self, limit: Duration) -> bool {
         let (list, known) = self.known();
-        let Some((index, _)) = known.filter(|_| list.len() > 1) else {
+        let Some((index, _)) = known else {
             return false;
         };
+        if list.len() <= 1 {
+            return false;
+        }
+
         let opened = timeout(
             limit,
             self.runtime.spawn(open(index, Arc::clone(&list[index]))),
@@ -177,7 +182,9 @@ impl Servers {
         limit: Duration,
     ) -> (usize, Connection) {
         // Taken before any log is read, so that the log that it came from has it.
-        let (position, mut asked) = (self.state().position, JoinSet::new());
+        let position = self.state().position;
+
+        let mut asked = JoinSet::new();
         for (index, server) in list
             .iter()
             .enumerate()
@@ -193,6 +200,7 @@ impl Servers {
                 &self.runtime,
             );
         }
+
         let mut is_replaced = false;
         while let Some(answer) = asked.join_next().await {
             let Ok(Some((progress, other))) = answer else {
@@ -205,6 +213,7 @@ impl Servers {
                 found = if choice.is_other { other } else { found };
             }
         }
+
         self.state().is_replaced = is_replaced;
         found
     }
@@ -225,7 +234,8 @@ impl Servers {
         let mut state = self.state();
         if settings != state.settings && settings.url == state.settings.url {
             let list = settings.servers().map_err(|error| error.to_string())?;
-            (state.settings, state.list) = (settings, list.into_iter().map(Arc::new).collect());
+            state.settings = settings;
+            state.list = list.into_iter().map(Arc::new).collect();
         }
         Ok(())
     }
@@ -263,6 +273,7 @@ async fn prefers(
             is_replaced: false,
         });
     };
+
     let heads = (own.head, progress.head);
     let theirs = Side::read(other, progress, heads.0, position).await?;
     let ours = Side::read(current, own, heads.1, position).await?;
@@ -272,6 +283,7 @@ async fn prefers(
     } else {
         (ours, theirs, other)
     };
+
     if let Some(Position {
         cluster,
         step,
@@ -286,6 +298,7 @@ async fn prefers(
         // The next comparison tries again. This may wait for a standby, so it has its own limit.
         let _ = timeout(HALT_TIMEOUT, server.query(HALT_IF_LACKING, parameters)).await;
     }
+
     let chosen = better.progress;
     let rejected = worse.progress;
     let is_replaced = rejected.head.cluster != chosen.head.cluster

@@ -66,6 +66,7 @@ impl Settings {
         if config.get_application_name().is_none() {
             config.application_name("interlock");
         }
+
         let tls = match (config.get_ssl_mode(), &self.ca_pem) {
             (SslMode::Disable, Some(_)) => {
                 return Err(invalid("sslmode=disable contradicts ca_file"));
@@ -79,6 +80,7 @@ impl Settings {
             }
             _ => None,
         };
+
         let ports = config.get_ports();
         if ports.len() > 1 && ports.len() != config.get_hosts().len() {
             return Err(invalid("the URL has different numbers of hosts and ports"));
@@ -134,6 +136,7 @@ impl Server {
                 (Address::Tcp(name.clone(), port), None)
             }
         };
+
         config.ssl_mode(if tls.is_some() {
             SslMode::Require
         } else {
@@ -168,6 +171,7 @@ fn parse(url: &str) -> Result<(Config, NameCheck), Error> {
             "write an @ in the URL's user name or password as %40",
         ));
     }
+
     let has = |parameter: &str| {
         rest.split(['?', '&'])
             .skip(1)
@@ -183,6 +187,7 @@ fn parse(url: &str) -> Result<(Config, NameCheck), Error> {
             "client certificates are not supported: use password_file",
         ));
     }
+
     let skips_names = has("sslmode=verify-ca") && !has("sslmode=verify-full");
     // The driver knows neither mode, but its `require` verifies as our TLS settings say.
     let required = rest
@@ -200,6 +205,7 @@ fn parse(url: &str) -> Result<(Config, NameCheck), Error> {
     if config.get_hosts().is_empty() {
         return Err(invalid("the URL names no host"));
     }
+
     let attributes = config.get_target_session_attrs();
     let unsupported = [
         ("hostaddr", !config.get_hostaddrs().is_empty()),

@@ -68,8 +68,7 @@ impl AuthorityRewriter {
         let mut at = 0;
         while at < bytes.len() {
             let next = &mut bytes[at..];
-            let taken;
-            (taken, self.part) = match self.part {
+            let (taken, part) = match self.part {
                 Part::Unchanged => return,
                 Part::Preface(left) if next[0] != PREFACE[PREFACE.len() - left] => {
                     (1, Part::Unchanged)
@@ -77,23 +76,22 @@ impl AuthorityRewriter {
                 Part::Preface(left) => (1, Part::Preface(left - 1)),
                 Part::FrameHead(left) => {
                     self.head[FRAME_HEAD - left] = next[0];
-                    (
-                        1,
-                        if left == 1 {
-                            self.payload()
-                        } else {
-                            Part::FrameHead(left - 1)
-                        },
-                    )
+                    let part = if left == 1 {
+                        self.payload()
+                    } else {
+                        Part::FrameHead(left - 1)
+                    };
+                    (1, part)
                 }
                 Part::PaddingLength => {
                     self.padding = next[0].into();
                     let fields = self.fields.checked_sub(self.padding);
                     self.fields = fields.unwrap_or_default();
-                    (
-                        1,
-                        fields.map_or(Part::Unchanged, |_| Part::Priority(self.priority)),
-                    )
+                    let part = match fields {
+                        Some(_) => Part::Priority(self.priority),
+                        None => Part::Unchanged,
+                    };
+                    (1, part)
                 }
                 Part::Priority(left) => {
                     let taken = left.min(next.len());
@@ -109,6 +107,8 @@ impl AuthorityRewriter {
                     (taken, Part::Other(left - taken))
                 }
             };
+
+            self.part = part;
             at += taken;
             self.pass_empty_parts();
         }

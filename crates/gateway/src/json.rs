@@ -30,6 +30,7 @@ fn has_more_entries(text: &[u8], limit: usize) -> bool {
     if text.len() / 2 < limit {
         return false;
     }
+
     // For each open bracket, whether it began a batch.
     let mut brackets = Vec::new();
     let mut entries = 0;
@@ -39,10 +40,12 @@ fn has_more_entries(text: &[u8], limit: usize) -> bool {
         .iter()
         .copied()
         .enumerate()
-        .filter(|it| !it.1.is_ascii_whitespace());
+        .filter(|(_, byte)| !byte.is_ascii_whitespace());
+
     while let Some((start, byte)) = bytes.next() {
         let is_in_batch = brackets.last() == Some(&true);
         entries += usize::from(is_in_batch && matches!(previous, b'[' | b',') && byte != b']');
+
         match byte {
             _ if entries > limit => return true,
             b'[' => brackets.push(is_batch_field(std::mem::take(&mut last_string))),

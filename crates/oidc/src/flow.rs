@@ -187,6 +187,7 @@ impl RelyingParty {
             .request_async(&self.provider)
             .await
             .map_err(failure)?;
+
         let (id_token, claims) = id_token(&tokens)?
             .ok_or_else(|| Error::Unusable("the provider issued no ID token".to_owned()))?;
         if claims.nonce != Some(attempt.nonce) {
@@ -196,6 +197,7 @@ impl RelyingParty {
         let is_recent = claims
             .auth_time
             .is_some_and(|at| claims.iat.saturating_sub(at) <= MAX_LOGIN_AGE_SECS);
+
         let refresh_token = tokens.refresh_token().cloned().ok_or_else(|| {
             let why = "the provider issued no refresh token: allow that grant, and check whether it needs the scope offline_access";
             Error::Unusable(why.to_owned())
@@ -208,6 +210,7 @@ impl RelyingParty {
             id_token,
             claims,
         };
+
         if self.requires_login() && !is_recent {
             // The reason for the refusal matters more than a failure to clean up.
             let _ = grant.revoke().await;
@@ -303,7 +306,8 @@ impl Grant {
         if claims.sub != self.claims.sub {
             return Err(Error::invalid_token("it was renewed for another account"));
         }
-        (self.id_token, self.claims) = (id_token, claims);
+        self.id_token = id_token;
+        self.claims = claims;
         Ok(Some(self.id_token.as_str()))
     }
 

@@ -134,6 +134,7 @@ impl<'a> IdToken<'a> {
                 "it is not signed by a known key of the provider",
             ));
         }
+
         let claims: Claims = self.unverified_claims()?;
         let valid_until = claims.valid_until(backdating_secs);
         let why = if claims.iss != issuer {

@@ -43,10 +43,12 @@ impl Service<Uri> for Connector {
     fn call(&mut self, uri: Uri) -> Connecting {
         let address_check = self.address_check.clone();
         // A proxy could read and change an unencrypted request.
-        let proxy = self
-            .proxy
-            .clone()
-            .filter(|_| uri.scheme_str() == Some("https"));
+        let is_encrypted = uri.scheme_str() == Some("https");
+        let proxy = if is_encrypted {
+            self.proxy.clone()
+        } else {
+            None
+        };
         let Some(Proxy(proxy)) = proxy else {
             return Box::pin(async move {
                 let addresses = resolve(&uri, address_check).await?;

@@ -62,7 +62,10 @@ pub(crate) fn find_damage(path: &Path) -> Result<Option<Damage>, StoreError> {
         if let Some(damage) = manifest_damage(manifest)? {
             return Ok(Some(damage));
         }
-        Ok(log_damage(logs)?.filter(|_| !has_every_commit(path)))
+        match log_damage(logs)? {
+            Some(damage) if !has_every_commit(path) => Ok(Some(damage)),
+            _ => Ok(None),
+        }
     };
     find().map_err(|source: io::Error| StoreError::List {
         path: path.to_owned(),
@@ -105,6 +108,7 @@ fn read_current(path: &Path, logs: &BTreeSet<PathBuf>) -> io::Result<Current> {
         }
         Err(error) => return Err(error),
     };
+
     let manifests = names(path)?.into_iter().filter(|name| is_manifest(name));
     // Their numbers may have different lengths.
     let newest = manifests.max_by_key(|name| (name.len(), name.clone()));

@@ -75,6 +75,7 @@ impl LogFile {
             block: Vec::with_capacity(BLOCK_BYTES),
         };
         let mut record = OpenRecord::default();
+
         while blocks.next()? {
             let mut at = 0;
             while at + HEADER_BYTES <= blocks.block.len() {
@@ -85,17 +86,22 @@ impl LogFile {
                     this.bytes = blocks.length()?;
                     return Ok(this);
                 };
+
                 at += HEADER_BYTES + data.len();
                 if matches!(kind, FULL | LAST) {
                     this.whole = blocks.start + at as u64;
-                    this.note_rows(rows_of(&record.head).filter(|_| content == Content::Batches));
+                    if content == Content::Batches {
+                        this.note_rows(rows_of(&record.head));
+                    }
                 }
             }
+
             // A full block may end in fewer bytes than a header has: they mean nothing.
             if at < blocks.block.len() && blocks.block.len() < BLOCK_BYTES {
                 this.ending = Ending::Cut;
             }
         }
+
         if record.is_open {
             this.ending = Ending::Cut;
         }

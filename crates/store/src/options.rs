@@ -75,6 +75,7 @@ fn column_options(column: Column, cache: &Cache) -> Options {
     options.set_compression_type(DBCompressionType::Lz4);
     options.set_write_buffer_size(MEMTABLE_BYTES);
     options.set_max_compaction_bytes(compaction_files(column) * TABLE_BYTES);
+
     let mut blocks = BlockBasedOptions::default();
     if column == Column::Retention {
         // A nightly job reads each loan once, and would evict the blocks that look-ups need.
@@ -88,6 +89,7 @@ fn column_options(column: Column, cache: &Cache) -> Options {
         blocks.set_cache_index_and_filter_blocks(true);
         blocks.set_pin_l0_filter_and_index_blocks_in_cache(true);
     }
+
     match column {
         // Filters only help reads of absent keys, and these columns have hardly any.
         Column::Log | Column::Journal | Column::Timers => {
@@ -102,6 +104,7 @@ fn column_options(column: Column, cache: &Cache) -> Options {
             options.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM);
         }
     }
+
     options.set_block_based_table_factory(&blocks);
     options
 }

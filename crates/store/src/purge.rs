@@ -253,6 +253,7 @@ pub(crate) fn purge(
     if families.is_empty() {
         return Ok(Purged::default());
     }
+
     // A running compaction may still keep old versions for a backup that has just ended.
     let was_idle = matches!(db.property_int_value(NUM_RUNNING_COMPACTIONS), Ok(Some(0)));
     let logs = old_logs(db.path(), || {
@@ -260,6 +261,7 @@ pub(crate) fn purge(
         options.set_wait(true);
         db.flush_cfs_opt(all, &options).map_err(StoreError::Write)
     })?;
+
     let mut options = CompactOptions::default();
     // By default the lowest level, which has most rows, is not compacted. `Force` writes it twice.
     options.set_bottommost_level_compaction(if was_idle {
@@ -269,11 +271,13 @@ pub(crate) fn purge(
     });
     // A compaction that began before the rows were overwritten might still write old versions.
     options.set_exclusive_manual_compaction(true);
+
     let held = tables(db, families)?;
     for family in families {
         compact(db, family, &held, &options)?;
         cancellation.check()?;
     }
+
     let files = tables(db, families)?.intersection(&held).count();
     if files > 0 {
         return Err(StoreError::NotDestroyed { files });

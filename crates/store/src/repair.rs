@@ -65,12 +65,14 @@ pub fn check(path: &Path) -> Result<Checked, StoreError> {
             what: "there is no store",
         });
     }
+
     let db = open_read_only(path)?;
     let mut found = Checked {
         rows: 0,
         records: 0,
         loss: None,
     };
+
     for column in Column::ALL {
         let handle = db
             .cf_handle(column.name())
@@ -185,6 +187,7 @@ pub fn repair(
         path: path.to_owned(),
         source,
     };
+
     let lock = lock(path)?;
     if find_damage(path)?.is_none() {
         return Ok(None);
@@ -194,14 +197,16 @@ pub fn repair(
             path: path.to_owned(),
         });
     }
+
     let saved = SavedFiles::save(path).map_err(failed)?;
     let repaired = repair_files(path).and_then(|(files, lost)| {
         drop(open_read_only(path)?);
         drop(lock);
         let mut store = Store::open(path, fresh_id)?;
+
         // A copy gets its lost commits back from the log, and must keep the id that all copies share.
         let is_alone = !store.is_replicated()?;
-        if let Some(last) = last.filter(|_| is_alone) {
+        if is_alone && let Some(last) = last {
             store.compare(last, fresh_id, now)?;
         }
         if is_alone && lost && store.id() != fresh_id {
@@ -209,6 +214,7 @@ pub fn repair(
         }
         Ok((files, store.loss()?))
     });
+
     match repaired {
         Ok((files, loss)) => Ok(Some(Repaired {
             files,

@@ -168,8 +168,11 @@ impl TagFilterBuilder {
         let mut sample = BTreeSet::new();
         for column in COLUMNS {
             self.store.scan_keys(column, FIRST, |key| {
-                sample.extend(hash(column, key).filter(|_| key.starts_with(FIRST)));
-                key.starts_with(FIRST)
+                let is_sampled = key.starts_with(FIRST);
+                if is_sampled {
+                    sample.extend(hash(column, key));
+                }
+                is_sampled
             })?;
         }
         Ok(sample.len() * 256)
@@ -203,7 +206,11 @@ impl Store {
 
 /// `None` for rows that the filter does not cover. Tags are hashes already, so little mixing is needed.
 fn hash(column: Column, key: &[u8]) -> Option<u64> {
-    let tag = SubjectTag::from_slice(key).filter(|_| COLUMNS.contains(&column))?;
+    if !COLUMNS.contains(&column) {
+        return None;
+    }
+
+    let tag = SubjectTag::from_slice(key)?;
     let words = tag
         .0
         .as_chunks()

@@ -31,7 +31,6 @@ const BATCH_FIELDS: &[&str] = &[
 /// The source that implements `CountedLists` for every request and response.
 pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::Error> {
     let mut messages = Messages::new();
-    let mut bodies = BTreeMap::new();
     for file in &descriptors.file {
         index(
             &format!(".{}", file.package()),
@@ -39,6 +38,8 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
             &mut messages,
         );
     }
+
+    let mut bodies = BTreeMap::new();
     for method in descriptors
         .file
         .iter()
@@ -52,6 +53,7 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
         } else {
             "MAX_INTERNAL_LIST_ENTRIES"
         };
+
         // A decoding error would end a stream, which must stay open after it refuses one look-up.
         let is_counted =
             |name: &str| !is_api || (BATCH_FIELDS.contains(&name) && !method.client_streaming());
@@ -63,6 +65,7 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
         bodies.insert(request, body);
         bodies.entry(method.output_type()).or_default();
     }
+
     let mut source = String::from("/// The names of the lists that hold the items of a batch.\n");
     writeln!(
         source,

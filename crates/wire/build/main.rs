@@ -30,6 +30,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let root = "../../proto";
     println!("cargo:rerun-if-changed={root}");
     let descriptors = protox::compile(files, [root])?;
+
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(
         out.join("interlock.binpb"),
@@ -37,6 +38,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     )?;
     std::fs::write(out.join("methods.rs"), methods::generate(&descriptors)?)?;
     std::fs::write(out.join("lists.rs"), lists::generate(&descriptors)?)?;
+
     let rare = ".interlock.v1.SubjectDecision.attributes";
     let builder = tonic_prost_build::configure().codec_path("crate::codec::SmallBufferCodec");
     let builder = builder

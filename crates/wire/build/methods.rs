@@ -21,6 +21,7 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
             .filter(|it| it.name() == message);
         named.any(|message| message.field.iter().any(|it| it.name() == field))
     };
+
     let [
         mut variants,
         mut all,
@@ -39,18 +40,21 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
             writeln!(all, "Self::{name},")?;
             writeln!(paths, "Self::{name} => ({name:?}, {path:?}),")?;
             writeln!(by_path, "{path:?} => Some(Self::{name}),")?;
+
             let request = short_name(method.input_type());
             let mut response = format!("v1::{}", short_name(method.output_type()));
             if method.server_streaming() {
                 writeln!(streams, "| Self::{name}")?;
                 response = format!("tonic::Streaming<{response}>");
             }
+
             // A method that shares another one's request needs a wrapper type in the client.
             if request != format!("{name}Request") || method.client_streaming() {
                 continue;
             }
             writeln!(requests, "impl MethodRequest for v1::{request} {{")?;
             writeln!(requests, "const METHOD: Method = Method::{name}; }}")?;
+
             let module = service.to_snake_case();
             let function = name.to_snake_case();
             write!(
@@ -68,6 +72,7 @@ pub(crate) fn generate(descriptors: &FileDescriptorSet) -> Result<String, fmt::E
             writeln!(rpcs, ";")?;
         }
     }
+
     Ok(format!(
         "/// An RPC of the API.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -113,11 +113,12 @@ impl Entry {
 
     /// Its dispute, if that awaits an answer at `now`.
     pub fn open_dispute(&self, now: i64) -> Option<&EntryDispute> {
-        let is_open = |it: &&EntryDispute| it.answered_at.is_none() && now < it.deadline;
+        if self.closed_at.is_some() {
+            return None;
+        }
         self.dispute
             .as_ref()
-            .filter(is_open)
-            .filter(|_| self.closed_at.is_none())
+            .filter(|dispute| dispute.answered_at.is_none() && now < dispute.deadline)
     }
 
     /// All of its disputes, the oldest first.
@@ -132,7 +133,8 @@ impl Entry {
     pub fn dispute_result(&self) -> Option<EntryDispute> {
         let mut dispute = self.dispute.clone()?;
         if dispute.answered_at.is_none() && self.closed_at.is_some_and(|at| at < dispute.deadline) {
-            (dispute.answered_at, dispute.outcome) = (self.closed_at, Outcome::Corrected.into());
+            dispute.answered_at = self.closed_at;
+            dispute.outcome = Outcome::Corrected.into();
         }
         Some(dispute)
     }

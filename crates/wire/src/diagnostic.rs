@@ -91,11 +91,12 @@ impl Diagnose for NotSigning {
             code.with("sequence", head.sequence).with("record", head.id)
         };
         let waiting = |code: Code, fallback: Option<RemainingWait>| match fallback {
-            Some(it) => code
-                .with("more_groups", it.more_groups)
-                .with("wait_seconds", it.wait_seconds),
+            Some(wait) => code
+                .with("more_groups", wait.more_groups)
+                .with("wait_seconds", wait.wait_seconds),
             None => Diagnostic::from(code),
         };
+
         match self {
             Self::FeedRetired {
                 feed,

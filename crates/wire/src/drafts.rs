@@ -96,6 +96,7 @@ impl TryFrom<peer::OfferDraftsRequest> for DraftOffer {
         {
             return Err(BadFrame("fewer drafts, signers or votes"));
         }
+
         let mut offer = Self::default();
         for draft in request.drafts {
             // The sender may know newer rules, so this is not a protocol error.
@@ -113,6 +114,7 @@ impl TryFrom<peer::OfferDraftsRequest> for DraftOffer {
                 signers,
             });
         }
+
         for vote in request.votes {
             let draft = Digest::from_slice(&vote.draft).ok_or(BadFrame("a hash of 32 bytes"))?;
             let peer::CharterSignature {

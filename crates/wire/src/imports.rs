@@ -95,8 +95,9 @@ pub fn proven_root(batch: &Batch, proofs: &[Vec<u8>], items: u64) -> Option<Hash
         (rest.is_empty() && siblings.len() <= height)
             .then(|| siblings.iter().fold(*leaf, |hash, it| parent(&hash, it)))
     });
-    let root = roots.next()?;
-    root.filter(|_| leaves.len() == proofs.len() && roots.all(|it| it == root))
+    let root = roots.next()??;
+    let is_proven = leaves.len() == proofs.len() && roots.all(|other| other == Some(root));
+    is_proven.then_some(root)
 }
 
 /// The leaves of customers to register.

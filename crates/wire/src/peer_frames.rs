@@ -121,6 +121,7 @@ impl TryFrom<&peer::Range> for RequestedRange {
         if first == 0 || first > last {
             return Err(BadFrame("a range with 1 <= first <= last"));
         }
+
         let id = |bytes: &[u8]| match bytes {
             [] => Ok(None),
             id => RecordId::from_slice(id)
@@ -129,6 +130,7 @@ impl TryFrom<&peer::Range> for RequestedRange {
         };
         let head = id(&range.head)?;
         let last_id = id(&range.last_id)?;
+
         let is_inside =
             |place: &u64| last_id.is_some() && place / STATEMENTS_PER_RECORD <= last - first;
         if !missing.is_sorted_by(|one, next| one < next) || !missing.last().is_none_or(is_inside) {
@@ -146,6 +148,7 @@ impl TryFrom<&peer::Range> for RequestedRange {
             last_id,
             statements: statements.collect(),
         });
+
         let feed = feed(&range.member, range.feed)?;
         Ok(Self {
             range: PullRange {

@@ -27,10 +27,13 @@ pub struct BadTimestamp;
 /// When it cannot be written.
 pub fn time(timestamp: &Timestamp) -> Result<Time, BadTimestamp> {
     let is_fraction = (0..1_000_000_000).contains(&timestamp.nanos);
+    if !is_fraction {
+        return Err(BadTimestamp);
+    }
+
     timestamp
         .seconds
         .checked_mul(1_000_000)
-        .filter(|_| is_fraction)
         .and_then(|micros| micros.checked_add(i64::from(timestamp.nanos / 1_000)))
         .and_then(Time::from_micros)
         .ok_or(BadTimestamp)

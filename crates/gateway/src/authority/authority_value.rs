@@ -44,7 +44,9 @@ impl AuthorityValue {
         let codes = CODES.get(self.bits).copied().unwrap_or_default();
         self.first <<= 1;
         if self.code.wrapping_sub(self.first) < codes || self.bits >= CODES.len() {
-            (self.code, self.bits, self.first) = (0, 0, 0);
+            self.code = 0;
+            self.bits = 0;
+            self.first = 0;
         } else {
             self.first += codes;
         }

@@ -56,6 +56,7 @@ impl HeaderBlock {
                 };
                 let all = (1 << bits) - 1;
                 let index = *byte & all;
+
                 // Index 0: the name is a text too.
                 self.texts = u8::from(has_value) + u8::from(has_value && index == 0);
                 self.authority = (has_value && index == AUTHORITY).then(AuthorityValue::default);
@@ -95,6 +96,7 @@ impl HeaderBlock {
                 } else if is_name && self.is_authority {
                     self.is_authority = AUTHORITY_NAME[AUTHORITY_NAME.len() - self.left] == *byte;
                 }
+
                 self.left -= 1;
                 if is_name && self.is_authority && self.left == 0 {
                     self.authority = Some(AuthorityValue::default());

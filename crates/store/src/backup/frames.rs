@@ -102,13 +102,16 @@ impl<'a> FrameWriter<'a> {
     /// # Errors
     /// Also when the payload is too long.
     pub(super) fn frame(&mut self, kind: FrameKind, payload: &[u8]) -> io::Result<()> {
-        let length = u32::try_from(payload.len()).ok();
-        let length = length.filter(|_| payload.len() <= MAX_FRAME_BYTES).ok_or_else(|| {
-            io::Error::other(format!(
-                "a row is too large for a backup: {} bytes, at most {MAX_FRAME_BYTES} are allowed",
-                payload.len()
-            ))
-        })?;
+        let length = match u32::try_from(payload.len()) {
+            Ok(length) if payload.len() <= MAX_FRAME_BYTES => length,
+            _ => {
+                return Err(io::Error::other(format!(
+                    "a row is too large for a backup: {} bytes, at most {MAX_FRAME_BYTES} are allowed",
+                    payload.len()
+                )));
+            }
+        };
+
         self.put(&[kind.number()])?;
         self.put(&length.to_be_bytes())?;
         self.put(payload)?;

@@ -103,6 +103,7 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
             row.key.starts_with(LOANS) || row.key.starts_with(LOAN_CHECKS)
         })
         .collect();
+
     let ids = loans.iter().map(|row| {
         let id = if row.key.starts_with(LOANS) {
             StatementId::from_slice(&PackedLoanRow::decode(&row.value)?.0.content_id)
@@ -117,8 +118,11 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
         })
     });
     let ids = ids.collect::<Result<Vec<_>, _>>()?;
+
     for ((row, id), key) in loans.iter().zip(&ids).zip(keys.for_backup(&ids)?) {
+        // A loan whose key was destroyed is left out of the backup.
         let Some(key) = key else { continue };
+
         let mut nonce = [0; NONCE_BYTES];
         getrandom::fill(&mut nonce).map_err(no_randomness)?;
         let payload = Payload {
@@ -127,6 +131,7 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
         };
         let sealed = cipher(&key).encrypt(&Nonce::from(nonce), payload);
         let sealed = sealed.expect("a row is shorter than the cipher's limit");
+
         rows.push(KeyValue {
             key: [LOANS, &id.0].concat(),
             value: [&nonce[..], &sealed].concat(),
@@ -137,11 +142,10 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
 
 /// The id of the content key, if a row in a backup is a sealed loan.
 pub(super) fn sealed_loan(column: Column, row: &KeyValue) -> Option<StatementId> {
-    StatementId::from_slice(
-        row.key
-            .strip_prefix(LOANS)
-            .filter(|_| column == Column::Retention)?,
-    )
+    if column != Column::Retention {
+        return None;
+    }
+    StatementId::from_slice(row.key.strip_prefix(LOANS)?)
 }
 
 /// Opens a sealed row; `None` if it was sealed under another key.

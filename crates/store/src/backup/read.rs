@@ -167,12 +167,14 @@ struct Restore<'a> {
 impl Restore<'_> {
     fn run(mut self, mut frames: FrameReader<'_>) -> Result<Restored, RestoreError> {
         let unreadable = |frames: &FrameReader<'_>| frames.damaged("a frame does not decode");
+
         let (kind, payload) = frames.frame()?;
         let begin = Begin::decode(payload.as_slice()).map_err(|_| unreadable(&frames))?;
         if kind != FrameKind::Begin {
             return Err(frames.damaged("its header is missing").into());
         }
         self.check(&begin)?;
+
         let end = loop {
             let (kind, payload) = frames.frame()?;
             let payload = payload.as_slice();
@@ -189,6 +191,7 @@ impl Restore<'_> {
                 FrameKind::End => break End::decode(payload).map_err(|_| unreadable(&frames))?,
                 FrameKind::Begin => return Err(frames.damaged("it begins twice").into()),
             }
+
             let mut options = WriteOptions::default();
             // Everything is flushed at the end, and the ledger is not used before.
             options.disable_wal(true);
@@ -197,6 +200,8 @@ impl Restore<'_> {
                 .write_opt(batch, &options)
                 .map_err(StoreError::Write)?;
         };
+
+        // The totals count the statements that the backup holds, also those that no key opens now.
         let lost = self.erased_since + self.keyless;
         let taken = End {
             statements: self.end.statements + lost,
@@ -208,6 +213,7 @@ impl Restore<'_> {
                 .damaged("its contents do not match the totals at its end")
                 .into());
         }
+
         let digest = Digest(frames.finish()?);
         self.close(&begin, digest, lost)?;
         let made_at = Time::from_micros(begin.made_at);
@@ -304,11 +310,13 @@ impl Restore<'_> {
             Some(keys) => keys.find(&ids)?,
             None => vec![Found::Missing; ids.len()],
         };
+
         let mut body = Vec::with_capacity(ids.len());
         for ((sealed, id), found) in record.entries.iter().zip(ids).zip(found) {
             body.push(self.entry(sealed, id, &found, frames)?);
         }
         let leaves: Vec<Digest> = body.iter().map(Entry::leaf).collect();
+
         let Some(signature) = Signature::from_slice(&record.signature) else {
             return Ok(Err(RecordError::Undecodable { what: "signature" }));
         };
@@ -317,6 +325,7 @@ impl Restore<'_> {
             signature,
             body,
         };
+
         let header = peek_header(&signed);
         Ok(header.and_then(|header| {
             if header.body_root == root_of_leaves(&leaves) {

@@ -70,6 +70,7 @@ impl Store {
             .read()
             .unwrap_or_else(PoisonError::into_inner);
         let snapshot = self.db.snapshot();
+
         let consortium = snapshot.get_cf(self.handle(Column::Meta), MetaKey::Consortium.bytes());
         let format = snapshot.get_cf(self.handle(Column::Meta), MetaKey::Format.bytes());
         let format = format
@@ -83,6 +84,7 @@ impl Store {
             made_at: made_at.micros(),
             program: env!("CARGO_PKG_VERSION").to_owned(),
         };
+
         let mut frames = FrameWriter::begin(out)?;
         frames.frame(FrameKind::Begin, &begin.encode_to_vec())?;
         let mut backup = Backup {
@@ -98,6 +100,7 @@ impl Store {
                 Origin::Rebuilt => {}
             }
         }
+
         let Backup {
             mut frames, end, ..
         } = backup;
@@ -143,7 +146,8 @@ impl Backup<'_> {
             taken.push((key.into_vec(), row, record));
             if statements >= STATEMENTS_AT_ONCE || bytes >= FRAME_BYTES {
                 self.write_records(std::mem::take(&mut taken))?;
-                (statements, bytes) = (0, 0);
+                statements = 0;
+                bytes = 0;
             }
         }
         self.write_records(taken)
@@ -153,11 +157,13 @@ impl Backup<'_> {
         if taken.is_empty() {
             return Ok(());
         }
+
         let kept: Vec<StatementId> = taken
             .iter()
             .flat_map(|(_, _, record)| kept(record))
             .collect();
         let mut keys = self.keys.for_backup(&kept)?.into_iter();
+
         let mut records = Vec::with_capacity(taken.len());
         for (key, row, record) in taken {
             let mut entries = Vec::with_capacity(record.signed().body.len());
@@ -171,6 +177,7 @@ impl Backup<'_> {
                         .and_then(|key| seal(&key, statement_id(&record.id(), index), entry)),
                     None => None,
                 };
+
                 match &sealed {
                     Some(_) => self.end.statements += 1,
                     None => self.end.erased += 1,
@@ -181,6 +188,7 @@ impl Backup<'_> {
                     sealed: sealed.unwrap_or_default(),
                 });
             }
+
             self.end.records += 1;
             let signed = record.into_signed();
             records.push(Record {
@@ -191,6 +199,7 @@ impl Backup<'_> {
                 entries,
             });
         }
+
         Ok(self
             .frames
             .frame(FrameKind::Records, &Records { records }.encode_to_vec())?)

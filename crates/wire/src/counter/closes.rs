@@ -31,9 +31,13 @@ impl Tombstone {
 impl Entry {
     /// Whether a node sends this loan only because it has forgotten that the entry was closed.
     pub fn refuses(&self, loan: &Loan, now: i64) -> bool {
-        let Some(sent) = loan.version.filter(|_| !self.has_lost_dispute(now)) else {
+        let Some(sent) = loan.version else {
             return false;
         };
+        if self.has_lost_dispute(now) {
+            return false;
+        }
+
         let ended = (self.is_closed_by_report && !self.is_retracted()).then_some(self.as_of);
         // A call's close also covers the dates up to its arrival.
         let date = loan
@@ -57,9 +61,12 @@ impl Entry {
 
     /// When a reported loan was closed, by its node's clock.
     pub fn close_time(&self) -> Option<i64> {
-        let undated = self
-            .closed_at
-            .filter(|_| self.is_reported && !self.is_closed_by_report);
+        let is_closed_by_call = self.is_reported && !self.is_closed_by_report;
+        let undated = if is_closed_by_call {
+            self.closed_at
+        } else {
+            None
+        };
         self.closed_until
             .or_else(|| undated.map(|at| at.saturating_sub(MAX_CLOSE_DELAY)))
     }

@@ -67,12 +67,14 @@ impl Entry {
             changed_at,
             ..kept.clone()
         };
+
         for id in &dropped.applications {
             if !kept.applications.contains(id) && !kept.unlinked.contains(id) {
                 merged.applications.push(id.clone());
                 merged.observed_at = merged.observed_at.max(dropped.observed_at);
             }
         }
+
         if kept.kind() == ActivityKind::Applied && dropped.changed_at > kept.changed_at {
             // This is all that the later check would have changed without the loss.
             if kept
@@ -86,6 +88,7 @@ impl Entry {
                 merged.senders = vec![0];
             }
         }
+
         if dropped.created_at < kept.created_at && !dropped.stands_for(kept.id_type()) {
             merged.add_disputes(&dropped.dispute_results().collect::<Vec<_>>(), None);
         } else {
@@ -206,7 +209,8 @@ impl EntryDispute {
             .answered_at
             .is_some_and(|at| self.answered_at.is_none_or(|own| at < own))
         {
-            (self.answered_at, self.outcome) = (other.answered_at, other.outcome);
+            self.answered_at = other.answered_at;
+            self.outcome = other.outcome;
         }
         if self.subject.is_empty() {
             self.subject.clone_from(&other.subject);

@@ -1,0 +1,6 @@
+//! What the journal records, and when.
+
+mod entries;
+mod late_records;
+mod returned_records;
+mod wrongful_measures;

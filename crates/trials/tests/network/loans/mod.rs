@@ -1,0 +1,14 @@
+//! Loan reports: what a member stores, derives and signs for them.
+
+mod disputes;
+mod documents;
+mod grant_dates;
+mod history;
+mod import_undo;
+mod intent;
+mod packing;
+mod quota;
+mod recalls;
+mod renewals;
+mod reports;
+mod restores;

@@ -4,46 +4,17 @@
 // Rates and ratios are for people to read.
 #![allow(clippy::cast_precision_loss)]
 
-mod api;
-mod apply;
-mod book;
-mod borrowers;
-mod callers;
-mod cluster;
-mod console;
-mod counter;
-mod cpu;
-mod disk;
-mod fill;
-mod floor;
-mod follow;
-mod growth;
+mod benchmarks;
 mod harness;
-mod heal;
-mod http;
-mod ingest;
-mod join;
-mod load;
-mod loans;
-mod lookup;
-mod members;
-mod own_node;
-mod peers;
-mod population;
-mod proof;
-mod propagation;
-mod raise;
-mod release;
-mod results;
-mod samples;
-mod sim;
-mod size;
-mod start;
-mod years;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueEnum};
 
-use crate::harness::Schedule;
+use crate::benchmarks::{
+    apply, book, cluster, console, counter, disk, follow, growth, heal, ingest, join, loans,
+    lookup, members, peers, proof, propagation, raise, release, results, sim, size, start, years,
+};
+use crate::harness::measurement::Schedule;
+use crate::harness::{fill, samples};
 
 /// As in the program.
 #[global_allocator]

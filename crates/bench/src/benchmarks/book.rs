@@ -1,0 +1,244 @@
+//! A loan book that is reported every night, in accelerated time, while application checks arrive.
+
+mod lender;
+mod loans;
+mod table;
+
+use std::path::PathBuf;
+
+use anyhow::Context as _;
+use clap::{Args, ValueEnum, value_parser};
+
+use self::lender::{Lender, RENEW_EVERY_DAYS, Setup};
+use self::loans::Loans;
+use self::table::Table;
+use crate::benchmarks::counter::Database;
+use crate::harness::measurement::Schedule;
+use crate::harness::own_node::Site;
+use crate::harness::samples::Row;
+
+/// The nights that are averaged for a month. They include two renewals of every flag.
+const MONTH: u32 = 2 * RENEW_EVERY_DAYS;
+
+/// Nightly reports of a whole loan book.
+#[derive(Debug, Args)]
+pub(crate) struct Book {
+    #[command(flatten)]
+    site: Site,
+    /// The program that the part `release` compares with. It runs without `renew_every`.
+    #[arg(long, value_name = "FILE")]
+    reference: Option<PathBuf>,
+    /// The program that the part `shared` compares with. It needs `renew_every`.
+    #[arg(long, value_name = "FILE")]
+    shared_reference: Option<PathBuf>,
+    /// The number of loans. Default: 2000 for `age`, 10 for `release`, 20000 for `shared`, otherwise 1000000.
+    #[arg(long, value_parser = value_parser!(u64).range(10..))]
+    subjects: Option<u64>,
+    /// The number of nights after the first. Default: 730 for `age`, 365 for `release`, 28 for `shared`, otherwise 3.
+    #[arg(long, value_parser = value_parser!(u32).range(1..))]
+    nights: Option<u32>,
+    /// Measure only this part; may be repeated.
+    #[arg(long = "only", value_enum)]
+    parts: Vec<Part>,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum Part {
+    Release,
+    Age,
+    Shared,
+    Large,
+    /// Like `large`, without a counter.
+    Feeds,
+}
+
+impl Book {
+    pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
+        let mut rows = Vec::new();
+        for part in if self.parts.is_empty() {
+            Part::value_variants()
+        } else {
+            &self.parts
+        } {
+            rows.extend(match part {
+                Part::Release => self.beside_release(schedule).await?,
+                Part::Age => self.aged(schedule).await?,
+                Part::Shared => Box::pin(self.shared()).await?,
+                Part::Large => {
+                    let database = self.database("large")?;
+                    let large = database.create("large")?;
+                    let small = database.create("small")?;
+                    self.large(
+                        "counter",
+                        [Setup::Counter(&large), Setup::Counter(&small)],
+                        schedule,
+                    )
+                    .await?
+                }
+                Part::Feeds => self.large("feeds", [Setup::Feeds; 2], schedule).await?,
+            });
+        }
+        Ok(rows)
+    }
+
+    fn database(&self, name: &str) -> anyhow::Result<Database> {
+        Database::start(&self.site.directory.join(format!("{name}-database")), 0)
+    }
+
+    async fn lender(&self, name: &str, loans: Loans, setup: Setup<'_>) -> anyhow::Result<Lender> {
+        let Site {
+            interlock,
+            directory,
+        } = &self.site;
+        Box::pin(Lender::start(
+            interlock,
+            &directory.join(name),
+            loans,
+            setup,
+        ))
+        .await
+    }
+
+    /// Overdue loans on this program and on the reference.
+    async fn beside_release(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
+        let reference = self.reference.as_ref();
+        let reference =
+            reference.context("the part release needs --reference or INTERLOCK_RELEASED")?;
+        let loans = Loans::overdue(self.subjects.unwrap_or(10));
+        let nights = self.nights.unwrap_or(365);
+        let directory = self.site.directory.join("other");
+        let measured = nights.min(RENEW_EVERY_DAYS);
+        let this = self.lender("this", loans, Setup::Feeds).await?;
+        let other = Lender::start(reference, &directory, loans, Setup::Minimal).await?;
+        this.age(nights - measured).await?;
+        other.age(nights - measured).await?;
+        let times = schedule
+            .with_rounds(measured)
+            .compare([this.nights(), other.nights()])
+            .await?;
+        let [rate, other_rate] = times.map(|it| 1e3 / it.millis("", "ms").mean());
+        let rate = Row::of(
+            format!("overdue loans after {nights} nights, to the other program"),
+            rate,
+            "loans/s",
+        );
+        let flags = Row::of(
+            "flags signed, to the other program",
+            this.flags() as f64,
+            "flags",
+        );
+        Ok(vec![
+            rate.over(other_rate).aim(">= 20"),
+            flags.over(other.flags() as f64).aim("<= 0.125"),
+        ])
+    }
+
+    /// The last month of an old book, in turns with the first month of a new one.
+    async fn aged(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
+        let loans = Loans::mixed(self.subjects.unwrap_or(2_000));
+        let nights = self.nights.unwrap_or(730);
+        let old = self.lender("old", loans, Setup::Feeds).await?;
+        let measured = nights.min(MONTH);
+        old.age(nights - measured).await?;
+        let new = self.lender("new", loans, Setup::Feeds).await?;
+        let months = schedule
+            .with_rounds(measured)
+            .compare([old.nights(), new.nights()])
+            .await?;
+        let [last, first] = months.map(|it| it.cpu_per_turn("").mean());
+        let name = format!("a night after {nights} nights, to the first month");
+        Ok(vec![Row::of(name, last, "CPU ms").over(first).aim("<= 2")])
+    }
+
+    /// Shared loans, in turns with unshared ones and with the reference. Checks would hide the differences.
+    async fn shared(&self) -> anyhow::Result<Vec<Row>> {
+        let reference = self.shared_reference.as_ref();
+        let reference =
+            reference.context("the part shared needs --reference or INTERLOCK_RELEASED")?;
+        let loans = Loans::mixed(self.subjects.unwrap_or(20_000));
+        let nights = self.nights.unwrap_or(MONTH);
+        // A server has one log for all of its databases.
+        let servers = [
+            self.database("shared")?,
+            self.database("unshared")?,
+            self.database("reference")?,
+        ];
+        let [shared, unshared, other] = servers.each_ref().map(|it| it.create("counter"));
+        let directory = self.site.directory.join("reference");
+        let lenders = [
+            self.lender("shared", loans, Setup::Sharing(&shared?))
+                .await?,
+            self.lender("unshared", loans, Setup::Counter(&unshared?))
+                .await?,
+            Lender::start(reference, &directory, loans, Setup::Sharing(&other?)).await?,
+        ];
+        let mut cpu_micros: [Vec<f64>; 3] = Default::default();
+        let mut log_bytes: [Vec<f64>; 3] = Default::default();
+        for _ in 0..=nights {
+            for (index, lender) in lenders.iter().enumerate() {
+                cpu_micros[index].push(lender.night_without_checks().await? * 1e6);
+                log_bytes[index].push(servers[index].checkpoint()?);
+            }
+        }
+        let reports = loans.count as f64 * f64::from(nights);
+        let per_report = |totals: Vec<f64>| (totals[totals.len() - 1] - totals[0]) / reports;
+        let [cpu, unshared_cpu, other_cpu] = cpu_micros.map(per_report);
+        let [log, _, other_log] = log_bytes.map(per_report);
+        Ok(vec![
+            Row::of("database log, to the other program", log, "B/report")
+                .over(other_log)
+                .aim("<= 0.1"),
+            Row::of("node CPU, to unshared loans", cpu, "µs/report")
+                .over(unshared_cpu)
+                .aim("<= 1.3"),
+            Row::of("node CPU, to the other program", cpu, "µs/report").over(other_cpu),
+        ])
+    }
+
+    /// A large book, in turns with an idle node, PostgreSQL and a tenth of the book.
+    async fn large(
+        &self,
+        name: &str,
+        [large, small]: [Setup<'_>; 2],
+        schedule: Schedule,
+    ) -> anyhow::Result<Vec<Row>> {
+        let count = self.subjects.unwrap_or(1_000_000);
+        let large = self
+            .lender(&format!("{name}-large"), Loans::mixed(count), large)
+            .await?;
+        let small = self
+            .lender(&format!("{name}-small"), Loans::mixed(count / 10), small)
+            .await?;
+        let table = Table::start(&self.site.directory.canonicalize()?.join(name)).await?;
+        let cases = [
+            large.nights(),
+            large.idle(),
+            table.nights(Loans::mixed(count)),
+            small.nights(),
+        ];
+        let [nights, idle, upserts, tenth] = schedule
+            .with_rounds(self.nights.unwrap_or(3))
+            .compare(cases)
+            .await?;
+        let upserts = upserts.rate("  floor: PostgreSQL", "loans/s");
+        let cpu = nights.cpu_per_turn("a night, to a tenth of the book");
+        let memory = Row::of(
+            "peak memory, to a tenth of the book",
+            large.peak_memory_mib()?,
+            "MiB",
+        );
+        Ok(vec![
+            nights
+                .rate(format!("{count} unshared loans, {name}"), "loans/s")
+                .beside(&upserts)
+                .aim(">= 0.25"),
+            upserts,
+            nights
+                .p99("p99 of a check during the batch, to idle")
+                .beside(&idle.p99(""))
+                .aim("<= 15"),
+            cpu.beside(&tenth.cpu_per_turn("")).aim("<= 12"),
+            memory.over(small.peak_memory_mib()?).aim("<= 2"),
+        ])
+    }
+}

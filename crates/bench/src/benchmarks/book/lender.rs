@@ -1,0 +1,322 @@
+//! A lender's node with a stepped clock, which follows real time under load and then skips a day.
+
+use std::cell::Cell;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant, SystemTime};
+
+use anyhow::ensure;
+use interlock_node::system::clock;
+use interlock_test_support::process::Process;
+use interlock_torture::consortium::settled;
+use interlock_wire::v1::Role;
+use interlock_wire::v1::loans_client::LoansClient;
+use interlock_wire::v1::operator_client::OperatorClient;
+use interlock_wire::v1::stepping_client::SteppingClient;
+use interlock_wire::{timestamp, v1};
+use tokio::task::JoinSet;
+use tokio::time::{interval, sleep};
+
+use super::loans::{Loan, LoanSink, Loans};
+use crate::benchmarks::counter::set_up_counter;
+use crate::benchmarks::loans::overdue;
+use crate::harness::callers::Caller as _;
+use crate::harness::cpu::proc_value;
+use crate::harness::load::{Applications, BATCH_CALLERS, Link};
+use crate::harness::measurement::{Budget, Case, Turn};
+use crate::harness::own_node::{Notice, OwnNode, Tcp, found};
+
+/// The recommended `[loans] renew_every`.
+pub(super) const RENEW_EVERY_DAYS: u32 = 14;
+const DAY: Duration = Duration::from_secs(86_400);
+/// A check starts this often, whether or not the last one has been answered.
+const CHECK_EVERY: Duration = Duration::from_millis(10);
+/// The checks of an idle node for each of `--seconds`: enough for a 99th percentile.
+const IDLE_CHECKS: f64 = 1_000.0;
+/// How often the clock is moved under load.
+const STEP_EVERY: Duration = Duration::from_millis(100);
+
+/// A node's configuration, and what it shares.
+#[derive(Clone, Copy)]
+pub(super) enum Setup<'a> {
+    /// Without `renew_every` or a counter.
+    Minimal,
+    /// With `renew_every`.
+    Feeds,
+    /// Also with a counter, on the database at this URL.
+    Counter(&'a str),
+    /// The same, and the reports share their loans.
+    Sharing(&'a str),
+}
+
+pub(super) struct Lender {
+    node: OwnNode,
+    _counter: Option<Process>,
+    loans: Loans,
+    reports: Reports,
+    /// Checks and the clock do not share the nightly job's connection.
+    online: Link,
+    night: Cell<u32>,
+    now: Cell<SystemTime>,
+}
+
+#[derive(Clone)]
+struct Reports {
+    link: Link,
+    /// The grant date, if the loans are shared.
+    shared_since: Option<SystemTime>,
+    flags: Arc<AtomicU64>,
+}
+
+impl Lender {
+    pub(super) async fn start(
+        program: &Path,
+        directory: &Path,
+        loans: Loans,
+        setup: Setup<'_>,
+    ) -> anyhow::Result<Self> {
+        let consortium = found(program, directory, 1, Notice::Default)?;
+        let file = consortium.nodes[0].home.join("node.toml");
+        let now = clock::now();
+        let settings = match setup {
+            Setup::Minimal => String::new(),
+            _ => format!("[loans]\nrenew_every = \"{RENEW_EVERY_DAYS}d\"\n"),
+        };
+        let config = without_section(&std::fs::read_to_string(&file)?, "[loans]");
+        std::fs::write(
+            file,
+            format!("{config}\n[clock]\nstands_at = \"{now}\"\n{settings}"),
+        )?;
+        let mut counter = None;
+        if let Setup::Counter(url) | Setup::Sharing(url) = setup {
+            let home = &consortium.nodes[0].home;
+            counter = Some(Process::start(
+                &mut set_up_counter(program, home, url)?,
+                home.join("counter.log"),
+            )?);
+        }
+        let node = OwnNode::start(consortium, Tcp::Tls).await?;
+        let token = node
+            .token(&[Role::Flag, Role::Apply, Role::Lookup, Role::Operate])
+            .await?;
+        let online = Link {
+            channel: node.tcp.connect().await?,
+            token: Some(format!("Bearer {token}").parse()?),
+        };
+        let now: SystemTime = timestamp(now).try_into()?;
+        let reports = Reports {
+            link: Link {
+                channel: node.tcp.connect().await?,
+                ..online.clone()
+            },
+            shared_since: matches!(setup, Setup::Sharing(_)).then_some(now),
+            flags: Arc::default(),
+        };
+        let this = Self {
+            node,
+            _counter: counter,
+            loans,
+            reports,
+            online,
+            night: Cell::new(0),
+            now: Cell::new(now),
+        };
+        this.settle().await?;
+        Ok(this)
+    }
+
+    /// Reports the book without checks, and returns the node's CPU seconds since its start.
+    pub(super) async fn night_without_checks(&self) -> anyhow::Result<f64> {
+        tokio::select! {
+            turn = self.send_book() => turn?,
+            error = self.run_clock() => return Err(error),
+        };
+        self.advance(DAY).await?;
+        self.settle().await?;
+        Ok(self.node.process().cpu_time()?.as_secs_f64())
+    }
+
+    /// Waits until the counter has everything, and the node is idle.
+    async fn settle(&self) -> anyhow::Result<()> {
+        let mut client = OperatorClient::new(self.online.channel.clone());
+        settled("the counter has caught up", async || {
+            let status = client
+                .get_status(self.online.request(v1::GetStatusRequest {}))
+                .await?;
+            let counter = status.into_inner().counter;
+            ensure!(
+                counter
+                    .as_ref()
+                    .is_none_or(|it| it.keeps_history && !it.copying && it.unsent == 0),
+                "{counter:?}"
+            );
+            Ok(())
+        })
+        .await?;
+        self.node.process().idle().await
+    }
+
+    /// Reports the book for this many nights, without measuring.
+    pub(super) async fn age(&self, nights: u32) -> anyhow::Result<()> {
+        for night in 1..=nights {
+            let took = self.report_book().await?.took;
+            if night.is_multiple_of(100) {
+                eprintln!("night {night}: {} loans in {took:.1?}", self.loans.count);
+            }
+        }
+        Ok(())
+    }
+
+    /// A case in which each turn is a night. Its operations are loans, and its latencies those of checks.
+    pub(super) fn nights(&self) -> Case<'_> {
+        Case::new(async |_| self.report_book().await).served_by(self.node.process())
+    }
+
+    /// A case with the same rate of checks, and no reports.
+    pub(super) fn idle(&self) -> Case<'_> {
+        Case::new(async |budget: Budget| {
+            let checks = budget.operations_at(IDLE_CHECKS);
+            let length = CHECK_EVERY * u32::try_from(checks)?;
+            let wait = async {
+                sleep(length).await;
+                Ok(Turn::of(checks, length))
+            };
+            self.with_checks(wait).await
+        })
+    }
+
+    /// The flags that the reports have signed so far.
+    pub(super) fn flags(&self) -> u64 {
+        self.reports.flags.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn peak_memory_mib(&self) -> anyhow::Result<f64> {
+        let file = format!("/proc/{}/status", self.node.process_id());
+        Ok(proc_value(&file, "VmHWM:")? as f64 / 1_024.0)
+    }
+
+    /// Reports every loan, and lets a day's timers fire.
+    async fn report_book(&self) -> anyhow::Result<Turn> {
+        let turn = self.with_checks(self.send_book()).await?;
+        self.advance(DAY).await?;
+        Ok(turn)
+    }
+
+    async fn send_book(&self) -> anyhow::Result<Turn> {
+        let night = self.night.replace(self.night.get() + 1);
+        let callers = vec![self.reports.clone(); BATCH_CALLERS];
+        self.loans.send(&callers, night, self.now.get()).await
+    }
+
+    /// Checks applications and keeps the clock running until a load ends.
+    async fn with_checks(
+        &self,
+        load: impl Future<Output = anyhow::Result<Turn>>,
+    ) -> anyhow::Result<Turn> {
+        let mut checks = JoinSet::new();
+        let start_checks = async {
+            let mut ticks = interval(CHECK_EVERY);
+            ticks.reset();
+            loop {
+                ticks.tick().await;
+                let mut caller = Applications::new(self.online.clone());
+                let begun = Instant::now();
+                checks.spawn(async move { caller.call().await.map(|_| begun.elapsed()) });
+            }
+        };
+        let turn = tokio::select! {
+            turn = load => turn?,
+            error = self.run_clock() => return Err(error),
+            never = start_checks => never,
+        };
+        let latencies = checks
+            .join_all()
+            .await
+            .into_iter()
+            .collect::<anyhow::Result<_>>()?;
+        Ok(Turn { latencies, ..turn })
+    }
+
+    /// Moves the clock in real time, until that fails.
+    async fn run_clock(&self) -> anyhow::Error {
+        let mut ticks = interval(STEP_EVERY);
+        ticks.reset();
+        loop {
+            ticks.tick().await;
+            if let Err(error) = self.advance(STEP_EVERY).await {
+                return error;
+            }
+        }
+    }
+
+    async fn advance(&self, by: Duration) -> anyhow::Result<()> {
+        self.now.set(self.now.get() + by);
+        let request = v1::StepRequest {
+            to: Some(self.now.get().into()),
+            after: Vec::new(),
+        };
+        SteppingClient::new(self.online.channel.clone())
+            .step(self.online.request(request))
+            .await?;
+        Ok(())
+    }
+}
+
+impl LoanSink for Reports {
+    async fn store(&mut self, loans: Vec<Loan>, as_of: SystemTime) -> anyhow::Result<()> {
+        let reports = loans.iter().map(|it| v1::LoanReport {
+            record_activity: self.shared_since.is_some(),
+            granted_at: self.shared_since.map(Into::into),
+            ..report(it, as_of)
+        });
+        let request = v1::ReportLoansRequest {
+            loans: reports.collect(),
+            ..Default::default()
+        };
+        let mut client = LoansClient::new(self.link.channel.clone());
+        let outcomes = client
+            .report_loans(self.link.request(request))
+            .await?
+            .into_inner()
+            .outcomes;
+        ensure!(
+            outcomes.len() == loans.len(),
+            "expected an outcome for each loan"
+        );
+        let failed = outcomes
+            .iter()
+            .find(|it| it.result() != v1::LoanResult::Applied);
+        ensure!(failed.is_none(), "a report was not applied: {failed:?}");
+        let statements = outcomes.iter().flat_map(|it| &it.statements);
+        let flags = statements
+            .filter(|it| it.kind() == v1::DerivedKind::Flag)
+            .count();
+        self.flags.fetch_add(flags as u64, Ordering::Relaxed);
+        Ok(())
+    }
+}
+
+fn report(loan: &Loan, as_of: SystemTime) -> v1::LoanReport {
+    let mut report = v1::LoanReport {
+        as_of: Some(as_of.into()),
+        days_overdue: loan.days_overdue,
+        balance: loan.balance.to_string(),
+        overdue_amount: loan.overdue_amount.to_string(),
+        ..overdue(loan.borrower)
+    };
+    if loan.days_overdue == 0 {
+        (report.status, report.applied_measure) = (v1::LoanStatus::Current.into(), None);
+    }
+    report
+}
+
+/// A TOML text without the section that has this header.
+fn without_section(text: &str, header: &str) -> String {
+    let mut is_inside = false;
+    let kept = text.split_inclusive('\n').filter(|line| {
+        is_inside = line.starts_with(header) || (is_inside && !line.starts_with('['));
+        !is_inside
+    });
+    kept.collect()
+}

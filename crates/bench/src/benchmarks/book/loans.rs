@@ -1,0 +1,101 @@
+//! The generated loans, and the nightly job that sends them.
+
+use std::time::{Instant, SystemTime};
+
+use tokio::task::JoinSet;
+
+use crate::harness::borrowers::Borrower;
+use crate::harness::load::BATCH;
+use crate::harness::measurement::Turn;
+
+/// A book with one loan per borrower. Loans in arrears stay so, which gives the longest histories.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Loans {
+    pub count: u64,
+    /// One in this many is in arrears.
+    overdue_every: u64,
+}
+
+/// A loan's state on one night. Amounts are whole yuan.
+pub(super) struct Loan {
+    pub borrower: Borrower,
+    pub days_overdue: u32,
+    pub balance: u32,
+    pub overdue_amount: u32,
+}
+
+/// A connection to a server that stores loans durably.
+pub(super) trait LoanSink: Clone + Send + 'static {
+    /// Stores the loans with one request, and checks the answer.
+    fn store(
+        &mut self,
+        loans: Vec<Loan>,
+        as_of: SystemTime,
+    ) -> impl Future<Output = anyhow::Result<()>> + Send;
+}
+
+impl Loans {
+    /// A book with 5% in arrears.
+    pub(super) const fn mixed(count: u64) -> Self {
+        Self {
+            count,
+            overdue_every: 20,
+        }
+    }
+
+    /// A book that is wholly in arrears.
+    pub(super) const fn overdue(count: u64) -> Self {
+        Self {
+            count,
+            overdue_every: 1,
+        }
+    }
+
+    /// Sends every loan, with one batch in flight on each connection.
+    pub(super) async fn send(
+        self,
+        sinks: &[impl LoanSink],
+        night: u32,
+        as_of: SystemTime,
+    ) -> anyhow::Result<Turn> {
+        let begun = Instant::now();
+        let mut callers = JoinSet::new();
+        for (first, mut sink) in (0..).zip(sinks.iter().cloned()) {
+            let batches = (first..self.count.div_ceil(BATCH)).step_by(sinks.len());
+            callers.spawn(async move {
+                for batch in batches {
+                    let numbers = batch * BATCH..self.count.min((batch + 1) * BATCH);
+                    sink.store(numbers.map(|it| self.loan(it, night)).collect(), as_of)
+                        .await?;
+                }
+                anyhow::Ok(())
+            });
+        }
+        while let Some(ended) = callers.join_next().await {
+            ended??;
+        }
+        Ok(Turn::of(self.count, begun.elapsed()))
+    }
+
+    /// Arrears start at 1 to 113 days and grow daily. Other loans pay an instalment every 30 days.
+    fn loan(self, number: u64, night: u32) -> Loan {
+        let borrower = Borrower(number);
+        let days = 1 + (number * 37 % 113) as u32 + night;
+        if number.is_multiple_of(self.overdue_every) {
+            Loan {
+                borrower,
+                days_overdue: days,
+                balance: 60_000 + days,
+                overdue_amount: 500 + days,
+            }
+        } else {
+            let balance = 500 + 60_000_u32.saturating_sub(days / 30 * 500);
+            Loan {
+                borrower,
+                days_overdue: 0,
+                balance,
+                overdue_amount: 0,
+            }
+        }
+    }
+}

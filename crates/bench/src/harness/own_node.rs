@@ -1,0 +1,255 @@
+//! Nodes that a benchmark starts itself, with the configuration that the measured program writes.
+
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use anyhow::Context as _;
+use clap::Args;
+use interlock_test_support::{ports, process, program};
+use interlock_torture::consortium::{Consortium, own_directory, settled};
+use interlock_torture::node::Node;
+use interlock_wire::v1::access_client::AccessClient;
+use interlock_wire::v1::{CreateTokenRequest, Role};
+use rcgen::{CertificateParams, KeyPair};
+use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
+
+use crate::benchmarks::start::first_answer;
+use crate::harness::api::{channels, connect};
+use crate::harness::callers::{Caller, calling};
+use crate::harness::cpu::Processes;
+use crate::harness::load::{Flags, flag_borrowers, look_up_borrowers};
+use crate::harness::measurement::Case;
+
+/// The notice delay of a node under load. It is near the least that a charter allows, because
+/// every turn with flags waits for it twice.
+pub(crate) const NOTICE_DELAY: Duration = Duration::from_millis(1_100);
+/// The clock skew that such a notice delay allows.
+const MAX_CLOCK_SKEW: &str = "100ms";
+/// The charter's daily limit, which a benchmark must not reach.
+const STATEMENTS_A_DAY: u64 = 1_000_000_000;
+
+/// The program to measure, and where its files go.
+#[derive(Debug, Args)]
+pub(crate) struct Site {
+    /// The program.
+    #[arg(long, value_name = "FILE")]
+    pub interlock: PathBuf,
+    /// An empty directory on a disk, not in memory.
+    #[arg(long, value_name = "DIR")]
+    pub directory: PathBuf,
+}
+
+/// Which charter a consortium has, apart from its daily limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Notice {
+    Default,
+    /// With [`NOTICE_DELAY`].
+    Short,
+}
+
+/// How a node's API is reached over TCP, in addition to its Unix socket.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Tcp {
+    Plain,
+    /// With TLS, by holders of a token.
+    Tls,
+}
+
+/// A loopback address for a server.
+pub(crate) fn reserve_address() -> std::io::Result<SocketAddr> {
+    ports::reserve_at(Ipv4Addr::LOCALHOST)
+}
+
+/// Creates members with the program's own `init` and default policy. No node runs yet.
+pub(crate) fn found(
+    program: &Path,
+    directory: &Path,
+    members: usize,
+    notice: Notice,
+) -> anyhow::Result<Consortium> {
+    let program = program.canonicalize()?;
+    let directory = own_directory(directory)?;
+    let run = |line: &str| {
+        process::run(
+            program::command(&program)
+                .args(line.split(' '))
+                .current_dir(&directory),
+        )
+    };
+    let mut options = vec!["--name", "bench"];
+    let mut policy = run("policy show automatic")?;
+    if notice == Notice::Short {
+        policy = set(
+            &policy,
+            "notice_delay",
+            &format!("\"{}ms\"", NOTICE_DELAY.as_millis()),
+        )?;
+        options.extend(["--max-clock-skew", MAX_CLOCK_SKEW]);
+    }
+    let mut nodes = Vec::new();
+    for number in 1..=members {
+        let name = format!("lender-{number}");
+        let address = reserve_address()?;
+        run(&format!("init --member {name} --address {address}"))?;
+        nodes.push(Node::new(
+            &name,
+            address,
+            directory.join(&name),
+            program.clone(),
+        ));
+    }
+    let members = nodes
+        .iter()
+        .map(|node| format!("{}={}", node.name, node.address));
+    program::found(&program, &directory, &policy, &options, members)?;
+    let charter = std::fs::read_to_string(directory.join("charter.toml"))?;
+    let charter = set(&charter, "statements_a_day", &STATEMENTS_A_DAY.to_string())?;
+    for node in &nodes {
+        // The name that `init` expects. The file may hold a charter or a chain of them.
+        std::fs::write(node.home.join("charter.json"), &charter)?;
+        std::fs::copy(directory.join("pepper.key"), node.home.join("pepper.key"))?;
+    }
+    Ok(Consortium { nodes })
+}
+
+/// Replaces the first line of a TOML text that sets `key`.
+pub(crate) fn set(text: &str, key: &str, value: &str) -> anyhow::Result<String> {
+    let line = text
+        .lines()
+        .find(|line| line.starts_with(&format!("{key} = ")));
+    let line = line.with_context(|| format!("expected a line that sets {key}"))?;
+    Ok(text.replacen(line, &format!("{key} = {value}"), 1))
+}
+
+/// The first node of a running consortium.
+pub(crate) struct OwnNode {
+    consortium: Consortium,
+    /// Its API over TCP.
+    pub tcp: Endpoint,
+    process_id: u32,
+}
+
+impl OwnNode {
+    /// Creates and starts a node with an empty store.
+    pub(crate) async fn fresh(site: &Site, tcp: Tcp) -> anyhow::Result<Self> {
+        let directory = site.directory.join("interlock");
+        Self::start(found(&site.interlock, &directory, 1, Notice::Short)?, tcp).await
+    }
+
+    /// Starts the nodes of a consortium, and waits until they sign.
+    pub(crate) async fn start(consortium: Consortium, tcp: Tcp) -> anyhow::Result<Self> {
+        let node = &consortium.nodes[0];
+        let address = reserve_address()?;
+        let (keys, tcp) = match tcp {
+            Tcp::Plain => ("", Endpoint::from_shared(format!("http://{address}"))?),
+            Tcp::Tls => {
+                let key = KeyPair::generate()?;
+                let certificate = CertificateParams::new(vec![address.ip().to_string()])?;
+                let certificate = certificate.self_signed(&key)?.pem();
+                std::fs::write(node.home.join("api.crt"), &certificate)?;
+                std::fs::write(node.home.join("api.key"), key.serialize_pem())?;
+                let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(certificate));
+                (
+                    "tokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\n",
+                    Endpoint::from_shared(format!("https://{address}"))?.tls_config(tls)?,
+                )
+            }
+        };
+        let config = node.home.join("node.toml");
+        let api = format!("\"interlock.sock\"\n{keys}listen = \"{address}\"");
+        std::fs::write(
+            &config,
+            set(&std::fs::read_to_string(&config)?, "socket", &api)?,
+        )?;
+        consortium.nodes.iter().try_for_each(Node::start)?;
+        consortium.connected().await?;
+        // A store that is not empty at its first ticks is swept for retention, which is otherwise rare.
+        tokio::time::sleep(Duration::from_millis(500)).await;
+        let process_id = process_id(node)?;
+        Ok(Self {
+            consortium,
+            tcp,
+            process_id,
+        })
+    }
+
+    /// Stops the node, and times a start until it answers a look-up. [`Self::process`] is outdated afterwards.
+    pub(crate) async fn restart(&self) -> anyhow::Result<Duration> {
+        let node = &self.consortium.nodes[0];
+        node.stop().await?;
+        let begun = Instant::now();
+        node.start()?;
+        first_answer(&node.url()).await?;
+        Ok(begun.elapsed())
+    }
+
+    pub(crate) fn peers(&self) -> &[Node] {
+        &self.consortium.nodes[1..]
+    }
+
+    pub(crate) fn home(&self) -> &Path {
+        &self.consortium.nodes[0].home
+    }
+
+    /// Its Unix socket, as clients name it.
+    pub(crate) fn url(&self) -> String {
+        self.consortium.nodes[0].url()
+    }
+
+    pub(crate) const fn process_id(&self) -> u32 {
+        self.process_id
+    }
+
+    pub(crate) fn process(&self) -> Processes {
+        Processes::one(self.process_id)
+    }
+
+    /// A channel to its Unix socket for each caller.
+    pub(crate) async fn channels(&self, callers: usize) -> anyhow::Result<Vec<Channel>> {
+        channels(&Endpoint::from_shared(self.url())?, callers).await
+    }
+
+    /// A case in which these callers call this node.
+    pub(crate) fn case<C: Caller>(&self, callers: impl IntoIterator<Item = C>) -> Case<'static> {
+        calling(callers).served_by(self.process())
+    }
+
+    /// A case in which each channel has a caller that raises flags.
+    pub(crate) fn flags(&self, channels: &[Channel], per_call: u64) -> Case<'static> {
+        let callers = channels
+            .iter()
+            .map(|channel| Flags::new(channel.clone(), per_call));
+        self.case(callers).deferring(NOTICE_DELAY)
+    }
+
+    /// Creates a token with these roles.
+    pub(crate) async fn token(&self, roles: &[Role]) -> anyhow::Result<String> {
+        let request = CreateTokenRequest {
+            name: "bench".to_owned(),
+            roles: roles.iter().copied().map(i32::from).collect(),
+            ..Default::default()
+        };
+        let created = AccessClient::new(connect(&self.url()).await?)
+            .create_token(request)
+            .await?;
+        Ok(created.into_inner().text)
+    }
+
+    /// Flags the first `count` borrowers, waits until their measures are in force, and looks each up.
+    pub(crate) async fn fill(&self, count: u64) -> anyhow::Result<()> {
+        flag_borrowers(connect(&self.url()).await?, count).await?;
+        self.process().idle().await?;
+        let channel = connect(&self.url()).await?;
+        let warm_up = async || look_up_borrowers(channel.clone(), count).await;
+        settled("all measures take effect", warm_up).await
+    }
+}
+
+/// The process id of a running node.
+pub(crate) fn process_id(node: &Node) -> anyhow::Result<u32> {
+    let pid = node
+        .process_id()
+        .with_context(|| format!("{} is not running", node.name))?;
+    Ok(u32::try_from(pid.as_raw_nonzero().get())?)
+}

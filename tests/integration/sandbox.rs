@@ -17,12 +17,12 @@ use tempfile::TempDir;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
 
-use crate::calls::flag;
+use crate::api::tokens::with_token;
 use crate::eventually;
-use crate::hostile::reason;
-use crate::node::program;
-use crate::process::{Process, reserve_address};
-use crate::tokens::with_token;
+use crate::support::calls::flag;
+use crate::support::hostile::reason;
+use crate::support::node::program;
+use crate::support::process::{Process, reserve_address};
 
 /// A sandbox that runs.
 struct Sandbox {

@@ -4,10 +4,10 @@ use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
 use super::{FLAG, assert_applies, attempt, cli, lock, policy, register};
-use crate::backing_up::{back_up, restored};
-use crate::consortium::Consortium;
-use crate::doctoring::doctor_output;
-use crate::node::{Node, program};
+use crate::operations::doctor::doctor_output;
+use crate::storage::backups::{back_up, restored};
+use crate::support::consortium::Consortium;
+use crate::support::node::{Node, program};
 
 fn set_country(node: &Node, code: &str) {
     node.edit(

@@ -13,11 +13,11 @@ mod scorecard;
 use interlock_wire::v1::{self, Measure};
 use serde_json::Value;
 
-use crate::calls::Watching;
-use crate::consortium::{Consortium, POLICY};
 use crate::eventually;
-use crate::governed::{CommandOutput, said, say, word};
-use crate::node::Node;
+use crate::support::calls::Watching;
+use crate::support::consortium::{Consortium, POLICY};
+use crate::support::governed::{CommandOutput, said, say, word};
+use crate::support::node::Node;
 
 const NUMBER: &str = "11010519491231002X";
 const ID: &str = "--id-number 11010519491231002X";

@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::{CUSTOMER, FLAG, ID, OTHER_ID, PHONE, attempt, cli, policy, register};
-use crate::consortium::Consortium;
-use crate::node::Node;
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
 
 fn raise(node: &Node, who: &str, case: &str) -> String {
     cli(node, &[FLAG, who, "--case-ref", case])["statements"][0]

@@ -7,7 +7,7 @@ use super::{
     lift, lock, policy, register, set_override, streams, watch,
 };
 use crate::eventually;
-use crate::governed::word;
+use crate::support::governed::word;
 
 const GOOD_CUSTOMER: &str = "C-1,good,11010519491231002X,13912345678";
 const HOUSEMATE: &str = "C-2,,932682198501010017,13912345678";

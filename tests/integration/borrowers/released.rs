@@ -3,8 +3,8 @@
 use super::{
     CUSTOMER, FLAG, ID, PHONE, assert_applies, attempt, cli, length, lift, register, set_override,
 };
-use crate::consortium::Consortium;
 use crate::released::releases::RELEASE_C1959F6;
+use crate::support::consortium::Consortium;
 
 #[tokio::test]
 #[ignore = "needs an older release: runs in `scripts/test full`"]

@@ -6,10 +6,10 @@ use interlock_wire::v1;
 use super::{
     CUSTOMER, FLAG, ID, NUMBER, OTHER_ID, PHONE, attempt, by_tag, cli, id_number, policy, register,
 };
-use crate::consortium::Consortium;
-use crate::governed::CommandOutput;
-use crate::node::Node;
 use crate::released::releases::RELEASE_C1959F6;
+use crate::support::consortium::Consortium;
+use crate::support::governed::CommandOutput;
+use crate::support::node::Node;
 
 async fn strict() -> Consortium {
     let consortium = Consortium::found_with(&["acme"], &policy());
@@ -165,7 +165,7 @@ fn send_questionable_input(node: &Node) -> Vec<CommandOutput> {
     let path = node.path("customers.csv");
     std::fs::write(&path, "reference,phone\n13912345678,13912345678\n").expect("writable");
     let commands: [&[&str]; 8] = [
-        &["customers import", crate::governed::word(&path)],
+        &["customers import", crate::support::governed::word(&path)],
         &["activity check", ID, PHONE, "--case-ref A-13912345678"],
         &[
             "activity record --kind GRANTED",

@@ -8,10 +8,10 @@ use super::{
     CUSTOMER, FLAG, ID, NUMBER, assert_applies, attempt, by_tag, cli, found, id_number, length,
     lift, lock, policy, register, set_override, watch,
 };
-use crate::governed::word;
-use crate::json::{JSON, at_socket};
-use crate::node::{Node, program};
-use crate::peppers::rotate;
+use crate::api::json::{JSON, at_socket};
+use crate::governance::peppers::rotate;
+use crate::support::governed::word;
+use crate::support::node::{Node, program};
 
 #[tokio::test]
 async fn reads_retries_counts_and_cures_cover_the_old_pepper() {

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::{CUSTOMER, FLAG, ID, OTHER_ID, PHONE, attempt, cli, found, lock, policy, register};
 use crate::eventually;
-use crate::governed::word;
+use crate::support::governed::word;
 
 #[tokio::test]
 async fn attributes_keep_repaid_arrears_and_drop_mistakes() {

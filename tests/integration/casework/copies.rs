@@ -5,12 +5,12 @@ use interlock_wire::v1::casework_client::CaseworkClient;
 use serde_json::{Value, json};
 
 use super::{Lender, SAMPLE};
-use crate::auditing::{cli, json};
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::flooding::metric;
-use crate::node::Node;
-use crate::process::reserve_address;
+use crate::privacy::audit_log::{cli, json};
+use crate::replication::flooding::metric;
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
+use crate::support::process::reserve_address;
 
 pub(super) const WHO: &str = "--id-number 11010519491231002X --travel-permit H76543210";
 

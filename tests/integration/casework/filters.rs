@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 use tonic::Code;
 
 use super::Lender;
-use crate::auditing::cli;
-use crate::calls::{flag, tag};
-use crate::consortium::Consortium;
+use crate::privacy::audit_log::cli;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
 
 fn column(list: &Value, name: &str) -> Value {
     list.as_array()

@@ -4,8 +4,8 @@ use serde_json::json;
 
 use super::Lender;
 use super::copies::{DATES, WHO, overview, report, text};
-use crate::flooding::metric;
-use crate::process::reserve_address;
+use crate::replication::flooding::metric;
+use crate::support::process::reserve_address;
 
 #[tokio::test]
 async fn a_moot_dispute_is_neither_waiting_nor_lapsed() {

@@ -4,10 +4,10 @@ use interlock_wire::v1::EndedBecause::{Mistake, Upheld};
 use interlock_wire::v1::{self, EndedBecause, Measure};
 
 use super::Lender;
-use crate::auditing::audit_log;
-use crate::calls::instant;
-use crate::hostile::reason;
-use crate::tokens::{create, with_token};
+use crate::api::tokens::{create, with_token};
+use crate::privacy::audit_log::audit_log;
+use crate::support::calls::instant;
+use crate::support::hostile::reason;
 
 impl Lender {
     async fn overview(&self) -> v1::GetOverviewResponse {

@@ -9,12 +9,12 @@ use interlock_wire::v1::cluster_client::ClusterClient;
 use tempfile::TempDir;
 use toml_edit::DocumentMut;
 
-use crate::consortium::Consortium;
+use crate::api::json::at_socket;
 use crate::eventually;
-use crate::governed::{CommandOutput, say, word};
-use crate::json::at_socket;
-use crate::node::Node;
-use crate::process::{Process, reserve_address};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{CommandOutput, say, word};
+use crate::support::node::Node;
+use crate::support::process::{Process, reserve_address};
 
 pub(crate) const DATABASE: &str = "interlock";
 
@@ -298,7 +298,7 @@ impl Cluster {
             std::fs::remove_dir_all(node.path("data")).expect("the store exists");
         }
         let node = &mut self.nodes[first];
-        crate::backing_up::restored(backup, node, &[]);
+        crate::storage::backups::restored(backup, node, &[]);
         assert!(node.refused().await.stderr.contains("--replace"));
         node.offline(&["cluster", "init", "--replace"]).success();
         node.start();

@@ -2,9 +2,9 @@
 
 use super::ci::membership::{into_a_cluster_and_out_again, with_rules};
 use super::fixture::Cluster;
-use crate::node::{Node, program_at};
-use crate::process::Process;
 use crate::released::releases::{RELEASE_0AC3781C, RELEASE_6E89E7C, RELEASE_C1959F6};
+use crate::support::node::{Node, program_at};
+use crate::support::process::Process;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs an older release: runs in `scripts/test full`"]

@@ -6,15 +6,15 @@ use serde_json::json;
 use super::ci::membership::with_rules;
 use super::ci::outages::refuses_writes;
 use super::fixture::{Cluster, DATABASE};
-use crate::calls::{flag, tag};
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{said, word};
-use crate::node::Node;
-use crate::process::reserve_address;
-use crate::reinstalling::{roll_back, take_snapshot};
+use crate::governance::succession::decides;
 use crate::released::releases::RELEASE_2D1D4D7F;
-use crate::succession::decides;
+use crate::replication::reinstallation::{roll_back, take_snapshot};
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{said, word};
+use crate::support::node::Node;
+use crate::support::process::reserve_address;
 
 /// Waits until a node leads, and asserts that it does not sign before bolt has answered.
 async fn awaits_bolt(node: &Node) {

@@ -25,8 +25,8 @@ use self::api_types::Api;
 use self::permitted::PERMITTED;
 use self::runner::{Exchange, Programs};
 use self::script::Script;
-use crate::node::PROGRAM;
 use crate::released::releases::NEWEST_RELEASE;
+use crate::support::node::PROGRAM;
 
 /// Who writes, and which safeguard is on. `scripts/common.txt` defines them.
 const MODES: &[&str] = &["automatic", "four_eyes", "strict"];

@@ -17,9 +17,9 @@ use tempfile::TempDir;
 use super::api_types::Api;
 use super::normalise::id_in_hex;
 use super::script::{self, Script, Step, split_word, substitute};
-use crate::consortium::{all_connected, found_nodes};
-use crate::node::{Node, program_at};
-use crate::process::reserve_address;
+use crate::support::consortium::{all_connected, found_nodes};
+use crate::support::node::{Node, program_at};
+use crate::support::process::reserve_address;
 use crate::{DEADLINE, eventually};
 
 /// The response headers that are compared.

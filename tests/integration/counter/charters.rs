@@ -7,7 +7,7 @@ use interlock_test_support::wait::{MAX_POLL, retry};
 use interlock_wire::counter::MAX_MESSAGE_BYTES;
 
 use super::{Backing, POLICY, Rig, application, try_check};
-use crate::charter_history::{UNSIGNED, export, found, history, install};
+use crate::governance::charter_history::{UNSIGNED, export, found, history, install};
 
 const PADDING: usize = 1_000_000;
 /// Enough padded versions to exceed one message.
@@ -63,8 +63,8 @@ mod full {
 
     use super::super::{DATABASE, SIGNING_KEY, write_secret};
     use super::{Backing, PADDING, POLICY, Rig, VERSIONS, checks_succeed, found, history, install};
-    use crate::node::{program, program_at};
     use crate::released::releases::NEWEST_RELEASE;
+    use crate::support::node::{program, program_at};
 
     /// The node has the default timeout, which is far shorter than the offer takes.
     async fn offer_a_long_history_to(counter: &Path) {

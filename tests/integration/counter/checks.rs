@@ -9,11 +9,11 @@ use super::{
     Backing, POLICY, Rig, about, application, borrower, check, document, found, identifier, report,
     stores, try_check,
 };
-use crate::approvals::owner;
-use crate::consortium::{Consortium, run};
+use crate::decisions::approvals::owner;
 use crate::eventually;
-use crate::governed::word;
-use crate::node::Node;
+use crate::support::consortium::{Consortium, run};
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 const DEVICE: [(IdType, &str); 1] = [(IdType::Device, "tablet-7")];
 

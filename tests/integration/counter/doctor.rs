@@ -2,8 +2,8 @@
 
 use super::{Backing, Rig, found};
 use crate::eventually;
+use crate::governance::protection::{ask, warnings};
 use crate::importing::person;
-use crate::protection::{ask, warnings};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn doctor_counts_running_loans_until_they_are_shared_or_end() {

@@ -3,8 +3,8 @@
 use interlock_wire::v1::{self, IdType};
 
 use super::{Backing, Rig, check, found, identifier, report};
-use crate::approvals::owner;
-use crate::node::Node;
+use crate::decisions::approvals::owner;
+use crate::support::node::Node;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_loan_is_closed_by_its_first_document_at_the_counter() {

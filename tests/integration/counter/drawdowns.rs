@@ -19,13 +19,13 @@ use super::{
     Backing, Rig, about, all_sent, application, borrower, check, counts, found, identifier,
     on_both_stores, report,
 };
-use crate::approvals::owner;
-use crate::consortium::run;
+use crate::decisions::approvals::owner;
 use crate::eventually;
-use crate::hostile::reason;
 use crate::importing::{day, person};
-use crate::node::Node;
 use crate::program::terminal::{terminal, typing};
+use crate::support::consortium::run;
+use crate::support::hostile::reason;
+use crate::support::node::Node;
 
 const PASSPORT: &str = "USA910239241";
 

@@ -10,11 +10,11 @@ use interlock_wire::v1;
 use super::loan_checks::restore;
 use super::losses::{erase, has_copied};
 use super::{Backing, Rig, about, all_sent, check, counts, document, found, report};
-use crate::backing_up::{back_up, restored};
 use crate::eventually;
 use crate::importing::{day, person};
-use crate::node::Node;
 use crate::released::releases::RELEASE_0AC3781C;
+use crate::storage::backups::{back_up, restored};
+use crate::support::node::Node;
 
 async fn preview(node: &Node, request: v1::PreviewActivityRequest) -> v1::ActivityPreview {
     let answer = node.activities().await.preview_activity(request).await;

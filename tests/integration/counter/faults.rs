@@ -5,7 +5,7 @@ use interlock_wire::v1::{self, Measure};
 use super::{
     Backing, Rig, all_sent, application, counts, document, found, refusal, report, try_check,
 };
-use crate::approvals::owner;
+use crate::decisions::approvals::owner;
 
 async fn outage(backing: Backing) {
     let mut rig = Rig::new(found(2), backing).run().await;
@@ -92,11 +92,11 @@ mod ci {
         refusal, report, stores, try_check, write_secret,
     };
     use crate::cluster::fixture::Cluster;
-    use crate::consortium::run;
     use crate::counter::stalled_outbox::{resume_during, stall};
     use crate::eventually;
-    use crate::governed::word;
-    use crate::node::{Node, program};
+    use crate::support::consortium::run;
+    use crate::support::governed::word;
+    use crate::support::node::{Node, program};
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "needs PostgreSQL"]

@@ -11,11 +11,11 @@ use super::{
     Backing, Rig, about, all_sent, application, check, counts, document, found, open_disputes,
     report, resolve, try_check,
 };
-use crate::consortium::run;
-use crate::doctoring::doctor_output;
-use crate::governed::word;
 use crate::importing::{day, person};
-use crate::node::Node;
+use crate::operations::doctor::doctor_output;
+use crate::support::consortium::run;
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 /// The counter runs, but no node uses it.
 async fn through_feeds(rig: Rig) -> Rig {
@@ -270,7 +270,11 @@ async fn a_moved_entry_is_not_erased_while_the_node_cannot_withdraw_it_from_the_
         .erase(request)
         .await
         .expect_err("it cannot sign");
-    assert_eq!(crate::hostile::reason(&refused), "NOT_SIGNING", "{refused}");
+    assert_eq!(
+        crate::support::hostile::reason(&refused),
+        "NOT_SIGNING",
+        "{refused}"
+    );
     all_sent(acme).await;
     assert!(check(acme, 1, &[]).await.known);
 }

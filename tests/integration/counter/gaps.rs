@@ -8,12 +8,12 @@ use interlock_record::SigningKey;
 use super::losses::{database, has_copied};
 use super::naming::counts_partial;
 use super::{Backing, Rig, all_sent, check, counts, found};
-use crate::backing_up::{back_up, restored, start_from_backup};
-use crate::doctoring::doctor_output;
 use crate::eventually;
-use crate::governed::word;
 use crate::importing::{day, person};
-use crate::node::Node;
+use crate::operations::doctor::doctor_output;
+use crate::storage::backups::{back_up, restored, start_from_backup};
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 /// Does what `interlock counter confirm` does.
 pub(super) async fn confirm(rig: &Rig, member: &str) {

@@ -12,12 +12,12 @@ use super::{
     Backing, POLICY, Rig, about, application, borrower, check, counts, document, found,
     on_both_stores, open_disputes, report, resolve, stores, try_check,
 };
-use crate::approvals::owner;
-use crate::consortium::Consortium;
-use crate::governed::word;
+use crate::decisions::approvals::owner;
+use crate::governance::peppers;
 use crate::importing::{day, person};
-use crate::node::Node;
-use crate::peppers;
+use crate::support::consortium::Consortium;
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 on_both_stores! {
     ci:

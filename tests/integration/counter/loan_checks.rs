@@ -7,11 +7,11 @@ use interlock_node::system::clock::now;
 use interlock_record::{Time, hex};
 
 use super::{Backing, Rig, about, application, check, found, stores, try_check};
-use crate::backing_up::{back_up, restored};
 use crate::eventually;
-use crate::governed::word;
 use crate::importing::{day, person};
-use crate::node::Node;
+use crate::storage::backups::{back_up, restored};
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 const CASE: &str = "Zq8-wXk4-Ju7p";
 

@@ -4,7 +4,7 @@ use interlock_node::system::clock::now;
 use interlock_wire::v1::{self, DiagnosticCode, Outcome};
 
 use super::{Backing, Rig, about, all_sent, check, found, open_disputes, report, resolve};
-use crate::approvals::owner;
+use crate::decisions::approvals::owner;
 use crate::importing::{day, person};
 
 #[tokio::test(flavor = "multi_thread")]

@@ -10,10 +10,10 @@ use interlock_wire::v1::{self, IdType, Outcome};
 use super::{
     Backing, Rig, about, all_sent, check, counts, document, found, open_disputes, report, resolve,
 };
-use crate::backing_up::{back_up, start_from_backup};
-use crate::doctoring::doctor_output;
 use crate::eventually;
-use crate::node::Node;
+use crate::operations::doctor::doctor_output;
+use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::node::Node;
 
 pub(super) fn database(rig: &Rig) -> Memory {
     let Store::Memory(memory) = &rig.options.store else {

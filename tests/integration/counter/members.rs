@@ -27,10 +27,10 @@ use super::{
     Backing, KEY, LENDERS, Rig, about, application, check, counts, found, on_both_stores,
     open_disputes, refusal, report, write_secret,
 };
-use crate::doctoring::doctor_output;
 use crate::eventually;
-use crate::governed::{SEEN_SOON, all_at};
+use crate::operations::doctor::doctor_output;
 use crate::released::releases::RELEASE_2D1D4D7F;
+use crate::support::governed::{SEEN_SOON, all_at};
 
 on_both_stores! {
     ci:

@@ -41,11 +41,11 @@ use tempfile::TempDir;
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
-use crate::consortium::Consortium;
 use crate::eventually;
 use crate::importing::person;
-use crate::node::Node;
-use crate::process::reserve_address;
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
+use crate::support::process::reserve_address;
 
 const KEY: [u8; 32] = [0x5a; 32];
 const SIGNING_KEY: [u8; 32] = [0x17; 32];
@@ -123,7 +123,7 @@ fn found(members: usize) -> Consortium {
     };
     let consortium = Consortium::found_governed_with(&LENDERS[..members], POLICY, group);
     for node in &consortium.nodes {
-        node.edit("node.toml", crate::governed::SEEN_SOON, "");
+        node.edit("node.toml", crate::support::governed::SEEN_SOON, "");
     }
     consortium
 }
@@ -384,7 +384,7 @@ async fn all_sent(node: &Node) {
 
 /// Whether any of a node's files has these bytes.
 fn stores(node: &Node, bytes: &[u8]) -> bool {
-    crate::needles::files(&node.home)
+    crate::support::needles::files(&node.home)
         .iter()
-        .any(|(_, file)| crate::needles::contains(file, bytes))
+        .any(|(_, file)| crate::support::needles::contains(file, bytes))
 }

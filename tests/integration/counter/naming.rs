@@ -13,11 +13,11 @@ use interlock_wire::peer::reply_frame::Kind;
 use super::{
     Backing, KEY, Rig, all_sent, check, counts, found, refusal, report, stores, write_secret,
 };
-use crate::backing_up::{back_up, start_from_backup};
-use crate::doctoring::{self, doctor, doctor_output};
 use crate::eventually;
-use crate::governed::{CommandOutput, alike, all_at, said, say, word};
-use crate::node::Node;
+use crate::operations::doctor::{self, doctor, doctor_output};
+use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::governed::{CommandOutput, alike, all_at, said, say, word};
+use crate::support::node::Node;
 
 const BOTH: [&str; 2] = ["acme", "bolt"];
 

@@ -8,9 +8,9 @@ use super::{
     Backing, Rig, about, application, borrower, check, counts, document, found, on_both_stores,
     open_disputes, report, resolve, try_check,
 };
-use crate::approvals::{owner, pending};
-use crate::node::Node;
-use crate::tokens::create;
+use crate::api::tokens::create;
+use crate::decisions::approvals::{owner, pending};
+use crate::support::node::Node;
 
 on_both_stores! {
     ci:

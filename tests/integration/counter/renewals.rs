@@ -10,9 +10,9 @@ use interlock_wire::{timestamp, v1};
 use super::loan_checks::restore;
 use super::losses::{erase, has_copied};
 use super::{Backing, Rig, about, all_sent, borrower, counts, document, found, open_disputes};
-use crate::backing_up::back_up;
-use crate::node::Node;
-use crate::peppers;
+use crate::governance::peppers;
+use crate::storage::backups::back_up;
+use crate::support::node::Node;
 
 const ERASED: &str = "erased at the counter";
 const REFUSED: &str = "not counted";

@@ -7,11 +7,11 @@ use interlock_wire::v1;
 use super::loan_checks::restore;
 use super::losses::{database, erase, has_copied};
 use super::{Backing, Rig, about, all_sent, counts, document, found, open_disputes, report};
-use crate::backing_up::{back_up, start_from_backup};
 use crate::eventually;
-use crate::governed::word;
 use crate::importing::{day, person};
-use crate::node::Node;
+use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_writes_count_during_a_replay_and_ambiguous_ones_after_it() {

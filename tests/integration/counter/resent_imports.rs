@@ -9,11 +9,11 @@ use super::losses::{database, has_copied};
 use super::{
     Backing, Rig, all_sent, counts, document, found, identifier, open_disputes, try_check,
 };
-use crate::backing_up::{back_up, start_from_backup};
 use crate::eventually;
-use crate::governed::word;
 use crate::importing::{day, person};
-use crate::node::Node;
+use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 /// The dates of the last days, by their age. Midnight must not change a file that is resent.
 static DAYS: LazyLock<[String; 10]> = LazyLock::new(|| [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].map(day));

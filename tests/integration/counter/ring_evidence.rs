@@ -11,10 +11,10 @@ use super::{
     Backing, KEY, Rig, about, all_sent, application, borrower, check, counts, document, found,
     identifier, on_both_stores, open_disputes, refusal, report, resolve, try_check,
 };
-use crate::approvals::owner;
+use crate::decisions::approvals::owner;
+use crate::governance::peppers;
 use crate::importing::day;
-use crate::node::Node;
-use crate::peppers;
+use crate::support::node::Node;
 
 on_both_stores! {
     ci:
@@ -347,7 +347,7 @@ async fn disputes_have_an_allowance_beyond_the_budget(backing: Backing) {
     );
     let refused = acme.activities().await.dispute_activity(dispute(1)).await;
     assert_eq!(
-        crate::hostile::reason(&refused.expect_err("both are used")),
+        crate::support::hostile::reason(&refused.expect_err("both are used")),
         "COUNTER_BUDGET_USED"
     );
 

@@ -10,9 +10,9 @@ use super::{
     Backing, Rig, about, application, borrower, check, document, found, identifier, on_both_stores,
     open_disputes, report, resolve, try_check,
 };
-use crate::approvals::owner;
+use crate::decisions::approvals::owner;
 use crate::eventually;
-use crate::node::Node;
+use crate::support::node::Node;
 
 on_both_stores! {
     ci:
@@ -149,7 +149,7 @@ async fn the_thirtieth_identity_on_a_device_is_reviewed_and_a_family_is_not(back
     );
 
     let exempt = "exempt --device tablet-7 --greatest NONE --until +1d --by li --why branch --node";
-    crate::consortium::run(
+    crate::support::consortium::run(
         &exempt
             .split(' ')
             .chain([&*rig.node(0).api()])
@@ -359,7 +359,7 @@ async fn closed_and_erased_entries_leave_nothing_behind(backing: Backing) {
         .into_iter()
         .find(|it| it.case_ref == "A-3")
         .expect("it is disputed");
-    let erased = crate::consortium::run(&[
+    let erased = crate::support::consortium::run(&[
         "erase",
         &hex(&link.flag),
         "--ground",

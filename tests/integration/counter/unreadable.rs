@@ -6,7 +6,7 @@ use interlock_store::Store;
 
 use super::{Backing, Rig, all_sent, counts, found, report};
 use crate::eventually;
-use crate::protection::warnings;
+use crate::governance::protection::warnings;
 
 struct RawRow(Vec<u8>);
 

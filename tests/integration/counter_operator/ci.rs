@@ -17,13 +17,13 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::{POLICY, Site, ask, assert_fails, stdout};
-use crate::consortium::Consortium;
-use crate::doctoring::{doctor, found};
 use crate::eventually;
-use crate::flooding::{http, metric};
-use crate::governed::{outcome, say};
-use crate::process::Process;
-use crate::service_manager::ServiceManager;
+use crate::operations::doctor::{doctor, found};
+use crate::operations::service_manager::ServiceManager;
+use crate::replication::flooding::{http, metric};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{outcome, say};
+use crate::support::process::Process;
 
 pub(super) const REFERENCE: &str = include_str!("../../../docs/reference/counter.md");
 const LI: &str = "--id-number 999999199001010016";

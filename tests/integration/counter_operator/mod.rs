@@ -8,13 +8,13 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 
-use crate::consortium::{Consortium, run};
-use crate::doctoring::{doctor, found};
-use crate::flooding::metric;
-use crate::governed::{outcome, said, say, word};
-use crate::needles::{contains, forms};
-use crate::node::{Node, program};
-use crate::process::reserve_address;
+use crate::operations::doctor::{doctor, found};
+use crate::replication::flooding::metric;
+use crate::support::consortium::{Consortium, run};
+use crate::support::governed::{outcome, said, say, word};
+use crate::support::needles::{contains, forms};
+use crate::support::node::{Node, program};
+use crate::support::process::reserve_address;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 

@@ -6,11 +6,11 @@ use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest, PullReques
 use interlock_wire::v1::{DegradedReason, Severity};
 
 use super::{MEMBERS, SIGNERS};
-use crate::calls::{flag, raising, tag};
-use crate::consortium::{Consortium, run};
-use crate::governed::{all_at, say, word};
-use crate::hostile::reason;
-use crate::node::Node;
+use crate::support::calls::{flag, raising, tag};
+use crate::support::consortium::{Consortium, run};
+use crate::support::governed::{all_at, say, word};
+use crate::support::hostile::reason;
+use crate::support::node::Node;
 
 async fn assert_refuses_writes(node: &Node) {
     let raised = node

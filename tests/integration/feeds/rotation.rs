@@ -6,13 +6,13 @@ use interlock_wire::v1::{ListFlagsRequest, Measure, Severity};
 use serde_json::Value;
 
 use super::SIGNERS;
-use crate::calls::{flag, tag};
-use crate::consortium::Consortium;
-use crate::custody::{hand_over, signer};
 use crate::eventually;
-use crate::governed::{CommandOutput, said, say, word};
-use crate::node::Node;
-use crate::succession::decides;
+use crate::governance::succession::decides;
+use crate::operations::custody::{hand_over, signer};
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{CommandOutput, said, say, word};
+use crate::support::node::Node;
 
 fn rotate(node: &Node, options: &[&str]) -> CommandOutput {
     say(&[

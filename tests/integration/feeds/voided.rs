@@ -4,15 +4,15 @@ use interlock_wire::v1::{DegradedReason, Measure, RaiseFlagsRequest, Severity};
 use serde_json::json;
 
 use super::{MEMBERS, SIGNERS};
-use crate::backing_up::reports_admit_loss;
-use crate::calls::{flag, raising, tag};
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{all_at, said, word};
-use crate::hostile::reason;
-use crate::node::program;
+use crate::governance::succession::decides;
 use crate::released::releases::RELEASE_C1959F6;
-use crate::succession::decides;
+use crate::storage::backups::reports_admit_loss;
+use crate::support::calls::{flag, raising, tag};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{all_at, said, word};
+use crate::support::hostile::reason;
+use crate::support::node::program;
 
 #[tokio::test]
 async fn records_are_voided_only_on_request_and_can_be_sent_again() {

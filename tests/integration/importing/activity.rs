@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{import, person, rows, with_quota};
-use crate::governed::said;
-use crate::node::Node;
+use crate::support::governed::said;
+use crate::support::node::Node;
 
 fn running(node: &Node, number: usize) -> Value {
     let words = [

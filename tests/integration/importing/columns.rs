@@ -1,8 +1,8 @@
 //! Files whose columns or captions need a map or a confirmation.
 
 use super::{LIST, counts, day, import, person, rows, with_quota};
-use crate::governed::{say, word};
-use crate::node::Node;
+use crate::support::governed::{say, word};
+use crate::support::node::Node;
 
 #[tokio::test]
 async fn scheduled_imports_keep_their_exit_codes() {

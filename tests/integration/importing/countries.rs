@@ -2,9 +2,9 @@
 
 use super::{day, import, rows};
 use crate::borrowers::policy;
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{say, word};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{say, word};
 
 const MAP: &str = r#"version = 2
 confirmed = true

@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use serde_json::json;
 
 use super::{LIST, import, rows, with_quota};
-use crate::governed::word;
+use crate::support::governed::word;
 
 #[tokio::test]
 async fn nobody_is_removed_until_the_whole_customer_list_is_accepted() {

@@ -3,9 +3,9 @@
 use serde_json::{Value, json};
 
 use super::{LIST, POLICY, counts, day, import, moves, rows, with_quota};
-use crate::consortium::{Consortium, run};
-use crate::governed::{said, word};
-use crate::node::Node;
+use crate::support::consortium::{Consortium, run};
+use crate::support::governed::{said, word};
+use crate::support::node::Node;
 
 #[tokio::test]
 async fn a_monthly_list_is_planned_applied_and_leaves_missing_loans_alone() {

@@ -5,12 +5,12 @@ use std::fs;
 use serde_json::{Value, json};
 
 use super::{LIST, POLICY, day, import, person, rows, with_quota};
-use crate::consortium::Consortium;
-use crate::governed::{said, word};
-use crate::node::Node;
 use crate::program::ProgramExit;
 use crate::program::terminal::{terminal, typing};
 use crate::released::releases::RELEASE_0AC3781C;
+use crate::support::consortium::Consortium;
+use crate::support::governed::{said, word};
+use crate::support::node::Node;
 
 const OWN_TITLES: &str = "loan,id_number,days_overdue\nA,#1,95\n";
 const GUESSED: &str = "借据号,身份证号,逾期天数,网点\nA,#1,95,East Gate\n";

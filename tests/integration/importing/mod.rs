@@ -12,9 +12,9 @@ mod restores;
 
 use serde_json::Value;
 
-use crate::consortium::Consortium;
-use crate::governed::{CommandOutput, say, word};
-use crate::node::Node;
+use crate::support::consortium::Consortium;
+use crate::support::governed::{CommandOutput, say, word};
+use crate::support::node::Node;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const LIST: &str = "loan import --applied-measure LOCK --as-of";

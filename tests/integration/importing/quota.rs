@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use serde_json::json;
 
 use super::{LIST, import, moves, person, rows, with_quota};
-use crate::consortium::run;
-use crate::governed::{said, word};
+use crate::support::consortium::run;
+use crate::support::governed::{said, word};
 
 #[tokio::test]
 async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() {

@@ -25,9 +25,9 @@ pub(super) use self::target::Target;
 use super::cast::{LENDERS, Lender};
 use super::history::{Machine, Op};
 use super::model::{JOURNAL_RETENTION, KEY_RETENTION, policy};
-use crate::node::{Node, program_at};
-use crate::process::reserve_address;
 use crate::soon;
+use crate::support::node::{Node, program_at};
+use crate::support::process::reserve_address;
 
 /// 2100-01-01. The command line compares times with the system clock, so histories lie in the future.
 pub(super) const START: i64 = 4_102_444_800;
@@ -190,7 +190,7 @@ impl<'a> Cluster<'a> {
         self.clerks.insert(lender, BTreeMap::new());
         self.restart(&[lender], 1).await;
         let create = |name| {
-            crate::tokens::create(
+            crate::api::tokens::create(
                 &self.nodes[lender as usize],
                 name,
                 &["--role", "review,lookup"],
@@ -218,8 +218,11 @@ impl<'a> Cluster<'a> {
         self.restart(&[lender], 1).await;
         let roles = "--role=lookup,watch,flag,apply,dispute,review,govern";
         let create = |name| {
-            let token =
-                crate::tokens::create(&self.nodes[lender as usize], name, &[roles, "--backend"]);
+            let token = crate::api::tokens::create(
+                &self.nodes[lender as usize],
+                name,
+                &[roles, "--backend"],
+            );
             self.run(lender, None, &format!("token mark {name} --person {name}"))
                 .expect("the token exists");
             token
@@ -312,7 +315,7 @@ impl<'a> Cluster<'a> {
             .iter()
             .filter(|node| node.name != lender.name())
             .collect();
-        crate::governed::alike(&others).await;
+        crate::support::governed::alike(&others).await;
         self.start_nodes(&[lender], 1).await;
     }
 

@@ -4,9 +4,9 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::process::reserve_address;
 use crate::program::terminal::{terminal, typing};
 use crate::program::{ProgramExit, command, run};
+use crate::support::process::reserve_address;
 
 const FEW: [&str; 5] = [
     "sim",

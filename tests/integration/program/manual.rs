@@ -156,8 +156,9 @@ fn api_errors_match_the_source() {
 #[ignore = "slow: runs in `scripts/test full`"]
 fn the_readmes_have_the_simulated_gains() {
     let mut command = std::process::Command::new(root().join("scripts/gains"));
-    let output =
-        interlock_test_support::process::run(command.env("INTERLOCK", crate::node::PROGRAM));
+    let output = interlock_test_support::process::run(
+        command.env("INTERLOCK", crate::support::node::PROGRAM),
+    );
     let output = output.expect("the script succeeds");
     let (table, _variations) = output.split_once("\n\n").expect("two groups of rows");
     for name in ["README.md", "README.zh.md"] {

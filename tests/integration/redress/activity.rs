@@ -3,7 +3,7 @@
 use interlock_wire::v1;
 
 use super::{Lender, WHO};
-use crate::approvals::owner;
+use crate::decisions::approvals::owner;
 use crate::program::terminal::{terminal, typing};
 
 #[tokio::test(flavor = "multi_thread")]

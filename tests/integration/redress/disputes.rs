@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Lender, WHO};
-use crate::consortium::Consortium;
+use crate::support::consortium::Consortium;
 
 #[tokio::test]
 async fn under_rules_3_each_loan_has_its_own_dispute() {

@@ -1,10 +1,10 @@
 //! Notices that a borrower can act on.
 
 use super::{Lender, SAMPLE, WHO};
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{say, word};
-use crate::stepping::step;
+use crate::operations::stepped_clock::step;
+use crate::support::consortium::Consortium;
+use crate::support::governed::{say, word};
 
 const INVITATION: &[&str] = &["How to dispute", "如何提出异议"];
 

@@ -1,7 +1,7 @@
 //! `interlock flag protect`.
 
 use super::{Lender, SAMPLE, WHO, policy};
-use crate::reviewing::REVIEWED;
+use crate::decisions::reviews::REVIEWED;
 
 #[tokio::test]
 async fn a_marker_is_raised_renewed_and_ended_across_a_rotation() {

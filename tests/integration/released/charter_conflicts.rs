@@ -6,8 +6,8 @@ use super::mixed_consortium::MixedConsortium;
 use super::releases::{Release, test_each_release};
 use super::versioned_node::VersionedNode;
 use crate::eventually;
-use crate::governed::{all_at, outcome, word};
-use crate::node::{program, program_at};
+use crate::support::governed::{all_at, outcome, word};
+use crate::support::node::{program, program_at};
 
 test_each_release!(programs_0_2_and_0_3: only_a_released_node_forks_the_charter_and_all_resolve_it);
 

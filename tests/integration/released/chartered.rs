@@ -14,9 +14,9 @@ use super::fixture::Released;
 use super::pending_changes::approve;
 use super::releases::EXTENDED_42095E34;
 use super::versioned_node::VersionedNode;
-use crate::auditing::cli;
 use crate::eventually;
-use crate::node::{Node, PROGRAM};
+use crate::privacy::audit_log::cli;
+use crate::support::node::{Node, PROGRAM};
 
 /// Each case's running loans at the counter, before and after coil continues its work.
 const LOANS: [(&str, [u32; 2]); 9] = [

@@ -12,10 +12,10 @@ use serde_json::{Value, json};
 
 use super::fixture::{MEMBERS, Released};
 use super::releases::EXTENDED_2D1D4D7F;
-use crate::auditing::cli;
 use crate::eventually;
-use crate::node::Node;
-use crate::stepping::step;
+use crate::operations::stepped_clock::step;
+use crate::privacy::audit_log::cli;
+use crate::support::node::Node;
 
 /// Every feature of a store but an unfinished recall and membership of a cluster.
 const SINGLE_NODE_FORMAT: u32 = 448;

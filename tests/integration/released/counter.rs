@@ -13,8 +13,8 @@ use tempfile::TempDir;
 use super::fixture::Released;
 use super::versioned_node::VersionedNode;
 use crate::eventually;
-use crate::node::program_at;
-use crate::process::Process;
+use crate::support::node::program_at;
+use crate::support::process::Process;
 
 /// The output of `pg_dump`.
 pub(super) const DUMP: &str = "counter.sql";

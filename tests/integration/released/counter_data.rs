@@ -87,7 +87,7 @@ async fn drain(released: &Released<'_>, counter_program: &Path) {
     has_drained(coil).await;
     assert_loans(1);
     wait_for_undo(&coil.node, "unbooked").await;
-    if counter_program == Path::new(crate::node::PROGRAM) {
+    if counter_program == Path::new(crate::support::node::PROGRAM) {
         eventually("coil corrects the date of its default", async || {
             let at = counter.report(acme, "ringA")["defaults"][0]["at"].take();
             if at == "2089-12-15T00:00:00Z" {

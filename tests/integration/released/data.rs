@@ -19,10 +19,10 @@ use super::releases::{
     RELEASE_6E89E7C, RELEASE_42095E34, RELEASE_C1959F6, Release, test_each_release,
 };
 use super::versioned_node::{VersionedNode, run};
-use crate::calls::instant;
 use crate::eventually;
-use crate::governed::word;
-use crate::node::{Node, program};
+use crate::support::calls::instant;
+use crate::support::governed::word;
+use crate::support::node::{Node, program};
 
 /// What every node is asked, as commands.
 const QUERIES: [&str; 13] = [

@@ -3,11 +3,11 @@
 use interlock_wire::v1::{self, Severity};
 
 use super::releases::{Release, test_each_release};
-use crate::calls::{flag, tag};
-use crate::consortium::Consortium;
-use crate::erasing::holders;
 use crate::eventually;
-use crate::node::Node;
+use crate::storage::erasure::holders;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
 
 test_each_release!(
     programs: an_erasure_that_was_accepted_during_a_roll_back_is_carried_out_after_the_upgrade,

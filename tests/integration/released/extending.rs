@@ -14,7 +14,7 @@ use super::releases::{
     RELEASE_42095E34, Release,
 };
 use super::versioned_node::run;
-use crate::governed::word;
+use crate::support::governed::word;
 
 /// After the last phase of the single nodes, and before the time of the recorded answers.
 const CLUSTER_TIME: &str = "2090-01-01T06:30:00Z";

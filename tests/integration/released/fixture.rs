@@ -8,9 +8,9 @@ use tempfile::TempDir;
 
 use super::releases::Release;
 use super::versioned_node::{VersionedNode, run};
-use crate::governed::word;
-use crate::node::{Node, program};
-use crate::process::reserve_address;
+use crate::support::governed::word;
+use crate::support::node::{Node, program};
+use crate::support::process::reserve_address;
 
 pub(super) const MEMBERS: [&str; 3] = ["acme", "bolt", "coil"];
 

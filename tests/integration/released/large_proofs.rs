@@ -13,8 +13,8 @@ use interlock_trials::random_statements::{hard_flag, subject};
 use interlock_trials::raw_signer::RawSigner;
 
 use super::releases::{Release, test_each_release};
-use crate::governed::{outcome, word};
-use crate::node::{program, program_at};
+use crate::support::governed::{outcome, word};
+use crate::support::node::{program, program_at};
 
 test_each_release!(programs: a_released_verifier_shows_finality);
 

@@ -8,8 +8,8 @@ use super::mixed_consortium::MixedConsortium;
 use super::releases::RELEASE_2D1D4D7F;
 use super::versioned_node::VersionedNode;
 use crate::eventually;
-use crate::governed::{say, word};
-use crate::node::program;
+use crate::support::governed::{say, word};
+use crate::support::node::program;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const ID: &str = "--id-number 11010519491231002X";

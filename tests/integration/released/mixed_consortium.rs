@@ -7,9 +7,9 @@ use tempfile::TempDir;
 
 use super::differences;
 use super::versioned_node::{VersionedNode, run};
-use crate::consortium::{POLICY, found_nodes};
 use crate::eventually;
-use crate::governed::word;
+use crate::support::consortium::{POLICY, found_nodes};
+use crate::support::governed::word;
 
 /// Which node runs the released program to the end. The others may answer more than it does, not less.
 const REFERENCE: usize = 1;

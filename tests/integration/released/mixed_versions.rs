@@ -8,12 +8,12 @@ use interlock_engine::ledger::Feature;
 use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, subject};
 use super::releases::{Release, test_each_release};
-use crate::doctoring::doctor;
 use crate::eventually;
-use crate::health::finding;
-use crate::node::{program, program_at};
-use crate::process::reserve_address;
-use crate::undialable::hide;
+use crate::operations::doctor::doctor;
+use crate::operations::health::finding;
+use crate::replication::undialable::hide;
+use crate::support::node::{program, program_at};
+use crate::support::process::reserve_address;
 
 test_each_release!(programs_before_0_2: undialable_nodes_of_both_versions_cause_no_refusals);
 test_each_release!(programs_since_0_2: undialable_nodes_of_both_versions_sign_and_exchange_records);
@@ -164,7 +164,7 @@ async fn undialable_nodes_of_both_versions_cause_no_refusals(release: &Release) 
     let [_, bolt, coil, _] = &consortium.nodes;
     bolt.node.answers().await;
     eventually("the released node is heard but not reached", async || {
-        let link = crate::governed::reach(&coil.node, "bolt").await;
+        let link = crate::support::governed::reach(&coil.node, "bolt").await;
         (link == (false, true))
             .then_some(())
             .ok_or_else(|| format!("{link:?}"))

@@ -10,10 +10,10 @@ use super::data::{ask, compare_or_record};
 use super::fixture::Released;
 use super::releases::EXTENDED_0AC3781C;
 use super::versioned_node::VersionedNode;
-use crate::auditing::cli;
 use crate::eventually;
-use crate::node::Node;
-use crate::stepping::step;
+use crate::operations::stepped_clock::step;
+use crate::privacy::audit_log::cli;
+use crate::support::node::Node;
 
 const LOOKUP: &str = "lookup --attributes --allow-unknown-activity";
 /// A command about a borrower, and a field of its answer.

@@ -9,11 +9,11 @@ use super::differences;
 use super::mixed_consortium::{MixedConsortium, raise, raise_with_severity, subject};
 use super::releases::{Release, test_each_release};
 use super::versioned_node::VersionedNode;
-use crate::consortium::POLICY;
+use crate::decisions::reviews::REVIEWED;
 use crate::eventually;
-use crate::governed::{said, say, word};
-use crate::node::{program, program_at};
-use crate::reviewing::REVIEWED;
+use crate::support::consortium::POLICY;
+use crate::support::governed::{said, say, word};
+use crate::support::node::{program, program_at};
 
 test_each_release!(
     programs_before_0_2: after_the_last_upgrade_all_switch_at_one_instant_and_nothing_is_lost,

@@ -7,7 +7,7 @@ use interlock_torture::cluster::deployment::Reads;
 use interlock_torture::figures::Figure;
 
 use super::releases::{Release, test_each_release};
-use crate::node::program;
+use crate::support::node::program;
 
 test_each_release!(programs_since_0_2: no_call_fails_and_nothing_is_lost);
 

@@ -7,7 +7,7 @@ use interlock_torture::figures::Figure;
 use interlock_torture::round::{Round, run};
 
 use super::releases::{Release, test_each_release};
-use crate::node::program;
+use crate::support::node::program;
 
 test_each_release!(programs: members_upgrade_one_by_one_and_nothing_is_lost);
 

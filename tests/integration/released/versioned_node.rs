@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::node::{Node, program_at};
+use crate::support::node::{Node, program_at};
 
 /// A node, and the program that runs it and asks it.
 pub(super) struct VersionedNode {

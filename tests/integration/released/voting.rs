@@ -7,8 +7,8 @@ use serde_json::json;
 use super::mixed_consortium::MixedConsortium;
 use super::releases::{Release, test_each_release};
 use super::versioned_node::run;
-use crate::governed::{all_at, word};
-use crate::node::program;
+use crate::support::governed::{all_at, word};
+use crate::support::node::program;
 use crate::voting::company::Company;
 
 test_each_release!(programs_0_2_and_0_3: only_members_that_run_a_release_need_files);

@@ -7,10 +7,10 @@ use interlock_wire::v1;
 use serde_json::{Value, json};
 
 use super::{ANN, BOB, fields, flag, found, register, text};
-use crate::auditing::{audit_log, cli};
-use crate::consortium::Consortium;
-use crate::node::{Node, program};
-use crate::tokens::{create, guarded};
+use crate::api::tokens::{create, guarded};
+use crate::privacy::audit_log::{audit_log, cli};
+use crate::support::consortium::Consortium;
+use crate::support::node::{Node, program};
 
 fn rows(node: &Node, line: &str) -> Value {
     let lines = text(node, &format!("-o json export {line}"));
@@ -140,7 +140,7 @@ async fn a_long_export_has_every_row_once() {
         let flags = (0..600_u16).map(|number| {
             let mut tag = [batch; 32];
             tag[..2].copy_from_slice(&number.to_be_bytes());
-            crate::calls::flag(SubjectTag(tag), v1::Severity::High)
+            crate::support::calls::flag(SubjectTag(tag), v1::Severity::High)
         });
         let request = v1::RaiseFlagsRequest {
             flags: flags.collect(),

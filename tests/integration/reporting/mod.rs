@@ -8,9 +8,9 @@ mod stale_loans;
 
 use serde_json::Value;
 
-use crate::auditing::{cli, json};
-use crate::consortium::Consortium;
-use crate::node::Node;
+use crate::privacy::audit_log::{cli, json};
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const ANN: &str = "--id-number 11010519491231002X";

@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::{ANN, BOB, fields, flag, found, json, register, text};
-use crate::auditing::cli;
-use crate::stepping::step;
+use crate::operations::stepped_clock::step;
+use crate::privacy::audit_log::cli;
 
 #[tokio::test]
 async fn each_event_is_in_its_month_of_the_nodes_time_zone() {

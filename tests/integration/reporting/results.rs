@@ -7,11 +7,11 @@ use interlock_wire::v1::{self, ReportResultsRequest};
 use prost_types::Timestamp;
 
 use super::{fields, flag, found, json, register, text};
-use crate::backing_up::{back_up, start_from_backup};
-use crate::consortium::Consortium;
 use crate::importing::person;
-use crate::node::Node;
-use crate::stepping::step;
+use crate::operations::stepped_clock::step;
+use crate::storage::backups::{back_up, start_from_backup};
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
 
 /// A time on a day such as `01-31`. It cannot be taken for a whole date.
 fn at(day: &str) -> String {

@@ -3,14 +3,14 @@
 use interlock_record::{Span, Time};
 use serde_json::Value;
 
-use crate::consortium::{Consortium, run};
-use crate::doctoring::{doctor, doctor_output};
 use crate::eventually;
-use crate::flooding::metric;
-use crate::governed::say;
-use crate::node::Node;
-use crate::process::reserve_address;
-use crate::stepping::step;
+use crate::operations::doctor::{doctor, doctor_output};
+use crate::operations::stepped_clock::step;
+use crate::replication::flooding::metric;
+use crate::support::consortium::{Consortium, run};
+use crate::support::governed::say;
+use crate::support::node::Node;
+use crate::support::process::reserve_address;
 
 const POLICY: &str = include_str!("../../../node-config/policy.toml");
 const OVERDUE: &str = "OVERDUE --days-overdue 95 --applied-measure LOCK";

@@ -9,9 +9,9 @@ use serde_json::{Value, json};
 use super::imports::LIST;
 use super::methods::customer;
 use super::{ANN, BOB, Office, PENDING, STRICT};
-use crate::approvals::{by, owner};
-use crate::doctoring::doctor;
+use crate::decisions::approvals::{by, owner};
 use crate::importing::person;
+use crate::operations::doctor::doctor;
 use crate::program::terminal::{terminal, typing};
 use crate::sso::issuer::Issuer;
 
@@ -437,7 +437,8 @@ async fn a_preview_closes_activity_for_the_given_cause() {
 async fn a_governor_sees_the_effect_of_a_release_but_not_which_customers_exist() {
     let mut office = Office::open("").await;
     for (name, roles) in [("wang", "--role=govern,lookup"), ("li", "--role=govern")] {
-        let token = crate::tokens::create(office.acme(), &format!("{name}-governor"), &[roles]);
+        let token =
+            crate::api::tokens::create(office.acme(), &format!("{name}-governor"), &[roles]);
         office.tokens.insert(name, token);
     }
     office.bolt_flags_ann().await;

@@ -11,7 +11,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::methods::customer;
 use super::{ANN, BOB, Office, PENDING, STRICT};
-use crate::approvals::{pending, reason};
+use crate::decisions::approvals::{pending, reason};
 use crate::importing::person;
 use crate::program::terminal::{terminal, typing};
 

@@ -5,7 +5,7 @@ use std::process::{Command, Output};
 use serde_json::{Value, json};
 
 use super::Sandbox;
-use crate::node::program;
+use crate::support::node::program;
 
 const RING: &str = "--id-number 999999199001010104 --device dev-ring";
 const OWES: &str = "--id-number 999999199001010091";

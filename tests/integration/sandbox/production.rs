@@ -6,8 +6,8 @@ use serde_json::Value;
 
 use super::Sandbox;
 use crate::eventually;
-use crate::node::program;
-use crate::process::reserve_address;
+use crate::support::node::program;
+use crate::support::process::reserve_address;
 
 const CONSENT: &str = "--purpose loan --consent K-1";
 const DEFAULT: &str = "--status OVERDUE --days-overdue 90 --applied-measure LOCK";

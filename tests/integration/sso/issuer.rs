@@ -6,7 +6,7 @@ use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
 use serde_json::{Value, json};
 
-use crate::node::Node;
+use crate::support::node::Node;
 
 /// Only a name: every test gives the node another source of keys.
 pub(super) const ISSUER: &str = "https://localhost/acme";

@@ -5,12 +5,12 @@ use serde_json::json;
 
 use super::MEMBERS;
 use super::company::{Company, short_hash};
-use crate::calls::{flag, tag};
-use crate::consortium::{Consortium, POLICY};
-use crate::governed::all_at;
-use crate::node::Node;
-use crate::process::reserve_address;
-use crate::succession::decides;
+use crate::governance::succession::decides;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::{Consortium, POLICY};
+use crate::support::governed::all_at;
+use crate::support::node::Node;
+use crate::support::process::reserve_address;
 
 async fn all_adopt(nodes: &[Node], version: u32) {
     all_at(&nodes.iter().collect::<Vec<_>>(), version).await;

@@ -7,10 +7,10 @@ use std::process::Command;
 use interlock_test_support::process::run;
 use serde_json::Value;
 
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{CommandOutput, outcome};
-use crate::node::{Node, program};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{CommandOutput, outcome};
+use crate::support::node::{Node, program};
 
 pub(crate) struct Company {
     name: String,

@@ -4,9 +4,9 @@ use serde_json::json;
 
 use super::MEMBERS;
 use super::company::{Company, short_hash};
-use crate::consortium::Consortium;
-use crate::governed::{all_at, word};
 use crate::program::terminal::{terminal, typing};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{all_at, word};
 
 #[tokio::test]
 async fn voters_are_warned_of_a_rival_and_only_one_draft_can_be_applied() {

@@ -1,7 +1,7 @@
 //! Drafts and signatures as people edit and save them.
 
 use super::company::{Company, short_hash};
-use crate::consortium::Consortium;
+use crate::support::consortium::Consortium;
 
 fn saved_on_windows(text: &str) -> String {
     format!("\u{feff}{}", text.replace('\n', "\r\n"))

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::MEMBERS;
 use super::company::{Company, short_hash};
-use crate::consortium::Consortium;
+use crate::support::consortium::Consortium;
 
 const OUTAGE: &str = "calls will be refused until every lender has fetched it";
 
@@ -15,7 +15,7 @@ async fn a_late_batch_of_admissions_needs_no_option_unless_it_changes_more() {
     let [acme, bolt, cato] = &Company::all::<3>(&consortium);
     acme.run("charter export --out chain.json");
     for member in ["dune", "echo"] {
-        let address = crate::process::reserve_address();
+        let address = crate::support::process::reserve_address();
         acme.run(&format!(
             "join chain.json --member {member} --address {address}"
         ));

@@ -4,12 +4,12 @@ use interlock_wire::v1::Severity;
 
 use super::MEMBERS;
 use super::company::{Company, short_hash};
-use crate::calls::{flag, tag};
-use crate::consortium::Consortium;
-use crate::flooding::metric;
-use crate::governed::all_at;
-use crate::process::reserve_address;
 use crate::program::terminal::{terminal, typing};
+use crate::replication::flooding::metric;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
+use crate::support::governed::all_at;
+use crate::support::process::reserve_address;
 
 #[tokio::test]
 async fn a_published_draft_whose_time_has_passed_needs_the_late_option() {

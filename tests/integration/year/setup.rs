@@ -18,11 +18,11 @@ use serde_json::Value;
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
-use crate::consortium::all_connected;
 use crate::importing::person;
-use crate::needles::{contains, files};
-use crate::node::{Node, program};
-use crate::process::reserve_address;
+use crate::support::consortium::all_connected;
+use crate::support::needles::{contains, files};
+use crate::support::node::{Node, program};
+use crate::support::process::reserve_address;
 use crate::{eventually, soon};
 
 pub(super) const LENDERS: [&str; 5] = ["acme", "bolt", "coin", "dune", "echo"];

@@ -2,13 +2,13 @@
 
 use serde_json::json;
 
-use crate::auditing::{audit_log, cli};
+use crate::api::tokens::create;
 use crate::cluster::fixture::Cluster;
-use crate::consortium::Consortium;
 use crate::eventually;
+use crate::privacy::audit_log::{audit_log, cli};
 use crate::sso::issuer::Issuer;
 use crate::sso::{OVERRIDE, caller};
-use crate::tokens::create;
+use crate::support::consortium::Consortium;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]

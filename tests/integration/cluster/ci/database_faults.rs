@@ -4,13 +4,13 @@ use interlock_test_support::postgres::{Postgres, Replication};
 use interlock_wire::v1::{DegradedReason, Measure, Severity};
 
 use super::outages::{degraded_by, refuses_writes};
-use crate::calls::{flag, tag};
 use crate::cluster::fixture::{Cluster, DATABASE};
-use crate::consortium::Consortium;
-use crate::doctoring::{doctor, found};
 use crate::eventually;
-use crate::flooding::metric;
-use crate::succession::decides;
+use crate::governance::succession::decides;
+use crate::operations::doctor::{doctor, found};
+use crate::replication::flooding::metric;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
 
 /// A sequence counts the attempts, because it is not rolled back.
 const FULL_DISK: &str = "
@@ -96,7 +96,7 @@ async fn a_failed_primary_that_returns_is_not_used() {
     cluster.nodes[1].terminate().await;
     cluster.nodes[1..]
         .iter_mut()
-        .for_each(crate::node::Node::start);
+        .for_each(crate::support::node::Node::start);
     cluster.roles().await;
     cluster.nodes[2].raise(flag(tag(1), Severity::High)).await;
     for node in &cluster.nodes {

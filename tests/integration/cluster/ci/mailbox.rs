@@ -1,10 +1,10 @@
 //! Charter drafts at a member with several nodes.
 
-use crate::approvals::owner;
 use crate::cluster::fixture::Cluster;
-use crate::consortium::Consortium;
-use crate::governed::all_at;
-use crate::mailbox::{Proposal, apply_collected, await_signers};
+use crate::decisions::approvals::owner;
+use crate::governance::mailbox::{Proposal, apply_collected, await_signers};
+use crate::support::consortium::Consortium;
+use crate::support::governed::all_at;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]

@@ -4,15 +4,15 @@ use interlock_wire::v1::access_client::AccessClient;
 use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 use tonic::Code;
 
-use crate::calls::{flag, raising, subject, tag};
+use crate::api::json::at_socket;
 use crate::cluster::fixture::{Cluster, DATABASE};
-use crate::consortium::Consortium;
-use crate::doctoring::{doctor, found};
 use crate::eventually;
-use crate::flooding::metric;
-use crate::json::at_socket;
-use crate::node::Node;
-use crate::succession::decides;
+use crate::governance::succession::decides;
+use crate::operations::doctor::{doctor, found};
+use crate::replication::flooding::metric;
+use crate::support::calls::{flag, raising, subject, tag};
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
 
 /// Waits until a look-up is degraded for this reason, among others, and returns its measure.
 pub(in crate::cluster) async fn degraded_by(node: &Node, reason: DegradedReason) -> Measure {
@@ -89,7 +89,7 @@ async fn a_retry_does_not_confirm_a_revocation_that_is_not_logged() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn reads_go_on_without_the_database_and_writes_resume_with_it() {
-    let policy = crate::applications::policy();
+    let policy = crate::loans::applications::policy();
     let mut consortium = Consortium::found_with(&["acme", "bolt"], &policy);
     let mut cluster = Cluster::start(&mut consortium).await;
     let bolt = &consortium.nodes[0];

@@ -6,14 +6,14 @@ use interlock_wire::v1::{DegradedReason, Severity};
 use serde_json::Value;
 
 use super::outages::{degraded_by, refuses_writes};
-use crate::applications::policy;
-use crate::calls::{flag, instant, tag};
 use crate::cluster::fixture::{Cluster, DATABASE};
-use crate::consortium::Consortium;
-use crate::doctoring::{doctor, found};
 use crate::eventually;
-use crate::governed::{said, word};
-use crate::node::Node;
+use crate::loans::applications::policy;
+use crate::operations::doctor::{doctor, found};
+use crate::support::calls::{flag, instant, tag};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{said, word};
+use crate::support::node::Node;
 
 /// It derives no statement, and so writes neither to the journal nor to the audit log.
 const REPORT_LOAN: &str =
@@ -196,7 +196,7 @@ async fn after_two_histories_the_alarm_is_dated_from_their_parting_and_the_disca
             "member =",
             "allow_group_secrets = true\nmember =",
         );
-        crate::containers::mount_with_fs_group(node);
+        crate::operations::containers::mount_with_fs_group(node);
     }
     b.offline(&["cluster", "init", "--replace"]).success();
     b.start();

@@ -6,15 +6,15 @@ use interlock_wire::v1::{DegradedReason, Measure, Severity};
 use serde_json::json;
 
 use super::outages::{degraded_by, refuses_writes};
-use crate::calls::{flag, tag};
 use crate::cluster::fixture::Cluster;
-use crate::consortium::{Consortium, run};
-use crate::doctoring::{doctor, found};
 use crate::eventually;
-use crate::governed::word;
-use crate::node::Node;
-use crate::peppers::hand_out;
-use crate::succession::decides;
+use crate::governance::peppers::hand_out;
+use crate::governance::succession::decides;
+use crate::operations::doctor::{doctor, found};
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::{Consortium, run};
+use crate::support::governed::word;
+use crate::support::node::Node;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]

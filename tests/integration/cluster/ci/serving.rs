@@ -3,15 +3,15 @@
 use interlock_wire::v1::{self, DegradedReason, Measure, Severity};
 use tonic::Code;
 
-use crate::calls::{flag, subject, tag};
+use crate::api::json::at_socket;
+use crate::api::tokens::{create, with_token};
 use crate::cluster::fixture::Cluster;
-use crate::consortium::Consortium;
-use crate::doctoring::{doctor, doctor_output, found};
 use crate::eventually;
-use crate::flooding::metric;
-use crate::json::at_socket;
-use crate::node::Node;
-use crate::tokens::{create, with_token};
+use crate::operations::doctor::{doctor, doctor_output, found};
+use crate::replication::flooding::metric;
+use crate::support::calls::{flag, subject, tag};
+use crate::support::consortium::Consortium;
+use crate::support::node::Node;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
@@ -63,7 +63,7 @@ async fn a_forwarded_call_keeps_its_caller() {
     let (leader, [standby, _]) = cluster.roles().await;
     let (leader, api) = (&cluster.nodes[leader], &cluster.addresses[standby].api);
     let overriding = |token: &str| {
-        let mut command = crate::node::program();
+        let mut command = crate::support::node::program();
         command.args(
             "override --device dev-1 --measure REVIEW --until 1d --by li --why test".split(' '),
         );
@@ -170,9 +170,9 @@ async fn leadership_moves_on_request_and_the_metrics_follow() {
     // The node may have database settings in its environment that the operator's shell lacks.
     let elsewhere = format!(
         "postgresql://interlock@{}/none",
-        crate::process::reserve_address()
+        crate::support::process::reserve_address()
     );
-    let mut command = crate::node::program();
+    let mut command = crate::support::node::program();
     command
         .args(["doctor", "-o", "json", "--config"])
         .arg(asked.path("node.toml"));
@@ -247,7 +247,7 @@ async fn settings_change_one_node_at_a_time() {
     }
     cluster.roles().await;
     eventually("the new setting applies", async || {
-        let request = crate::calls::raising(flag(tag(1), Severity::High));
+        let request = crate::support::calls::raising(flag(tag(1), Severity::High));
         match cluster.nodes[leader]
             .platform()
             .await

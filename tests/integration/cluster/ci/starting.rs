@@ -4,12 +4,12 @@ use std::process::Stdio;
 
 use interlock_wire::v1::{Measure, Severity};
 
-use crate::calls::{flag, tag};
 use crate::cluster::fixture::Cluster;
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::node::{Node, program};
-use crate::process::Process;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
+use crate::support::node::{Node, program};
+use crate::support::process::Process;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use interlock_wire::v1::{self, Measure, Severity};
 
-use crate::calls::{flag, tag};
 use crate::cluster::fixture::Cluster;
-use crate::consortium::Consortium;
 use crate::eventually;
-use crate::governed::{said, word};
-use crate::needles::{contains, files, forms};
-use crate::node::Node;
-use crate::succession::decides;
+use crate::governance::succession::decides;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::Consortium;
+use crate::support::governed::{said, word};
+use crate::support::needles::{contains, files, forms};
+use crate::support::node::Node;
 
 const CASE: &str = "Xq7Zk2Vd9Lw4Tn6Yb1Hs";
 
@@ -150,8 +150,8 @@ async fn erased_content_leaves_every_node_and_the_backups_of_the_database() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs PostgreSQL and HAProxy"]
 async fn a_stalled_purge_does_not_delay_a_shutdown() {
-    let mut consortium = Consortium::found_with(&["acme"], crate::loans::POLICY);
+    let mut consortium = Consortium::found_with(&["acme"], crate::loans::reports::POLICY);
     let mut cluster = Cluster::start(&mut consortium).await;
     let (leader, _) = cluster.roles().await;
-    crate::erasing::stop_during_a_purge(&mut cluster.nodes[leader]).await;
+    crate::storage::erasure::stop_during_a_purge(&mut cluster.nodes[leader]).await;
 }

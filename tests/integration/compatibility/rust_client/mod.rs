@@ -10,9 +10,9 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::node::program;
-use crate::process::{Process, reserve_address};
 use crate::soon;
+use crate::support::node::program;
+use crate::support::process::{Process, reserve_address};
 
 /// The public structs and enums of the 0.4.0 client that lack `#[non_exhaustive]`.
 const RELEASED_TYPES: &str = include_str!("released_types.txt");

@@ -6,9 +6,9 @@ use std::{fs, io};
 use interlock_test_support::postgres::{Postgres, Replication};
 use tempfile::TempDir;
 
-use crate::backing_up::restored;
 use crate::counter::DATABASE;
-use crate::node::Node;
+use crate::storage::backups::restored;
+use crate::support::node::Node;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DatabaseFault {

@@ -28,13 +28,13 @@ use super::gaps::confirm;
 use super::{
     Backing, KEY, Rig, all_sent, application, check, found, open_disputes, stores, try_check,
 };
-use crate::approvals::owner;
-use crate::backing_up::back_up;
 use crate::cluster::fixture::Cluster;
-use crate::consortium::Consortium;
+use crate::decisions::approvals::owner;
 use crate::eventually;
-use crate::governed::all_at;
-use crate::node::Node;
+use crate::storage::backups::back_up;
+use crate::support::consortium::Consortium;
+use crate::support::governed::all_at;
+use crate::support::node::Node;
 
 /// The founders, which take the load. The member after them joins later, and audits the counts.
 const LENDERS: usize = 3;
@@ -329,7 +329,10 @@ async fn admit_auditor(rig: &mut Rig) {
     let refused = try_check(&dune, application(LENDERS, "early", &[]))
         .await
         .expect_err("it is refused");
-    assert_eq!(crate::hostile::reason(&refused), "COUNTER_UNAVAILABLE");
+    assert_eq!(
+        crate::support::hostile::reason(&refused),
+        "COUNTER_UNAVAILABLE"
+    );
     rig.connect(&dune, LENDERS);
     dune.restart().await;
     rig.consortium.nodes.push(dune);

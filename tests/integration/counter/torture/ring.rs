@@ -4,7 +4,7 @@ use interlock_wire::v1::{IdType, Outcome};
 
 use crate::counter::rings::{WRITTEN_OFF, windows};
 use crate::counter::{about, all_sent, check, counts, report, resolve};
-use crate::node::Node;
+use crate::support::node::Node;
 
 /// Three users of one device, and a fourth person whose loan was a mistake.
 pub(super) struct Ring {

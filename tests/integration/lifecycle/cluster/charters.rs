@@ -5,7 +5,7 @@ use interlock_engine::charter::{Charter, CharterSignature};
 use interlock_wire::v1;
 
 use super::{Cluster, LENDERS, Lender, timestamp};
-use crate::governed::{alike, all_at};
+use crate::support::governed::{alike, all_at};
 
 /// A number that no key rotation reaches.
 const TRUSTEE_FEED: u32 = 99;

@@ -15,7 +15,7 @@ use tokio::runtime::{Builder, Runtime};
 
 use super::{Cluster, LENDERS, Lender, Target, timestamp};
 use crate::eventually;
-use crate::process::reserve_address;
+use crate::support::process::reserve_address;
 
 /// The lenders' counter key.
 const SECRET: [u8; 32] = [5; 32];

@@ -5,9 +5,9 @@ use serde_json::Value;
 use tonic::Status;
 
 use super::{Cluster, Lender, QUOTA, QUOTA_WINDOW, timestamp};
-use crate::calls::{flag, raising, tag};
 use crate::eventually;
-use crate::hostile::reason;
+use crate::support::calls::{flag, raising, tag};
+use crate::support::hostile::reason;
 
 impl Cluster<'_> {
     /// The lines of a node's configuration that a rotation changes.

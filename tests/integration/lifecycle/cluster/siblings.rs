@@ -14,7 +14,7 @@ use tonic::transport::Channel;
 use super::{Cluster, Lender};
 use crate::eventually;
 use crate::lifecycle::history::Disruption;
-use crate::node::Node;
+use crate::support::node::Node;
 
 /// The nodes' names, which are also their directories.
 const NAMES: [&str; 3] = ["acme", "acme-b", "acme-c"];

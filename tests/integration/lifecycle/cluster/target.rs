@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use crate::lifecycle::cast::{LENDERS, Lender, Spelling};
 use crate::lifecycle::history::{Op, generate, generate_with_counter};
-use crate::process::reserve_address;
+use crate::support::process::reserve_address;
 
 /// The program under test. Its clusters run one at a time, on the same addresses.
 #[expect(clippy::struct_excessive_bools, reason = "independent options")]

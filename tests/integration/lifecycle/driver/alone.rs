@@ -6,12 +6,12 @@ use interlock_wire::v1::{self, IdType, Measure, Severity};
 use super::Driver;
 use super::outcomes::Previewed;
 use super::writes::cause;
-use crate::calls::{flag, raising, tag};
 use crate::lifecycle::cast::{
     Group, Identifier, LENDERS, Lender, Loan, PEOPLE, PHONE, Person, Spelling,
 };
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::violation::Check;
+use crate::support::calls::{flag, raising, tag};
 
 /// How far ahead measures are compared, in seconds. A write may change nothing until later.
 const HORIZONS: [i64; 4] = [120, 86_400, 25 * 86_400, 100 * 86_400];

@@ -6,11 +6,11 @@ use interlock_wire::v1::{self, Measure, Outcome};
 use super::Driver;
 use super::books::time;
 use super::writes::Channel;
-use crate::hostile::reason;
 use crate::lifecycle::cast::{LENDERS, Lender, Loan, PEOPLE, Person};
 use crate::lifecycle::history::{Op, Status};
 use crate::lifecycle::model::policy::DAY;
 use crate::lifecycle::violation::Check;
+use crate::support::hostile::reason;
 
 /// How long after its end a wrongful measure is known to casework.
 const WRONGFUL_WINDOW: i64 = 90 * DAY;

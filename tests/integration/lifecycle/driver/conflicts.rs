@@ -4,12 +4,12 @@ use interlock_wire::v1::preview_action_request::Action;
 use interlock_wire::v1::{self, Measure};
 
 use super::Driver;
-use crate::hostile::reason;
 use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::history::Op;
 use crate::lifecycle::model::ACTION_LIFE;
 use crate::lifecycle::violation::Check;
+use crate::support::hostile::reason;
 
 /// A case, with the audit log's head when it was opened.
 pub(super) struct OpenCase(Lender, Person, u64);

@@ -5,12 +5,12 @@ use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 
 use super::{Driver, answer_of};
-use crate::hostile::reason;
 use crate::lifecycle::cast::{Identifier, LENDERS, Lender, Loan, PEOPLE, Person};
 use crate::lifecycle::cluster::timestamp;
 use crate::lifecycle::model::policy::{DAY, severity};
 use crate::lifecycle::model::{Answer, Api, LINK_LIFE, Report, Sharing};
 use crate::lifecycle::violation::Check;
+use crate::support::hostile::reason;
 
 /// A node sends its first eight simultaneous checks singly, and further ones with `CheckBatch`.
 const BURST: usize = 40;

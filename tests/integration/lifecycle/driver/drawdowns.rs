@@ -4,10 +4,10 @@ use interlock_wire::v1;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 
 use super::Driver;
-use crate::hostile::reason;
 use crate::lifecycle::cast::{Lender, Person};
 use crate::lifecycle::model::Sharing;
 use crate::lifecycle::violation::Check;
+use crate::support::hostile::reason;
 
 impl Driver<'_> {
     /// Names the operation's loan, whoever has borrowed it, or else one that runs.

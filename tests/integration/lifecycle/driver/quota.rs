@@ -5,11 +5,11 @@ use interlock_wire::v1::{self, LoanResult, Severity};
 
 use super::Driver;
 use super::books::time;
-use crate::calls::{flag, tag};
 use crate::lifecycle::cast::{LENDERS, Lender, Loan};
 use crate::lifecycle::cluster::{QUOTA, QUOTA_WINDOW};
 use crate::lifecycle::history::{Excess, Op};
 use crate::lifecycle::violation::Check;
+use crate::support::calls::{flag, tag};
 
 impl Driver<'_> {
     /// Flags strangers, so that the quota has no room until a second after the operation.

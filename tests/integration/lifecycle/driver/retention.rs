@@ -5,7 +5,6 @@ use interlock_wire::v1::{self, Severity};
 
 use super::Driver;
 use super::books::time;
-use crate::calls::{flag, raising, tag};
 use crate::eventually;
 use crate::lifecycle::cast::Lender;
 use crate::lifecycle::cluster::timestamp;
@@ -13,6 +12,7 @@ use crate::lifecycle::history::Op;
 use crate::lifecycle::model::policy::DAY;
 use crate::lifecycle::model::{JOURNAL_RETENTION, KEY_RETENTION};
 use crate::lifecycle::violation::Check;
+use crate::support::calls::{flag, raising, tag};
 
 /// When the consortium is founded, so that there is something to remove from the first operation on.
 pub(super) const FOUNDED_AT: i64 = -JOURNAL_RETENTION - 20 * DAY;

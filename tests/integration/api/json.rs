@@ -1,0 +1,466 @@
+//! Clients without gRPC call the API in JSON over HTTP: here with curl, as people do.
+
+use std::collections::BTreeMap;
+use std::process::Command;
+
+use interlock_test_support::ports::HOST;
+use interlock_wire::v1::{self, Severity};
+use serde_json::{Value, json};
+
+use crate::api::tls::{Authority, install};
+use crate::api::tokens::{create, guarded};
+use crate::eventually;
+use crate::support::calls::{flag, tag};
+use crate::support::consortium::{Consortium, POLICY};
+use crate::support::needles::base64;
+use crate::support::node::Node;
+use crate::support::process::{Process, reserve_address};
+
+const LOOKUP: &str = "/interlock.v1.Platform/Lookup";
+pub(crate) const JSON: &str = "content-type: application/json";
+
+/// What a node answers over HTTP.
+#[derive(Debug)]
+pub(crate) struct Answer {
+    pub(crate) status: u16,
+    pub(crate) headers: BTreeMap<String, String>,
+    pub(crate) body: String,
+}
+
+impl Answer {
+    pub(crate) fn json(&self) -> Value {
+        serde_json::from_str(&self.body).unwrap_or_else(|error| panic!("{error}: {self:?}"))
+    }
+
+    /// The HTTP status, the code and the stable reason of an error.
+    fn refusal(&self) -> (u16, String, String) {
+        let error = self.json();
+        let text = |name: &str| error[name].as_str().unwrap_or_default().to_owned();
+        (self.status, text("code"), text("reason"))
+    }
+}
+
+/// A request at the node's socket.
+pub(crate) fn at_socket(node: &Node, path: &str, words: &[&str]) -> Answer {
+    let socket = node.path("interlock.sock").display().to_string();
+    let url = format!("http://localhost{path}");
+    curl(&[&["--unix-socket", &socket, &url], words].concat())
+}
+
+pub(crate) fn curl(words: &[&str]) -> Answer {
+    let mut command = Command::new("curl");
+    // It would first ask whether it may send a large body.
+    let done = command.args(["-H", "expect:"]);
+    let done = done.args(["--silent", "--show-error", "--include", "--max-time", "30"]);
+    let done = done.args(words).output().expect("these tests need curl");
+    assert!(done.status.success(), "{words:?}: {done:?}");
+    let text = String::from_utf8(done.stdout).expect("text");
+    let (head, body) = text.split_once("\r\n\r\n").expect("a head and a body");
+    let mut lines = head.lines();
+    let status = lines
+        .next()
+        .and_then(|line| line.split(' ').nth(1))
+        .expect("a status");
+    let headers = lines.filter_map(|line| line.split_once(": "));
+    Answer {
+        status: status.parse().expect("a number"),
+        headers: headers
+            .map(|(name, value)| (name.to_lowercase(), value.to_owned()))
+            .collect(),
+        body: body.to_owned(),
+    }
+}
+
+fn ask(number: u8) -> String {
+    json!({ "subjects": [{ "tag": base64(&tag(number).0) }] }).to_string()
+}
+
+#[tokio::test]
+async fn a_call_in_json_does_what_one_in_grpc_does() {
+    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let acme = &consortium.nodes[0];
+    let flags = json!([{
+        "subject": { "tag": base64(&tag(1).0) },
+        "idType": "ID_TYPE_ID_NUMBER",
+        "reason": "REASON_OVERDUE",
+        "severity": "SEVERITY_HIGH",
+        "confidence": 100,
+        // As the proto file has it.
+        "applied_measure": "MEASURE_LOCK",
+    }]);
+    let request = json!({ "flags": flags, "idempotencyKey": "1" }).to_string();
+    let raised = at_socket(
+        acme,
+        "/interlock.v1.Platform/RaiseFlags",
+        &["-H", JSON, "-d", &request],
+    );
+    assert_eq!(
+        (raised.status, &*raised.headers["content-type"]),
+        (200, "application/json")
+    );
+    let raised = raised.json();
+    assert_eq!(
+        (&raised["sequence"], &raised["outcomes"][0]["effect"]),
+        (&json!("1"), &json!("STATEMENT_EFFECT_IN_EFFECT"))
+    );
+    let listed = acme
+        .platform()
+        .await
+        .list_flags(v1::ListFlagsRequest::default())
+        .await;
+    let listed = listed.expect("it answers").into_inner().flags;
+    assert_eq!(
+        json!(base64(&listed[0].statement)),
+        raised["statements"][0],
+        "it is one flag"
+    );
+
+    let decision = |number| at_socket(acme, LOOKUP, &["-H", JSON, "-d", &ask(number)]).json();
+    eventually("the measure is in force", async || {
+        let found = decision(1)["decisions"][0]["apply"].clone();
+        if found == "MEASURE_REVIEW" {
+            Ok(())
+        } else {
+            Err(found.to_string())
+        }
+    })
+    .await;
+    // Nothing is an answer too.
+    assert_eq!(decision(2)["decisions"][0]["apply"], "MEASURE_NONE");
+    let health = at_socket(
+        acme,
+        "/grpc.health.v1.Health/Check",
+        &["-H", JSON, "-d", "{}"],
+    );
+    assert_eq!(health.json(), json!({ "status": "SERVING" }));
+}
+
+#[tokio::test]
+async fn applications_and_loans_go_in_json_as_the_document_says() {
+    let policy = POLICY.replacen("version = 1", "version = 2", 1);
+    let consortium = Consortium::found_with(&["acme", "bolt"], &policy)
+        .run(1)
+        .await;
+    let acme = &consortium.nodes[0];
+    let document = at_socket(acme, "/openapi.json", &[]).json();
+    let call = |method: &str, request: &Value| {
+        let path = format!("/interlock.v1.Activities/{method}");
+        let described = &document["paths"][&path]["post"]["responses"]["200"];
+        let schema = &described["content"]["application/json"]["schema"]["$ref"];
+        let name = schema
+            .as_str()
+            .and_then(|it| it.rsplit('/').next())
+            .expect("it is described");
+        let answer = at_socket(acme, &path, &["-H", JSON, "-d", &request.to_string()]).json();
+        let fields = &document["components"]["schemas"][name]["properties"];
+        for field in answer.as_object().expect("an object").keys() {
+            assert!(
+                fields.get(field).is_some(),
+                "{name} has no {field}: {answer}"
+            );
+        }
+        answer
+    };
+    let subject = json!({ "tag": base64(&tag(1).0) });
+    let application = json!({
+        "applicant": { "identifiers": [subject] }, "idType": "ID_TYPE_ID_NUMBER", "caseRef": "A-1",
+    });
+    let checked = call("CheckApplication", &application);
+    let counts = json!({ "lenders": 1, "within": "604800s", "loans": 0 });
+    assert_eq!(
+        (&checked["apply"], &checked["counts"]),
+        (&json!("MEASURE_NONE"), &counts)
+    );
+    assert_eq!(
+        call("CheckApplication", &application)["activity"],
+        checked["activity"]
+    );
+
+    let loan = json!({ "subject": subject, "kind": "ACTIVITY_KIND_GRANTED", "caseRef": "L-1" });
+    let mut draft = loan.clone();
+    draft["idType"] = json!("ID_TYPE_ID_NUMBER");
+    let recorded = call("RecordActivity", &json!({ "activities": [draft] }));
+    assert_eq!(
+        recorded["outcomes"][0]["effect"],
+        "STATEMENT_EFFECT_IN_EFFECT"
+    );
+    assert_eq!(call("CheckApplication", &application)["counts"]["loans"], 1);
+    let cause = "WITHDRAW_CAUSE_REPAID";
+    let closed = call(
+        "CloseActivity",
+        &json!({ "activities": [loan], "cause": cause }),
+    );
+    assert_eq!(closed, json!({ "closed": 1, "unknown": [] }));
+    let disputed = call("DisputeActivity", &json!({ "subject": subject }));
+    assert_eq!(disputed["disputed"], 1);
+
+    let unnumbered = json!({ "applicant": { "identifiers": [subject] } }).to_string();
+    let path = "/interlock.v1.Activities/CheckApplication";
+    let refused = at_socket(acme, path, &["-H", JSON, "-d", &unnumbered]);
+    assert_eq!(refused.refusal().0, 400);
+    assert!(refused.body.contains("case_ref"), "{refused:?}");
+}
+
+#[tokio::test]
+async fn who_asks_wrongly_is_told_what_is_wrong() {
+    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let acme = &consortium.nodes[0];
+    let refused = |path, words: &[&str]| at_socket(acme, path, words).refusal();
+    let expected = |status, code: &str, reason: &str| (status, code.to_owned(), reason.to_owned());
+    let bad = expected(400, "invalid_argument", "BAD_REQUEST");
+
+    let unknown = at_socket(acme, LOOKUP, &["-H", JSON, "-d", r#"{"subject":[]}"#]);
+    assert_eq!(unknown.refusal(), bad);
+    assert!(
+        unknown.body.contains("unrecognized field name 'subject'"),
+        "{unknown:?}"
+    );
+    let empty = at_socket(acme, LOOKUP, &["-H", JSON, "-d", "{}"]).json();
+    let detail = |name: &str| {
+        let details = empty["details"].as_array().expect("they are given");
+        details
+            .iter()
+            .find(|detail| detail["type"] == name)
+            .expect(name)
+            .clone()
+    };
+    assert_eq!(
+        detail("google.rpc.ErrorInfo")["debug"]["reason"],
+        "BAD_REQUEST"
+    );
+    let bad_request = detail("google.rpc.BadRequest");
+    assert_eq!(
+        bad_request["debug"]["fieldViolations"][0]["field"],
+        "subjects"
+    );
+    assert!(
+        !bad_request["value"]
+            .as_str()
+            .expect("base64")
+            .ends_with('=')
+    );
+    assert_eq!(refused(LOOKUP, &["-H", JSON, "-d", ""]), bad);
+    assert_eq!(
+        refused(
+            LOOKUP,
+            &["-H", JSON, "-H", "connect-timeout-ms: soon", "-d", "{}"]
+        ),
+        bad
+    );
+
+    // curl says that it sends a form, unless it is told otherwise.
+    assert_eq!(
+        refused(LOOKUP, &["-d", "{}"]),
+        expected(415, "unimplemented", "BAD_HTTP_REQUEST")
+    );
+    let get = at_socket(acme, LOOKUP, &[]);
+    assert_eq!((get.status, &*get.headers["allow"]), (405, "POST"));
+    for path in [
+        "/",
+        "/interlock.v1.Platform/LookUp",
+        "/interlock.peer.v1.Gossip/Push",
+    ] {
+        let answer = refused(path, &["-H", JSON, "-d", "{}"]);
+        assert_eq!(answer, expected(404, "unimplemented", "BAD_HTTP_REQUEST"));
+    }
+    let stream = at_socket(
+        acme,
+        "/interlock.v1.Platform/StreamLookup",
+        &["-H", JSON, "-d", "{}"],
+    );
+    assert_eq!(stream.status, 501);
+    assert!(stream.body.contains("stream of requests"), "{stream:?}");
+
+    let large = acme.path("large.json");
+    std::fs::write(&large, vec![b' '; (4 << 20) + 1]).expect("its home is ours");
+    let large = format!("@{}", large.display());
+    assert_eq!(
+        refused(LOOKUP, &["-H", JSON, "--data-binary", &large]),
+        expected(400, "out_of_range", "BODY_TOO_LARGE")
+    );
+}
+
+#[tokio::test]
+async fn tokens_hold_for_json_as_for_grpc() {
+    let (consortium, api) = guarded().await;
+    let acme = &consortium.nodes[0];
+    let reporter = create(acme, "collections", &["--role", "flag"]);
+    let reader = create(acme, "loans", &["--role", "lookup", "--rate", "1"]);
+    let url = format!("{api}{LOOKUP}");
+    let look_up = |token: Option<&str>| {
+        let token = token.map(|token| format!("authorization: Bearer {token}"));
+        let body = ask(1);
+        let mut words = vec![url.as_str(), "-H", JSON, "-d", &body];
+        words.extend(token.iter().flat_map(|token| ["-H", token]));
+        curl(&words)
+    };
+    let refused = |status, code: &str, reason: &str| (status, code.to_owned(), reason.to_owned());
+    let nobody = look_up(None);
+    assert_eq!(
+        nobody.refusal(),
+        refused(401, "unauthenticated", "NO_TOKEN")
+    );
+    assert_eq!(nobody.headers["www-authenticate"], "Bearer");
+    assert_eq!(
+        look_up(Some("ilk_1")).refusal(),
+        refused(401, "unauthenticated", "BAD_TOKEN")
+    );
+    assert_eq!(
+        look_up(Some(&reporter)).refusal(),
+        refused(403, "permission_denied", "MISSING_ROLE")
+    );
+    let found = look_up(Some(&reader));
+    assert_eq!(found.status, 200, "{found:?}");
+    let hurried = eventually("the token's rate is used up", async || {
+        let answer = look_up(Some(&reader));
+        if answer.status == 429 {
+            Ok(answer)
+        } else {
+            Err(format!("{answer:?}"))
+        }
+    })
+    .await;
+    assert_eq!(hurried.refusal().2, "TOO_MANY_CALLS");
+    assert_eq!(hurried.headers["retry-after"], "1");
+    // Who may not call learns what there is.
+    assert_eq!(
+        curl(&[&format!("{api}/openapi.json")]).json()["openapi"],
+        "3.1.0"
+    );
+}
+
+#[tokio::test]
+async fn a_page_of_another_site_cannot_call_a_node_that_is_open() {
+    let consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let acme = &consortium.nodes[0];
+    let origin = ["-H", "origin: https://elsewhere.example"];
+    let body = ask(1);
+    // Without asking first, a browser sends only forms and texts.
+    for content_type in [
+        "text/plain",
+        "application/x-www-form-urlencoded",
+        "multipart/form-data",
+    ] {
+        let content_type = format!("content-type: {content_type}");
+        let answer = at_socket(acme, LOOKUP, &["-H", &content_type, "-d", &body]);
+        assert_eq!(answer.status, 415, "{answer:?}");
+    }
+    // Before it sends JSON it asks, and is not allowed to.
+    let asks = ["-X", "OPTIONS", "-H", "access-control-request-method: POST"];
+    let answers = [
+        at_socket(acme, LOOKUP, &[&asks[..], &origin].concat()),
+        at_socket(
+            acme,
+            LOOKUP,
+            &[&["-H", JSON, "-d", &body], &origin[..]].concat(),
+        ),
+    ];
+    for answer in answers {
+        assert_eq!(answer.refusal().2, "CROSS_ORIGIN");
+        let allows = |name: &String| name.starts_with("access-control-");
+        assert!(!answer.headers.keys().any(allows), "{answer:?}");
+    }
+}
+
+/// A curl that goes on, whose output is in a file.
+fn follow(node: &Node, path: &str, body: &str) -> Process {
+    let output = std::fs::File::create(node.path("lines")).expect("its home is ours");
+    let mut command = Command::new("curl");
+    command.args([
+        "--silent",
+        "--no-buffer",
+        "-H",
+        JSON,
+        "-d",
+        body,
+        "--unix-socket",
+    ]);
+    command
+        .arg(node.path("interlock.sock"))
+        .arg(format!("http://localhost{path}"));
+    Process::spawn(command.stdout(output), node.path("curl.log"))
+}
+
+#[tokio::test]
+async fn a_stream_is_a_line_for_each_answer_and_says_why_it_ends() {
+    let mut consortium = Consortium::start(&["acme", "bolt"], 1).await;
+    let acme = &mut consortium.nodes[0];
+    let path = "/interlock.v1.Platform/WatchDecisions";
+    let _curl = follow(acme, path, r#"{"start":"WATCH_START_TAIL"}"#);
+    let lines = |acme: &Node| {
+        let text = std::fs::read_to_string(acme.path("lines")).expect("it is there");
+        let whole = text.rsplit_once('\n').map_or("", |(whole, _)| whole);
+        let lines = whole
+            .lines()
+            .map(|line| serde_json::from_str(line).expect("JSON"));
+        lines.collect::<Vec<Value>>()
+    };
+    eventually("the stream is open", async || {
+        let found = lines(acme);
+        if found.is_empty() {
+            Err("no line".to_owned())
+        } else {
+            Ok(())
+        }
+    })
+    .await;
+    acme.raise(flag(tag(3), Severity::High)).await;
+    eventually("the decision is told", async || {
+        let found = lines(acme);
+        let subject = json!(base64(&tag(3).0));
+        let told = found.iter().any(|line| line["event"]["subject"] == subject);
+        if told {
+            Ok(())
+        } else {
+            Err(format!("{found:?}"))
+        }
+    })
+    .await;
+    assert!(acme.terminate().await.success());
+    let last = eventually("the last line says why", async || {
+        let last = lines(acme).pop().expect("there are some");
+        if last.get("error").is_some() {
+            Ok(last)
+        } else {
+            Err(last.to_string())
+        }
+    })
+    .await;
+    assert_eq!(
+        (&last["error"]["code"], &last["error"]["reason"]),
+        (&json!("unavailable"), &json!("SHUTTING_DOWN"))
+    );
+}
+
+#[tokio::test]
+async fn json_over_tls_speaks_both_versions_of_http() {
+    let mut consortium = Consortium::found(&["acme"]);
+    let host = HOST.to_string();
+    let listen = reserve_address();
+    let acme = &mut consortium.nodes[0];
+    let authority = acme.path("ca.crt");
+    install(acme, Authority::new(&authority).certify(&host));
+    let api = format!(
+        "listen = \"{listen}\"\ntokens = \"tokens.toml\"\ncertificate = \"api.crt\"\nkey = \"api.key\"\nsocket ="
+    );
+    acme.edit("node.toml", "socket =", &api);
+    acme.forced = true;
+    acme.start();
+    acme.answers().await;
+    let token = format!(
+        "authorization: Bearer {}",
+        create(acme, "loans", &["--role", "lookup"])
+    );
+    let (url, authority) = (
+        format!("https://{listen}{LOOKUP}"),
+        authority.display().to_string(),
+    );
+    for version in ["--http1.1", "--http2"] {
+        let body = ask(1);
+        let words = [
+            "--cacert", &authority, version, &url, "-H", JSON, "-H", &token, "-d", &body,
+        ];
+        let answer = curl(&words);
+        assert_eq!(answer.status, 200, "{version}: {answer:?}");
+    }
+}

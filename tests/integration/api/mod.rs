@@ -1,0 +1,19 @@
+//! The API as callers meet it: transports, tokens, paging, streams and bad input.
+
+mod bad_input;
+mod connections;
+mod extreme_input;
+mod failover;
+mod idempotency;
+pub(crate) mod json;
+mod lists;
+mod nginx;
+mod oversized;
+mod paging;
+mod path_authority;
+mod reflection;
+mod shared_stream;
+mod streaming_lookup;
+pub(crate) mod tls;
+pub(crate) mod tokens;
+mod watches;

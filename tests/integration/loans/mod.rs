@@ -1,0 +1,6 @@
+//! Loan reports and loan applications.
+
+mod applicants;
+pub(crate) mod applications;
+mod batches;
+pub(crate) mod reports;

@@ -1,0 +1,11 @@
+//! Records between nodes, including those of faulty and hostile members.
+
+pub(crate) mod flooding;
+mod fork_recovery;
+mod forks;
+mod lateness;
+mod own_head;
+pub(crate) mod reinstallation;
+mod rejected_peers;
+pub(crate) mod undialable;
+mod withholding;

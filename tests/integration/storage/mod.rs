@@ -1,0 +1,11 @@
+//! The store: backups, restarts, losses, erasure and retention.
+
+mod backup_job;
+pub(crate) mod backups;
+mod compact_rows;
+pub(crate) mod erasure;
+mod journal_retention;
+mod losses;
+mod recovery;
+mod restarts;
+mod retention;

@@ -1,0 +1,68 @@
+//! A signed-in session of the web console, without a browser. `tests/console` has the browser tests.
+
+use std::path::PathBuf;
+use std::process::Stdio;
+
+use crate::api::json::{Answer, curl};
+use crate::support::consortium::Consortium;
+use crate::support::governed::word;
+use crate::support::node::program;
+use crate::support::process::{Process, reserve_address};
+
+pub(crate) struct ConsoleSession {
+    address: String,
+    cookies: PathBuf,
+    _console: Process,
+}
+
+impl ConsoleSession {
+    /// Starts a console for the comma-separated `nodes`, and signs in.
+    pub(crate) async fn start(consortium: &Consortium, nodes: &str, token: &str) -> Self {
+        let (address, mut command) = (reserve_address(), program());
+        command.args([
+            "console", "--lang", "en", "--listen", &address, "--node", nodes,
+        ]);
+        let console = Process::spawn(
+            command.stdout(Stdio::null()),
+            consortium.path("console.log"),
+        );
+        console
+            .wait_for("the console listens", || {
+                std::net::TcpStream::connect(&address).ok()
+            })
+            .await;
+        let session = Self {
+            address,
+            cookies: consortium.path("cookies"),
+            _console: console,
+        };
+        assert_eq!(
+            session.post("/sign-in", &format!("token={token}")).status,
+            303
+        );
+        session
+    }
+
+    pub(crate) fn get(&self, path: &str) -> Answer {
+        self.request(path, &[])
+    }
+
+    pub(crate) fn post(&self, path: &str, form: &str) -> Answer {
+        self.request(path, &["-d", form])
+    }
+
+    fn request(&self, path: &str, options: &[&str]) -> Answer {
+        let (address, cookies) = (&self.address, word(&self.cookies));
+        let (url, origin) = (
+            format!("http://{address}{path}"),
+            format!("origin: http://{address}"),
+        );
+        curl(
+            &[
+                &[&url, "-H", &origin, "-b", cookies, "-c", cookies],
+                options,
+            ]
+            .concat(),
+        )
+    }
+}

@@ -29,7 +29,8 @@ pub(super) use self::feeds::disputes_in_feeds;
 use self::own::{OwnCase, add_loan_identifiers, with_loan_identifiers};
 use self::sharing::ActivityDispute;
 use super::borrower::{Names, Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store};
+use super::common::person;
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::system::threads::run_batch;
 
 /// The `Activities` service.
@@ -226,7 +227,7 @@ impl ActivitiesService {
             .sharing()?
             .record(origin, request, drafted)
             .await?;
-        Ok(answer.map(|answer| super::publish::with_malformed(answer, malformed)))
+        Ok(answer.map(|answer| super::common::publish::with_malformed(answer, malformed)))
     }
 }
 
@@ -302,7 +303,7 @@ pub(super) async fn read_dispute(
         )
     };
     let kind = optional_kind("kind", request.kind, &mut violations);
-    let ground = super::disputes::ground(request.ground, &mut violations);
+    let ground = super::common::disputes::ground(request.ground, &mut violations);
     let (borrower, kind) = violations.finish(borrower.zip(kind))?;
     need_rules(resolver.rules)?;
     Ok((

@@ -24,13 +24,11 @@ pub(super) use self::changes::pending_statements;
 use self::changes::{first_borrower, pending_change, pending_recall};
 pub(super) use self::reviews::PendingReviews;
 use super::borrower::{Borrower, MAX_IDENTIFIERS, Usage};
+use super::common::{person, requests, responses};
 use super::review::audit_entry;
 use super::review::pages::ANY_PAGE;
 use super::write::Submission;
-use super::{
-    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
-    responses,
-};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
 
 /// How many items of a change a list shows.
@@ -191,7 +189,7 @@ impl ApprovalsService {
             .approved_effect
             .take()
             .as_ref()
-            .map(super::effect::from_wire);
+            .map(super::common::effect::from_wire);
         let limit = approved.as_ref().map(EffectLimit::of);
         let write = Write::Action {
             action: action(request.id),

@@ -21,11 +21,10 @@ use self::preview::CustomersPreview;
 pub(super) use self::warnings::Described;
 use self::warnings::warning;
 use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
-use super::diagnostics::InvalidItem;
-use super::requests::{page_limit, reference_format};
-use super::{
-    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
-};
+use super::common::diagnostics::InvalidItem;
+use super::common::requests::{page_limit, reference_format};
+use super::common::{person, requests};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
 use crate::system::threads::run_batch;
 

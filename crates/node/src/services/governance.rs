@@ -2,6 +2,9 @@
 //! forked feeds.
 
 mod drafts;
+mod preview_policy;
+mod review_charter;
+mod voided_effect;
 
 use std::collections::BTreeSet;
 use std::pin::Pin;
@@ -22,13 +25,11 @@ use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request as Call, Response, Status};
 
-use super::preview_policy::policy_preview;
-use super::review_charter::charter_review;
-use super::voided_effect::read_voided_effect;
-use super::{
-    ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
-    requests,
-};
+use self::preview_policy::policy_preview;
+use self::review_charter::charter_review;
+use self::voided_effect::read_voided_effect;
+use super::common::{person, requests};
+use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};
 use crate::peers::Links;
 
 /// How many held records a listing has by default, and at most.

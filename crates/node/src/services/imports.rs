@@ -20,14 +20,13 @@ use interlock_wire::v1::send_import_batch_response::Outcome;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request as Call, Response, Status};
 
-use super::effect::encode_warning;
-use super::person::{self, ImportId, Origin};
-use super::responses::act_refused;
+use super::common::effect::encode_warning;
+use super::common::person::{self, ImportId, Origin};
+use super::common::requests;
+use super::common::responses::act_refused;
 use super::review::pages::ANY_PAGE;
 use super::write::Submission;
-use super::{
-    ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store, requests,
-};
+use super::{ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store};
 use crate::access::{Caller, require_role_of};
 use crate::config::ImportsConfig;
 

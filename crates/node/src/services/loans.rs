@@ -21,12 +21,11 @@ pub(super) use self::outcome::describe;
 pub(super) use self::parts::LoanParts;
 use super::activities::{ask_if_running, counted_loans};
 use super::borrower::{Names, wipe_borrowers};
-use super::diagnostics::InvalidItem;
-use super::person::{self, Origin};
+use super::common::diagnostics::InvalidItem;
+use super::common::person::{self, Origin};
+use super::common::responses;
 use super::write::WritePreview;
-use super::{
-    ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store, responses,
-};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, random_seed, read_store};
 use crate::access::Caller;
 use crate::config::Amount;
 use crate::system::threads::run_batch;

@@ -1,46 +1,27 @@
 //! The API's gRPC services. Each is a struct that holds only what its handlers need: a `ReadContext`
 //! (`read.rs`), a `WriteContext` if it writes (`write.rs`), and its own state. `runtime/handles.rs` builds them.
 //!
-//! `requests.rs`, `borrower/` and `responses.rs` convert between the API and the engine, `person.rs` reads
-//! who asks, and `journal_stream.rs` follows the journal.
+//! `borrower/` turns the identifiers of a request into tags, and `common/` has the other code that several
+//! services use. Every other module is one service.
 
 mod access;
 mod activities;
 mod approvals;
-mod arrears;
 mod backup;
 mod borrower;
-mod cached;
 mod casework;
+mod common;
 mod customers;
-mod diagnostics;
-mod disputable;
-mod disputes;
-mod effect;
 mod governance;
 mod imports;
-mod journal_stream;
 mod loans;
-mod logged_lookups;
-mod merged_lookups;
 mod operator;
-mod outcomes;
-mod person;
-mod place_token;
 mod platform;
-mod preview_action;
-mod preview_policy;
 mod proof;
-mod publish;
 mod read;
 mod reports;
-mod requests;
-mod responses;
 mod review;
-mod review_charter;
 mod stepping;
-mod voided_effect;
-pub(crate) mod warning;
 mod write;
 
 use interlock_engine::ledger::rows::StoredRow;
@@ -57,13 +38,14 @@ use crate::system::clock::random;
 pub(crate) use access::AccessService;
 pub(crate) use activities::ActivitiesService;
 pub(crate) use approvals::ApprovalsService;
-pub(crate) use arrears::ArrearsMonitor;
 pub(crate) use backup::{BACKUP_ACT, BackupService};
 pub(crate) use casework::CaseworkService;
+pub(crate) use common::arrears::ArrearsMonitor;
+use common::journal_stream::Cursor;
+pub(crate) use common::warning;
 pub(crate) use customers::CustomersService;
 pub(crate) use governance::GovernanceService;
 pub(crate) use imports::ImportsService;
-use journal_stream::Cursor;
 pub(crate) use loans::LoansService;
 pub(crate) use operator::OperatorService;
 pub(crate) use platform::PlatformService;

@@ -21,10 +21,10 @@ use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
 use self::charters::{charter_rivals, charter_status};
+use super::common::{person, requests, responses};
 use super::write::AuditedChange;
 use super::{
-    ArrearsMonitor, Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, person,
-    requests, responses, shutting_down,
+    ArrearsMonitor, Cursor, ReadContext, Reply, WriteContext, deref_to_read_context, shutting_down,
 };
 use crate::access::Access;
 use crate::access::Caller;

@@ -6,6 +6,7 @@ mod explain;
 mod lookup;
 mod notice;
 mod own_flags;
+mod place_token;
 pub(super) mod preview_recall;
 pub(super) mod protect;
 mod stream_lookup;
@@ -26,15 +27,14 @@ use tonic::{Request as Call, Response, Status, Streaming};
 pub(super) use self::borrower_part::remove_reporters;
 use self::lookup::answer_lookup;
 use self::own_flags::OwnFlags;
+use self::place_token::place;
 use self::stream_lookup::LookupAnswers;
 use super::borrower::{Names, Usage};
-use super::logged_lookups::log_explanation;
-use super::place_token::place;
-use super::publish::with_malformed;
-use super::requests::{Draft, FlagRules, FlagStatements};
-use super::{
-    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, requests,
-};
+use super::common::logged_lookups::log_explanation;
+use super::common::publish::with_malformed;
+use super::common::requests::{Draft, FlagRules, FlagStatements};
+use super::common::{person, requests};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
 use crate::system::threads::run_batch;
 

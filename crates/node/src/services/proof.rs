@@ -15,10 +15,10 @@ use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing, Usage};
+use super::common::person;
 use super::write::{AuditEntry, Disclosure};
 use super::{
-    ReadContext, Reply, WriteContext, deref_to_read_context, person, read_store, read_store_in,
-    turn,
+    ReadContext, Reply, WriteContext, deref_to_read_context, read_store, read_store_in, turn,
 };
 use crate::access::Caller;
 use crate::storage::audit::{ReplayError, replay_store};

@@ -15,9 +15,10 @@ use jiff::tz::TimeZone;
 use tonic::Status;
 
 use super::borrower::FirstRecord;
-use super::journal_stream::RecentPages;
-use super::responses::OwnViews;
-use super::{decode_row, responses};
+use super::common::journal_stream::RecentPages;
+use super::common::responses;
+use super::common::responses::OwnViews;
+use super::decode_row;
 use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::config::sandbox::Sandbox;

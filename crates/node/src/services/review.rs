@@ -23,10 +23,8 @@ use tokio_stream::Stream;
 use tonic::{Request as Call, Response, Status};
 
 use super::borrower::{Borrower, Names, Timing};
-use super::{
-    ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, person, read_store,
-    requests, responses,
-};
+use super::common::{person, requests, responses};
+use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};
 use crate::services::write::Submission;
 use pages::{ANY_PAGE, MAX_SCANNED, acts_page, page};
 
@@ -239,7 +237,7 @@ pub(crate) fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         }),
         group: facts.group,
         requested: facts.requested,
-        effect: facts.effect.as_ref().map(super::effect::to_wire),
+        effect: facts.effect.as_ref().map(super::common::effect::to_wire),
         approved_by: facts.approved_by.unwrap_or_default(),
         number: number_of_key(key).unwrap_or_default(),
         at: (row.number > 0)

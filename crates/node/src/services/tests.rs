@@ -19,7 +19,7 @@ use tokio_stream::StreamExt as _;
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
-use super::person::origin;
+use super::common::person::origin;
 use super::{ReadState, ReviewService};
 use crate::access::{Access, Caller};
 use crate::charter_watch::CharterWatch;

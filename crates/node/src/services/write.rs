@@ -16,7 +16,7 @@ use interlock_wire::{ErrorReason, refusal, refusal_for_now};
 use tonic::Status;
 
 pub(super) use self::engine::{Submission, WritePreview};
-use super::person::Origin;
+use super::common::person::Origin;
 use super::{ReadContext, deref_to_read_context, shutting_down};
 use crate::access::TokenError;
 use crate::counter::{CopyWriter, Counter, NamedLoan, ReconcileStage};

@@ -10,10 +10,10 @@ use tonic::Status;
 use super::super::borrower::{
     Applicant, Names, PersonEvidence, Resolver, Timing, Usage, backdated_tag,
 };
-use super::super::cached::{Cached, Source};
-use super::super::person::Origin;
-use super::super::requests::{Validated, non_empty};
-use super::super::responses::Detail;
+use super::super::common::cached::{Cached, Source};
+use super::super::common::person::Origin;
+use super::super::common::requests::{Validated, non_empty};
+use super::super::common::responses::Detail;
 use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
 use super::keeping::{FeedFindings, feed_findings};

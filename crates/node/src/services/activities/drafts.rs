@@ -7,8 +7,8 @@ use interlock_record::{
 use interlock_wire::{Violations, v1};
 
 use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::super::diagnostics::{ContainsIdentifier, InvalidItem};
-use super::super::requests::{Draft, Validated, non_empty, observation_time};
+use super::super::common::diagnostics::{ContainsIdentifier, InvalidItem};
+use super::super::common::requests::{Draft, Validated, non_empty, observation_time};
 
 /// The most applications and loans of one request.
 pub(super) const MAX_ACTIVITIES: usize = 1_000;

@@ -15,9 +15,9 @@ use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
 use super::super::borrower::Borrower;
-use super::super::disputes::dispute_counts;
-use super::super::person::Origin;
-use super::super::requests::Draft;
+use super::super::common::disputes::dispute_counts;
+use super::super::common::person::Origin;
+use super::super::common::requests::Draft;
 use super::super::{ReadContext, Reply, WriteContext, read_store};
 use super::check::{Application, decide_application, read_applicant};
 use super::drawdown::require_loan_in_feeds;

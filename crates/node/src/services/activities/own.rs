@@ -11,7 +11,7 @@ use interlock_wire::{Violations, v1};
 
 use super::super::ReadContext;
 use super::super::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::super::requests::Draft;
+use super::super::common::requests::Draft;
 use super::drafts::{MAX_ACTIVITIES, optional_kind};
 
 /// Which of this member's applications and loans is meant.

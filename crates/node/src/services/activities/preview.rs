@@ -13,9 +13,9 @@ use interlock_wire::{Violations, sentence_and_code, timestamp, v1};
 use tonic::Status;
 
 use super::super::borrower::{Borrower, Names, wipe_borrowers, wipe_identifiers};
-use super::super::diagnostics::InvalidItem;
-use super::super::requests::Draft;
-use super::super::responses::measure_number;
+use super::super::common::diagnostics::InvalidItem;
+use super::super::common::requests::Draft;
+use super::super::common::responses::measure_number;
 use super::super::write::WritePreview;
 use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};

@@ -8,8 +8,8 @@ use interlock_wire::v1;
 use tonic::Status;
 
 use super::super::borrower::Borrower;
-use super::super::person::Origin;
-use super::super::requests::Draft;
+use super::super::common::person::Origin;
+use super::super::common::requests::Draft;
 use super::super::{Reply, WriteContext};
 use super::check::Application;
 use super::counter::CounterSharing;

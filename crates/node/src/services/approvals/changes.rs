@@ -19,9 +19,9 @@ use tonic::Status;
 use super::approval_for;
 use crate::access::Caller;
 use crate::services::borrower::Borrower;
+use crate::services::common::responses::measure_number;
 use crate::services::loans::loan_state;
 use crate::services::platform::preview_recall;
-use crate::services::responses::measure_number;
 use crate::services::{ReadContext, read_store};
 
 const CORRECTION: &str = "CORRECTION";

@@ -6,9 +6,10 @@ use interlock_engine::local::Profile;
 use interlock_record::{IdType, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 
-use super::super::diagnostics::{Gap, SubjectError};
-use super::super::responses::Detail;
-use super::super::{ReadContext, responses};
+use super::super::ReadContext;
+use super::super::common::diagnostics::{Gap, SubjectError};
+use super::super::common::responses;
+use super::super::common::responses::Detail;
 use super::identifier::Identifier;
 use super::resolver::check_shape;
 use super::{Borrower, Resolver, Timing, Usage, wipe_identifiers};

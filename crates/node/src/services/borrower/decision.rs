@@ -12,9 +12,10 @@ use interlock_engine::local::{
 use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{sentence_and_code, timestamp, v1};
 
-use super::super::diagnostics::Gap;
-use super::super::responses::{Detail, OwnView};
-use super::super::{ReadContext, responses};
+use super::super::ReadContext;
+use super::super::common::diagnostics::Gap;
+use super::super::common::responses;
+use super::super::common::responses::{Detail, OwnView};
 use super::{Borrower, PersonEvidence, customer_gap};
 use crate::custody::peppers::RequiredPeppers;
 

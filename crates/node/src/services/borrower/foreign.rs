@@ -13,8 +13,8 @@ use interlock_wire::{Violations, v1};
 use tonic::Status;
 use zeroize::Zeroizing;
 
-use super::super::diagnostics::ContainsIdentifier;
-use super::super::person::Origin;
+use super::super::common::diagnostics::ContainsIdentifier;
+use super::super::common::person::Origin;
 use super::references::parts;
 use super::{Borrower, MAX_IDENTIFIERS, Resolver};
 

@@ -9,7 +9,7 @@ use interlock_record::{
 use interlock_wire::v1;
 use zeroize::Zeroizing;
 
-use super::super::diagnostics::SubjectError;
+use super::super::common::diagnostics::SubjectError;
 use super::Resolver;
 
 /// The path of the invalid field below an identifier, and the problem.

@@ -5,8 +5,9 @@ use interlock_record::{SubjectTag, Time};
 use interlock_wire::counter::WINDOW_DAYS;
 use interlock_wire::v1;
 
-use super::super::diagnostics::Tolerated;
-use super::super::{ReadContext, warning};
+use super::super::ReadContext;
+use super::super::common::diagnostics::Tolerated;
+use super::super::common::warning;
 use super::{Borrower, Resolver};
 
 impl ReadContext {

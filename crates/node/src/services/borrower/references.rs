@@ -17,8 +17,8 @@ use interlock_wire::Violations;
 use prost::Message;
 use zeroize::Zeroizing;
 
-use super::super::diagnostics::{ContainsIdentifier, Tolerated};
-use super::super::{requests, warning};
+use super::super::common::diagnostics::{ContainsIdentifier, Tolerated};
+use super::super::common::{requests, warning};
 use super::{Borrower, Resolver};
 
 /// Shorter numbers occur in unrelated references by chance.

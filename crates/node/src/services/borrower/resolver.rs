@@ -12,9 +12,10 @@ use interlock_record::{
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
-use super::super::diagnostics::{Gap, SubjectError, Tolerated};
-use super::super::requests::Validated;
-use super::super::{ReadContext, read_store, warning};
+use super::super::common::diagnostics::{Gap, SubjectError, Tolerated};
+use super::super::common::requests::Validated;
+use super::super::common::warning;
+use super::super::{ReadContext, read_store};
 use super::foreign::ForeignNumbers;
 use super::identifier::Identifier;
 use super::references::Spellings;

@@ -15,7 +15,7 @@ use zeroize::Zeroizing;
 use super::super::activities::CountedPerson;
 use super::super::approvals::{PendingReviews, approvals_of};
 use super::super::borrower::{Borrower, MAX_IDENTIFIERS, Names, PersonEvidence, Timing, Usage};
-use super::super::disputable::disputable_flags;
+use super::super::common::disputable::disputable_flags;
 use super::super::platform::remove_reporters;
 use super::super::reports::Search;
 use super::super::review::audit_entry;

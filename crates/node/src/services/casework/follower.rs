@@ -11,7 +11,7 @@ use jiff::civil::Date;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 use tonic::Status;
 
-use super::super::journal_stream::last_recorded_before;
+use super::super::common::journal_stream::last_recorded_before;
 use super::super::{CALLS, CaseworkService, ReadContext, read_store_in, turn};
 use crate::access::Caller;
 

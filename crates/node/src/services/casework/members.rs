@@ -18,7 +18,7 @@ use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;
 use tonic::Status;
 
-use super::super::journal_stream::last_recorded_before;
+use super::super::common::journal_stream::last_recorded_before;
 use super::super::{CaseworkService, ReadContext, read_store};
 use super::follower::{JournalCursor, Progress, Summary, WINDOW, date_of};
 

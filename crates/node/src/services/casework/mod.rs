@@ -8,6 +8,7 @@ mod follower;
 mod members;
 mod overview;
 mod own_requests;
+mod preview_action;
 mod records;
 mod restricted;
 mod untold;
@@ -27,8 +28,9 @@ use self::untold::Untold;
 use self::views::RecentViews;
 pub(super) use self::views::View;
 use super::approvals::four_eyes;
+use super::common::person;
 use super::reports::audit_page;
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, person};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context};
 use crate::access::Caller;
 use crate::storage::lookup_log::RequiredField;
 

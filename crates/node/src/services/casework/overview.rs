@@ -8,9 +8,10 @@ use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, Violations, refusal, refusal_for_now, timestamp, v1};
 use tonic::Status;
 
-use super::super::person::{self, Origin};
+use super::super::common::person::{self, Origin};
+use super::super::common::responses;
 use super::super::write::{AuditEntry, AuditedChange};
-use super::super::{CaseworkService, read_store, responses, shutting_down};
+use super::super::{CaseworkService, read_store, shutting_down};
 use super::audit_index::{REMEDIED, remedy_detail};
 use super::endings::{DAYS, Lifted, Wrongful};
 use super::follower::{Progress, WINDOW, date_of};

@@ -16,7 +16,7 @@ use tonic::Status;
 
 use super::super::activities::opened_disputes;
 use super::super::approvals::is_requester;
-use super::super::person::{self, Origin};
+use super::super::common::person::{self, Origin};
 use super::super::review::audit_entry;
 use super::super::write::{AuditEntry, AuditedChange};
 use super::super::{CaseworkService, ReadContext, read_store};

@@ -11,7 +11,7 @@ use tonic::{Request, Status};
 
 use super::{GovernanceService, charter_text, refused};
 use crate::access::Caller;
-use crate::services::person;
+use crate::services::common::person;
 
 impl GovernanceService {
     /// Performs the action that `read` finds in a call. Returns whether it changed anything.

@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use tonic::Status;
 
 use crate::services::activities::undone_entries;
-use crate::services::responses::act_refused;
+use crate::services::common::responses::act_refused;
 use crate::services::{WriteContext, random_seed, read_store};
 
 /// How long a preview counts items. Counting people takes about as long, and clients wait 10 s.

@@ -5,8 +5,8 @@ use interlock_record::Statement;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{sentence_and_code, timestamp};
 
-use super::super::diagnostics::{Gap, InvalidItem, NotAchieved, NotCounted};
-use super::super::responses::measure_number;
+use super::super::common::diagnostics::{Gap, InvalidItem, NotAchieved, NotCounted};
+use super::super::common::responses::measure_number;
 
 /// `groups` is the number of groups that must accept a held record.
 pub(super) fn of(outcome: LoanOutcome, gap: Option<&Gap>, groups: u32) -> v1::LoanOutcome {

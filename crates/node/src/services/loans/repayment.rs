@@ -8,7 +8,7 @@ use interlock_wire::{first_violation, v1};
 use tonic::Status;
 
 use super::super::borrower::{Resolver, wipe_borrowers};
-use super::super::diagnostics::Gap;
+use super::super::common::diagnostics::Gap;
 use super::super::{LoansService, read_store};
 
 /// A copy of a repayment's borrower, because validation consumes the raw identifiers. It is wiped on drop.

@@ -7,8 +7,8 @@ use interlock_wire::{Violations, v1};
 
 use super::super::LoansService;
 use super::super::borrower::{Resolver, Usage};
-use super::super::diagnostics::Gap;
-use super::super::requests::{Validated, event_time, free_text, measure, non_empty};
+use super::super::common::diagnostics::Gap;
+use super::super::common::requests::{Validated, event_time, free_text, measure, non_empty};
 use super::BACKFILL;
 use crate::config::Amount;
 

@@ -11,7 +11,7 @@ use interlock_wire::{timestamp, v1};
 use tokio_stream::Stream;
 use tonic::Status;
 
-use super::super::journal_stream::{MessageSender, stream};
+use super::super::common::journal_stream::{MessageSender, stream};
 use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 
 /// How many messages are queued for a client.

@@ -14,9 +14,10 @@ use interlock_record::{IdType, Measure, MemberId, Outcome, Position, Span, Subje
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 
+use super::super::ReadContext;
 use super::super::borrower::{PersonDecision, PersonEvidence};
-use super::super::disputes::ground_number;
-use super::super::{ReadContext, responses};
+use super::super::common::disputes::ground_number;
+use super::super::common::responses;
 
 /// How long the result of a dispute is shown.
 const RESULT_SHOWN_FOR: Span = Span::from_days(90);

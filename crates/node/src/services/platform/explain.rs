@@ -9,10 +9,11 @@ use interlock_engine::timeline::{EvaluationContext, Explanation, explain};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
+use super::super::ReadContext;
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
-use super::super::place_token::token;
-use super::super::{ReadContext, responses};
+use super::super::common::responses;
 use super::borrower_part::{ends_protection, explains_start, last_ending};
+use super::place_token::token;
 
 impl ReadContext {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the

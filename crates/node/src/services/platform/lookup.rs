@@ -14,10 +14,11 @@ use tonic::Status;
 use super::super::borrower::{
     Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, decide_applicant, wipe_identifiers,
 };
-use super::super::cached::{Cached, Source};
-use super::super::requests::Validated;
-use super::super::responses::Detail;
-use super::super::{Cursor, ReadContext, responses};
+use super::super::common::cached::{Cached, Source};
+use super::super::common::requests::Validated;
+use super::super::common::responses;
+use super::super::common::responses::Detail;
+use super::super::{Cursor, ReadContext};
 use crate::writer::Freshness;
 
 /// The node's state just before a look-up reads the store. Look-ups that have all arrived by then

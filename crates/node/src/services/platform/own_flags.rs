@@ -15,8 +15,8 @@ use interlock_store::Store;
 use interlock_wire::v1;
 
 use super::super::borrower::Borrower;
-use super::super::place_token::token;
 use super::super::{PlatformService, ReadContext, decode_row};
+use super::place_token::token;
 
 /// How many statements a search for a case number reads at once: half a second.
 const STATEMENTS_SEARCHED: u64 = 200_000;

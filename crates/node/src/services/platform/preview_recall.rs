@@ -15,9 +15,10 @@ use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
 use super::super::borrower::Names;
-use super::super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::super::requests::{self, Draft, FlagRules};
-use super::super::{ReadContext, read_for_stream, read_store, responses};
+use super::super::common::journal_stream::{MAX_WAITING, MessageSender, stream};
+use super::super::common::requests::{self, Draft, FlagRules};
+use super::super::common::responses;
+use super::super::{ReadContext, read_for_stream, read_store};
 use super::PlatformService;
 use crate::access::Caller;
 

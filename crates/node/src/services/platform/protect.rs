@@ -15,8 +15,9 @@ use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Usage};
-use super::super::requests::Draft;
-use super::super::{PlatformService, ReadContext, Reply, no_randomness, person, read_store};
+use super::super::common::person;
+use super::super::common::requests::Draft;
+use super::super::{PlatformService, ReadContext, Reply, no_randomness, read_store};
 use crate::access::{Caller, require_role_of};
 use crate::system::clock::random;
 

@@ -16,13 +16,12 @@ use tokio_stream::Stream;
 use tonic::Status;
 
 use super::super::borrower::Borrower;
-use super::super::journal_stream::{
+use super::super::common::journal_stream::{
     Cursor, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
     send_journal, send_journal_pages, stream, verdict_after_read,
 };
-use super::super::{
-    ReadContext, SubjectScan, decode_row, read_for_stream, requests, responses, shutting_down,
-};
+use super::super::common::{requests, responses};
+use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream, shutting_down};
 
 use super::watch_customers::{customers_events, customers_state};
 use super::watch_people::WatchedPeople;

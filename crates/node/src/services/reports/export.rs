@@ -11,9 +11,10 @@ use prost_types::Timestamp;
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
-use super::super::arrears::ArrearsReader;
 use super::super::borrower::{Borrower, PersonEvidence, Timing};
-use super::super::{ReadContext, SubjectScan, decode_row, responses};
+use super::super::common::arrears::ArrearsReader;
+use super::super::common::responses;
+use super::super::{ReadContext, SubjectScan, decode_row};
 use super::Period;
 use super::audit_search::AuditSearch;
 use super::history::{flag_histories, involving_me};

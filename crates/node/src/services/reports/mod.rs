@@ -27,10 +27,11 @@ use self::month::Month;
 pub(super) use self::person::Search;
 use super::borrower::{Names, Usage};
 use super::casework::Summaries;
-use super::journal_stream::{check_retained, floor};
-use super::person::{Origin, or_account, origin};
+use super::common::journal_stream::{check_retained, floor};
+use super::common::person::{Origin, or_account, origin};
+use super::common::requests;
 use super::write::{AuditEntry, Disclosure};
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store, requests};
+use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
 use crate::access::Caller;
 
 type Parts<M> = ReceiverStream<Result<M, Status>>;

@@ -17,8 +17,8 @@ use jiff::tz::TimeZone;
 use tonic::Status;
 
 use super::super::activities::counted_disputes;
-use super::super::journal_stream::{check_retained, floor, last_before};
-use super::super::responses::measure_number;
+use super::super::common::journal_stream::{check_retained, floor, last_before};
+use super::super::common::responses::measure_number;
 use super::super::{ReadContext, SubjectScan};
 use super::Period;
 use super::history::involving_me;

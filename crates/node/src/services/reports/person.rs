@@ -23,8 +23,8 @@ use tonic::Status;
 
 use super::super::activities::CountedPerson;
 use super::super::borrower::{Borrower, PersonDecision, PersonEvidence, Timing};
-use super::super::journal_stream::floor;
-use super::super::responses::{because, measure_number};
+use super::super::common::journal_stream::floor;
+use super::super::common::responses::{because, measure_number};
 use super::super::review::audit_entry;
 use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
 use super::history::{flag_histories, member_name};

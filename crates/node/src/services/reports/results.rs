@@ -15,7 +15,7 @@ use interlock_wire::{Violations, time, timestamp, v1};
 use tonic::Status;
 
 use super::super::casework::Summaries;
-use super::super::responses::measure_number;
+use super::super::common::responses::measure_number;
 use super::super::{ReadContext, SubjectScan, audit_entry, decode_row};
 use super::Period;
 use super::losses::lost_period;

@@ -13,7 +13,7 @@ use jiff::tz::TimeZone;
 use tokio::time::Instant;
 use tonic::Status;
 
-use super::super::journal_stream::{MessageSender, stream};
+use super::super::common::journal_stream::{MessageSender, stream};
 use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 use super::Parts;
 use super::history::member_name;

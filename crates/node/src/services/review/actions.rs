@@ -10,8 +10,9 @@ use prost_types::Timestamp;
 use tonic::{Request as Call, Response, Status};
 
 use super::super::borrower::{Borrower, Names, Resolver, Timing};
+use super::super::common::{person, requests};
 use super::super::write::Submission;
-use super::super::{ReadContext, Reply, ReviewService, WriteContext, person, read_store, requests};
+use super::super::{ReadContext, Reply, ReviewService, WriteContext, read_store};
 
 /// The fields that the request of every manual action has.
 pub(in crate::services) struct Common<'a> {

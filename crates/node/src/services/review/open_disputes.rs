@@ -9,7 +9,7 @@ use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
 use super::super::approvals::add_pending_answers;
-use super::super::disputes::listed_dispute;
+use super::super::common::disputes::listed_dispute;
 use super::super::{ReadContext, ReviewService, decode_row, read_store};
 use super::pages::{ANY_PAGE, filtered_page, page};
 

@@ -15,10 +15,10 @@ use tonic::Status;
 
 use super::{Submit, WriteContext, Writing, not_queued};
 use crate::access::Caller;
-use crate::services::effect::encode_warnings;
+use crate::services::common::effect::encode_warnings;
+use crate::services::common::person::Origin;
+use crate::services::common::responses::act_refused;
 use crate::services::loans::LoanParts;
-use crate::services::person::Origin;
-use crate::services::responses::act_refused;
 use crate::services::{ReadContext, read_store};
 
 /// How long the effect of a large write is counted. It may be urgent, and clients wait 10 s.

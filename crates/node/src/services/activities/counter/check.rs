@@ -17,8 +17,8 @@ use crate::checks::new_row;
 use crate::counter::plan::CaseIds;
 use crate::counter::{Counter, counted_row, unavailable};
 use crate::services::borrower::{Applicant, add_hashed_placeholders, is_counted};
-use crate::services::person::Origin;
-use crate::services::responses::measure_number;
+use crate::services::common::person::Origin;
+use crate::services::common::responses::measure_number;
 
 impl CounterSharing<'_> {
     pub(super) async fn answer(

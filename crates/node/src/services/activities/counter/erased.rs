@@ -14,8 +14,8 @@ use super::super::own::add_loan_identifiers;
 use super::CounterSharing;
 use crate::counter::{CounterKey, NamedLoan, UnsealedEntry};
 use crate::services::borrower::Borrower;
-use crate::services::diagnostics::NotCounted;
-use crate::services::requests::Draft;
+use crate::services::common::diagnostics::NotCounted;
+use crate::services::common::requests::Draft;
 use crate::services::{ReadContext, read_store};
 
 impl CounterSharing<'_> {

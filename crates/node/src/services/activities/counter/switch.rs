@@ -15,8 +15,8 @@ use tonic::Status;
 use crate::counter::plan::encoded;
 use crate::counter::{Counter, erased_at, unavailable};
 use crate::services::activities::list::STATEMENTS_PER_PAGE;
-use crate::services::person::Origin;
-use crate::services::requests::Draft;
+use crate::services::common::person::Origin;
+use crate::services::common::requests::Draft;
 use crate::services::write::AuditedChange;
 use crate::services::{ReadContext, WriteContext, read_store};
 

@@ -13,7 +13,7 @@ use interlock_wire::{timestamp, v1};
 
 use crate::services::ReadContext;
 use crate::services::borrower::PersonEvidence;
-use crate::services::disputable::flags_on_file;
+use crate::services::common::disputable::flags_on_file;
 
 /// A lender's latest report of one loan.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

@@ -14,7 +14,7 @@ use crate::services::ReadContext;
 use crate::services::activities::CountedPerson;
 use crate::services::approvals::pending_statements;
 use crate::services::borrower::{Borrower, PersonEvidence};
-use crate::services::disputes::ground_number;
+use crate::services::common::disputes::ground_number;
 use crate::services::platform::borrower_part::with_disputed_flag;
 
 impl ReadContext {

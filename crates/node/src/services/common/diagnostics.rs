@@ -9,7 +9,7 @@ use tonic::Status;
 
 /// Why a valid statement does not count.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
-pub(super) enum NotCounted {
+pub(in crate::services) enum NotCounted {
     #[error(
         "over the quota: the breaker holds it until {} record {sequence} (interlock breaker accept)",
         groups_accept(*.groups)
@@ -34,7 +34,11 @@ pub(super) enum NotCounted {
 
 impl NotCounted {
     /// `groups` must accept the record `sequence` if it is held.
-    pub(super) const fn of(outcome: StatementOutcome, groups: u32, sequence: u64) -> Option<Self> {
+    pub(in crate::services) const fn of(
+        outcome: StatementOutcome,
+        groups: u32,
+        sequence: u64,
+    ) -> Option<Self> {
         match outcome {
             StatementOutcome::InEffect => None,
             StatementOutcome::Held => Some(Self::Held { groups, sequence }),
@@ -71,7 +75,7 @@ impl Diagnose for NotCounted {
 
 /// What a written cure or withdrawal left in place.
 #[derive(Debug)]
-pub(super) struct NotAchieved(pub WriteWarning);
+pub(in crate::services) struct NotAchieved(pub WriteWarning);
 
 impl std::fmt::Display for NotAchieved {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -176,7 +180,7 @@ fn reason_of(why: NoEffect) -> &'static str {
 
 /// Why a subject in a request identifies no borrower.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum SubjectError {
+pub(in crate::services) enum SubjectError {
     #[error("expected identifier or tag, got neither")]
     Missing,
     #[error("expected a tag of 32 bytes, got {length}{}", encoding_hint(*.length))]
@@ -216,7 +220,7 @@ impl Diagnose for SubjectError {
 
 /// Why some of a person's tags are unknown.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
-pub(super) enum Gap {
+pub(in crate::services) enum Gap {
     #[error("this node lacks the pepper of epoch {0}, so flags under that pepper are not covered")]
     OldPepper(u32),
     #[error(
@@ -246,7 +250,7 @@ const fn encoding_hint(length: usize) -> &'static str {
 /// Free text contains a borrower's identifier of this type.
 #[derive(Debug, thiserror::Error)]
 #[error("expected no identifier of a borrower, but a part of it is a valid {0}")]
-pub(super) struct ContainsIdentifier(pub IdType);
+pub(in crate::services) struct ContainsIdentifier(pub IdType);
 
 impl Diagnose for ContainsIdentifier {
     fn diagnostic(&self) -> Diagnostic {
@@ -256,7 +260,7 @@ impl Diagnose for ContainsIdentifier {
 
 /// Input that a release has accepted, but that is probably wrong. `api.strict_input` refuses the first two.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
-pub(super) enum Tolerated {
+pub(in crate::services) enum Tolerated {
     #[error(
         "a reference or key contains the borrower's {0}, and may be stored as clear text: use one that identifies nobody"
     )]
@@ -300,7 +304,7 @@ impl Diagnose for Tolerated {
 /// An invalid `by` or `why` of a manual action.
 #[derive(Debug, thiserror::Error)]
 #[error("{error}{note}")]
-pub(super) struct InvalidPerson {
+pub(in crate::services) struct InvalidPerson {
     pub error: InvalidActor,
     pub note: &'static str,
 }
@@ -317,7 +321,7 @@ impl Diagnose for InvalidPerson {
 /// An invalid item of a partial write: the error that the item would cause on its own.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.message())]
-pub(super) struct InvalidItem(pub Status);
+pub(in crate::services) struct InvalidItem(pub Status);
 
 impl Diagnose for InvalidItem {
     fn diagnostic(&self) -> Diagnostic {

@@ -4,7 +4,7 @@ use interlock_engine::ledger::{Column, Ledger, LedgerError, Row};
 use interlock_store::Store;
 use tonic::Status;
 
-use super::{ReadContext, read_store};
+use crate::services::{ReadContext, read_store};
 
 /// The most tags or statements of one call that are read on the task itself: more would delay other calls.
 const MAX_INLINE_ITEMS: usize = 16;
@@ -14,7 +14,7 @@ const MAX_INLINE_BYTES: usize = 8 * 1_024;
 
 /// Where an attempt of [`ReadContext::read_memory_first`] may read.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Source {
+pub(in crate::services) enum Source {
     /// It runs on the task, and fails rather than wait for the disk.
     Memory,
     /// It runs on a thread that may block.
@@ -23,7 +23,7 @@ pub(super) enum Source {
 
 impl ReadContext {
     /// Reads the rows of `items` tags or statements: from memory if they are few, and from disk if that fails.
-    pub(super) async fn read_memory_first<T: Send + 'static>(
+    pub(in crate::services) async fn read_memory_first<T: Send + 'static>(
         &self,
         items: usize,
         read: impl Fn(&Self, Source) -> Result<T, LedgerError> + Send + 'static,
@@ -40,7 +40,7 @@ impl ReadContext {
 }
 
 /// The store's small rows that are in memory. Reading anything else fails.
-pub(super) struct Cached<'a>(pub &'a Store);
+pub(in crate::services) struct Cached<'a>(pub &'a Store);
 
 impl Ledger for Cached<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
@@ -57,6 +57,6 @@ impl Ledger for Cached<'_> {
 }
 
 /// A row cannot be read from memory. Reading it from disk also reports any fault.
-pub(super) fn cache_miss() -> LedgerError {
+pub(in crate::services) fn cache_miss() -> LedgerError {
     LedgerError::Storage("the row is not cached".into())
 }

@@ -13,10 +13,11 @@ use tonic::Status;
 use super::cached::{Cached, Source, cache_miss};
 use super::diagnostics::{NotAchieved, NotCounted};
 use super::requests::Draft;
-use super::{ReadContext, decode_row, responses};
+use super::responses;
+use crate::services::{ReadContext, decode_row};
 
 /// What became of each statement of a write.
-pub(super) async fn draft_outcomes(
+pub(in crate::services) async fn draft_outcomes(
     context: &ReadContext,
     drafts: Vec<Draft>,
     published: &Published,

@@ -11,6 +11,9 @@ use interlock_wire::{Diagnose as _, WARNING_CODE_HEADER, WARNING_HEADER};
 
 use super::diagnostics::{Gap, Tolerated};
 
+/// Operators' log filters may name this target.
+const LOG_TARGET: &str = "interlock_node::services::warning";
+
 /// The first warning of each kind in a call.
 #[derive(Clone, Copy, Default)]
 struct Noted {
@@ -45,12 +48,12 @@ pub(crate) async fn collect<F: Future>(call: F) -> (F::Output, HeaderMap) {
 }
 
 /// Runs part of a call on another thread, and also returns the gap to [`note`] on the call's task.
-pub(super) fn collect_blocking<T>(work: impl FnOnce() -> T) -> (T, Option<Gap>) {
+pub(in crate::services) fn collect_blocking<T>(work: impl FnOnce() -> T) -> (T, Option<Gap>) {
     NOTED.sync_scope(Cell::default(), || (work(), NOTED.with(Cell::get).gap))
 }
 
 /// Notes a gap for the current call, unless it has one already, and passes it through.
-pub(super) fn note(gap: Option<Gap>) -> Option<Gap> {
+pub(in crate::services) fn note(gap: Option<Gap>) -> Option<Gap> {
     update(|noted| Noted {
         gap: noted.gap.or(gap),
         ..noted
@@ -60,7 +63,7 @@ pub(super) fn note(gap: Option<Gap>) -> Option<Gap> {
 
 /// Notes tolerated input for the current call. Older clients ignore the headers, so the first case of
 /// each kind is also logged.
-pub(super) fn note_input(input: Tolerated) {
+pub(in crate::services) fn note_input(input: Tolerated) {
     static IDENTIFIER: Once = Once::new();
     static UNSET_TIME: Once = Once::new();
     static LOCAL_PHONE: Once = Once::new();
@@ -73,7 +76,7 @@ pub(super) fn note_input(input: Tolerated) {
         Tolerated::MisreadLabel => &MISREAD_LABEL,
         Tolerated::HashedPlaceholder => &HASHED_PLACEHOLDER,
     };
-    logged.call_once(|| tracing::warn!("{input} (logged once)"));
+    logged.call_once(|| tracing::warn!(target: LOG_TARGET, "{input} (logged once)"));
     update(|noted| {
         // A phone may well be right, so its warning hides no other.
         let earlier = noted

@@ -6,12 +6,12 @@ use interlock_record::{Digest, Flag, IdType, Statement, StatementId, Time};
 use interlock_wire::Violations;
 use interlock_wire::v1::{self, subject::By};
 
-use super::super::borrower::{Resolver, Usage, wipe_identifiers};
 use super::super::diagnostics::InvalidItem;
 use super::fields::{
     free_text, measure, non_empty, observation_time, optional_time, reference_format, statement_id,
 };
 use super::{Draft, Validated};
+use crate::services::borrower::{Resolver, Usage, wipe_identifiers};
 
 /// The most flags of one request.
 pub(super) const MAX_FLAGS: usize = 1_000;

@@ -9,11 +9,12 @@ use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tokio_stream::Stream;
 use tonic::Status;
 
-use super::borrower::{Applicant, Names, Resolver};
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::merged_lookups::{MergedLookups, no_lookup_log};
-use super::{ReadContext, read_for_stream, requests};
+use super::requests;
 use crate::access::Caller;
+use crate::services::borrower::{Applicant, Names, Resolver};
+use crate::services::{ReadContext, read_for_stream};
 use crate::storage::lookup_log::{PendingLookup, RequiredField};
 
 /// The longest text that says what a look-up is for, in bytes.
@@ -28,7 +29,7 @@ impl ReadContext {
     ///
     /// # Errors
     /// When it does not say what it must, or there is no room and the log must be complete.
-    pub(super) fn log_lookup(
+    pub(in crate::services) fn log_lookup(
         &self,
         resolver: &Resolver,
         texts: (String, String),
@@ -43,7 +44,7 @@ impl ReadContext {
     }
 
     /// Validates a purpose and a consent reference, if look-ups are logged.
-    pub(super) fn check_lookup_texts(
+    pub(in crate::services) fn check_lookup_texts(
         &self,
         resolver: &Resolver,
         (purpose, consent): &(String, String),
@@ -90,7 +91,7 @@ impl ReadContext {
     ///
     /// # Errors
     /// When it is malformed, or there is no log.
-    pub(super) async fn logged_lookups(
+    pub(in crate::services) async fn logged_lookups(
         &self,
         mut request: v1::ListLookupsRequest,
     ) -> Result<impl Stream<Item = Result<v1::ListLookupsResponse, Status>> + Send + use<>, Status>
@@ -162,7 +163,7 @@ impl ReadContext {
 ///
 /// # Errors
 /// When either is invalid, or there is no room and the log must be complete.
-pub(super) fn log_explanation(
+pub(in crate::services) fn log_explanation(
     context: &ReadContext,
     resolver: &Resolver,
     texts: (String, String),

@@ -8,11 +8,11 @@ use interlock_engine::replica::SubjectEvidence;
 use interlock_engine::timeline::{EvaluationContext, may_dispute_activity, scored_arrears};
 use interlock_record::{Measure, StatementId, Time};
 
-use super::ReadContext;
-use super::borrower::PersonEvidence;
+use crate::services::ReadContext;
+use crate::services::borrower::PersonEvidence;
 
 /// The index of the latest flag of each case that is live, or counts as history.
-pub(super) fn flags_on_file(
+pub(in crate::services) fn flags_on_file(
     setting: &EvaluationContext<'_>,
     evidence: &Evidence,
     at: Time,
@@ -37,7 +37,7 @@ pub(super) fn flags_on_file(
 
 impl ReadContext {
     /// The applications and loans that `DisputeActivity` covers, however old they are.
-    pub(super) fn disputable_activities<'a>(
+    pub(in crate::services) fn disputable_activities<'a>(
         &self,
         known: &'a SubjectEvidence,
         at: Time,
@@ -55,7 +55,7 @@ impl ReadContext {
 }
 
 /// The ids of the flags on file whose dispute would open.
-pub(super) fn disputable_flags(
+pub(in crate::services) fn disputable_flags(
     context: &ReadContext,
     profile: &Profile,
     all: &PersonEvidence,

@@ -5,8 +5,8 @@ use interlock_record::FeedId;
 use interlock_wire::v1;
 use tonic::Status;
 
-use super::responses::measure_number;
-use super::{ReadContext, read_store};
+use crate::services::common::responses::measure_number;
+use crate::services::{ReadContext, read_store};
 
 pub(super) async fn read_voided_effect(
     context: &ReadContext,

@@ -6,11 +6,11 @@ use interlock_wire::{sentence_and_code, v1};
 use prost::Message as _;
 
 use super::diagnostics::{NotAchieved, NotCounted};
-use super::{ReadContext, customers, loans};
+use crate::services::{ReadContext, customers, loans};
 
 impl ReadContext {
     /// The summary for a caller, without its measures if they are to be hidden.
-    pub(super) fn effect(
+    pub(in crate::services) fn effect(
         &self,
         effect: &EffectSummary,
         measures_hidden: bool,
@@ -47,7 +47,7 @@ fn warnings(all: &[EffectWarning], groups: u32) -> Vec<v1::EffectWarning> {
     warnings
 }
 
-pub(super) fn encode_warnings(all: &[EffectWarning], groups: u32) -> Vec<Vec<u8>> {
+pub(in crate::services) fn encode_warnings(all: &[EffectWarning], groups: u32) -> Vec<Vec<u8>> {
     warnings(all, groups)
         .into_iter()
         .map(encode_warning)
@@ -55,12 +55,12 @@ pub(super) fn encode_warnings(all: &[EffectWarning], groups: u32) -> Vec<Vec<u8>
 }
 
 /// The audit log is permanent, so it must not keep case numbers.
-pub(super) fn encode_warning(mut warning: v1::EffectWarning) -> Vec<u8> {
+pub(in crate::services) fn encode_warning(mut warning: v1::EffectWarning) -> Vec<u8> {
     warning.remove_cases();
     warning.encode_to_vec()
 }
 
-pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
+pub(in crate::services) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
     let moved = |it: &MeasureChangeRow| v1::MeasureMove {
         from: it.from,
         to: it.to,
@@ -79,7 +79,7 @@ pub(super) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
     }
 }
 
-pub(super) fn from_wire(effect: &v1::EffectSummary) -> EffectRow {
+pub(in crate::services) fn from_wire(effect: &v1::EffectSummary) -> EffectRow {
     let row = |it: &v1::MeasureMove| MeasureChangeRow {
         from: it.from,
         to: it.to,

@@ -11,22 +11,22 @@ use interlock_engine::replica::PublishOptions;
 use interlock_record::{Statement, SubjectTag};
 use tonic::Status;
 
-pub(super) use self::fields::{
+pub(in crate::services) use self::fields::{
     PageSize, event_time, free_text, measure, non_empty, observation_time, optional_time,
     page_limit, reference_format, statement_ids,
 };
-pub(super) use self::flags::{FlagRules, FlagStatements, flags};
-pub(super) use self::idempotency::{digest_of_bytes, idempotency, idempotency_key};
-pub(super) use self::statements::{
+pub(in crate::services) use self::flags::{FlagRules, FlagStatements, flags};
+pub(in crate::services) use self::idempotency::{digest_of_bytes, idempotency, idempotency_key};
+pub(in crate::services) use self::statements::{
     cure, dispute, erase, recall, receipt, release, resolve, withdraw,
 };
 
 /// A value of a request whose fields are right, or the status that lists what is wrong.
-pub(super) type Validated<T> = Result<T, Status>;
+pub(in crate::services) type Validated<T> = Result<T, Status>;
 
 /// A statement to publish.
 #[derive(Debug)]
-pub(super) struct Draft {
+pub(in crate::services) struct Draft {
     /// Its index in the request.
     pub index: usize,
     pub statement: Statement,
@@ -38,7 +38,11 @@ pub(super) struct Draft {
 }
 
 impl Draft {
-    pub(super) fn new(index: usize, statement: Statement, borrower: Vec<IdentifierTags>) -> Self {
+    pub(in crate::services) fn new(
+        index: usize,
+        statement: Statement,
+        borrower: Vec<IdentifierTags>,
+    ) -> Self {
         Self {
             index,
             statement,
@@ -49,7 +53,7 @@ impl Draft {
     }
 
     /// Every tag of the borrower whom the request named.
-    pub(super) fn named_tags(&self) -> Vec<SubjectTag> {
+    pub(in crate::services) fn named_tags(&self) -> Vec<SubjectTag> {
         self.borrower
             .iter()
             .flat_map(|it| it.all.iter().copied())

@@ -20,10 +20,10 @@ use interlock_wire::v1::{Diagnostic, DiagnosticCode as Code};
 use interlock_wire::{Diagnose, Violations, sentence_and_code, timestamp, v1};
 use tonic::{Response, Status};
 
-use super::activities::describe_entry;
-use super::borrower::{Borrower, PersonEvidence};
 use super::diagnostics::{NotAchieved, SubjectError};
-use super::{ReadContext, Reply, read_store};
+use crate::services::activities::describe_entry;
+use crate::services::borrower::{Borrower, PersonEvidence};
+use crate::services::{ReadContext, Reply, read_store};
 
 const MAX_OTHER_CASES: usize = 16;
 const MICROS_PER_SECOND: i64 = 1_000_000;
@@ -70,7 +70,10 @@ impl Diagnose for Caveat {
 }
 
 /// Reads a request's optional `ground`.
-pub(super) fn ground(number: i32, violations: &mut Violations) -> Option<DisputeGround> {
+pub(in crate::services) fn ground(
+    number: i32,
+    violations: &mut Violations,
+) -> Option<DisputeGround> {
     let ground = u32::try_from(number)
         .ok()
         .and_then(DisputeGround::from_number);
@@ -80,7 +83,7 @@ pub(super) fn ground(number: i32, violations: &mut Violations) -> Option<Dispute
     ground
 }
 
-pub(super) fn ground_number(ground: Option<DisputeGround>) -> i32 {
+pub(in crate::services) fn ground_number(ground: Option<DisputeGround>) -> i32 {
     ground.map_or(0, |ground| ground.number().into())
 }
 
@@ -117,7 +120,7 @@ impl ReadContext {
     ///
     /// # Errors
     /// `INVALID_ARGUMENT` if the disputed statement is about someone else.
-    pub(super) async fn disputant(
+    pub(in crate::services) async fn disputant(
         &self,
         dispute: &Statement,
         borrower: Borrower,
@@ -141,7 +144,7 @@ impl ReadContext {
 
     /// Adds to the response to a `Dispute` or `Resolve` what the statement did to the dispute.
     /// `named` has the tags of the borrower, if the request named one.
-    pub(super) async fn with_dispute_outcome(
+    pub(in crate::services) async fn with_dispute_outcome(
         &self,
         statement: Statement,
         named: Vec<SubjectTag>,
@@ -196,7 +199,7 @@ impl ReadContext {
     }
 
     /// The roles of a person's disputes; see [`DisputeRole`]. `at` defaults to the present. Blocks.
-    pub(super) fn dispute_roles(
+    pub(in crate::services) fn dispute_roles(
         &self,
         all: &PersonEvidence,
         at: Option<Time>,
@@ -209,7 +212,7 @@ impl ReadContext {
     }
 
     /// This member's case number of a flag; empty if there is none or the flag is another member's.
-    pub(super) fn own_case(
+    pub(in crate::services) fn own_case(
         &self,
         known: &SubjectEvidence,
         index: usize,
@@ -222,7 +225,10 @@ impl ReadContext {
     }
 
     /// The evidence on the subject of a statement; empty if that is unknown.
-    pub(super) fn evidence_with(&self, id: StatementId) -> Result<SubjectEvidence, LedgerError> {
+    pub(in crate::services) fn evidence_with(
+        &self,
+        id: StatementId,
+    ) -> Result<SubjectEvidence, LedgerError> {
         match subject_of(&self.store, id)? {
             Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
             None => Ok(SubjectEvidence::default()),
@@ -231,12 +237,15 @@ impl ReadContext {
 }
 
 /// Whether a written dispute counts, rather than exceeding a daily limit. Blocks.
-pub(super) fn dispute_counts(context: &ReadContext, id: StatementId) -> Result<bool, LedgerError> {
+pub(in crate::services) fn dispute_counts(
+    context: &ReadContext,
+    id: StatementId,
+) -> Result<bool, LedgerError> {
     Ok(position_of(&context.evidence_with(id)?, &id.0).is_some())
 }
 
 /// An entry of the list of open disputes. Blocks.
-pub(super) fn listed_dispute(
+pub(in crate::services) fn listed_dispute(
     context: &ReadContext,
     row: DisputeRow,
     role: DisputeRole,

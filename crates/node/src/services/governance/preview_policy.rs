@@ -14,9 +14,10 @@ use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use super::journal_stream::{MAX_WAITING, MessageSender, stream};
-use super::{ReadContext, read_for_stream, responses};
 use crate::access::Caller;
+use crate::services::common::journal_stream::{MAX_WAITING, MessageSender, stream};
+use crate::services::common::responses;
+use crate::services::{ReadContext, read_for_stream};
 
 pub(super) const MAX_EXAMPLES: usize = 3;
 

@@ -13,19 +13,19 @@ use interlock_wire::v1::preview_action_request::Action as Asked;
 use interlock_wire::{Violations, time, v1};
 use tonic::{Request as Call, Response, Status};
 
-use super::activities::{disputes_in_feeds, read_dispute};
-use super::approvals::borrower_of_approval;
-use super::borrower::{Borrower, Names, Usage};
-use super::casework::View;
-use super::governance::check_revives_nothing;
-use super::person::{self, Origin};
-use super::platform::preview_recall;
-use super::platform::protect::{no_marker, protection};
-use super::requests::{self, Draft, FlagRules};
-use super::review::actions::{ActionRequest, decision_on, read_action};
-use super::write::WritePreview;
-use super::{CaseworkService, ReadContext, Reply, read_store};
+use super::View;
 use crate::access::{Caller, require_role_of};
+use crate::services::activities::{disputes_in_feeds, read_dispute};
+use crate::services::approvals::borrower_of_approval;
+use crate::services::borrower::{Borrower, Names, Usage};
+use crate::services::common::person::{self, Origin};
+use crate::services::common::requests::{self, Draft, FlagRules};
+use crate::services::governance::check_revives_nothing;
+use crate::services::platform::preview_recall;
+use crate::services::platform::protect::{no_marker, protection};
+use crate::services::review::actions::{ActionRequest, decision_on, read_action};
+use crate::services::write::WritePreview;
+use crate::services::{CaseworkService, ReadContext, Reply, read_store};
 
 /// A validated action.
 struct ValidatedAction {

@@ -9,11 +9,11 @@ use interlock_wire::v1::subject::By;
 use interlock_wire::{peer, timestamp, v1};
 use prost_types::Timestamp;
 
-use super::super::borrower::{MAX_SUBJECTS, Names, Resolver};
 use super::flags::MAX_FLAGS;
 use super::idempotency::digest;
 use super::*;
 use crate::custody::peppers::Peppers;
+use crate::services::borrower::{MAX_SUBJECTS, Names, Resolver};
 
 const ID_NUMBER: &str = "11010519491231002X";
 

@@ -22,15 +22,15 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 use super::cached::{Cached, Source};
-use super::{
-    ReadContext, STREAMS, decode_row, read_for_stream, read_store_in, shutting_down, turn,
-};
 use crate::access::Caller;
 use crate::readiness::Verdict;
 use crate::readiness::cluster::not_current;
+use crate::services::{
+    ReadContext, STREAMS, decode_row, read_for_stream, read_store_in, shutting_down, turn,
+};
 
 /// How many messages are queued for a client that follows the journal.
-pub(super) const MAX_WAITING: usize = 64;
+pub(in crate::services) const MAX_WAITING: usize = 64;
 /// How many journal entries are read at once.
 const ENTRIES_AT_ONCE: usize = 256;
 /// After how long without a message a client gets a heartbeat, also if the journal goes on with what it did not ask for.
@@ -53,7 +53,7 @@ impl RecentPages {
             .map(|(_, page)| page.clone())
     }
 
-    pub(super) fn add(&self, from: u64, page: Arc<JournalPage>) {
+    pub(in crate::services) fn add(&self, from: u64, page: Arc<JournalPage>) {
         let mut pages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         pages.truncate(PAGES_KEPT - 1);
         pages.push_front((from, page));
@@ -61,12 +61,15 @@ impl RecentPages {
 }
 
 /// The queue of a client's messages.
-pub(super) type MessageSender<T> = mpsc::Sender<Result<T, Status>>;
+pub(in crate::services) type MessageSender<T> = mpsc::Sender<Result<T, Status>>;
 
 /// The messages that a task sends, of which at most `max_waiting` are queued. The status that the
 /// task returns, if any, ends the stream. The task runs on behalf of the current caller; without
 /// one, it never starts.
-pub(super) fn stream<M: Send + 'static, F: Future<Output = Option<Status>> + Send + 'static>(
+pub(in crate::services) fn stream<
+    M: Send + 'static,
+    F: Future<Output = Option<Status>> + Send + 'static,
+>(
     max_waiting: usize,
     task: impl FnOnce(MessageSender<M>) -> F,
 ) -> ReceiverStream<Result<M, Status>> {
@@ -87,7 +90,7 @@ pub(super) fn stream<M: Send + 'static, F: Future<Output = Option<Status>> + Sen
 
 /// Which part of the journal a client gets.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct JournalRange {
+pub(in crate::services) struct JournalRange {
     /// The entry that it has already; 0: none.
     pub after: u64,
     /// Which entries are read.
@@ -98,7 +101,7 @@ pub(super) struct JournalRange {
 
 impl JournalRange {
     /// All entries after this one, also those to come.
-    pub(super) const fn after(after: u64, entries: EntryFilter) -> Self {
+    pub(in crate::services) const fn after(after: u64, entries: EntryFilter) -> Self {
         Self {
             after,
             entries,
@@ -108,7 +111,7 @@ impl JournalRange {
 }
 
 /// What a stream sends when it is idle, and when the readiness verdict changes.
-pub(super) struct Heartbeat<F> {
+pub(in crate::services) struct Heartbeat<F> {
     /// The verdict that the client already has.
     pub verdict: Verdict,
     /// Whether a new fault is reported before the pending entries. A recovery always follows them.
@@ -120,7 +123,7 @@ pub(super) struct Heartbeat<F> {
 /// Sends a message for each journal entry of a range from which `message` makes one, and
 /// `heartbeat` with the number of the last entry when nothing happens. Returns the status to end
 /// the stream with, or `None` once the client has gone.
-pub(super) async fn send_journal<M: Send + 'static>(
+pub(in crate::services) async fn send_journal<M: Send + 'static>(
     context: &ReadContext,
     range: JournalRange,
     sender: &MessageSender<M>,
@@ -135,7 +138,7 @@ pub(super) async fn send_journal<M: Send + 'static>(
 }
 
 /// As [`send_journal`], with all messages of a page made at once: that may take reading the store.
-pub(super) async fn send_journal_pages<M: Send + 'static, F>(
+pub(in crate::services) async fn send_journal_pages<M: Send + 'static, F>(
     context: &ReadContext,
     JournalRange {
         after,
@@ -224,7 +227,9 @@ where
 
 /// The verdict on everything that has been read from the store. A step is readable just before its
 /// verdict is published, so this waits for that.
-pub(super) async fn verdict_after_read(context: &ReadContext) -> Result<Verdict, Status> {
+pub(in crate::services) async fn verdict_after_read(
+    context: &ReadContext,
+) -> Result<Verdict, Status> {
     let read_end = |context: &ReadContext, source: Source| {
         let key = MetaKey::Counters.bytes();
         let bytes = match source {
@@ -244,13 +249,16 @@ pub(super) async fn verdict_after_read(context: &ReadContext) -> Result<Verdict,
 }
 
 /// Where the journal begins now.
-pub(super) async fn floor(context: &ReadContext) -> Result<JournalFloor, Status> {
+pub(in crate::services) async fn floor(context: &ReadContext) -> Result<JournalFloor, Status> {
     let store = context.store.clone();
     read_for_stream(move || journal_floor(&store)).await
 }
 
 /// Fails unless the journal still has every entry after this number.
-pub(super) fn check_resumable(floor: JournalFloor, number: u64) -> Result<(), BadCursor> {
+pub(in crate::services) fn check_resumable(
+    floor: JournalFloor,
+    number: u64,
+) -> Result<(), BadCursor> {
     let first = floor.through + 1;
     if number < floor.through {
         Err(BadCursor::Trimmed { number, first })
@@ -260,7 +268,7 @@ pub(super) fn check_resumable(floor: JournalFloor, number: u64) -> Result<(), Ba
 }
 
 /// Fails unless the journal still has every entry that was written at `since` or later.
-pub(super) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Status> {
+pub(in crate::services) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Status> {
     let Some(trimmed) = floor.complete_after.filter(|trimmed| since <= *trimmed) else {
         return Ok(());
     };
@@ -272,14 +280,17 @@ pub(super) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Sta
 
 /// The number of the last entry that was written before `since`; 0: there is none. Trimmed entries
 /// count as earlier, so the caller needs [`check_retained`] afterwards.
-pub(super) async fn last_before(context: &ReadContext, since: Time) -> Result<u64, Status> {
+pub(in crate::services) async fn last_before(
+    context: &ReadContext,
+    since: Time,
+) -> Result<u64, Status> {
     let store = context.store.clone();
     let end = *context.writer.watch_journal().borrow();
     read_for_stream(move || last_recorded_before(&store, since, end)).await
 }
 
 /// As [`last_before`], among the entries up to `end`. Blocks.
-pub(super) fn last_recorded_before(
+pub(in crate::services) fn last_recorded_before(
     store: &Store,
     since: Time,
     mut end: u64,

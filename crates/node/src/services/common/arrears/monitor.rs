@@ -9,10 +9,10 @@ use interlock_wire::{timestamp, v1};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
 use tonic::Status;
 
-use super::super::{ReadContext, SubjectScan, read_for_stream};
 use super::former_members::FlagsWithoutTrustee;
 use super::summary::Summary;
 use super::{ArrearsReader, ROWS_PER_STEP};
+use crate::services::{ReadContext, SubjectScan, read_for_stream};
 
 /// How long a call waits for a scan.
 const MAX_WAIT: Duration = Duration::from_secs(3);

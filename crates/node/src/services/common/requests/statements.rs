@@ -6,9 +6,9 @@ use interlock_record::{
 };
 use interlock_wire::{Violations, v1};
 
-use super::super::borrower::{Borrower, Resolver, Usage};
 use super::fields::{free_text, measure, non_empty, optional_time, statement_id};
 use super::{Draft, Validated, idempotency_key};
+use crate::services::borrower::{Borrower, Resolver, Usage};
 
 pub(in crate::services) fn withdraw(request: &v1::WithdrawRequest) -> Validated<Statement> {
     let mut violations = Violations::default();

@@ -17,9 +17,12 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use super::journal_stream::{MessageSender, stream};
-use super::{ReadContext, read_for_stream, responses};
+use super::responses;
+use crate::services::{ReadContext, read_for_stream};
 use crate::storage::lookup_log::{LogLine, LogQuery, LogReader};
 
+/// Operators' log filters may name this target.
+const LOG_TARGET: &str = "interlock_node::services::merged_lookups";
 /// The most messages that are read ahead from one log.
 const MAX_QUEUED: usize = 2;
 /// The most look-ups in one merged batch.
@@ -32,7 +35,7 @@ const SIBLING_TIMEOUT: Duration = Duration::from_secs(4);
 type Messages = mpsc::Receiver<Result<ReadLookupsResponse, Status>>;
 
 /// Merges the nodes' logs by time. The entries of one log keep their order.
-pub(super) struct MergedLookups {
+pub(in crate::services) struct MergedLookups {
     /// The logs that have not been read to their end.
     sources: Vec<Source>,
     /// Complete once [`Self::next`] has returned `None`.
@@ -104,7 +107,7 @@ impl ReadContext {
     }
 
     /// Starts reading every node's log. Returns `None` if there is no log to read.
-    pub(super) async fn merged_lookups(
+    pub(in crate::services) async fn merged_lookups(
         &self,
         request: ReadLookupsRequest,
     ) -> Result<Option<MergedLookups>, Status> {
@@ -143,7 +146,9 @@ impl MergedLookups {
     ///
     /// # Errors
     /// If this node's log cannot be read. Other nodes are reported as missing instead.
-    pub(super) async fn next(&mut self) -> Result<Option<Vec<v1::LoggedLookup>>, Status> {
+    pub(in crate::services) async fn next(
+        &mut self,
+    ) -> Result<Option<Vec<v1::LoggedLookup>>, Status> {
         if let Some(index) = self
             .sources
             .iter()
@@ -217,7 +222,12 @@ impl MergedLookups {
                     return Err(status);
                 };
                 if status.code() != Code::FailedPrecondition {
-                    tracing::warn!(node, error = status.message(), "cannot read a look-up log");
+                    tracing::warn!(
+                        target: LOG_TARGET,
+                        node,
+                        error = status.message(),
+                        "cannot read a look-up log"
+                    );
                 }
                 self.miss(node);
             }
@@ -226,7 +236,7 @@ impl MergedLookups {
     }
 }
 
-pub(super) fn no_lookup_log() -> Status {
+pub(in crate::services) fn no_lookup_log() -> Status {
     let why = "this node does not log look-ups: set `log` under [lookups] in its configuration";
     refusal(ErrorReason::NoLookupLog, why)
 }
@@ -296,7 +306,11 @@ async fn send_entries(
         }
     }
     if !reader.damaged().is_empty() {
-        tracing::error!(damaged = ?reader.damaged(), "parts of the log of look-ups cannot be read");
+        tracing::error!(
+            target: LOG_TARGET,
+            damaged = ?reader.damaged(),
+            "parts of the log of look-ups cannot be read"
+        );
     }
     Ok(reader.damaged().first().cloned())
 }
@@ -317,7 +331,7 @@ async fn read<T: Send + 'static>(
 ) -> Result<T, Status> {
     let read = read_for_stream(move || Ok::<_, LedgerError>(work())).await?;
     read.map_err(|error| {
-        tracing::error!(%error, "cannot read the log of look-ups");
+        tracing::error!(target: LOG_TARGET, %error, "cannot read the log of look-ups");
         refusal(
             ErrorReason::StoreFailed,
             "the log of look-ups cannot be read, see the node's log",

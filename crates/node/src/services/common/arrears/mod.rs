@@ -24,13 +24,13 @@ use interlock_wire::{timestamp, v1};
 
 pub(crate) use self::monitor::ArrearsMonitor;
 use self::thresholds::FlagAgeThresholds;
-use super::{ReadContext, SubjectScan};
+use crate::services::{ReadContext, SubjectScan};
 
 /// The evidence rows that one step of a scan reads. A row has up to 128 KiB.
 const ROWS_PER_STEP: usize = 128;
 
 /// Reads arrears as of one time.
-pub(super) struct ArrearsReader {
+pub(in crate::services) struct ArrearsReader {
     context: ReadContext,
     charters: Arc<Charters>,
     now: Time,
@@ -39,7 +39,7 @@ pub(super) struct ArrearsReader {
 
 impl ArrearsReader {
     /// `None` if the policy in force does not support loan reports.
-    pub(super) fn new(context: &ReadContext) -> Option<Self> {
+    pub(in crate::services) fn new(context: &ReadContext) -> Option<Self> {
         let charters = context.charters.now();
         let now = context.now();
         let thresholds = FlagAgeThresholds::of(charters.policy_at(now))?;
@@ -52,12 +52,15 @@ impl ArrearsReader {
     }
 
     /// The rows that the other methods read.
-    pub(super) fn scan(&self) -> SubjectScan {
+    pub(in crate::services) fn scan(&self) -> SubjectScan {
         SubjectScan::new(&self.context.store, Column::Evidence, ROWS_PER_STEP)
     }
 
     /// This member's stale loans in these rows. A loan appears once for each flagged document. Blocks.
-    pub(super) fn stale_loans(&self, rows: &[Row]) -> Result<Vec<v1::StaleLoan>, LedgerError> {
+    pub(in crate::services) fn stale_loans(
+        &self,
+        rows: &[Row],
+    ) -> Result<Vec<v1::StaleLoan>, LedgerError> {
         let mut loans = Vec::new();
         for row in rows {
             let Some(known) = self.flagged_evidence(row)? else {

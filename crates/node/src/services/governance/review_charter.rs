@@ -14,11 +14,11 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use super::governance::{charter_text, refused};
-use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::preview_policy::{MAX_EXAMPLES, caveat_messages, examples_for_caller, policy_moves};
-use super::{ReadContext, read_store, read_store_in, shutting_down, turn};
+use super::{charter_text, refused};
 use crate::access::Caller;
+use crate::services::common::journal_stream::{MAX_WAITING, MessageSender, stream};
+use crate::services::{ReadContext, read_store, read_store_in, shutting_down, turn};
 
 /// The memory for the rows that a review changes.
 const MAX_REVIEW_BYTES: usize = 1 << 30;

@@ -14,12 +14,12 @@ use tonic::metadata::BinaryMetadataValue;
 use tonic::{Request, Status};
 
 use super::diagnostics::InvalidPerson;
-use super::write::AuditEntry;
 use crate::access::{Caller, SystemUser};
+use crate::services::write::AuditEntry;
 
 /// The method of a call, and where the call came from.
 #[derive(Clone)]
-pub(super) struct Origin {
+pub(in crate::services) struct Origin {
     pub method: Method,
     caller: Caller,
     /// The node's country, which decides what a reason may contain.
@@ -35,23 +35,23 @@ pub(super) struct Origin {
 
 /// Marks a call that `SendImportBatch` makes for an import, after checking its items.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct ImportId(pub u64);
+pub(in crate::services) struct ImportId(pub u64);
 
 impl Origin {
     /// Whether the caller has a token with this role, or needs none because it is on the Unix socket.
-    pub(super) fn has_role(&self, role: Role) -> bool {
+    pub(in crate::services) fn has_role(&self, role: Role) -> bool {
         self.caller
             .token()
             .map_or(self.uid.is_some(), |token| token.has_any(&[role]))
     }
 
     /// The name of the caller's token.
-    pub(super) fn token_name(&self) -> Option<String> {
+    pub(in crate::services) fn token_name(&self) -> Option<String> {
         self.caller.name().map(str::to_owned)
     }
 
     /// The caller's token, or else its system user.
-    pub(super) fn account(&self) -> Actor {
+    pub(in crate::services) fn account(&self) -> Actor {
         let name = self
             .caller
             .name()
@@ -66,26 +66,26 @@ impl Origin {
     }
 
     /// The person whom the node has authenticated.
-    pub(super) fn person(&self) -> Option<&str> {
+    pub(in crate::services) fn person(&self) -> Option<&str> {
         self.caller.person()
     }
 
     /// The reason in the call's header.
-    pub(super) fn reason(&self) -> Option<&str> {
+    pub(in crate::services) fn reason(&self) -> Option<&str> {
         self.reason.as_deref()
     }
 
-    pub(super) const fn is_import(&self) -> bool {
+    pub(in crate::services) const fn is_import(&self) -> bool {
         self.import.is_some()
     }
 
     /// Whether the call is audited even if it is routine: a person makes it, or it gives a reason.
-    pub(super) fn is_always_audited(&self) -> bool {
+    pub(in crate::services) fn is_always_audited(&self) -> bool {
         !self.is_import() && (self.person().is_some() || self.reason.is_some())
     }
 
     /// The origin of a write from which the handler has left out these invalid items.
-    pub(super) fn without<T>(&self, invalid: &[T]) -> Self {
+    pub(in crate::services) fn without<T>(&self, invalid: &[T]) -> Self {
         Self {
             has_invalid_items: !invalid.is_empty(),
             ..self.clone()
@@ -96,7 +96,7 @@ impl Origin {
     ///
     /// # Errors
     /// When the caller may be a person or a backend.
-    pub(super) fn oversight(&self) -> Result<Oversight, Status> {
+    pub(in crate::services) fn oversight(&self) -> Result<Oversight, Status> {
         match (&self.caller, self.person()) {
             (Caller::Owner, _) => Ok(Oversight::Bypass),
             (_, Some(_)) if self.has_invalid_items => Ok(Oversight::Refusal),
@@ -116,7 +116,7 @@ impl Origin {
     }
 
     /// An audit entry in the name of the caller's account, about no borrower.
-    pub(super) fn entry(&self, act: &'static str, detail: String) -> AuditEntry {
+    pub(in crate::services) fn entry(&self, act: &'static str, detail: String) -> AuditEntry {
         AuditEntry {
             person: self.account(),
             act,
@@ -130,7 +130,7 @@ impl Origin {
 ///
 /// # Errors
 /// When the call has no authorised caller.
-pub(super) fn origin<T: MethodRequest>(
+pub(in crate::services) fn origin<T: MethodRequest>(
     call: &Request<T>,
     country: Country,
 ) -> Result<Origin, Status> {
@@ -170,7 +170,7 @@ fn reason(header: &BinaryMetadataValue, country: Country) -> Result<String, Stat
 }
 
 /// Who asks and why; both are required.
-pub(super) fn required(
+pub(in crate::services) fn required(
     by: &str,
     why: &str,
     origin: &Origin,
@@ -192,7 +192,11 @@ pub(super) fn required(
 }
 
 /// Who asks and why, or the caller's account if the request says neither.
-pub(super) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor, Status> {
+pub(in crate::services) fn or_account(
+    by: &str,
+    why: &str,
+    origin: &Origin,
+) -> Result<Actor, Status> {
     if by.is_empty() && why.is_empty() {
         return Ok(origin.account());
     }

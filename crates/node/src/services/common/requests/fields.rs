@@ -4,9 +4,9 @@ use interlock_record::{Country, Measure, StatementId, Time, find_identifier_in};
 use interlock_wire::{Violations, time};
 use prost_types::Timestamp;
 
-use super::super::borrower::Resolver;
 use super::super::diagnostics::{ContainsIdentifier, Tolerated};
 use super::super::warning;
+use crate::services::borrower::Resolver;
 
 /// How many entries a list has by default, and at most.
 pub(in crate::services) type PageSize = (u32, u32);

@@ -16,13 +16,14 @@ use super::diagnostics::InvalidItem;
 use super::outcomes::draft_outcomes;
 use super::person::Origin;
 use super::requests::Draft;
-use super::write::Submission;
-use super::{ReadContext, Reply, WriteContext, random_seed, requests, responses, shutting_down};
+use super::{requests, responses};
 use crate::access::Caller;
+use crate::services::write::Submission;
+use crate::services::{ReadContext, Reply, WriteContext, random_seed, shutting_down};
 
 impl WriteContext {
     /// Publishes statements through the writer, once for each idempotency key.
-    pub(super) async fn publish<M: Message>(
+    pub(in crate::services) async fn publish<M: Message>(
         &self,
         origin: &Origin,
         key: String,
@@ -44,7 +45,7 @@ impl WriteContext {
     }
 
     /// The same for statements about borrowers.
-    pub(super) async fn publish_drafts(
+    pub(in crate::services) async fn publish_drafts(
         &self,
         origin: &Origin,
         request: Option<IdempotencyKey>,
@@ -58,7 +59,7 @@ impl WriteContext {
     }
 
     /// The response for the result of [`Self::write_drafts`].
-    pub(super) async fn respond(
+    pub(in crate::services) async fn respond(
         &self,
         statements: Vec<Draft>,
         published: Published,
@@ -73,7 +74,7 @@ impl WriteContext {
     }
 
     /// Writes statements with their places in a request, and returns once they are on disk.
-    pub(super) async fn write_drafts(
+    pub(in crate::services) async fn write_drafts(
         &self,
         origin: &Origin,
         request: Option<IdempotencyKey>,
@@ -104,7 +105,7 @@ impl WriteContext {
     }
 
     /// The write that publishes these statements, with fresh salts.
-    pub(super) fn statements(
+    pub(in crate::services) fn statements(
         &self,
         request: Option<&IdempotencyKey>,
         statements: &[Draft],
@@ -140,7 +141,7 @@ impl WriteContext {
 
     /// Writes statements that the node has worked out from a request. None: there was nothing to write, and no idempotency
     /// key under which that would be remembered.
-    pub(super) async fn publish_some(
+    pub(in crate::services) async fn publish_some(
         &self,
         origin: &Origin,
         request: Option<IdempotencyKey>,
@@ -159,7 +160,7 @@ impl WriteContext {
 impl ReadContext {
     /// The answer to a write, with what became of each statement. The rows in `last_commit` are not read from
     /// the store, so they must be at least as new as the write.
-    pub(super) async fn publish_response(
+    pub(in crate::services) async fn publish_response(
         &self,
         statements: Vec<Draft>,
         mut published: Published,
@@ -216,14 +217,14 @@ impl ReadContext {
     }
 
     /// How much of its quota this node's feed has used.
-    pub(super) async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
+    pub(in crate::services) async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
         let report = self.writer.report().await.map_err(|_| shutting_down())?;
         Ok(report.quota.map(responses::quota_use))
     }
 }
 
 /// Adds the outcomes of statements that were malformed, with their places in the request, and why.
-pub(super) fn with_malformed(
+pub(in crate::services) fn with_malformed(
     mut answer: v1::PublishResponse,
     malformed: Vec<(usize, InvalidItem)>,
 ) -> v1::PublishResponse {

@@ -21,13 +21,13 @@ use interlock_wire::{
 };
 use tonic::Status;
 
-use super::borrower::Timing;
 use super::diagnostics::SubjectError;
+use crate::services::borrower::Timing;
 use crate::writer::Freshness;
 
 /// How much a decision says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Detail {
+pub(in crate::services) enum Detail {
     /// Only what is needed to enforce it.
     Brief,
     /// Also `consortium` and `own`.
@@ -36,7 +36,10 @@ pub(super) enum Detail {
 
 /// The freshness of a brief answer. It has every sign of a fault, because JSON would show an omitted
 /// list or count as empty.
-pub(super) fn brief_freshness(fresh: &Freshness, readiness: v1::Readiness) -> v1::Freshness {
+pub(in crate::services) fn brief_freshness(
+    fresh: &Freshness,
+    readiness: v1::Readiness,
+) -> v1::Freshness {
     v1::Freshness {
         readiness: Some(readiness),
         as_of: None,
@@ -49,7 +52,11 @@ pub(super) fn brief_freshness(fresh: &Freshness, readiness: v1::Readiness) -> v1
 }
 
 /// Adds what [`brief_freshness`] omits.
-pub(super) fn full_freshness(brief: v1::Freshness, fresh: &Freshness, now: Time) -> v1::Freshness {
+pub(in crate::services) fn full_freshness(
+    brief: v1::Freshness,
+    fresh: &Freshness,
+    now: Time,
+) -> v1::Freshness {
     v1::Freshness {
         as_of: Some(timestamp(now)),
         frontier_digest: fresh.frontier.0.to_vec(),
@@ -58,7 +65,9 @@ pub(super) fn full_freshness(brief: v1::Freshness, fresh: &Freshness, now: Time)
     }
 }
 
-pub(super) fn unreadable_charter(charter: &UnreadableCharter) -> v1::UnreadableCharter {
+pub(in crate::services) fn unreadable_charter(
+    charter: &UnreadableCharter,
+) -> v1::UnreadableCharter {
     v1::UnreadableCharter {
         version: charter.version,
         rules: charter.rules,
@@ -66,7 +75,7 @@ pub(super) fn unreadable_charter(charter: &UnreadableCharter) -> v1::UnreadableC
     }
 }
 
-pub(super) fn clock_status(clock: &ClockStatus) -> v1::ClockStatus {
+pub(in crate::services) fn clock_status(clock: &ClockStatus) -> v1::ClockStatus {
     let state = match clock.state {
         ClockState::Good => v1::ClockState::Good,
         ClockState::Uncertain => v1::ClockState::Uncertain,
@@ -88,12 +97,12 @@ pub(super) fn clock_status(clock: &ClockStatus) -> v1::ClockStatus {
     }
 }
 
-pub(super) fn measure_number(measure: Measure) -> i32 {
+pub(in crate::services) fn measure_number(measure: Measure) -> i32 {
     v1::Measure::from(measure).into()
 }
 
 /// The member's own view of decisions.
-pub(super) struct OwnView {
+pub(in crate::services) struct OwnView {
     /// The policies with the member's own settings.
     pub policies: Schedule,
     /// Whether the member applies decisions or only simulates.
@@ -105,7 +114,11 @@ pub(super) struct OwnView {
 pub(crate) struct OwnViews(RwLock<Option<(Arc<Charters>, Arc<OwnView>)>>);
 
 impl OwnViews {
-    pub(super) fn under(&self, charters: &Arc<Charters>, settings: &LocalSettings) -> Arc<OwnView> {
+    pub(in crate::services) fn under(
+        &self,
+        charters: &Arc<Charters>,
+        settings: &LocalSettings,
+    ) -> Arc<OwnView> {
         let made = self.0.read().unwrap_or_else(PoisonError::into_inner);
         if let Some((under, view)) = &*made
             && Arc::ptr_eq(under, charters)
@@ -125,7 +138,7 @@ impl OwnViews {
 }
 
 /// The decision on a subject at `at`.
-pub(super) fn subject_decision(
+pub(in crate::services) fn subject_decision(
     view: &OwnView,
     subject: SubjectTag,
     row: Option<&DecisionRow>,
@@ -142,7 +155,7 @@ pub(super) fn subject_decision(
 }
 
 /// The same with any timing and detail.
-pub(super) fn decision_as(
+pub(in crate::services) fn decision_as(
     (timing, detail): (Timing, Detail),
     view: &OwnView,
     subject: SubjectTag,
@@ -194,7 +207,7 @@ pub(super) fn decision_as(
 }
 
 /// The answer for an identifier that is nobody's; without a tag it is malformed.
-pub(super) fn nobody(
+pub(in crate::services) fn nobody(
     view: &OwnView,
     tag: Option<SubjectTag>,
     problem: Option<&SubjectError>,
@@ -220,7 +233,9 @@ pub(super) fn nobody(
 }
 
 /// What holds for somebody with these identifiers.
-pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::ApplicantDecision {
+pub(in crate::services) fn applicant_decision(
+    identifiers: Vec<v1::SubjectDecision>,
+) -> v1::ApplicantDecision {
     let apply = identifiers
         .iter()
         .map(|decision| decision.apply)
@@ -245,7 +260,7 @@ pub(super) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
 }
 
 /// Why a measure ended; the caller adds which, and when.
-pub(super) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
+pub(in crate::services) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
     v1::Ending {
         because: ended_because(cause).into(),
         flag: flag.map(|flag| flag.0.to_vec()).unwrap_or_default(),
@@ -254,7 +269,7 @@ pub(super) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
     }
 }
 
-pub(super) const fn ended_because(cause: EndCause) -> v1::EndedBecause {
+pub(in crate::services) const fn ended_because(cause: EndCause) -> v1::EndedBecause {
     match cause {
         EndCause::RanOut => v1::EndedBecause::RanOut,
         EndCause::Replaced => v1::EndedBecause::Replaced,
@@ -269,7 +284,7 @@ pub(super) const fn ended_because(cause: EndCause) -> v1::EndedBecause {
     }
 }
 
-pub(super) fn because(because: AppliedReason) -> v1::AppliedBecause {
+pub(in crate::services) fn because(because: AppliedReason) -> v1::AppliedBecause {
     match because {
         AppliedReason::Decided => v1::AppliedBecause::Decided,
         AppliedReason::Confirmed => v1::AppliedBecause::Confirmed,
@@ -297,7 +312,7 @@ fn decision(scope: &ScopeRow, at: Time) -> v1::Decision {
     }
 }
 
-pub(super) fn transition(step: &TransitionRow) -> v1::Transition {
+pub(in crate::services) fn transition(step: &TransitionRow) -> v1::Transition {
     v1::Transition {
         at: Time::from_micros(step.at).map(timestamp),
         from: measure_number(measure(step.from)),
@@ -312,7 +327,7 @@ fn count_of_activities(step: &TransitionRow) -> u32 {
 }
 
 /// The account of every flag on a subject, in the order of the statements.
-pub(super) fn flag_accounts(
+pub(in crate::services) fn flag_accounts(
     known: &SubjectEvidence,
     accounts: &[FlagScore],
     policy: &Policy,
@@ -376,7 +391,7 @@ fn standing(standing: FlagStatus) -> v1::Standing {
     }
 }
 
-pub(super) fn measure_account(account: &MeasureScore) -> v1::MeasureAccount {
+pub(in crate::services) fn measure_account(account: &MeasureScore) -> v1::MeasureAccount {
     let rules = account.rules.iter().map(|rule| v1::RuleAccount {
         points: rule.rule.points,
         issuers: rule.rule.issuers,
@@ -395,7 +410,7 @@ pub(super) fn measure_account(account: &MeasureScore) -> v1::MeasureAccount {
 }
 
 /// The acts of people that are stored for a subject.
-pub(super) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart {
+pub(in crate::services) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart {
     let one = |kind: ActKind, row: Option<&ActRow>| {
         row.filter(|row| !row.ended).map(|row| local_act(kind, row))
     };
@@ -439,7 +454,7 @@ fn local_act(kind: ActKind, row: &ActRow) -> v1::LocalAct {
     }
 }
 
-pub(super) fn quota_use(quota: QuotaUse) -> v1::QuotaUse {
+pub(in crate::services) fn quota_use(quota: QuotaUse) -> v1::QuotaUse {
     let window_micros = u64::try_from(quota.window.micros()).unwrap_or_default();
     v1::QuotaUse {
         flags: quota.flags,
@@ -449,7 +464,7 @@ pub(super) fn quota_use(quota: QuotaUse) -> v1::QuotaUse {
 }
 
 /// The status for statements that were refused at `now`.
-pub(super) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
+pub(in crate::services) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
     let reason = match refused {
         PublishRefused::OverQuota {
             room_at: Some(room_at),
@@ -481,7 +496,7 @@ pub(super) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
 }
 
 /// The status for a person's act that was refused.
-pub(super) fn act_refused(refused: &ActionError, now: Time) -> Status {
+pub(in crate::services) fn act_refused(refused: &ActionError, now: Time) -> Status {
     let reason = match refused {
         ActionError::Publish(refused) => return publish_refused(refused, now),
         ActionError::NotAPerson(_) => ErrorReason::NotAPerson,
